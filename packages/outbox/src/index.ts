@@ -20,5 +20,11 @@ export { inTraceOf, traceOf } from './entity-traces.ts';
 export { storedError } from './stored-error.ts';
 export { type HistoryRange, type HistoryRow, readHistory } from './history.ts';
 export { OutboxRelay, type OutboxRelayOptions } from './outbox-relay.ts';
-export { deleteOldRows, RETENTION_DEFAULT, type OldRows, type Retention } from './table-cleaner.ts';
+export {
+  deleteOldRows,
+  RETENTION_DEFAULT,
+  type OldRows,
+  cleanPauseMs,
+  type Retention,
+} from './table-cleaner.ts';
 export { type Executor, type OutboxService } from './tables.ts';

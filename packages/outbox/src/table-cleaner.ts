@@ -33,7 +33,13 @@ export interface OldRows {
 
 /** Small deletes: each one holds its locks only for a moment. */
 const BATCH_ROWS = 5_000;
-const CLEAN_EVERY_MS = 600_000;
+const CLEAN_PAUSE_MS_MIN = 1_000;
+const CLEAN_PAUSE_MS_MAX = 600_000;
+
+/** The time between two cleanings of data that is kept for `keptMs`: a tenth of it, between a second and 10 minutes. */
+export function cleanPauseMs(keptMs: number): number {
+  return Math.min(Math.max(keptMs / 10, CLEAN_PAUSE_MS_MIN), CLEAN_PAUSE_MS_MAX);
+}
 
 /** Deletes the oldest rows of a table: those over the age, and those over the number. Returns how many. */
 export async function deleteOldRows(
@@ -84,14 +90,15 @@ export class TableCleaner {
     this.#options = options;
   }
 
-  /** Cleans at once, then every 10 minutes. Only the replica for which `isMyTurn` is true. */
+  /** Cleans at once, then after each {@link cleanPauseMs}. Only the replica for which `isMyTurn` is true. */
   async run(isMyTurn: () => Promise<boolean>, signal: AbortSignal): Promise<void> {
+    const { eventsMs, messagesMs, historyMs } = this.#options.retention;
     while (!signal.aborted) {
-      let waitMs = 1_000;
+      let waitMs = CLEAN_PAUSE_MS_MIN;
       try {
         if (await isMyTurn()) {
           await this.clean();
-          waitMs = CLEAN_EVERY_MS;
+          waitMs = cleanPauseMs(Math.min(eventsMs, messagesMs, historyMs));
         }
       } catch (error) {
         this.#options.log.warn({ err: error }, 'old rows not deleted, trying again');
