@@ -212,11 +212,11 @@ export class WindowCloser {
 
 /** A window in a gap is known only by its claims. */
 const UNSEEN = {
-  heard: new Set<number>(),
+  received: new Set<number>(),
   firstArrivalMs: undefined,
   nextArrivalMs: undefined,
   outage: false,
-} as const;
+} as const satisfies Partial<SeenWindow>;
 
 function isClosed(
   aggregator: WindowAggregator,
