@@ -1,7 +1,7 @@
 /** Agents that run already get the work of teams: those of a pool, and those that an operator has registered. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -29,7 +29,9 @@ const AGENT_HOST = fileURLToPath(new URL('../../services/agent-host/src/main.ts'
 let whoosh: RunningWhoosh;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ env: { BACKBEAT_TEMPO_BPM: '60', WHOOSH_AGENT_POOL: 'developer=1' } });
+  whoosh = await startWhoosh({
+    env: { BACKBEAT_TEMPO_BPM: '60', WHOOSH_AGENT_POOL: 'developer=1', WHOOSH_WORK_RETENTION: '1s' },
+  });
   await addRepository(whoosh);
 }, 240_000);
 afterAll(async () => {
@@ -38,7 +40,7 @@ afterAll(async () => {
 
 const hasIdleAgent = async () => {
   const status = await whoosh.rest.get<ReplyOf<typeof scaling.scalingStatus>>('/api/v1/scaling/status');
-  return status.roles[0]?.idle === 1;
+  return (status.roles[0]?.idle ?? 0) > 0;
 };
 
 test('other agents learn the addresses of the running ones', async () => {
@@ -54,12 +56,17 @@ test('other agents learn the addresses of the running ones', async () => {
   expect(topology.discovered_count).toBe(listed.length);
 }, 120_000);
 
-test('an agent that an operator has started gets a task, and opens the pull request', async () => {
+test('an agent that an operator has started opens pull requests, and keeps only its last checkout', async () => {
   await using agent = await startAgentHost('abe');
-  const number = await openTask(whoosh);
-  await withWarnings(whoosh.directory, () => pullRequestReady(whoosh, number));
-  const team = await teamBecomes(whoosh, number, ['in_review'], 30_000);
-  expect(team.members[0]?.agent_id).toBe('abe');
+  // The agent of the pool gets some of the tasks.
+  for (let done = 0; done < 2;) {
+    const number = await openTask(whoosh);
+    const task = await withWarnings(whoosh.directory, () => pullRequestReady(whoosh, number));
+    const team = await teamBecomes(whoosh, number, ['in_review'], 30_000);
+    if (team.members[0]?.agent_id !== 'abe') continue;
+    done += 1;
+    expect(await readdir(agent.workFolder)).toEqual([`${task.id}.1`]);
+  }
   await agent.stop();
 }, 240_000);
 
@@ -93,6 +100,7 @@ async function startAgentHost(agentId: string) {
     (await whoosh.rest.send('GET', `/api/v1/agents/${agentId}`)).status === 200;
   await until(isRegistered, { timeoutMs: 60_000, everyMs: 250, describe: `${agentId} is registered` });
   return {
+    workFolder: join(folder, '.local/state/whoosh'),
     stop,
     async [Symbol.asyncDispose]() {
       if (child.exitCode === null) await stop();
@@ -154,6 +162,10 @@ test('the task of a silent agent goes to an agent of the pool, and the silent on
       (await whoosh.gitea.comments(REPOSITORY, number)).some(({ body }) => body.includes(`\`${worked}\``)),
     { timeoutMs: 30_000, everyMs: 250, describe: 'a comment that names the agent that has worked' },
   );
+  // The checkout stays for further rounds, and is deleted after the merge.
+  const checkouts = () => readdir(join(whoosh.directory, 'work'));
+  expect(await checkouts()).toContain(`${taskId}.1`);
   await merge(whoosh, task.pull_request.number);
   await teamBecomes(whoosh, number, ['completed'], 60_000);
+  await expect.poll(checkouts, { timeout: 30_000 }).not.toContain(`${taskId}.1`);
 }, 400_000);

@@ -1,6 +1,7 @@
 export { AdminServer, type AdminOptions } from './admin.ts';
 export { AwakeTime } from './awake-time.ts';
 export { hasBearerToken } from './bearer-token.ts';
+export { deleteFolder } from './delete-folder.ts';
 export { ElapsedTime } from './elapsed-time.ts';
 export { readJson, sendJson, type JsonBody } from './json-http.ts';
 export { newId } from './new-id.ts';

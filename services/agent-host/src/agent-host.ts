@@ -6,7 +6,6 @@ import { type Env } from './config.ts';
 import { PollTimer } from './council/poll-timer.ts';
 import { type Activity, claimOf } from './domain/activity.ts';
 import { sendHeartbeats } from './heartbeats.ts';
-import { deleteOldFolders } from './work/delete-old-folders.ts';
 
 /** What every kind of work needs. */
 export interface HostWork {
@@ -28,7 +27,6 @@ export async function startAgentHost(ctx: ServiceContext<Env>): Promise<void> {
     AgentSession.start(ctx, { onResult: () => undefined }),
     loadWork(env),
   ]);
-  void deleteOldFolders(env.WHOOSH_WORK_DIR, { rest: session.rest, signal: stopping, log });
   const taskId = env.CHORUS_TASK_ID;
   let activity: Activity = { state: taskId === undefined ? 'idle' : 'planning' };
   let agent: Agent | undefined;

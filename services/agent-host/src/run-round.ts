@@ -38,6 +38,8 @@ export interface RoundOptions {
    * `<task>.<attempt>.<role>`.
    */
   readonly run?: string;
+  /** Gets the folder of the round before the work begins. */
+  readonly onFolder?: (path: string) => Promise<void>;
 }
 
 /** Reads the work, does it, and submits the result. A failure of the agent is a result with a reason: an exit would only start it again. */
@@ -61,11 +63,9 @@ async function workOnRound(options: RoundOptions): Promise<void> {
   }
   const place = placeOf(options, task.attempt);
   const { run } = place;
-  await using limit = new FolderLimit({
-    folder: join(env.WHOOSH_WORK_DIR, `${taskId}.${task.attempt}`, place.folder),
-    mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB,
-    log,
-  });
+  const folder = join(env.WHOOSH_WORK_DIR, `${taskId}.${task.attempt}`, place.folder);
+  await options.onFolder?.(folder);
+  await using limit = new FolderLimit({ folder, mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB, log });
   await using transcript = new Transcript({ agentId: session.agentId, rest, log });
   try {
     const folderFull = limit.full;

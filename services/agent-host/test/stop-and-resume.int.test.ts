@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { processesWith } from '@whoosh/lifecycle';
@@ -47,9 +46,6 @@ test('after kill -9, a new host ends the old agent and resumes its session', asy
     { files: { b: '2' }, says: DONE },
   ]);
   const options = { natsUrl: NO_NATS, profile, workFolder };
-  // The gateway does not know this task, but it knows the present one.
-  const deletedTask = join(workFolder, `${randomUUID()}.1`);
-  await mkdir(deletedTask);
   const run = `${gateway.task.task_id}.1.executor`;
   await using crashed = await startHost(gateway, options);
   await until(() => existsSync(join(crashed.folder, 'home/hanging')), PATIENT);
@@ -60,7 +56,6 @@ test('after kill -9, a new host ends the old agent and resumes its session', asy
   await until(() => gateway.results.length > 0, PATIENT);
   const { branch } = gateway.task;
   expect(gateway.results[0]).toMatchObject({ outcome: 'done', head: gateway.git('rev-parse', branch) });
-  expect(existsSync(deletedTask)).toBe(false);
   expect([gateway.read(branch, 'a'), gateway.read(branch, 'b')]).toEqual(['1', '2']);
   expect(host.prompts()[1]).toContain('Your process was stopped and started again.');
   expect((await processesWith('WHOOSH_RUN', run)).filter((pid) => old.includes(pid))).toEqual([]);

@@ -144,6 +144,9 @@ export const Env = z.object({
     .min(1)
     .default('~/.local/state/whoosh')
     .describe('Holds the checkouts of coding agents. It must not be inside a repository'),
+  WHOOSH_WORK_RETENTION: duration('24h').describe(
+    'The checkouts of agent processes are deleted this long after their attempt has ended',
+  ),
   WHOOSH_BUDGET_TASK: budget('5').describe('What the model calls of a task may cost'),
   WHOOSH_BUDGET_REPOSITORY: budget('100').describe('The same for a repository and month'),
   WHOOSH_BUDGET_DAY: budget('50').describe('The same for all tasks and a day'),

@@ -13,7 +13,7 @@ import {
 } from '@whoosh/config';
 import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
-import { agentProfiles, discoverySettings, Env, problems } from './config.ts';
+import { agentProfiles, discoverySettings, Env, problems, workDirectory } from './config.ts';
 import { AgentKeys } from './credentials/agent-keys.ts';
 import { DockerClient } from './docker/docker-client.ts';
 import { dockerAddress } from './docker/docker-env.ts';
@@ -79,6 +79,10 @@ await runService({
       cluster,
       runtime: runtime.runtime,
       runtimeReason: runtime.reason,
+      workFolders:
+        runtime.runtime?.kind === 'process'
+          ? { directory: workDirectory(env), keptMs: env.WHOOSH_WORK_RETENTION }
+          : undefined,
       poolSizes: env.WHOOSH_AGENT_POOL,
       kachingUrl: env.WHOOSH_KACHING_URL,
       docker,

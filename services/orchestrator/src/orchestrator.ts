@@ -38,6 +38,7 @@ import { OwnClaims } from './jobs/own-claims.ts';
 import { Presence } from './jobs/presence.ts';
 import { Reconciler } from './jobs/reconciler.ts';
 import { systemClockOffsetMs, TimeGaps } from './jobs/time-gaps.ts';
+import { WorkFolderCleaner, type WorkFolders } from './jobs/work-folder-cleaner.ts';
 import { OrchestratorMetrics } from './metrics.ts';
 import { type AgentRuntime } from './runtime/agent-runtime.ts';
 import { saveProfiles } from './save-profiles.ts';
@@ -66,6 +67,8 @@ export interface OrchestratorOptions {
   readonly runtime: AgentRuntime | undefined;
   /** Why there is no runtime, for those who want to start agents. */
   readonly runtimeReason?: string | undefined;
+  /** Undefined when agents are containers: Docker deletes their files. */
+  readonly workFolders?: WorkFolders | undefined;
   /** Makes the signing keys of agents. Undefined: agents do not sign. */
   readonly keys?: AgentKeys | undefined;
   /** Decides which claims are accepted. Undefined: all. */
@@ -266,5 +269,9 @@ function startReconciler(
   );
   resources.use(startScaling({ ...options, newId, hasLock, onDeployments: () => reconciler.wake() }));
   resources.use(startAssignments({ ...options, newId, hasLock }));
+  if (options.workFolders !== undefined) {
+    const cleaner = new WorkFolderCleaner({ ...options, ...options.workFolders });
+    resources.use(supervise('work folders', (signal) => cleaner.run(signal), { log }));
+  }
   return reconciler;
 }

@@ -6,6 +6,7 @@ import { type HostWork } from '../agent-host.ts';
 import { type RoundOptions, runRound } from '../run-round.ts';
 import { withRetry } from '../with-retry.ts';
 import { HeldAssignment } from './held-assignment.ts';
+import { LastWorkFolder } from './last-work-folder.ts';
 
 /** An agent may send 100 requests per minute. */
 const POLL_INTERVAL_MS = 2_000;
@@ -14,13 +15,14 @@ const NO_SEAT = 'This agent works for teams only. Set the label of a task on the
 /** Works on the tasks that the agent gets, one after another, until the process stops. */
 export async function takeAssignments(work: HostWork): Promise<void> {
   const { session, signal, log, report } = work;
+  const lastFolder = new LastWorkFolder(log);
   // After a restart, the agent still has the lease of its last task.
   let status: 'accepted' | 'offered' = 'accepted';
   while (!signal.aborted) {
     report({ state: 'idle' });
     const assignment = await withRetry(() => session.rest.assignment(status), signal, log);
     if (assignment !== undefined) {
-      await workOn(assignment, work).catch((cause: unknown) => {
+      await workOn(assignment, work, lastFolder).catch((cause: unknown) => {
         if (signal.aborted) throw cause;
         log.warn({ err: cause, assignment: assignment.id }, 'assignment ended without a result');
       });
@@ -30,7 +32,11 @@ export async function takeAssignments(work: HostWork): Promise<void> {
   }
 }
 
-async function workOn(assignment: assignments.AssignmentView, work: HostWork): Promise<void> {
+async function workOn(
+  assignment: assignments.AssignmentView,
+  work: HostWork,
+  lastFolder: LastWorkFolder,
+): Promise<void> {
   const { env, session, signal, log, report } = work;
   const { id, task_id: taskId, seat, epoch } = assignment;
   if (seat == null) {
@@ -54,6 +60,7 @@ async function workOn(assignment: assignments.AssignmentView, work: HostWork): P
     log,
     // Another agent may continue this task in the same work folder, and must not end the programs of this one.
     run: session.agentId,
+    onFolder: (path) => lastFolder.replaceWith(path),
   };
   await withRemoteTrace(held.traceparent, () => runRound(round));
   const summary = 'Its result belongs to the task.';

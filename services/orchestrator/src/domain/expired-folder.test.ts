@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { attemptOf, isExpired } from './expired-folder.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
+const NOW = Date.UTC(2026, 0, 1);
 
 test.each([
   ['a completed task', 'completed', 1, DAY_MS + 1, true],
@@ -9,7 +10,12 @@ test.each([
   ['an earlier attempt', 'in_progress', 2, DAY_MS + 1, true],
   ['a task in review', 'in_review', 1, 30 * DAY_MS, false],
 ] as const)('%s', (_, status, attempt, ageMs, expected) => {
-  expect(isExpired(1, { status, attempt }, ageMs)).toBe(expected);
+  const task = { status, attempt, updatedAt: NOW - ageMs };
+  expect(isExpired(1, task, NOW - DAY_MS)).toBe(expected);
+});
+
+test('the folder of an unknown task is expired', () => {
+  expect(isExpired(1, undefined, NOW)).toBe(true);
 });
 
 test('only folders of attempts have a task', () => {

@@ -1,7 +1,6 @@
 import { type tasks } from '@whoosh/contracts';
+import { type Instant } from '@whoosh/stdx';
 
-/** The files of an ended attempt are kept this long, so that an operator can look at them. */
-const KEPT_MS = 24 * 60 * 60_000;
 const FOLDER = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\.(\d+)$/;
 
 /** Task and attempt in the name of a folder. Undefined for folders of other programs. */
@@ -13,13 +12,15 @@ export function attemptOf(name: string): { readonly taskId: string; readonly att
 /**
  * Whether the files of an attempt can be deleted. A task in review can get another round.
  *
- * @param unchangedMs time since the last change of the task
+ * @param task undefined when the task does not exist, for example after a restore
+ * @param keptSince the files stay when the task has changed since
  */
 export function isExpired(
   attempt: number,
-  task: Pick<tasks.TaskView, 'status' | 'attempt'>,
-  unchangedMs: number,
+  task: (Pick<tasks.TaskView, 'status' | 'attempt'> & { readonly updatedAt: Instant }) | undefined,
+  keptSince: Instant,
 ): boolean {
+  if (task === undefined) return true;
   const hasEnded = task.attempt > attempt || task.status === 'completed' || task.status === 'cancelled';
-  return hasEnded && unchangedMs > KEPT_MS;
+  return hasEnded && task.updatedAt < keptSince;
 }
