@@ -26,8 +26,12 @@ test.each<[string, Series, boolean]>([
   ['a socket that leaks each minute is found', series('handles', (minute) => 40 + minute), false],
   ['a large process can vary more', series('rss_mb', (minute) => 1_000 + minute * 2), true],
   ['a growing backlog is not flat', series('backlog', (minute) => minute * 10), false],
-  ['stored results can grow with the work', series('database_mb', (minute) => 50 + minute * 5), true],
-  ['a table that nobody cleans is found', series('database_mb', (minute) => 50 + minute * 12), false],
+  ['records can grow with the work', series('records_mb', (minute) => minute * 0.05), true],
+  ['records that grow faster than the work are found', series('records_mb', (minute) => minute * 0.2), false],
+  ['a table that is cleaned is flat', series('rows', (minute) => 500 + (minute % 3) * 100), true],
+  ['a table that is never cleaned is found', series('rows', (minute) => minute * 5), false],
+  ['a stream without an age limit is found', series('stream_mb', (minute) => minute * 0.1), false],
+  ['checkouts that are never deleted are found', series('checkouts', (minute) => minute * 4), false],
 ])('%s', (_name, given, isFlat) => {
   expect(trendOf(given).isFlat).toBe(isFlat);
 });

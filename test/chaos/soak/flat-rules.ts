@@ -18,17 +18,26 @@ const GROWTH_LIMITS = {
   connections: { share: 0.1, min: 5 },
   /** Messages that wait in the tables of services. */
   backlog: { share: 0, min: 200 },
+  // The following values vary with the speed of the work. When nothing is deleted, they grow by more than their median.
+  rows: { share: 0.5, min: 100 },
+  table_mb: { share: 0.5, min: 2 },
+  /** PostgreSQL writes its log in files of 16 MB. */
+  wal_mb: { share: 0.5, min: 64 },
+  stream_mb: { share: 0.5, min: 1 },
+  /** One folder of the run. NATS frees its files in blocks of 8 MB. */
+  disk_mb: { share: 0.5, min: 24 },
+  /** Work folders of agents. Their size would grow with the repository. */
+  checkouts: { share: 0.5, min: 10 },
+  /** A table of `record-tables.ts`. It can also grow by {@link RECORDS_MB_PER_MINUTE_MAX}. */
+  records_mb: { share: 0.2, min: 1 },
 } as const;
-export type FlatKind = keyof typeof GROWTH_LIMITS;
-
-/** Results and events of the work stay stored. So these values grow, but not faster than this, in MB per minute. */
-const STORAGE_LIMITS = { database_mb: 10, stream_mb: 20, disk_mb: 60 } as const;
-export type StoredKind = keyof typeof STORAGE_LIMITS;
+/** The soak creates about 25 tasks per minute. */
+const RECORDS_MB_PER_MINUTE_MAX = 0.1;
 
 export interface Series {
-  /** The process, stream or database. */
+  /** The process, stream, table or folder. */
   readonly owner: string;
-  readonly kind: FlatKind | StoredKind;
+  readonly kind: keyof typeof GROWTH_LIMITS;
   readonly samples: readonly Sample[];
 }
 
@@ -55,10 +64,9 @@ export function trendOf(series: Series): Trend {
   const durationMs = last - (warm[0]?.atMs ?? 0);
   const median = medianOf(warm.map(({ value }) => value));
   const growth = slopeOf(warm) * durationMs;
-  const limit =
-    kind in STORAGE_LIMITS
-      ? (STORAGE_LIMITS[kind as StoredKind] * durationMs) / MS_PER_MINUTE
-      : Math.max(GROWTH_LIMITS[kind as FlatKind].min, GROWTH_LIMITS[kind as FlatKind].share * median);
+  const { min, share } = GROWTH_LIMITS[kind];
+  const byWork = kind === 'records_mb' ? (RECORDS_MB_PER_MINUTE_MAX * durationMs) / MS_PER_MINUTE : 0;
+  const limit = Math.max(min, share * median, byWork);
   return { series, median, growth, limit, isFlat: growth <= limit };
 }
 

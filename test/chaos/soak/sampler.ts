@@ -1,13 +1,17 @@
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { type Series } from './flat-rules.ts';
+import { RECORD_TABLES } from './record-tables.ts';
 
 const run = promisify(execFile);
 const KIB_PER_MIB = 1_024;
 const BYTES_PER_MIB = 1_024 * 1_024;
 const REQUEST_TIMEOUT_MS = 10_000;
+/** The sample Gitea server is not a part of WHOOSH. PostgreSQL and the checkouts have series of their own. */
+const UNMEASURED_FOLDER = /^(gitea|postgres|work)/;
 const SERVICES = ['monitor', 'council', 'composer', 'orchestrator'];
 const BACKLOG = SERVICES.flatMap((service) => [
   `(select count(*) from ${service}_inbox where done_at is null)`,
@@ -35,7 +39,7 @@ export class Sampler {
 
   /** Adds one sample to each series. A process that restarts is missing in this one. */
   async sample(): Promise<void> {
-    await Promise.all([this.#processes(), this.#database(), this.#streams(), this.#disk()]);
+    await Promise.all([this.#processes(), this.#database(), this.#tables(), this.#streams(), this.#disk()]);
   }
 
   #add(owner: string, kind: Series['kind'], value: number): void {
@@ -65,14 +69,32 @@ export class Sampler {
   }
 
   async #database(): Promise<void> {
-    const { rows } = await this.#whoosh.database.query<{ connections: number; mb: number; backlog: number }>(
+    const { rows } = await this.#whoosh.database.query<{ connections: number; wal: number; backlog: number }>(
       `select (select count(*)::int from pg_stat_activity where datname = current_database()) as connections,
-        (pg_database_size(current_database()) / ${BYTES_PER_MIB})::int as mb, (${BACKLOG})::int as backlog`,
+        (select sum(size)::float from pg_ls_waldir()) as wal, (${BACKLOG})::int as backlog`,
     );
-    const [{ connections, mb, backlog } = { connections: 0, mb: 0, backlog: 0 }] = rows;
-    this.#add('postgres', 'connections', connections);
-    this.#add('postgres', 'database_mb', mb);
-    this.#add('services', 'backlog', backlog);
+    for (const { connections, wal, backlog } of rows) {
+      this.#add('postgres', 'connections', connections);
+      this.#add('postgres', 'wal_mb', wal / BYTES_PER_MIB);
+      this.#add('services', 'backlog', backlog);
+    }
+  }
+
+  /** The size includes indexes and dead rows, so it also grows when vacuum does not keep up. */
+  async #tables(): Promise<void> {
+    const { database } = this.#whoosh;
+    const { rows: tables } = await database.query<{ name: string; bytes: number }>(
+      'select relname as name, pg_total_relation_size(relid)::float as bytes from pg_stat_user_tables',
+    );
+    for (const { name, bytes } of tables)
+      this.#add(name, RECORD_TABLES.has(name) ? 'records_mb' : 'table_mb', bytes / BYTES_PER_MIB);
+    const { rows: counts } = await database.query<{ name: string; count: number }>(
+      tables
+        .filter(({ name }) => !RECORD_TABLES.has(name))
+        .map(({ name }) => `select '${name}' as name, count(*)::int from "${name}"`)
+        .join(' union all '),
+    );
+    for (const { name, count } of counts) this.#add(name, 'rows', count);
   }
 
   async #streams(): Promise<void> {
@@ -82,10 +104,16 @@ export class Sampler {
   }
 
   async #disk(): Promise<void> {
-    // A file can disappear meanwhile. Then the program prints the sum, and fails.
-    const { stdout } = await run('du', ['-sm', this.#whoosh.directory]).catch(
+    const cwd = this.#whoosh.directory;
+    this.#add('agents', 'checkouts', readdirSync(join(cwd, 'work')).length);
+    const names = readdirSync(cwd, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && !UNMEASURED_FOLDER.test(entry.name))
+      .map(({ name }) => name);
+    // A file can disappear meanwhile. Then the program prints the sums, and fails.
+    const { stdout } = await run('du', ['-sk', ...names], { cwd }).catch(
       (failure: { stdout: string }) => failure,
     );
-    this.#add('run', 'disk_mb', Number.parseInt(stdout, 10));
+    for (const [, kib, name = ''] of stdout.matchAll(/^(\d+)\t(.+)$/gm))
+      this.#add(name, 'disk_mb', Number(kib) / KIB_PER_MIB);
   }
 }

@@ -5,12 +5,15 @@ import { addRepository } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { ConstantWork } from '../suite/constant-work.ts';
 import { startLoad } from '../suite/start-load.ts';
-import { type Trend, trendOf } from './flat-rules.ts';
+import { type Series, type Trend, trendOf } from './flat-rules.ts';
 import { Sampler } from './sampler.ts';
+import { retentionSettings, shortenStreams } from './short-retention.ts';
 
 const MINUTES = Number(process.env['MINUTES'] ?? 60);
 const AGENTS = Number(process.env['AGENTS'] ?? 10_000);
 const MS_PER_MINUTE = 60_000;
+/** A twelfth of the run, so that it ends early in the warm-up. */
+const RETENTION_S = Math.ceil(MINUTES * 5);
 const SAMPLES = 240;
 const SAMPLE_MS_MIN = 2_000;
 const SEED = 1;
@@ -21,12 +24,15 @@ const ONLINE_SHARE_MIN = 0.5;
 
 export const soak: Row = {
   name: 'S1',
-  what: 'constant work (tasks until their merge, requests, webhooks) beside simulated agents that send a StatusClaim on every beat at 30 BPM: growth after the warm-up of memory, heap and handles of each process, of connections, waiting messages, streams, database and disk',
+  what: 'constant work (tasks until their merge, requests, webhooks) beside simulated agents that send a StatusClaim on every beat at 30 BPM: growth after the warm-up of memory, heap and handles of each process, of connections, waiting messages, each stream, table and folder, with a retention of a twelfth of the run',
   aim: 'everything stays within the limits of test/chaos/soak/flat-rules.ts',
   baseline: 'the length of the run',
   isTest: true,
   async measure() {
-    await using whoosh = await startWhoosh({ env: { DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30' } });
+    await using whoosh = await startWhoosh({
+      env: { DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30', ...retentionSettings(RETENTION_S) },
+    });
+    await shortenStreams(whoosh, RETENTION_S);
     await addRepository(whoosh);
     await using _fleet = await startFleet(whoosh, AGENTS, AGENTS * ONLINE_SHARE_MIN);
     const load = await startLoad(whoosh, { pauseMs: LOAD_PAUSE_MS });
@@ -44,7 +50,7 @@ export const soak: Row = {
     const growing = trends.filter(({ isFlat }) => !isFlat);
     const restarts = sampler.restarted.map((name) => `${name} restarted`);
     const violations = [...growing.map((trend) => lineOf(trend)), ...restarts];
-    for (const trend of trends) console.log(`     ${lineOf(trend)}`);
+    for (const trend of trends.filter(({ growth }) => growth !== 0)) console.log(`     ${lineOf(trend)}`);
     return {
       figures: {
         series: trends.length,
@@ -55,6 +61,10 @@ export const soak: Row = {
         failed_requests: load.failures.length,
         ...largest(trends, 'rss_mb'),
         ...largest(trends, 'heap_mb'),
+        ...largest(trends, 'table_mb'),
+        ...largest(trends, 'stream_mb'),
+        ...largest(trends, 'disk_mb'),
+        records_mb_grew: recordsGrowth(trends).toFixed(1),
       },
       baseline: { minutes: MINUTES, agents: AGENTS },
       met: violations.length === 0 && load.failures.length === 0,
@@ -68,8 +78,12 @@ function lineOf({ series: { owner, kind }, median, growth, limit, isFlat }: Tren
   return `${owner} ${kind} ${numbers[0]}, grew by ${numbers[1]} of ${numbers[2]}${isFlat ? '' : ', not flat'}`;
 }
 
-/** The process that grew most. */
-function largest(trends: readonly Trend[], kind: 'rss_mb' | 'heap_mb'): Figures {
+function recordsGrowth(trends: readonly Trend[]): number {
+  return trends.reduce((sum, { series, growth }) => sum + (series.kind === 'records_mb' ? growth : 0), 0);
+}
+
+/** The series of this kind that grew most. */
+function largest(trends: readonly Trend[], kind: Series['kind']): Figures {
   const [most] = trends.filter(({ series }) => series.kind === kind).toSorted((a, b) => b.growth - a.growth);
   if (most === undefined) return {};
   return { [`${kind}_grew_most`]: `${most.series.owner} ${most.growth.toFixed(1)}` };
