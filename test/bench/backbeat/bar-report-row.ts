@@ -14,7 +14,7 @@ const KILLS = 50;
 const SEED = 20_240_607;
 const DELAY_P99_MAX_MS = 100;
 
-async function delaysAtTenThousand(): Promise<{ delays: number[]; audit: Audit }> {
+async function delaysAtTenThousand(): Promise<{ delays: number[]; closingMs: number; audit: Audit }> {
   await using stage = await ReportStage.open({
     tempoBpm: TEMPO_BPM,
     barLength: BAR_LENGTH,
@@ -31,7 +31,10 @@ async function delaysAtTenThousand(): Promise<{ delays: number[]; audit: Audit }
   });
   const delays = stage.delays().slice(WARM_UP_WINDOWS, wanted);
   await stage.settle();
-  return { delays, audit: await stage.audit() };
+  const metrics = await reverb.metrics();
+  const closing = (part: string) =>
+    metrics.get(`backbeat_reverb_window_processing_seconds_${part}`) ?? Number.NaN;
+  return { delays, closingMs: (1_000 * closing('sum')) / closing('count'), audit: await stage.audit() };
 }
 
 /** The reason why a run is invalid. Undefined when every window has exactly one correct report. */
@@ -43,11 +46,11 @@ function fault(what: string, audit: Audit): string | undefined {
 
 export const barReports: Row = {
   name: 'B8',
-  what: `end of the grace → BarReport heard, ${AGENTS} agents at ${TEMPO_BPM} BPM; reports against an offline recomputation with late, doubled, forged, broken, early and reordered claims; ${KILLS} × SIGKILL in mid-window, half with one replica, half with two`,
+  what: `end of the grace → BarReport received, ${AGENTS} agents at ${TEMPO_BPM} BPM; reports against an offline recomputation with late, doubled, forged, broken, early and reordered claims; ${KILLS} × SIGKILL in mid-window, half with one replica, half with two`,
   aim: `p99 ≤ ${DELAY_P99_MAX_MS} ms; all reports equal; none lost, none doubled`,
   baseline: 'naive recomputation from the stream',
   async measure() {
-    const { delays, audit } = await delaysAtTenThousand();
+    const { delays, closingMs, audit } = await delaysAtTenThousand();
     const kills = scaled(KILLS);
     const one = await killReverb(Math.ceil(kills / 2), 1, SEED + 1);
     const two = await killReverb(Math.floor(kills / 2), 2, SEED + 2);
@@ -65,6 +68,7 @@ export const barReports: Row = {
         p95_ms: percentile(delays, 0.95),
         p99_ms: p99,
         max_ms: percentile(delays, 1),
+        closing_mean_ms: Number(closingMs.toFixed(1)),
         kills,
         windows: audit.windows + one.windows + two.windows,
         claims: audit.claims + one.claims + two.claims,
