@@ -1,10 +1,10 @@
 import { createServer, type Server } from 'node:http';
-import { type AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { LLMock } from '@copilotkit/aimock';
 import { RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
 import { CallError, type RequestOf, usage } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
 import { runGateway, type RunningGateway, token } from './running-gateway.ts';
 
@@ -262,6 +262,18 @@ describe('with a provider that answers when the test wants', () => {
     silence = () => provider.closeAllConnections();
     const answer = await start();
     silence = undefined;
+    expect([answer.status, answer.headers.get(RELAY_ERROR_HEADER)]).toEqual([502, 'bad_gateway']);
+    expect(await settlement()).toEqual(wholeRequest);
+  });
+
+  test('returns 502 when the provider stays silent, because the host repeats a call after a closed connection', async () => {
+    using timeouts = vi.spyOn(Socket.prototype, 'setTimeout');
+    // Lets the limit of several minutes expire that would end first.
+    silence = () => {
+      const limits = timeouts.mock.calls.map(([ms]) => (ms > 60_000 ? ms : Infinity));
+      (timeouts.mock.contexts[limits.indexOf(Math.min(...limits))] as Socket).setTimeout(1);
+    };
+    const answer = await start().finally(() => (silence = undefined));
     expect([answer.status, answer.headers.get(RELAY_ERROR_HEADER)]).toEqual([502, 'bad_gateway']);
     expect(await settlement()).toEqual(wholeRequest);
   });

@@ -7,6 +7,8 @@ import { CallError } from '@whoosh/contracts';
 
 /** Ends a relayed request when no byte moved for this time. Models think for minutes before they answer. */
 const RELAY_IDLE_MS = 10 * 60_000;
+/** Longer, so that the client gets the error. After a closed connection, it would repeat a model call that costs money. */
+const CLIENT_IDLE_MS = RELAY_IDLE_MS + 60_000;
 /** The maximum duration of a relayed request. */
 export const RELAY_TOTAL_MS = 60 * 60_000;
 
@@ -77,7 +79,7 @@ const CLOSE_LISTENERS_MAX = 20;
 
 /** Aborts when the client disconnects, the process stops, or the request takes too long. */
 export function relaySignal(request: Request, response: Response, ending: AbortSignal): AbortSignal {
-  request.socket.setTimeout(RELAY_IDLE_MS);
+  request.socket.setTimeout(CLIENT_IDLE_MS);
   const closed = new AbortController();
   // Piping the body adds seven listeners. With those for metrics, logs and traces, Node would report a leak.
   response.setMaxListeners(CLOSE_LISTENERS_MAX);
