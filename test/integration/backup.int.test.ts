@@ -1,4 +1,5 @@
 /** Each part of a backup against a real PostgreSQL and a real nats-server. `test/e2e/backup.e2e.test.ts` has the whole. */
+import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -172,6 +173,22 @@ test('publishes the events again that one of their consumers has not stored', as
   // The monitor has it, and must remember that for another day.
   const ids = await sql.query(`select from monitor_inbox where done_at > now() - interval '1 minute'`);
   expect(ids.rowCount).toBe(2);
+});
+
+test('publishes missed events again when WHOOSH was stopped days before the backup', async () => {
+  const all = { 'monitor-milestones': 'monitor', 'orchestrator-owners': 'orchestrator' };
+  const [forgotten, known, missed] = [randomUUID(), randomUUID(), randomUUID()];
+  await addEvent(forgotten, {});
+  await sql.query(`update council_outbox set published_at = now() - interval '2 days'`);
+  await addEvent(known, all);
+  await addEvent(missed, { 'monitor-milestones': 'monitor' });
+  await sql.query(`update council_outbox set published_at = published_at - interval '3 days'`);
+  for (const service of Object.values(all))
+    await sql.query(`update ${service}_inbox set done_at = done_at - interval '3 days'`);
+  await save();
+  await restore();
+  const { rows } = await sql.query('select id from council_outbox where published_at is null');
+  expect(rows).toEqual([{ id: missed }]);
 });
 
 test('refuses existing data without FORCE, and a service that runs', async () => {

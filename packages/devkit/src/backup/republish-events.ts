@@ -19,11 +19,17 @@ export function republishEventsSql(createdAt: string): string {
        )`,
   );
   const since = `timestamptz '${createdAt}' - interval '${MISSED_HOURS_MAX} hours'`;
+  // A stopped service deletes no ids: it has all since its oldest one. An event can be handled shortly before it is marked as published.
+  const isRemembered = consumers.map(
+    ({ service, filters }) =>
+      `(subject !~ '${patternOf(filters)}' or
+        published_at > least(${since}, (select min(done_at) + interval '1 minute' from ${service}_inbox)))`,
+  );
   return [
     ...OUTBOXES.map(
       (service) =>
         `update ${service}_outbox as event set published_at = null
-         where published_at > ${since} and (${isMissed.map((condition) => `(${condition})`).join(' or ')});`,
+         where ${isRemembered.join(' and ')} and (${isMissed.map((condition) => `(${condition})`).join(' or ')});`,
     ),
     // The services delete these ids 24 hours after this time.
     ...OUTBOXES.map((service) => `update ${service}_inbox set done_at = now() where done_at is not null;`),
