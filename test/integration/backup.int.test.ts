@@ -12,6 +12,7 @@ import {
   localPostgresClient,
   newestMigration,
   openBackup,
+  openDataDirectory,
   restoreBackup,
   type RestoreOptions,
 } from '@whoosh/devkit';
@@ -114,6 +115,26 @@ test('brings back the dead letters of a cluster on a single NATS server', async 
   await restoreBackup(installation, { ...manifest, streams: Object.fromEntries(replicated) }, options);
   const jsm = await jetstreamManager(installation.nats);
   expect((await jsm.streams.info('WHOOSH_DEAD')).state.messages).toBe(1);
+});
+
+test('restores a backup only into the data of its own Gitea server', async () => {
+  const open = (state: string, hasSample: boolean) => {
+    const external = { nats: undefined, database: false, gitea: undefined };
+    return openDataDirectory({ directory: join(directory, state), hasSample, external }, print);
+  };
+  const sample = await open('old', true);
+  installation = { ...installation, dataDirectory: await open('old', false) };
+  await save();
+  await addRepository();
+  installation = { ...installation, dataDirectory: sample };
+  await expect(restore({ force: true })).rejects.toThrow('the last run used the sample Gitea server');
+  expect(await repositories()).toBe(1);
+
+  // On a new machine, a run with the sample must not take the restored data.
+  installation = { ...installation, dataDirectory: join(directory, 'new') };
+  await restore({ force: true });
+  expect(await open('new', true)).not.toBe(installation.dataDirectory);
+  expect(await open('new', false)).toBe(installation.dataDirectory);
 });
 
 const startSample = (dataDirectory: string): Promise<FakeGitea> =>

@@ -1,4 +1,5 @@
 import { STREAMS } from '@whoosh/contracts';
+import { readGiteaServer } from '../dev/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { NewBackupFolder } from './backup-folder.ts';
 import { type Installation } from './installation.ts';
@@ -79,6 +80,7 @@ export async function createBackup(
     whoosh: version,
     schema,
     installation,
+    gitea_server: dataDirectory === undefined ? undefined : await readGiteaServer(dataDirectory),
     secret_key: hasConnection && secretKey !== undefined ? keyFingerprint(secretKey) : null,
     files: folder.files,
     streams,

@@ -22,6 +22,8 @@ export interface Manifest {
   /** The newest migration of the database. */
   readonly schema: number;
   readonly installation: string;
+  /** The Gitea server that the data belongs to. Only in a backup of `make run-dev`. */
+  readonly gitea_server?: string | undefined;
   /** Identifies the key that encrypts the connection to Gitea, without revealing it. Null when there is no connection. */
   readonly secret_key: string | null;
   readonly files: Readonly<Record<string, BackupFile>>;

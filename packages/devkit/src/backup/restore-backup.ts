@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { STREAMS } from '@whoosh/contracts';
+import { readGiteaServer, writeGiteaServer } from '../dev/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { checkFiles } from './backup-folder.ts';
 import { type Installation } from './installation.ts';
@@ -51,9 +52,12 @@ export async function restoreBackup(
 ): Promise<void> {
   const { path, force, print } = options;
   await requireNoServices(postgres);
+  if (dataDirectory !== undefined) await requireSameGitea(dataDirectory, manifest);
   if (!force && (await hasData(postgres)))
     throw new Error('This installation has data. FORCE=true deletes it and restores the backup.');
   await withProgress('restoring the database', () => restoreDatabase(postgres, manifest, options), { print });
+  if (dataDirectory !== undefined && manifest.gitea_server !== undefined)
+    await writeGiteaServer(dataDirectory, manifest.gitea_server);
   if (dataDirectory !== undefined && manifest.files[SAMPLE_GITEA_FILE] !== undefined) {
     await withProgress(
       'restoring the sample Gitea server',
@@ -79,6 +83,15 @@ export async function restoreBackup(
       '  ! The connection to Gitea is encrypted with another key. Restore the old WHOOSH_SECRET_KEY (the file `secret_key`), or connect Gitea again on the page.',
     );
   }
+}
+
+/** The backup would replace the data of another Gitea server, and no run with its own server would find it. */
+async function requireSameGitea(dataDirectory: string, { gitea_server: saved }: Manifest): Promise<void> {
+  const present = await readGiteaServer(dataDirectory);
+  if (saved === undefined || present === undefined || saved === present) return;
+  throw new Error(
+    `This backup has the data of ${saved}, but the last run used ${present}. Run \`make run-dev\` with the server of the backup first, or set DEV_DIRECTORY to a new folder.`,
+  );
 }
 
 const SERVICES = ['monitor', 'council', 'composer', 'orchestrator', 'reverb'];

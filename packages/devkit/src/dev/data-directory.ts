@@ -13,6 +13,8 @@ const OF_PAGE = 'the Gitea server that was connected on the page';
 const OTHER_SERVERS = 'servers';
 /** In the state directory. Has the path of the data folder that the last run used. */
 const LAST_FILE = 'last-data';
+/** In each data folder. Names its Gitea server. */
+const SERVER_FILE = 'gitea.server';
 
 type Chosen = Pick<DevSettings, 'directory' | 'external' | 'hasSample'>;
 
@@ -30,13 +32,11 @@ export async function lastDataDirectory(directory: string): Promise<string> {
 
 async function chooseDataDirectory(settings: Chosen, print: PrintLine): Promise<string> {
   const { directory, external, hasSample } = settings;
-  const ownerFile = join(directory, 'gitea.server');
   const wanted = hasSample ? SAMPLE : (external.gitea?.replace(/\/+$/, '') ?? OF_PAGE);
-  const first = (await readFile(ownerFile, 'utf8').catch(() => '')).trim();
+  const first = await readGiteaServer(directory);
   if (first === wanted) return directory;
-  if (first === '') {
-    await mkdir(directory, { recursive: true });
-    await writeFile(ownerFile, `${wanted}\n`);
+  if (first === undefined) {
+    await writeGiteaServer(directory, wanted);
     return directory;
   }
   if (external.database) {
@@ -45,11 +45,23 @@ async function chooseDataDirectory(settings: Chosen, print: PrintLine): Promise<
     );
   }
   print(`This run has its own data. The data of ${first} stays until \`make reset\`.`);
-  return join(
+  const data = join(
     directory,
     OTHER_SERVERS,
     hasSample ? 'sample' : external.gitea === undefined ? 'page' : encodeURIComponent(wanted),
   );
+  await writeGiteaServer(data, wanted);
+  return data;
+}
+
+/** The Gitea server that a data folder belongs to. Undefined before the first run. */
+export async function readGiteaServer(dataDirectory: string): Promise<string | undefined> {
+  return (await readFile(join(dataDirectory, SERVER_FILE), 'utf8').catch(() => '')).trim() || undefined;
+}
+
+export async function writeGiteaServer(dataDirectory: string, server: string): Promise<void> {
+  await mkdir(dataDirectory, { recursive: true });
+  await writeFile(join(dataDirectory, SERVER_FILE), `${server}\n`);
 }
 
 /** All data folders of a state directory. */
