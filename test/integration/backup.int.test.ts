@@ -255,6 +255,14 @@ test.each([
   expect(await repositories()).toBe(0);
 });
 
+test('a restore that fails after the database reports that it is incomplete', async () => {
+  await save();
+  await addRepository();
+  await installation.nats.close();
+  await expect(restore({ force: true })).rejects.toThrow('again with FORCE=true');
+  expect(await repositories()).toBe(0);
+});
+
 test('Ctrl-C during a restore leaves the database as it was', async () => {
   await save();
   await addRepository();

@@ -46,16 +46,38 @@ export async function openBackup({ path, newestSchema, print }: RestoreOptions):
 
 /** Replaces the data of an installation whose services do not run. They apply newer migrations when they start. */
 export async function restoreBackup(
-  { postgres, nats, secretKey, dataDirectory }: Installation,
+  installation: Installation,
   manifest: Manifest,
   options: RestoreOptions,
 ): Promise<void> {
-  const { path, force, print } = options;
+  const { postgres, secretKey, dataDirectory } = installation;
+  const { force, print } = options;
   await requireNoServices(postgres);
   if (dataDirectory !== undefined) await requireSameGitea(dataDirectory, manifest);
   if (!force && (await hasData(postgres)))
     throw new Error('This installation has data. FORCE=true deletes it and restores the backup.');
   await withProgress('restoring the database', () => restoreDatabase(postgres, manifest, options), { print });
+  await restoreOtherData(installation, manifest, options).catch((cause: unknown) => {
+    throw new Error(
+      'The database is replaced, but the restore is incomplete. Run `make restore` again with FORCE=true',
+      { cause },
+    );
+  });
+  const isOtherKey =
+    manifest.secret_key !== null &&
+    (secretKey === undefined || keyFingerprint(secretKey) !== manifest.secret_key);
+  if (isOtherKey) {
+    print(
+      '  ! The connection to Gitea is encrypted with another key. Restore the old WHOOSH_SECRET_KEY (the file `secret_key`), or connect Gitea again on the page.',
+    );
+  }
+}
+
+async function restoreOtherData(
+  { nats, dataDirectory }: Installation,
+  manifest: Manifest,
+  { path, print }: RestoreOptions,
+): Promise<void> {
   if (dataDirectory !== undefined && manifest.gitea_server !== undefined)
     await writeGiteaServer(dataDirectory, manifest.gitea_server);
   if (dataDirectory !== undefined && manifest.files[SAMPLE_GITEA_FILE] !== undefined) {
@@ -74,14 +96,6 @@ export async function restoreBackup(
     await withProgress(`restoring the stream ${name}`, () => restoreStream(nats, description, parts), {
       print,
     });
-  }
-  const isOtherKey =
-    manifest.secret_key !== null &&
-    (secretKey === undefined || keyFingerprint(secretKey) !== manifest.secret_key);
-  if (isOtherKey) {
-    print(
-      '  ! The connection to Gitea is encrypted with another key. Restore the old WHOOSH_SECRET_KEY (the file `secret_key`), or connect Gitea again on the page.',
-    );
   }
 }
 
