@@ -157,3 +157,22 @@ test('a new reader waits for messages that the former one received and did not s
   await until(() => handled.length === 2);
   expect(handled).toMatchObject([{ title: 'older' }, { title: 'newer' }]);
 });
+
+test('a process continues when NATS loses the consumer while a message is stored', async () => {
+  const [id = ''] = ENTITIES;
+  const { bus, db } = environment;
+  const child = await start();
+  await db.transaction().execute(async (trx) => {
+    await sql`lock table composer_inbox in share mode`.execute(trx);
+    await environment.publish(id, 'x');
+    const waiting = sql`select from pg_stat_activity where datname = current_database()
+      and wait_event_type = 'Lock' and query like '%insert into%'`;
+    await until(async () => (await waiting.execute(db)).rows.length > 0);
+    await bus.jsm.consumers.delete(TASKS.stream, TASKS.name);
+    // The reader notices the loss while it still waits for the database.
+    await sql`select pg_sleep(1)`.execute(trx);
+  });
+  await environment.publish(id, 'y');
+  await until(async () => child.exitCode !== null || (await effects()).length === 2, { timeoutMs: 60_000 });
+  expect(child.exitCode).toBeNull();
+});

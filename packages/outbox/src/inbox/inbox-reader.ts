@@ -122,6 +122,8 @@ export class InboxReader {
       isEnded = true;
       this.#arrived.wake();
     });
+    // Awaited below. Until then, its error would count as unhandled and end the process.
+    receiving.catch(() => undefined);
     try {
       if (signal.aborted) stop();
       while (!isEnded || this.#received.length > 0) {
