@@ -103,6 +103,13 @@ describe('a role without the right', () => {
     }
   });
 
+  test('a user may only read, and let a text be analyzed', () => {
+    const others = ROUTES.filter(
+      ({ method, who }) => method !== 'get' && ACCESS[who].roles.some((role) => role === 'user'),
+    );
+    expect(others.map(({ operation }) => operation)).toEqual(['analyzeTask']);
+  });
+
   test.each(['/api/v1/events', '/api/v1/agents/a/transcript'])('%s opens no stream', async (path) => {
     expect((await run.fetch(path)).status).toBe(401);
     expect((await run.fetch(path, { headers: { Cookie: `token=${bearers.get('admin')}` } })).status).toBe(
