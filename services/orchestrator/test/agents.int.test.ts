@@ -162,7 +162,10 @@ test(
   'agents keep running without the orchestrator, and the next one adopts them',
   { timeout: TIMEOUT_MS },
   async () => {
-    const { resources, orchestrator, council, all, allAre } = await open();
+    // No agent gets its seat, so the council cannot complete before the test has seen all agents.
+    const { resources, orchestrator, council, all, allAre } = await open({
+      refusals: Number.MAX_SAFE_INTEGER,
+    });
     await using _all = resources;
     await allAre('healthy');
     const before = await orchestrator.runningAgents();
