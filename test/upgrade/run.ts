@@ -1,7 +1,7 @@
 /**
  * `make test-upgrade`: deploys an older version of WHOOSH as docs/DEPLOY.md says, and updates it to the last commit of this folder. Requests,
- * StatusClaims and tasks continue meanwhile, and nothing is lost or done twice. `FROM=` names the older commit, `DOCKER_HOST` an engine that
- * runs already.
+ * StatusClaims and tasks continue meanwhile, and nothing is lost or done twice. Then it returns to the older version and its backup, as
+ * docs/OPERATIONS.md says. `FROM=` names the older commit, `DOCKER_HOST` an engine that runs already.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { dockerProgram, freePort, repositoryRoot } from '@whoosh/devkit';
-import { addRepository } from '../main-workflow/main-workflow.ts';
+import { until } from '@whoosh/testkit';
+import { addRepository, openTask, pullRequestReady } from '../main-workflow/main-workflow.ts';
 import { baseImages } from '../swarm/base-images.ts';
 import { deployedStack } from '../swarm/deployed-stack.ts';
 import { startEngine } from '../swarm/engine.ts';
@@ -20,6 +21,7 @@ import { underLoad } from '../swarm/under-load.ts';
 /** Every version since this one can be updated. */
 const FIRST_SUPPORTED = '9d4e5a184b';
 const STACK = 'whoosh-upgrade';
+const RETURN_TIMEOUT_MS = 400_000;
 
 const print = (line: string) => console.log(line);
 
@@ -52,6 +54,8 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   const connect = async () => await deployedStack({ STACK }, join(folder, 'deploy', 'secrets'));
   await using stack = await connect();
   await addRepository(stack);
+  const backup = join(directory, 'backup');
+  await make('backup', `TO=${backup}`);
 
   print(`updating to ${newer}`);
   await git('-C', folder, 'checkout', '--quiet', newer);
@@ -61,6 +65,17 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     return resources.use(await connect());
   });
   print('The stack has been updated. Nothing accepted is lost, and nothing was done twice.');
+
+  print(`returning to ${older}`);
+  await git('-C', folder, 'checkout', '--quiet', older);
+  await make('docker', 'stack-deploy');
+  await make('restore', 'FORCE=true', `FROM=${backup}`);
+  await using restored = await until(connect, {
+    timeoutMs: RETURN_TIMEOUT_MS,
+    describe: 'the stack answers',
+  });
+  await pullRequestReady(restored, await openTask(restored, 'src/returned.ts'), RETURN_TIMEOUT_MS);
+  print('The older version works again with the data of its backup.');
   return 0;
 }
 
