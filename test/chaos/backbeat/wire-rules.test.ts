@@ -92,6 +92,24 @@ test('what is late or stale while somebody was stopped is counted and excused, a
   expect(judgeWire(forked, CLUSTER, excuse).violations.join()).toMatch(/two frames/);
 });
 
+test.each<[steps: number[], from: number[], beside: number]>([
+  [[60_000], [4], 0],
+  [[], [4], 1],
+  [[-60_000], [4], 1],
+  [[60_000], [4, 8], 1],
+])(
+  'after the clock steps %j, a grid that gains a minute at the beats %j has %i violations',
+  (steps, from, beside) => {
+    const frames = SOUND.map((each, index) =>
+      changed(each, (frame) => {
+        (frame['metadata'] as { at: number }).at += 60_000 * from.filter((beat) => beat <= index).length;
+      }),
+    );
+    const found = judgeWire(frames, CLUSTER, [], steps).violations;
+    expect(found.filter((text) => text.includes('beside the grid'))).toHaveLength(beside);
+  },
+);
+
 describe('frames out of a cable that was pulled', () => {
   const excuse = [{ fromMs: 0, toMs: 100_000 }];
   const judged = (missed: number, { lateMs = 740, term = 2 } = {}) => {

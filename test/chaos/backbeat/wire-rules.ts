@@ -62,12 +62,16 @@ const LATE_BEATS_MAX = 0.5;
 /** Allowance for the path through nats-server and the recorder's event loop. */
 const SLACK_MS = 60;
 const GRID_ERROR_MS_MAX = 0.01;
+/** Pulse lets its grid differ from the wall clock by this much. */
+const CLOCK_ERROR_MS_MAX = 1_000;
 const VIOLATIONS_MAX = 40;
 
+/** @param clockStepsMs by how much the wall clock of the pulses was set, each time. The grid may follow each step once */
 export function judgeWire(
   heard: readonly HeardFrame[],
   cluster: string,
   excuses: readonly Excuse[],
+  clockStepsMs: readonly number[] = [],
 ): WireVerdict {
   const violations: string[] = [];
   const complain = (text: string): void => {
@@ -121,6 +125,7 @@ export function judgeWire(
   for (const complaint of [
     ...inOrder([...firsts.values()]),
     ...continuous(accepted, late, isExcused),
+    ...onGrid(accepted, clockStepsMs),
     ...scored(accepted),
   ])
     complain(complaint);
@@ -207,13 +212,24 @@ function lateBefore(accepted: readonly Accepted[], at: number, late: ReadonlySet
   return count;
 }
 
-/** Recomputes grid, bars, phases, windows and deadlines. */
-function* scored(accepted: readonly Accepted[]): Generator<string> {
+/** Each beat lies on the grid of the beat before, unless the wall clock was set. */
+function* onGrid(accepted: readonly Accepted[], clockStepsMs: readonly number[]): Generator<string> {
+  const steps = [...clockStepsMs];
   for (const [at, { frame }] of accepted.entries()) {
     const before = accepted[at - 1]?.frame;
-    if (before !== undefined && Math.abs(gridErrorMs(before, frame)) > GRID_ERROR_MS_MAX) {
-      yield `beat ${frame.beat_index} lies beside the grid of beat ${before.beat_index}`;
-    }
+    if (before === undefined) continue;
+    const errorMs = gridErrorMs(before, frame);
+    if (Math.abs(errorMs) <= GRID_ERROR_MS_MAX) continue;
+    const step = steps.findIndex((stepMs) => Math.abs(errorMs - stepMs) <= CLOCK_ERROR_MS_MAX);
+    if (step >= 0) steps.splice(step, 1);
+    else
+      yield `beat ${frame.beat_index} lies beside the grid of beat ${before.beat_index}, by ${errorMs.toFixed(2)} ms`;
+  }
+}
+
+/** Recomputes bars, phases, windows and deadlines. */
+function* scored(accepted: readonly Accepted[]): Generator<string> {
+  for (const { frame } of accepted) {
     const expected = scoreOf(frame);
     const found = {
       downbeat: frame.downbeat,

@@ -18,6 +18,8 @@ export interface BeatRecord {
   readonly recomputed: readonly ReportNumbers[];
   /** How many claims were deleted before they were recorded. */
   readonly missingClaims: number;
+  /** By how much the wall clock was set, each time. */
+  readonly clockStepsMs?: readonly number[] | undefined;
 }
 
 /** More than the agents of the suite at any time. */
@@ -28,7 +30,7 @@ const ALWAYS: Excuse = { fromMs: 0, toMs: Infinity };
 /** All violations, as text. */
 export function judgeBeats(record: BeatRecord): readonly string[] {
   const { cluster, stored, heard, rows, recomputed, missingClaims } = record;
-  const { violations, accepted } = judgeWire(record.frames, cluster, [ALWAYS]);
+  const { violations, accepted } = judgeWire(record.frames, cluster, [ALWAYS], record.clockStepsMs);
   const frames = accepted.map(({ frame }) => frame);
   const reports = stored.map(({ text }) => numbersOf(backbeat.BarReport.parse(JSON.parse(text))));
   return [

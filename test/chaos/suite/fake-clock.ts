@@ -22,7 +22,10 @@ export function findFakeTime(): string | undefined {
 export class FakeClock {
   /** For the processes with this clock. */
   readonly env: Readonly<Record<string, string>>;
+  /** By how much the clock was set, each time. */
+  readonly stepsMs: number[] = [];
   readonly #file: string;
+  #aheadS = 0;
 
   constructor(library: string, directory: string) {
     this.#file = join(directory, 'clock');
@@ -39,6 +42,8 @@ export class FakeClock {
 
   /** Sets the clock this many seconds ahead of the real time. */
   set(seconds: number): void {
+    if (seconds !== this.#aheadS) this.stepsMs.push((seconds - this.#aheadS) * 1_000);
+    this.#aheadS = seconds;
     const next = `${this.#file}.next`;
     writeFileSync(next, `${seconds < 0 ? '' : '+'}${seconds}`);
     // Renamed, so that no process reads half a file.

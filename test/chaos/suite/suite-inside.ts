@@ -77,7 +77,7 @@ async function run(): Promise<readonly string[]> {
       ...(await deadLetters(whoosh)),
       ...(await faults.unaccounted()),
     ],
-    beats: await collectBeats(whoosh, wire, suite.claims),
+    beats: { ...(await collectBeats(whoosh, wire, suite.claims)), clockStepsMs: suite.clock?.stepsMs },
   };
   const all = [...judgeSuite(record), ...unnoticedViolations(record)];
   if (all.length > 0 && process.env['KEEP'] !== undefined)
