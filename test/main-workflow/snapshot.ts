@@ -90,7 +90,11 @@ interface TableQuery {
 const TABLES: readonly TableQuery[] = [
   { name: 'repositories', sql: 'select * from repositories order by full_name' },
   { name: 'tasks', sql: 'select * from tasks order by number' },
-  { name: 'task_attempts', sql: 'select * from task_attempts order by task_id, attempt' },
+  // Not by the id of the task: after a kill, the monitor can store the later issue first.
+  {
+    name: 'task_attempts',
+    sql: 'select a.* from task_attempts a join tasks t on t.id = a.task_id order by t.number, a.attempt',
+  },
   { name: 'task_results', sql: 'select * from task_results order by task_id, attempt, round' },
   { name: 'councils', sql: 'select * from councils order by task_id, attempt' },
   { name: 'council_agents', sql: 'select * from council_agents order by position' },
