@@ -55,15 +55,16 @@ test('a broken image before wave 2 of 4 stops the roll-out: wave 2 is removed, a
     status: 'failed',
     waves: [{ status: 'passed' }, { status: 'rolled_back' }],
   });
-  await until(
+  const untouched = await until(
     async () => {
       const { items } = await stack.rest.get<{ items: deployments.DeploymentView[] }>(
         `/api/v1/deployments?owner_id=${id}&limit=50`,
       );
       const second = items.filter(({ wave }) => wave === 2);
-      return second.length === 2 && second.every(({ status }) => status === 'removed');
+      const isRemoved = second.length === 2 && second.every(({ status }) => status === 'removed');
+      return isRemoved && items.filter(({ wave }) => wave === 1);
     },
     { timeoutMs: 60_000, everyMs: 500, describe: 'the agents of wave 2 are removed' },
   );
-  expect(await scaledContainers(stack)).toEqual(first);
+  expect(await scaledContainers(stack), JSON.stringify(untouched)).toEqual(first);
 }, 400_000);
