@@ -10,7 +10,7 @@ import { useTheme } from './parts/theme.ts';
 import { Trouble } from './parts/trouble.tsx';
 import { AgentView } from './views/agent/agent.tsx';
 import { AttentionView } from './views/attention/attention-view.tsx';
-import { useAttention } from './views/attention/use-attention.ts';
+import { useAttention, useIsWorkLoading } from './views/attention/use-attention.ts';
 import { AgentsView } from './views/agents.tsx';
 import { BackbeatView } from './views/backbeat/backbeat.tsx';
 import { CostsView } from './views/costs.tsx';
@@ -199,8 +199,9 @@ function View({ name, id, live }: { name: ViewName; id: string | undefined; live
 
 function useCounts(live: LiveData): Partial<Record<ViewName, number>> {
   const attention = useAttention(live).length;
+  const isLoading = useIsWorkLoading(live);
   const active = Object.entries(countsOf(live)).map(([view, count]) => [view, count.active] as const);
-  return { ...Object.fromEntries(active), attention };
+  return { ...Object.fromEntries(active), ...((attention > 0 || !isLoading) && { attention }) };
 }
 
 /** The number on a tab. `!` means that the list could not be loaded, so the page does not show a wrong 0. */

@@ -6,13 +6,13 @@ import { Ago, Empty } from '../../parts/bits.tsx';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
 import { inline } from '../../parts/prose.tsx';
 import type { AttentionItem } from './attention.ts';
-import { useAttention } from './use-attention.ts';
+import { useAttention, useIsWorkLoading } from './use-attention.ts';
 
 /** Everything that needs a person, the worst first. */
 export function AttentionView({ live }: { live: LiveData }) {
   const items = useAttention(live);
   const loaded = useObservable(live.loaded);
-  const isLoading = !loaded.has('tasks') || !loaded.has('teams') || !loaded.has('councils');
+  const isLoading = useIsWorkLoading(live);
   const isUser = loaded.has('dead letters') && live.deadLetters.value === undefined;
   return (
     <>

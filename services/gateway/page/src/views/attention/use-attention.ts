@@ -19,3 +19,9 @@ export function useAttention(live: LiveData): AttentionItem[] {
   useObservable(live.agents);
   return attentionOf(live, nowMs);
 }
+
+/** While this is true, an empty list of items does not mean that all is well. */
+export function useIsWorkLoading(live: LiveData): boolean {
+  const loaded = useObservable(live.loaded);
+  return !loaded.has('tasks') || !loaded.has('teams') || !loaded.has('councils');
+}
