@@ -33,4 +33,4 @@ const checkouts = workDirectory(settings);
 for (const name of await readdir(checkouts).catch(() => []))
   if (/^[0-9a-f]{8}-[0-9a-f-]{27}\.\d+$/.test(name))
     await rm(join(checkouts, name), { recursive: true, force: true });
-console.log(`The data in ${directory} is gone.`);
+console.log(`Deleted the data in ${directory}, and the checkouts of agents in ${checkouts}.`);
