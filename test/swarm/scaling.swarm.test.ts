@@ -66,5 +66,5 @@ test('a broken image before wave 2 of 4 stops the roll-out: wave 2 is removed, a
     },
     { timeoutMs: 60_000, everyMs: 500, describe: 'the agents of wave 2 are removed' },
   );
-  expect(await scaledContainers(stack), JSON.stringify(untouched)).toEqual(first);
+  expect(await scaledContainers(stack), `wave 1: ${JSON.stringify(untouched)}`).toEqual(first);
 }, 400_000);
