@@ -1,4 +1,7 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { repositoryRoot } from '@whoosh/devkit';
 import { type Figures, type Row } from '../../bench/row.ts';
 import { startFleet } from '../../bench/start-fleet.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
@@ -16,6 +19,7 @@ const MS_PER_MINUTE = 60_000;
 const RETENTION_S = Math.ceil(MINUTES * 5);
 const SAMPLES = 240;
 const SAMPLE_MS_MIN = 2_000;
+const SAMPLES_FILE = join(repositoryRoot, '.whoosh', 'soak.json');
 const SEED = 1;
 /** Two cores must have time for everything, so that no backlog grows. */
 const LOAD_PAUSE_MS = 3_000;
@@ -40,8 +44,10 @@ export const soak: Row = {
     const sampler = new Sampler(whoosh);
     const endsMs = performance.now() + MINUTES * MS_PER_MINUTE;
     const pauseMs = Math.max(SAMPLE_MS_MIN, (MINUTES * MS_PER_MINUTE) / SAMPLES);
+    console.log(`     The soak runs for ${MINUTES} minutes. The samples so far are in ${SAMPLES_FILE}.`);
     while (performance.now() < endsMs) {
       await sampler.sample().catch((cause: unknown) => console.log(`     a sample failed: ${String(cause)}`));
+      await writeFile(SAMPLES_FILE, JSON.stringify(sampler.series));
       await wait(pauseMs);
     }
     await load.stop();
