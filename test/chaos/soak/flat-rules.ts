@@ -12,6 +12,8 @@ const GROWTH_LIMITS = {
   /** Memory of one process. The garbage collector lets it vary. */
   rss_mb: { share: 0.15, min: 30 },
   heap_mb: { share: 0.15, min: 20 },
+  /** Own memory of one process of PostgreSQL, on average. A session fills its caches when it first uses a table. */
+  session_mb: { share: 0.25, min: 2 },
   /** Open files and sockets of one process. */
   handles: { share: 0.1, min: 15 },
   /** Sessions in PostgreSQL. */

@@ -1,8 +1,11 @@
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { processTree } from '../suite/process-tree.ts';
+import { type Activity } from './activity-rules.ts';
 import { type Series } from './flat-rules.ts';
 import { RECORD_TABLES } from './record-tables.ts';
 
@@ -26,8 +29,15 @@ export class Sampler {
   /** Processes that ended and started again. A leak that ends in a crash would look flat. */
   readonly restarted: string[] = [];
 
-  constructor(whoosh: RunningWhoosh) {
+  readonly activities: Activity[] = [];
+  readonly #merged: () => number;
+  /** What the activities contain so far: the number of merges, and the sequence of the last report. */
+  #counted: { readonly merged: number; readonly report: number } | undefined;
+
+  /** @param merged the number of pull requests that were merged so far */
+  constructor(whoosh: RunningWhoosh, merged: () => number) {
     this.#whoosh = whoosh;
+    this.#merged = merged;
   }
 
   get series(): readonly Series[] {
@@ -39,7 +49,14 @@ export class Sampler {
 
   /** Adds one sample to each series. A process that restarts is missing in this one. */
   async sample(): Promise<void> {
-    await Promise.all([this.#processes(), this.#database(), this.#tables(), this.#streams(), this.#disk()]);
+    await Promise.all([
+      this.#processes(),
+      this.#database(),
+      this.#tables(),
+      this.#streams(),
+      this.#disk(),
+      this.#activity(),
+    ]);
   }
 
   #add(owner: string, kind: Series['kind'], value: number): void {
@@ -58,14 +75,42 @@ export class Sampler {
       this.#pids.set(spec.name, identity.pid);
       const status = readFileSync(`/proc/${identity.pid}/status`, 'utf8');
       this.#add(spec.name, 'rss_mb', Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1]) / KIB_PER_MIB);
-      if (spec.name !== 'postgres')
-        this.#add(spec.name, 'handles', readdirSync(`/proc/${identity.pid}/fd`).length);
+      if (spec.name === 'postgres') await this.#sessions(identity.pid);
+      else this.#add(spec.name, 'handles', readdirSync(`/proc/${identity.pid}/fd`).length);
       const url = admin[spec.name];
       if (url === undefined) continue;
       const reply = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
       const heap = /^nodejs_heap_size_used_bytes\S* (\S+)$/m.exec(await reply.text())?.[1];
       if (heap !== undefined) this.#add(spec.name, 'heap_mb', Number(heap) / BYTES_PER_MIB);
     }
+  }
+
+  /** Averages, because the number of sessions has a series of its own. */
+  async #sessions(server: number): Promise<void> {
+    const read = (await processTree(server)).map(async (pid) => ({
+      kib: Number(/^RssAnon:\s+(\d+)/m.exec(await readFile(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0),
+      handles: (await readdir(`/proc/${pid}/fd`)).length,
+    }));
+    // A session can end meanwhile.
+    const all = (await Promise.allSettled(read)).flatMap((one) =>
+      one.status === 'fulfilled' ? [one.value] : [],
+    );
+    const mean = (field: 'kib' | 'handles') => all.reduce((sum, one) => sum + one[field], 0) / all.length;
+    this.#add('postgres', 'session_mb', mean('kib') / KIB_PER_MIB);
+    this.#add('postgres', 'handles', mean('handles'));
+  }
+
+  /** The first call only marks the beginning: earlier reports are from the start of the agents. */
+  async #activity(): Promise<void> {
+    const before = this.#counted;
+    const { rows } = await this.#whoosh.database.query<{ sequence: number; agents: number }>(
+      'select stream_sequence::int as sequence, agents_reporting as agents from bar_reports where stream_sequence > $1 order by 1',
+      [before?.report ?? 0],
+    );
+    const merged = this.#merged();
+    this.#counted = { merged, report: rows.at(-1)?.sequence ?? before?.report ?? 0 };
+    if (before !== undefined)
+      this.activities.push({ merged: merged - before.merged, reports: rows.map(({ agents }) => agents) });
   }
 
   async #database(): Promise<void> {

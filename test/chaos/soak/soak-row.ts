@@ -8,6 +8,7 @@ import { addRepository } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { ConstantWork } from '../suite/constant-work.ts';
 import { startLoad } from '../suite/start-load.ts';
+import { judgeActivity, meanReporting } from './activity-rules.ts';
 import { type Series, type Trend, trendOf } from './flat-rules.ts';
 import { Sampler } from './sampler.ts';
 import { retentionSettings, shortenStreams } from './short-retention.ts';
@@ -29,7 +30,7 @@ const ONLINE_SHARE_MIN = 0.5;
 export const soak: Row = {
   name: 'S1',
   what: 'constant work (tasks until their merge, requests, webhooks) beside simulated agents that send a StatusClaim on every beat at 30 BPM: growth after the warm-up of memory, heap and handles of each process, of connections, waiting messages, each stream, table and folder, with a retention of a twelfth of the run',
-  aim: 'everything stays within the limits of test/chaos/soak/flat-rules.ts',
+  aim: 'everything stays within the limits of test/chaos/soak/flat-rules.ts, and the work continues until the end',
   baseline: 'the length of the run',
   isTest: true,
   async measure() {
@@ -41,7 +42,7 @@ export const soak: Row = {
     await using _fleet = await startFleet(whoosh, AGENTS, AGENTS * ONLINE_SHARE_MIN);
     const load = await startLoad(whoosh, { pauseMs: LOAD_PAUSE_MS });
     const work = new ConstantWork(whoosh, { seed: SEED, briefs: 0 });
-    const sampler = new Sampler(whoosh);
+    const sampler = new Sampler(whoosh, () => work.done.merged);
     const endsMs = performance.now() + MINUTES * MS_PER_MINUTE;
     const pauseMs = Math.max(SAMPLE_MS_MIN, (MINUTES * MS_PER_MINUTE) / SAMPLES);
     console.log(`     The soak runs for ${MINUTES} minutes. The samples so far are in ${SAMPLES_FILE}.`);
@@ -55,7 +56,12 @@ export const soak: Row = {
     const trends = sampler.series.map((series) => trendOf(series));
     const growing = trends.filter(({ isFlat }) => !isFlat);
     const restarts = sampler.restarted.map((name) => `${name} restarted`);
-    const violations = [...growing.map((trend) => lineOf(trend)), ...restarts];
+    const violations = [
+      ...growing.map((trend) => lineOf(trend)),
+      ...restarts,
+      ...judgeActivity(sampler.activities, AGENTS),
+    ];
+    for (const violation of violations) console.log(`     BROKEN ${violation}`);
     for (const trend of trends.filter(({ growth }) => growth !== 0)) console.log(`     ${lineOf(trend)}`);
     return {
       figures: {
@@ -63,6 +69,7 @@ export const soak: Row = {
         growing: growing.length,
         restarted: sampler.restarted.length,
         merged: work.done.merged,
+        agents_per_report: meanReporting(sampler.activities),
         requests: load.reads + load.tasks.length + load.deliveries.length,
         failed_requests: load.failures.length,
         ...largest(trends, 'rss_mb'),
