@@ -286,7 +286,7 @@ describe('the deadline', () => {
     expect(running.eventNames(council.id)).toEqual(['forming', 'role_offered', 'failed']);
   });
 
-  test('that passed while no replica ran is applied afterwards', async () => {
+  test('still fails a council without agents after a restart', async () => {
     await using running = await RunningCouncil.start({ instances: 0 });
     const task = await running.brief();
     const first = await running.startService({ ...settings, deadlineCheckMs: 60_000 });
@@ -297,6 +297,25 @@ describe('the deadline', () => {
     expect(await running.until(task.id, ({ status }) => status === 'failed')).toMatchObject({
       id: council.id,
     });
+  });
+
+  test('that passed while no replica ran begins again, so agents can still claim the seats', async () => {
+    await using running = await RunningCouncil.start({ instances: 0 });
+    const task = await running.brief();
+    const first = await running.startService();
+    const council = await running.formed(task);
+    await first[Symbol.asyncDispose]();
+    // As in a backup of the day before.
+    await running.db
+      .updateTable('councils')
+      .set({ seat_deadline_at: new Date(Date.now() - 86_400_000) })
+      .execute();
+    running.resources.use(await running.startService());
+    const moved = await running.until(task.id, ({ waiting_for: text }) => !text?.startsWith('agents for'));
+    expect(moved.waiting_for).toBe(
+      'agents could not claim seats, because the service council was interrupted',
+    );
+    expect((await running.activate(council)).status).toBe('active');
   });
 
   test('marks an optional seat as absent, and the council continues', async () => {

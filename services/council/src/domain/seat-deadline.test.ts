@@ -2,6 +2,7 @@ import { tasks } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
 import { seatOf } from './council.ts';
 import { type CouncilInput } from './input.ts';
+import { wasInterrupted } from './seat-deadline.ts';
 import { step } from './step.ts';
 import {
   active,
@@ -88,4 +89,14 @@ describe('while agents cannot register', () => {
     expect(transitionsOf(step(active(), extend(DEADLINE_AT)))).toEqual([]);
     expect(transitionsOf(step(formed(), extend(DEADLINE_AT - 120_000)))).toEqual([]);
   });
+});
+
+test.for([
+  { name: 'the first check after a start', checkedAt: undefined, expected: true },
+  { name: 'a check on time', checkedAt: 99_000, expected: false },
+  { name: 'a check that is 10 s late', checkedAt: 89_000, expected: false },
+  { name: 'a later check', checkedAt: 88_999, expected: true },
+  { name: 'a check after the clock was set back', checkedAt: 200_000, expected: false },
+])('$name follows an interruption: $expected', ({ checkedAt, expected }) => {
+  expect(wasInterrupted(checkedAt, 100_000, 1_000)).toBe(expected);
 });

@@ -1,5 +1,6 @@
 /** What happens when the time to claim a seat is over. */
 import { tasks } from '@whoosh/contracts';
+import { type Instant } from '@whoosh/stdx';
 import { type Council, isEnded, type Seat, SEAT_DEADLINE_BEATS } from './council.ts';
 import { type InputOf } from './input.ts';
 import {
@@ -11,6 +12,9 @@ import {
   unchanged,
 } from './transitions.ts';
 
+/** A check of the deadlines can be this late without an interruption. */
+const CHECK_DELAY_MS_MAX = 10_000;
+
 /** Offers seats whose reservation has expired to all agents. After the deadline, closes the empty seats. */
 export function applyDeadlines(council: Council, input: InputOf<'clock'>): CouncilStep {
   if (isEnded(council.status)) return unchanged(council);
@@ -21,7 +25,7 @@ export function applyDeadlines(council: Council, input: InputOf<'clock'>): Counc
 }
 
 /**
- * Moves the deadline of a forming council, because agents cannot register at the moment. `reason` stays visible until the
+ * Moves the deadline of a forming council, because agents cannot claim its seats. `reason` stays visible until the
  * council is active.
  */
 export function extendDeadline(council: Council, input: InputOf<'extend_deadline'>): CouncilStep {
@@ -31,6 +35,14 @@ export function extendDeadline(council: Council, input: InputOf<'extend_deadline
   return accepted(
     transition(council, 'seat_changed', patch, { at, reason: `the deadline for seats moves: ${reason}` }),
   );
+}
+
+/**
+ * Whether agents may have had no chance to claim seats since the last check. The service has just started, its database was
+ * unavailable, the machine slept, or the clock jumped ahead.
+ */
+export function wasInterrupted(checkedAt: Instant | undefined, at: Instant, intervalMs: number): boolean {
+  return checkedAt === undefined || at - checkedAt > intervalMs + CHECK_DELAY_MS_MAX;
 }
 
 function offerExpiredReservations(council: Council, { at }: InputOf<'clock'>): CouncilTransition | undefined {

@@ -1,13 +1,15 @@
 import { pause } from '@whoosh/lifecycle';
-import { type Clock } from '@whoosh/stdx';
+import { type Clock, type Instant } from '@whoosh/stdx';
 import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type CouncilSettings } from '../config.ts';
+import { wasInterrupted } from '../domain/seat-deadline.ts';
 import { type CouncilMetrics } from '../metrics.ts';
 import { type CouncilQueries } from '../store/queries.ts';
 import { applyInput, type ApplyDependencies } from './apply-input.ts';
 import { type RegistrationCheck } from './registration-check.ts';
 
 const COUNCILS_MAX = 100;
+const INTERRUPTED = 'agents could not claim seats, because the service council was interrupted';
 
 interface DeadlineDependencies extends ApplyDependencies {
   readonly queries: CouncilQueries;
@@ -19,44 +21,48 @@ interface DeadlineDependencies extends ApplyDependencies {
 }
 
 /**
- * Finds councils with an expired reservation or deadline in the tables, and gives them the time. The job keeps nothing in
- * memory, so a crash loses no deadline.
+ * Finds councils with an expired reservation or deadline in the tables, and gives them the time. The deadlines are only in the
+ * tables, so a crash loses none.
  */
 export function deadlineJob(deps: DeadlineDependencies) {
+  let checkedAt: Instant | undefined;
   return async (signal: AbortSignal): Promise<void> => {
     while (!signal.aborted) {
       deps.metrics.setRunning(await deps.queries.countRunning());
-      await extendDeadlines(deps);
-      await checkDeadlines(deps);
+      // One time for both steps: a deadline that passes between them is judged by the next check.
+      const at = deps.clock.now();
+      await extendDeadlines(deps, at, wasInterrupted(checkedAt, at, deps.settings.deadlineCheckMs));
+      await checkDeadlines(deps, at);
+      checkedAt = at;
       await pause(deps.settings.deadlineCheckMs, signal);
     }
   };
 }
 
 /**
- * While agents cannot register, councils keep at least half of the usual time for claims. So a council does not fail because
- * the gateway stopped for a few minutes.
+ * While agents cannot claim seats, councils keep at least half of the usual time for claims. So a council does not fail because
+ * the gateway stopped for a few minutes, or because its backup was restored on the next day.
  */
-async function extendDeadlines(deps: DeadlineDependencies): Promise<void> {
-  const { queries, registration, clock, settings } = deps;
+async function extendDeadlines(
+  deps: DeadlineDependencies,
+  at: Instant,
+  isInterrupted: boolean,
+): Promise<void> {
+  const { queries, registration, settings } = deps;
   const { seatDeadlineMs } = settings;
-  const ids = await queries.formingUntil(clock.now() + seatDeadlineMs / 2, COUNCILS_MAX);
+  const pageAfter = async (id?: string) =>
+    await queries.formingUntil(at + seatDeadlineMs / 2, id, COUNCILS_MAX);
+  let ids = await pageAfter();
   if (ids.length === 0) return;
-  const problem = await registration.problem();
-  if (problem === undefined) return;
-  const at = clock.now();
-  const input = {
-    kind: 'extend_deadline',
-    at,
-    by: 'council',
-    until: at + seatDeadlineMs,
-    reason: problem,
-  } as const;
-  for (const id of ids) await applyInput(deps, id, input);
+  const reason = (await registration.problem()) ?? (isInterrupted ? INTERRUPTED : undefined);
+  if (reason === undefined) return;
+  const input = { kind: 'extend_deadline', at, by: 'council', until: at + seatDeadlineMs, reason } as const;
+  for (; ids.length > 0; ids = await pageAfter(ids.at(-1))) {
+    for (const id of ids) await applyInput(deps, id, input);
+  }
 }
 
-async function checkDeadlines(deps: DeadlineDependencies): Promise<void> {
-  const at = deps.clock.now();
+async function checkDeadlines(deps: DeadlineDependencies, at: Instant): Promise<void> {
   const { index, isFromPulse } = deps.beats.now();
   const input = { kind: 'clock', at, by: 'council', beat: isFromPulse ? index : null } as const;
   for (const id of await deps.queries.due(at, COUNCILS_MAX)) await applyInput(deps, id, input);

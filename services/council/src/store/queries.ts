@@ -62,12 +62,13 @@ export class CouncilQueries {
   }
 
   /** Forming councils whose deadline for seats comes before `at`. */
-  async formingUntil(at: Instant, limit: number): Promise<string[]> {
+  async formingUntil(at: Instant, after: string | undefined, limit: number): Promise<string[]> {
     const rows = await this.#db
       .selectFrom('councils')
       .select('id')
       .where('status', '=', 'forming')
       .where('seat_deadline_at', '<=', new Date(at))
+      .$if(after !== undefined, (query) => query.where('id', '>', after ?? ''))
       .orderBy('id')
       .limit(limit)
       .execute();
