@@ -83,7 +83,7 @@ const REASON_TEXTS: Readonly<Record<InvalidReason, string>> = {
   unsigned: 'claims without a signature',
   signature: "claims whose signature is not the agent's",
   ahead: 'claims more than one beat ahead of the grid',
-  flood: 'more claims of one agent in one beat than allowed',
+  flood: 'claims beyond the limit per agent and beat, or beyond the limit of all open windows',
 };
 
 function issue(

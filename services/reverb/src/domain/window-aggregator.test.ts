@@ -11,7 +11,12 @@ import {
   START_MS,
   WrittenStream,
 } from '../../test/written-stream.ts';
-import { type ClosedWindow, PENDING_BEATS_MAX, WindowAggregator } from './window-aggregator.ts';
+import {
+  type ClosedWindow,
+  PENDING_BEATS_MAX,
+  PENDING_CLAIMS_MAX,
+  WindowAggregator,
+} from './window-aggregator.ts';
 
 describe('a window', () => {
   test('counts different agents, whenever their claims arrive before the marker', () => {
@@ -358,4 +363,24 @@ test('an agent that names ever more beats before there is a grid takes neither m
   expect(aggregator.pendingBeats.length).toBeLessThanOrEqual(2 * PENDING_BEATS_MAX);
   expect(aggregator.pendingClaims).toBe(aggregator.pendingBeats.length + 1);
   expect(aggregator.bucket(honest)?.byAgent.size).toBe(2);
+});
+
+test('after a long outage, the claims within the limit count, and the first report names the number of the others', () => {
+  const [agents, beyond] = [10_000, 7];
+  const names = Array.from({ length: agents }, (_, at) => `agent-${at}`);
+  const facts = { state: 'idle', task: '', beatsLeft: undefined, isComplete: false, hlc: 0 } as const;
+  const aggregator = new WindowAggregator();
+  for (let at = 0; at < PENDING_CLAIMS_MAX + beyond; at += 1) {
+    const beat = Math.floor(at / agents);
+    const claim = { ...facts, agent: names[at % agents] ?? '', beat };
+    aggregator.apply({ kind: 'claim', sequence: at + 1, storedAtMs: START_MS + beat * BEAT_MS, claim });
+  }
+  const markers = new WrittenStream()
+    .at(PENDING_CLAIMS_MAX / agents)
+    .close(0, 3)
+    .close(4, 7);
+  const [first, second] = fold(markers.messages, aggregator).map(({ report }) => report);
+  expect(first?.agents_reporting).toBe(agents);
+  expect(issuesOf(first)).toEqual({ invalid_claims_flood: beyond });
+  expect(second).toMatchObject({ agents_reporting: agents, issues: [] });
 });

@@ -10,7 +10,7 @@ import { type AgentDetail, rollUp } from './roll-up.ts';
 import { RotationTracker } from './rotation-tracker.ts';
 
 /** Claims of all open windows. Further ones are rejected as a flood. */
-const PENDING_CLAIMS_MAX = 2_000_000;
+export const PENDING_CLAIMS_MAX = 2_000_000;
 /**
  * Number of different beats that wait. At twice this number, they are reduced to it. Before the first marker,
  * the valid beats are unknown, and four hours of unread stream have 28,800 beats at 120 BPM.
