@@ -1,6 +1,7 @@
 /**
- * Migrates a database with data down to its first version and up again. `testdata/rows-<version>.json` has the rows of a finished main
- * workflow. A migration that adds a table also adds a file with rows for it.
+ * Migrates a database with data up to the newest version, down to the first one, and up again. `testdata/rows-<version>.json` has the rows of
+ * a finished main workflow. The first file has the oldest version that can be upgraded. A migration that adds a table also adds a file with
+ * rows for it. `migration-losses.ts` names what each migration loses.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,107 +9,79 @@ import { Secret } from '@whoosh/config';
 import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { migrate } from '../src/index.ts';
+import { migrate, MIGRATIONS_DIRECTORY, readMigrations } from '../src/index.ts';
 import { describeSchema } from './describe-schema.ts';
-
-type Row = Readonly<Record<string, unknown>>;
-type Contents = Readonly<Record<string, readonly Row[]>>;
+import { LOST_WHEN_APPLIED, LOST_WHEN_UNDONE } from './migration-losses.ts';
+import { changedTables, losses, readTableContents, type Row } from './table-contents.ts';
 
 const TESTDATA = join(import.meta.dirname, '..', 'testdata');
-
-/** The tables that lose a row or a value when this version is undone, because the version before cannot store it. */
-const LOSSES: Readonly<Record<number, readonly string[]>> = {
-  // Cancelled assignments, and those for the seats of teams.
-  35: ['assignments'],
-  // The agents of pools, which belong to no task.
-  27: ['deployments'],
-  // The attempts of briefs, which have no branch.
-  25: ['task_attempts'],
-  // The agents of profiles. Teams in review work again.
-  21: ['agents', 'team_assignments', 'teams'],
-  // Tasks in review are in progress again.
-  20: ['tasks'],
-  // There are no tasks before this version, so there can be no teams.
-  2: ['team_roles', 'teams'],
-};
 
 let database: TestDatabase;
 let url: Secret;
 let client: pg.Client;
 let latest: number;
+const lostWhenApplied: Record<number, readonly string[]> = {};
+
 beforeAll(async () => {
   database = await cloneDatabase({ empty: true });
   url = new Secret(database.url);
   client = new pg.Client(database.url);
   await client.connect();
-  for (const file of (await readdir(TESTDATA)).toSorted()) {
-    await migrate({ url, direction: 'up', target: Number(/\d+/.exec(file)?.[0]) });
-    await insert(JSON.parse(await readFile(join(TESTDATA, file), 'utf8')) as Contents);
+  const files = new Map((await readdir(TESTDATA)).map((file) => [Number(/\d+/.exec(file)?.[0]), file]));
+  const oldest = Math.min(...files.keys());
+  latest = Math.max(...(await readMigrations(MIGRATIONS_DIRECTORY)).map(({ version }) => version));
+  await migrate({ url, direction: 'up', target: oldest - 1 });
+  for (let version = oldest; version <= latest; version += 1) {
+    const lost = await lossesOf(() => migrate({ url, direction: 'up', target: version }));
+    if (lost.length > 0) lostWhenApplied[version] = lost;
+    const file = files.get(version);
+    if (file !== undefined) await insertRows(join(TESTDATA, file));
   }
-  latest = await migrate({ url, direction: 'up' });
 });
 afterAll(async () => {
   await client?.end();
   await database?.[Symbol.asyncDispose]();
 });
 
-async function insert(contents: Contents): Promise<void> {
+async function insertRows(file: string): Promise<void> {
+  const tables = JSON.parse(await readFile(file, 'utf8')) as Record<string, Row[]>;
   // Without the checks of foreign keys, the order of the tables does not matter.
   await client.query('set session_replication_role = replica');
-  for (const [table, rows] of Object.entries(contents)) {
+  for (const [table, rows] of Object.entries(tables)) {
     const sql = `insert into ${table} select * from jsonb_populate_recordset(null::${table}, $1)`;
     await client.query(sql, [JSON.stringify(rows)]);
   }
   await client.query('set session_replication_role = origin');
 }
 
-async function contents(): Promise<Contents> {
-  const { rows: tables } = await client.query<{ name: string }>(
-    `select table_name as name from information_schema.tables where table_schema = 'public' and table_name <> 'schema_migrations' order by 1`,
-  );
-  const rowsOf = ({ name }: { name: string }) =>
-    `select '${name}' as name, coalesce(jsonb_agg(to_jsonb(t)), '[]') as rows from ${name} t`;
-  const { rows } = await client.query<{ name: string; rows: Row[] }>(tables.map(rowsOf).join(' union all '));
-  return Object.fromEntries(rows.map((table) => [table.name, table.rows]));
-}
-
-/** The tables that have lost a row or a value. Columns that only one of the versions has do not count. */
-function losses(before: Contents, after: Contents): string[] {
-  return Object.entries(before)
-    .filter(([table, rows]) => {
-      const others = after[table];
-      if (others === undefined) return false;
-      const columns = Object.keys(rows[0] ?? {}).filter(
-        (column) => others.length === 0 || column in (others[0] ?? {}),
-      );
-      const text = (row: Row) => JSON.stringify(columns.map((column) => row[column]));
-      const kept = new Set(others.map(text));
-      return rows.some((row) => !kept.has(text(row)));
-    })
-    .map(([table]) => table);
+async function lossesOf(migration: () => Promise<unknown>): Promise<string[]> {
+  const before = await readTableContents(client);
+  await migration();
+  return losses(before, await readTableContents(client));
 }
 
 test('every table has rows in the test data', async () => {
-  const empty = Object.entries(await contents()).filter(([, rows]) => rows.length === 0);
-  expect(empty.map(([table]) => table)).toEqual([]);
+  const empty = (await readTableContents(client)).filter(({ rows }) => rows.length === 0);
+  expect(empty.map(({ name }) => name)).toEqual([]);
 });
 
-test('undoing the migrations keeps what each version can store, and applying them again keeps everything', async () => {
+test('an upgrade loses only the listed data', () => {
+  expect(lostWhenApplied).toEqual(LOST_WHEN_APPLIED);
+});
+
+test('undoing the migrations loses only the listed data, and applying them again keeps the rest', async () => {
   const schema = await describeSchema(database.url);
-  const lost: Record<number, readonly string[]> = {};
-  let before = await contents();
+  const lostWhenUndone: Record<number, readonly string[]> = {};
   for (let version = latest; version > 1; version -= 1) {
-    await migrate({ url, direction: 'down' });
-    const after = await contents();
-    const tables = losses(before, after);
-    if (tables.length > 0) lost[version] = tables;
-    before = after;
+    const lost = await lossesOf(() => migrate({ url, direction: 'down' }));
+    if (lost.length > 0) lostWhenUndone[version] = lost;
   }
-  expect(lost).toEqual(LOSSES);
+  expect(lostWhenUndone).toEqual(LOST_WHEN_UNDONE);
+  let before = await readTableContents(client);
   for (let version = 2; version <= latest; version += 1) {
     await migrate({ url, direction: 'up', target: version });
-    const after = await contents();
-    expect(losses(before, after), `after applying ${version} again`).toEqual([]);
+    const after = await readTableContents(client);
+    expect(changedTables(before, after), `after applying ${version} again`).toEqual([]);
     before = after;
   }
   expect(await describeSchema(database.url)).toEqual(schema);
