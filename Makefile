@@ -48,7 +48,7 @@ test-machines: ## Deploy to three Docker Engines, and lose the primary of Postgr
 test-upgrade: ## Update a stack from an older version to the last commit while it works (FROM=commit)
 	$(NODE) test/upgrade/run.ts
 
-test-observability: ## A real Prometheus: alerts, metrics and all queries of the dashboards (Debian package prometheus)
+test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, dashboards and the trace of a task (needs prometheus and Go)
 	$(NODE) test/observability/run.ts
 
 check: ## Types, lint, format, layers

@@ -1,10 +1,13 @@
-/** A real Prometheus reads a WHOOSH that takes a task from its issue to the merge. Everything that people look at later must have data. */
+/**
+ * A real Prometheus and a real OpenTelemetry Collector watch a WHOOSH that takes a task from its issue to the merge. Everything that people
+ * look at later must have data.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { until } from '@whoosh/testkit';
+import { OtlpReceiver, until } from '@whoosh/testkit';
 import {
   addRepository,
   fleetOnline,
@@ -15,6 +18,8 @@ import {
   teamBecomes,
 } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { expectTaskTrace, tracingSettings } from '../main-workflow/task-trace.ts';
+import { Collector } from './collector.ts';
 import { panelQueries } from './dashboards.ts';
 import { metricsIn } from './metrics-in.ts';
 import { Prometheus, PROMETHEUS_FOLDER } from './prometheus.ts';
@@ -49,9 +54,15 @@ const resources = new AsyncDisposableStack();
 let whoosh: RunningWhoosh;
 let task: number;
 let prometheus: Prometheus;
+let collector: Collector;
+/** Has only the spans that the collector has accepted. */
+let accepted: OtlpReceiver;
 
 beforeAll(async () => {
-  whoosh = resources.use(await startWhoosh({ env: { WHOOSH_METRICS_TOKEN: METRICS_TOKEN } }));
+  accepted = resources.use(await OtlpReceiver.start());
+  collector = resources.use(await Collector.start(accepted.url));
+  const env = { WHOOSH_METRICS_TOKEN: METRICS_TOKEN, ...tracingSettings(collector.url) };
+  whoosh = resources.use(await startWhoosh({ env }));
   prometheus = resources.use(await Prometheus.start(whoosh.directory));
   await addRepository(whoosh);
   await fleetOnline(whoosh);
@@ -67,6 +78,23 @@ beforeAll(async () => {
 }, 240_000);
 
 afterAll(() => resources.disposeAsync(), 60_000);
+
+test('the collector accepts one trace from the webhook to the merge, and rejects no span', async () => {
+  await expectTaskTrace(accepted);
+  expect(await collector.rejections()).toEqual([]);
+});
+
+test('a span with an invalid trace id counts as a rejection', async () => {
+  await using other = await Collector.start(accepted.url);
+  await fetch(other.url, {
+    method: 'POST',
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans: [{ traceId: 'not hexadecimal' }] }] }] }),
+  });
+  await expect
+    .poll(() => other.rejections(), SAMPLES)
+    .toEqual([expect.stringContaining('status_code="400"')]);
+});
 
 test('the tests of the alerts pass', () => {
   for (const command of [

@@ -40,7 +40,8 @@ interface OtlpSpan {
   readonly name: string;
   readonly kind: number;
   readonly startTimeUnixNano: string;
-  readonly attributes: readonly Attribute[];
+  /** A sender may leave out an empty list. */
+  readonly attributes?: readonly Attribute[];
   readonly links?: readonly { readonly traceId: string }[];
   readonly status?: { readonly code?: number };
 }
@@ -100,7 +101,7 @@ function spanOf(service: string, span: OtlpSpan): Span {
     kind: KINDS[span.kind - 1] ?? 'internal',
     startMs: Number(BigInt(span.startTimeUnixNano) / NANOS_PER_MS),
     isError: span.status?.code === STATUS_ERROR,
-    attributes: record(span.attributes),
+    attributes: record(span.attributes ?? []),
   };
 }
 
