@@ -1,24 +1,39 @@
 import { describe, expect, test } from 'vitest';
-import { judgeWebhooks, type WebhookRecord } from './webhook-rules.ts';
+import { type Attempt, judgeWebhooks, type WebhookRecord } from './webhook-rules.ts';
 
 const ISSUE = { number: 1, title: 'Newest', state: 'closed' };
-const SOUND: WebhookRecord = { issues: [ISSUE], tasks: [ISSUE], deliveries: ['a', 'b'] };
+const ACCEPTED: Attempt = { id: 'a', event: 'issue_comment', outcome: 'delivered', status: 202 };
+const SOUND: WebhookRecord = {
+  issues: [ISSUE],
+  tasks: [ISSUE],
+  attempts: [
+    ACCEPTED,
+    ACCEPTED,
+    { ...ACCEPTED, id: 'b', event: 'issues' },
+    { ...ACCEPTED, id: 'c', outcome: 'dropped', status: null },
+    { ...ACCEPTED, id: 'd', outcome: 'failed', status: 429 },
+  ],
+  events: ['a'],
+};
 
 test('tasks that equal their issues, with one event per delivery, have no violations', () => {
   expect(judgeWebhooks(SOUND)).toEqual([]);
 });
 
-test('an issue that was closed before its first reading has no task', () => {
-  expect(judgeWebhooks({ ...SOUND, tasks: [] })).toEqual([]);
-});
-
 describe('the rules find', () => {
   test.each<[string, Partial<WebhookRecord>, string]>([
-    ['a lost issue', { issues: [{ ...ISSUE, state: 'open' }], tasks: [] }, '#1 has 0 tasks'],
+    ['a lost issue', { tasks: [] }, '#1 has 0 tasks'],
     ['a second task', { tasks: [ISSUE, ISSUE] }, '#1 has 2 tasks'],
     ['an old title', { tasks: [{ ...ISSUE, title: 'Old' }] }, '#1 is "Newest", its task "Old"'],
     ['an old state', { tasks: [{ ...ISSUE, state: 'open' }] }, '#1 is closed, its task open'],
-    ['a repeated event', { deliveries: ['a', 'b', 'a'] }, 'the delivery a has more than one event'],
+    ['a repeated event', { events: ['a', 'a'] }, 'the delivery a has 2 events'],
+    ['a lost delivery', { events: [] }, 'the delivery a has 0 events'],
+    [
+      'an error of the gateway',
+      { attempts: [ACCEPTED, { ...ACCEPTED, outcome: 'failed', status: 500 }] },
+      'the delivery a has failed with 500',
+    ],
+    ['a run without deliveries', { attempts: [], events: [] }, 'no delivery about a comment was accepted'],
   ])('%s', (_name, change, violation) => {
     expect(judgeWebhooks({ ...SOUND, ...change })).toEqual([violation]);
   });

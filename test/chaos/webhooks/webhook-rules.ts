@@ -1,36 +1,57 @@
 /** What must be true when webhook deliveries were dropped, doubled and reordered, and all changes have ended. */
+import { type DeliveryRecord } from '@whoosh/fake-gitea';
+
+/** The gateway accepts 100 deliveries per second. Polling finds the changes of the others. */
+const TOO_MANY_REQUESTS = 429;
+
 export interface IssueState {
   readonly number: number;
   readonly title: string;
   readonly state: string;
 }
 
+export type Attempt = Pick<DeliveryRecord, 'id' | 'event' | 'outcome' | 'status'>;
+
 export interface WebhookRecord {
   /** As Gitea has them. */
   readonly issues: readonly IssueState[];
   /** One entry per task that WHOOSH has stored. */
   readonly tasks: readonly IssueState[];
+  /** Each attempt of Gitea to send a delivery. */
+  readonly attempts: readonly Attempt[];
   /** The delivery of each published event about a comment. */
-  readonly deliveries: readonly string[];
+  readonly events: readonly string[];
 }
 
 /** All violations, as text. */
-export function judgeWebhooks({ issues, tasks, deliveries }: WebhookRecord): readonly string[] {
-  const violations: string[] = [];
+export function judgeWebhooks(record: WebhookRecord): readonly string[] {
+  return [...judgeTasks(record), ...judgeDeliveries(record)];
+}
+
+export function* judgeTasks({ issues, tasks }: Pick<WebhookRecord, 'issues' | 'tasks'>): Generator<string> {
   for (const { number, title, state } of issues) {
     const own = tasks.filter((task) => task.number === number);
-    // WHOOSH ignores an issue that was closed before its first reading.
-    if (own.length === 0 && state === 'closed') continue;
-    if (own.length !== 1) violations.push(`#${number} has ${own.length} tasks`);
+    if (own.length !== 1) yield `#${number} has ${own.length} tasks`;
     for (const task of own) {
-      if (task.title !== title) violations.push(`#${number} is "${title}", its task "${task.title}"`);
-      if (task.state !== state) violations.push(`#${number} is ${state}, its task ${task.state}`);
+      if (task.title !== title) yield `#${number} is "${title}", its task "${task.title}"`;
+      if (task.state !== state) yield `#${number} is ${state}, its task ${task.state}`;
     }
   }
-  const seen = new Set<string>();
-  for (const id of deliveries) {
-    if (seen.has(id)) violations.push(`the delivery ${id} has more than one event`);
-    seen.add(id);
+}
+
+/** Polling repairs tasks, so only the events about comments show that an accepted delivery was lost. */
+function* judgeDeliveries({ attempts, events }: WebhookRecord): Generator<string> {
+  for (const { id, outcome, status } of attempts) {
+    if (outcome === 'failed' && status !== TOO_MANY_REQUESTS)
+      yield `the delivery ${id} has failed with ${status ?? 'no response'}`;
   }
-  return violations;
+  const accepted = attempts.filter(
+    ({ event, outcome }) => event === 'issue_comment' && outcome === 'delivered',
+  );
+  if (accepted.length === 0) yield 'no delivery about a comment was accepted';
+  const published = Map.groupBy(events, (id) => id);
+  for (const id of new Set([...accepted.map((attempt) => attempt.id), ...events])) {
+    const count = published.get(id)?.length ?? 0;
+    if (count !== 1) yield `the delivery ${id} has ${count} events`;
+  }
 }

@@ -1,13 +1,15 @@
 /**
  * `make chaos PART=webhooks SEED=7 EVENTS=10000`: issues change this often, while Gitea's deliveries are dropped, doubled and reordered.
- * Afterwards each task must equal its issue.
+ * Afterwards each task must equal its issue, and each accepted delivery about a comment must have one event.
  */
 import { Random } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { REPOSITORY } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { storedMessages } from '../suite/collect-record.ts';
-import { type IssueState, judgeWebhooks, type WebhookRecord } from './webhook-rules.ts';
+import { settled } from '../suite/settled.ts';
+import { deliveriesDuring } from './deliveries-during.ts';
+import { type IssueState, judgeTasks, judgeWebhooks, type WebhookRecord } from './webhook-rules.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
 const EVENTS = Number(process.env['EVENTS'] ?? 10_000);
@@ -43,43 +45,32 @@ async function run(): Promise<readonly string[]> {
     const issue = await whoosh.gitea.open(REPOSITORY, { title: `Issue ${at}`, body: '', labels: [] });
     numbers.push(issue.number);
   }
+  const areTasksEqual = async () => [...judgeTasks(await states(whoosh))].length === 0;
+  const patience = { timeoutMs: SETTLE_TIMEOUT_MS, everyMs: 1_000 };
+  // WHOOSH ignores an issue that is closed before its first reading.
+  await until(areTasksEqual, { ...patience, describe: 'a task for each issue' });
   await whoosh.gitea.faults(FAULTS);
   const startedMs = performance.now();
-  await Promise.all(
-    Array.from({ length: DEVELOPERS }, (_, at) => changeIssues(whoosh, numbers, new Random(SEED + at))),
+  const attempts = await deliveriesDuring(
+    whoosh.run.file().gitea ?? '',
+    Promise.all(
+      Array.from({ length: DEVELOPERS }, (_, at) => changeIssues(whoosh, numbers, new Random(SEED + at))),
+    ),
   );
-  const sent = await deliveriesSent(whoosh);
   await whoosh.gitea.faults({});
   const changedMs = performance.now();
-  const isSettled = async () => judgeWebhooks({ ...(await states(whoosh)), deliveries: [] }).length === 0;
-  await until(isSettled, { timeoutMs: SETTLE_TIMEOUT_MS, everyMs: 1_000 }).catch(() => undefined);
+  await until(areTasksEqual, patience).catch(() => undefined);
   const seconds = (ms: number) => Math.round(ms / 1_000);
+  const results = [...Map.groupBy(attempts, ({ status, outcome }) => status ?? outcome)];
   console.log(
-    `     ${JSON.stringify(sent)}, ${EVENTS} changes in ${seconds(changedMs - startedMs)} s, all tasks were equal to their issues ${seconds(performance.now() - changedMs)} s later`,
+    `     ${EVENTS} changes in ${seconds(changedMs - startedMs)} s, all tasks were equal to their issues ${seconds(performance.now() - changedMs)} s later`,
   );
-  return judgeWebhooks({ ...(await states(whoosh)), deliveries: await commentedDeliveries(whoosh) });
-}
-
-interface DeliveryCounts {
-  readonly delivered: number;
-  readonly failed: number;
-  readonly dropped: number;
-}
-
-/** Waits until Gitea has sent everything, because it sends one delivery after another. */
-async function deliveriesSent({ run }: RunningWhoosh): Promise<DeliveryCounts> {
-  const read = async () => {
-    const reply = await fetch(`${run.file().gitea}/__fake/state`);
-    const { delivered, failed, dropped, queued } = (
-      (await reply.json()) as { deliveries: DeliveryCounts & { queued: number } }
-    ).deliveries;
-    return queued === 0 && { delivered, failed, dropped };
-  };
-  return await until(read, {
-    timeoutMs: SETTLE_TIMEOUT_MS,
-    everyMs: 500,
-    describe: 'the deliveries of Gitea',
-  });
+  console.log(`     deliveries: ${results.map(([result, own]) => `${own.length} × ${result}`).join(', ')}`);
+  const unfinished = await settled(whoosh);
+  return [
+    ...unfinished,
+    ...judgeWebhooks({ ...(await states(whoosh)), attempts, events: await commentedDeliveries(whoosh) }),
+  ];
 }
 
 async function changeIssues(
@@ -100,7 +91,7 @@ async function changeIssues(
   }
 }
 
-async function states({ gitea, database }: RunningWhoosh): Promise<Omit<WebhookRecord, 'deliveries'>> {
+async function states({ gitea, database }: RunningWhoosh): Promise<Pick<WebhookRecord, 'issues' | 'tasks'>> {
   const issues: IssueState[] = [];
   for (let page = 1; page <= Math.ceil(ISSUES / 50) + 1; page += 1) {
     const path = `/repos/${REPOSITORY}/issues?state=all&type=issues&limit=50&page=${page}`;
