@@ -41,7 +41,7 @@ export const soak: Row = {
     await addRepository(whoosh);
     await using _fleet = await startFleet(whoosh, AGENTS, AGENTS * ONLINE_SHARE_MIN);
     const load = await startLoad(whoosh, { pauseMs: LOAD_PAUSE_MS });
-    const work = new ConstantWork(whoosh, { seed: SEED, briefs: 0 });
+    const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: false });
     const sampler = new Sampler(whoosh, () => work.done.merged);
     const endsMs = performance.now() + MINUTES * MS_PER_MINUTE;
     const pauseMs = Math.max(SAMPLE_MS_MIN, (MINUTES * MS_PER_MINUTE) / SAMPLES);

@@ -17,6 +17,7 @@ interface Pull {
   readonly number: number;
   readonly body: string;
   readonly merged: boolean;
+  readonly head: { readonly ref: string };
 }
 
 type Collected = Pick<SuiteRecord, 'issues' | 'tasks' | 'changes' | 'events'>;
@@ -57,8 +58,12 @@ export async function readIssues({ gitea }: RunningWhoosh): Promise<GiteaIssue[]
     const names = labels.map(({ name }) => name);
     const kind = names.includes('chorus-entrypoint') ? 'brief' : 'task';
     if (kind === 'task' && !names.includes('bzzz-task')) continue;
-    const own =
-      kind === 'brief' ? [] : pulls.filter(({ body }) => new RegExp(`closes #${number}\\b`, 'i').test(body));
+    // The plan of a council closes no issue.
+    const own = pulls.filter(({ body, head }) =>
+      kind === 'brief'
+        ? head.ref.startsWith(`whoosh/${number}-`)
+        : new RegExp(`closes #${number}\\b`, 'i').test(body),
+    );
     const reviews: number[] = [];
     for (const pull of own) {
       const all = await read<{ id: number; state: string }>(`/pulls/${pull.number}/reviews?`);

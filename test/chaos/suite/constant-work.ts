@@ -1,5 +1,5 @@
 /**
- * Developers who open tasks in Gitea, request changes in reviews, and merge pull requests, until they are stopped. They notice nothing of
+ * Developers who open tasks and briefs in Gitea, request changes in reviews, and merge pull requests, until they are stopped. They notice nothing of
  * the faults: a failed action is repeated later.
  */
 import { setTimeout as wait } from 'node:timers/promises';
@@ -10,6 +10,7 @@ import { type WhooshClients } from '../../main-workflow/running-whoosh.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const TASK_EVERY_MS: readonly [number, number] = [5_000, 25_000];
+const BRIEF_EVERY_MS = 120_000;
 /** More agents at once would need more than two cores. */
 const OPEN_TASKS_MAX = 3;
 const REVIEW_PROBABILITY = 0.3;
@@ -23,7 +24,7 @@ interface Pull {
 
 export class ConstantWork {
   /** Counts for the report of the run. */
-  readonly done = { opened: 0, reviewed: 0, merged: 0 };
+  readonly done = { briefs: 0, opened: 0, reviewed: 0, merged: 0 };
   readonly #whoosh: WhooshClients;
   readonly #random: Random;
   readonly #stopping = new AbortController();
@@ -32,13 +33,16 @@ export class ConstantWork {
   readonly #loops: Promise<unknown>;
   #isEnding = false;
 
-  constructor(whoosh: WhooshClients, { seed, briefs }: { readonly seed: number; readonly briefs: number }) {
+  constructor(
+    whoosh: WhooshClients,
+    { seed, hasBriefs }: { readonly seed: number; readonly hasBriefs: boolean },
+  ) {
     this.#whoosh = whoosh;
     this.#random = new Random(seed);
-    this.#loops = Promise.all([this.#openTasks(briefs), this.#reviewAll()]);
+    this.#loops = Promise.all([this.#openTasks(), this.#reviewAll(), hasBriefs && this.#openBriefs()]);
   }
 
-  /** Opens no further tasks. Reviews and merges continue until {@link end}. */
+  /** Opens no further issues. Reviews and merges continue until {@link end}. */
   stopOpening(): void {
     this.#stopping.abort();
   }
@@ -49,9 +53,19 @@ export class ConstantWork {
     await this.#loops;
   }
 
-  async #openTasks(briefs: number): Promise<void> {
+  async #openBriefs(): Promise<void> {
     const { signal } = this.#stopping;
-    for (let at = 0; at < briefs; at += 1) await openBrief(this.#whoosh);
+    while (!signal.aborted) {
+      await this.#attempt(async () => {
+        await openBrief(this.#whoosh);
+        this.done.briefs += 1;
+      });
+      await wait(BRIEF_EVERY_MS, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  async #openTasks(): Promise<void> {
+    const { signal } = this.#stopping;
     while (!signal.aborted) {
       await this.#attempt(async () => {
         if ((await this.#openIssues()) >= OPEN_TASKS_MAX) return;

@@ -23,6 +23,8 @@ const PROCESS_FAULTS = ['kill', 'suspend', 'restart'] as const;
 export const OTHER_FAULTS = [
   'fail_over',
   'slow_database',
+  'database_outage',
+  'nats_outage',
   'forgotten_database_connections',
   'forgotten_nats_connections',
   'full_database_disk',
@@ -48,6 +50,8 @@ const LENGTHS: Readonly<Record<FaultKind, Range>> = {
   restart: [0, 1_000],
   fail_over: [0, 0],
   slow_database: [5_000, 10_000],
+  database_outage: [60_000, 60_000],
+  nats_outage: [60_000, 60_000],
   forgotten_database_connections: [0, 0],
   forgotten_nats_connections: [0, 0],
   full_database_disk: [2_000, 8_000],

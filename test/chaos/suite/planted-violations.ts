@@ -25,8 +25,10 @@ const PLANTED: readonly (readonly [violation: RegExp, plant: (copy: Copy) => unk
   [/its task is open/, (copy) => change(taskOf(copy), { status: 'open' })],
   [/the councils of/, ({ tasks }) => double(tasks.find(({ councils }) => councils.length > 0)?.councils)],
   [/the review .* is lost/, ({ tasks }) => lose(tasks.find(({ reviews }) => reviews.length > 0)?.reviews)],
-  [/has 0 pull requests/, (copy) => lose(workOf(copy)?.pullRequests)],
-  [/has 2 pull requests/, (copy) => double(workOf(copy)?.pullRequests)],
+  [/brief .* has 0 pull requests/, (copy) => lose(briefOf(copy)?.pullRequests)],
+  [/brief .* has 2 pull requests/, (copy) => double(briefOf(copy)?.pullRequests)],
+  [/task .* has 0 pull requests/, (copy) => lose(workOf(copy)?.pullRequests)],
+  [/task .* has 2 pull requests/, (copy) => double(workOf(copy)?.pullRequests)],
   [/the work .* did not end/, (copy) => change(workOf(copy)?.pullRequests[0], { isMerged: false })],
   [/2 comments .*:team /, (copy) => doubleComment(copy, ':team ')],
   [/2 comments .*:round_/, (copy) => doubleComment(copy, ':round_')],
@@ -70,6 +72,7 @@ function change<Item extends object>(item: Item | undefined, fields: Partial<Ite
 
 const isOneOf = (ids: readonly string[]) => (task: { externalId: string }) => ids.includes(task.externalId);
 const workOf = ({ issues }: Copy) => issues.find(({ kind }) => kind === 'task');
+const briefOf = ({ issues }: Copy) => issues.find(({ kind }) => kind === 'brief');
 const taskOf = (copy: Copy) => copy.tasks.find(({ issue }) => issue === workOf(copy)?.number);
 
 function doubleComment({ issues }: Copy, milestone: string): void {

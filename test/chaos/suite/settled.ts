@@ -21,7 +21,7 @@ export async function settled(whoosh: RunningWhoosh): Promise<readonly string[]>
   let missing = '';
   const isSettled = async () => {
     const open = (await readIssues(whoosh)).filter(
-      ({ kind, pullRequests }) => kind === 'task' && !pullRequests.some(({ isMerged }) => isMerged),
+      ({ kind, pullRequests }) => !pullRequests.some(({ isMerged }) => isMerged || kind === 'brief'),
     );
     missing = open.map(({ number }) => `#${number}`).join(', ');
     if (missing !== '') return false;

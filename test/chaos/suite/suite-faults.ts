@@ -4,7 +4,7 @@ import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { unaccountedAgents, type DeploymentRow } from './agent-rules.ts';
 import { type DatabasePair } from './database-pair.ts';
 import { type FakeClock } from './fake-clock.ts';
-import { type Fault } from './fault-plan.ts';
+import { type Fault, NATS_SERVERS } from './fault-plan.ts';
 import { fillDisk } from './fill-disk.ts';
 import { findAgents } from './find-agents.ts';
 import { forgetConnections } from './forget-connections.ts';
@@ -33,6 +33,8 @@ export class SuiteFaults {
   readonly #database: DatabasePair;
   readonly #natsDisk: SuiteUnderTest['natsDisk'];
   readonly #clock: FakeClock | undefined;
+  /** The process that the last fault ends. It can still answer for a moment, and only its successor counts as ready. */
+  #endedPid: number | undefined;
 
   constructor({ whoosh, database, natsDisk, clock }: SuiteUnderTest) {
     this.#whoosh = whoosh;
@@ -42,6 +44,7 @@ export class SuiteFaults {
   }
 
   async commit(fault: Fault): Promise<Recovery> {
+    this.#endedPid = undefined;
     await this.#apply(fault);
     const endedMs = performance.now();
     const within = async (limitMs: number, missing: () => Promise<readonly string[]>) => {
@@ -68,6 +71,7 @@ export class SuiteFaults {
     const answers = await Promise.all(
       this.#whoosh.run.supervisor.processes.map(async ({ spec, identity }) => {
         if (identity === undefined) return `${spec.name} does not run`;
+        if (identity.pid === this.#endedPid) return `${spec.name} has not ended`;
         const answer = (await spec.ready?.(identity.pid).catch(String)) ?? true;
         return answer === true ? [] : `${spec.name}: ${answer}`;
       }),
@@ -97,13 +101,15 @@ export class SuiteFaults {
     }
     switch (kind) {
       case 'kill':
-        return this.#whoosh.signal(victim ?? '', 'SIGKILL');
+        return this.#end(victim ?? '', 'SIGKILL');
       case 'restart':
-        return this.#whoosh.signal(victim ?? '', 'SIGTERM');
+        return this.#end(victim ?? '', 'SIGTERM');
       case 'suspend':
-        this.#whoosh.signal(victim ?? '', 'SIGSTOP');
-        await wait(lengthMs);
-        return this.#whoosh.signal(victim ?? '', 'SIGCONT');
+        return await this.#suspend([victim ?? ''], lengthMs);
+      case 'nats_outage':
+        return await this.#suspend(NATS_SERVERS, lengthMs);
+      case 'database_outage':
+        return await this.#database.restart('SIGKILL', lengthMs);
       case 'fail_over':
         return await this.#database.failOver();
       case 'slow_database':
@@ -130,11 +136,23 @@ export class SuiteFaults {
     }
   }
 
+  #end(name: string, signal: NodeJS.Signals): void {
+    this.#endedPid = this.#whoosh.run.supervisor.processes.find(({ spec }) => spec.name === name)?.identity
+      ?.pid;
+    this.#whoosh.signal(name, signal);
+  }
+
+  async #suspend(names: readonly string[], lengthMs: number): Promise<void> {
+    for (const name of names) this.#whoosh.signal(name, 'SIGSTOP');
+    await wait(lengthMs);
+    for (const name of names) this.#whoosh.signal(name, 'SIGCONT');
+  }
+
   /** A server switches JetStream off when its disk is full. Its operator makes space and restarts it. */
   async #fillNatsDisk(lengthMs: number): Promise<void> {
     if (this.#natsDisk === undefined) throw new Error('no NATS server has a disk of its own');
     await fillDisk(this.#natsDisk.directory, lengthMs);
-    this.#whoosh.signal(this.#natsDisk.server, 'SIGTERM');
+    this.#end(this.#natsDisk.server, 'SIGTERM');
   }
 
   /** Stops every process of the machine for a while, like the lid of a laptop. */

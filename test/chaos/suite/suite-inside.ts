@@ -55,7 +55,7 @@ async function run(): Promise<readonly string[]> {
   await addRepository(whoosh);
   await fleetOnline(whoosh);
   const load = await startLoad(whoosh);
-  const work = new ConstantWork(whoosh, { seed: SEED, briefs: 1 });
+  const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: true });
   const faults = new SuiteFaults(suite);
   const recoveries = await commitAll(faults);
   work.stopOpening();

@@ -24,7 +24,7 @@ const SOUND: SuiteRecord = {
       reviews: [70],
       comments: [comment('team'), comment('round_2'), 'of a person'],
     },
-    { number: 2, kind: 'brief', pullRequests: [], reviews: [], comments: [] },
+    { number: 2, kind: 'brief', pullRequests: [{ number: 4, isMerged: false }], reviews: [], comments: [] },
   ],
   tasks: [
     stored({ externalId: 'x' }),

@@ -96,11 +96,11 @@ function* issues({ issues: all, tasks }: SuiteRecord): Generator<string> {
       continue;
     }
     if (others.length > 0) yield `#${number} has ${others.length + 1} tasks`;
+    if (pullRequests.length !== 1) yield `the ${kind} #${number} has ${pullRequests.length} pull requests`;
     if (kind === 'brief') {
       if (task.councils.length !== 1 || task.councils[0] !== 'completed')
         yield `the councils of #${number} are: ${task.councils.join(', ') || 'none'}`;
     } else {
-      if (pullRequests.length !== 1) yield `#${number} has ${pullRequests.length} pull requests`;
       if (pullRequests.some(({ isMerged }) => isMerged) && task.status !== 'completed')
         yield `the work on #${number} is merged, its task is ${task.status}`;
       if (pullRequests.some(({ isMerged }) => !isMerged)) yield `the work on #${number} did not end`;

@@ -1,6 +1,5 @@
 /** Starts the programs that the services need: nats-server, PostgreSQL and the fake Gitea server. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import pg from 'pg';
 import { freePort, freePortNear } from '../free-port.ts';
@@ -110,7 +109,7 @@ cluster { name: "dev", listen: "127.0.0.1:${clusterPorts[at]}", routes: [${route
 async function natsSpec({ name, ...options }: NatsServerPlan): Promise<ProcessSpec> {
   const { file, args } = await natsServerCommand(options);
   const env = { ...process.env, ...options.env };
-  return { name, file, args, env, ready: () => acceptsConnections(options.port) };
+  return { name, file, args, env, ready: () => isHealthy(options.monitoringPort) };
 }
 
 /** The port of the run before, if it is free: tasks and comments link to it. */
@@ -150,18 +149,13 @@ function giteaSpec(settings: DevSettings, secrets: DevSecrets, port: number): Pr
   };
 }
 
-async function acceptsConnections(port: number): Promise<true | string> {
-  return await new Promise((done) => {
-    const socket = connect({ port, host: '127.0.0.1', timeout: probeTimeoutMs });
-    const answer = (verdict: true | string) => () => {
-      socket.destroy();
-      done(verdict);
-    };
-    // nats-server sends its INFO line first.
-    socket.once('data', answer(true));
-    socket.once('error', answer('no connection'));
-    socket.once('timeout', answer('no answer'));
-  });
+/** A server is healthy when JetStream works, and its copies of all streams and consumers are current. */
+async function isHealthy(monitoringPort: number): Promise<true | string> {
+  const signal = AbortSignal.timeout(probeTimeoutMs);
+  const reply = await fetch(`http://127.0.0.1:${monitoringPort}/healthz`, { signal }).catch(() => undefined);
+  if (reply === undefined) return 'no answer';
+  const { error } = (await reply.json()) as { error?: string };
+  return reply.ok || (error ?? `answers ${reply.status}`);
 }
 
 function databaseAddress(url: string, name: string): string {
