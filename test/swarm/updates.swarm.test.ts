@@ -39,14 +39,18 @@ afterAll(async () => {
 });
 
 /** Deploys the stack again, as `make stack-deploy` does. */
-async function deploy(version: string, variables: Readonly<Record<string, string>> = {}): Promise<void> {
+async function deploy(
+  version: string,
+  variables: Readonly<Record<string, string>> = {},
+  env = {},
+): Promise<void> {
   const images = readImageOptions({}, version);
   const options = stackOptions(process.env, images, { count: 1, withData: [] });
   const agent = { WHOOSH_AGENT_IMAGE: process.env['WHOOSH_AGENT_IMAGE'] ?? '' };
   await rollOut({
     ...options,
     variables: { ...options.variables, ...agent, ...variables },
-    env: {},
+    env,
     docker: stack.docker,
     print,
   });
@@ -120,11 +124,30 @@ async function buildBrokenImage(image: (typeof IMAGES)[number], version: string)
   return to;
 }
 
-test('all secrets get new values', { timeout: CHANGE_TIMEOUT_MS }, async () => {
-  const before = await stack.secret('database_password');
-  await changeUnderLoad(async () => {
-    for (const name of GENERATED_SECRETS) await rm(join(secretsDirectory, name));
-    await deploy(VERSION);
-  });
-  expect(await stack.secret('database_password')).not.toBe(before);
-});
+test(
+  'all secrets get new values, and END_ROTATION ends the old ones',
+  { timeout: CHANGE_TIMEOUT_MS },
+  async () => {
+    const before = await stack.secret('database_password');
+    const oldTokens = [stack.token, await stack.secret('service_token')];
+    const statusWith = async (token: string) =>
+      (await fetch(`${GATEWAY}/api/v1/tasks?limit=1`, { headers: { authorization: `Bearer ${token}` } }))
+        .status;
+    await changeUnderLoad(async () => {
+      for (const name of GENERATED_SECRETS) await rm(join(secretsDirectory, name));
+      await deploy(VERSION);
+    });
+    expect(await stack.secret('database_password')).not.toBe(before);
+    expect(await Promise.all(oldTokens.map(statusWith))).toEqual([200, 200]);
+
+    await deploy(VERSION, {}, { END_ROTATION: 'true' });
+    await stack[Symbol.asyncDispose]();
+    stack = await deployedStack();
+    await until(async () => (await statusWith(stack.token)) === 200, {
+      timeoutMs: 120_000,
+      everyMs: 1_000,
+      describe: 'the new token is accepted',
+    });
+    expect(await Promise.all(oldTokens.map(statusWith))).toEqual([401, 401]);
+  },
+);

@@ -18,13 +18,19 @@ const STEP_MESSAGES = [
   'no service accepts the old secrets',
 ];
 
+const OLD_SECRETS_REMINDER =
+  '  ! Old secrets are still valid. Deploy again a day after their change to end them, or now with END_ROTATION=true.';
+
 export interface RollOutOptions extends DeployOptions {
   /** Can contain values of secrets, and `END_ROTATION`. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly natsServers?: readonly string[];
 }
 
-/** Deploys the stack with the secrets in `deploy/secrets`. When one of them has changed, all services accept both values for a day. */
+/**
+ * Deploys the stack with the secrets in `deploy/secrets`. When one of them has changed, all services accept both values until the first
+ * deployment after a day.
+ */
 export async function rollOut({ env, natsServers = ['nats'], ...options }: RollOutOptions): Promise<void> {
   const wanted = await writeSecrets(env, { natsServers });
   const stateFile = deployedSecretsFile(options.name);
@@ -38,6 +44,7 @@ export async function rollOut({ env, natsServers = ['nats'], ...options }: RollO
   }
   await mkdir(join(secretsDirectory, DEPLOYED), { recursive: true, mode: 0o700 });
   await writePrivateFile(stateFile, JSON.stringify(afterSteps(wanted, deployed, overlap)));
+  if (Object.keys(steps.at(-1)?.accepted ?? {}).length > 0) options.print(OLD_SECRETS_REMINDER);
 }
 
 const DEPLOYED = 'deployed';
