@@ -46,8 +46,11 @@ export class NewBackupFolder implements AsyncDisposable {
     const file = createWriteStream(join(this.#unfinished, name), { mode: 0o600, flush: true });
     const written = pipeline(content, count, file);
     try {
+      const filled = fill(content);
       // A full disk ends `written`, and `fill` would wait for ever.
-      await Promise.race([fill(content), written]);
+      await Promise.race([filled, written]);
+      // A program can end its output first, and report its failure later.
+      await filled;
       content.end();
       await written;
     } catch (cause) {
