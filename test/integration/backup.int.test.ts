@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { STREAMS } from '@whoosh/contracts';
 import {
   connectAsSetup,
@@ -17,7 +17,14 @@ import {
   type RestoreOptions,
 } from '@whoosh/devkit';
 import { type FakeGitea, seedAccounts, seedSample, startFakeGitea } from '@whoosh/fake-gitea';
-import { cloneDatabase, startNats, type TestDatabase, type TestNats, until } from '@whoosh/testkit';
+import {
+  cloneDatabase,
+  startNats,
+  startNatsCluster,
+  type TestDatabase,
+  type TestNats,
+  until,
+} from '@whoosh/testkit';
 import pg from 'pg';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
@@ -115,6 +122,63 @@ test('brings back the dead letters of a cluster on a single NATS server', async 
   await restoreBackup(installation, { ...manifest, streams: Object.fromEntries(replicated) }, options);
   const jsm = await jetstreamManager(installation.nats);
   expect((await jsm.streams.info('WHOOSH_DEAD')).state.messages).toBe(1);
+});
+
+test('brings back from a cluster what waits for a new receiver, and no older event', async () => {
+  await using cluster = await startNatsCluster();
+  const connection = await connectAsSetup(cluster.urls.join(','));
+  await using source = { ...installation, nats: connection, [Symbol.asyncDispose]: () => connection.close() };
+  const [js, jsm] = [jetstream(connection), await jetstreamManager(connection)];
+  const { name, subjects } = STREAMS.WHOOSH_EVENTS;
+  await jsm.streams.add({ name, subjects: [...subjects], num_replicas: 3 });
+  await js.publish(COUNCIL_EVENT, 'older');
+  const publishedMs = Date.now();
+  await until(() => Date.now() > publishedMs, { describe: 'the next millisecond' });
+  const consumer = 'receiver-chat';
+  await jsm.consumers.add(name, {
+    durable_name: consumer,
+    deliver_policy: DeliverPolicy.New,
+    ack_policy: AckPolicy.Explicit,
+  });
+  await js.publish(COUNCIL_EVENT, 'waiting');
+  await (await js.consumers.get(name, consumer)).next();
+  // As at each start of the gateway.
+  await jsm.consumers.update(name, consumer, { description: 'changed' });
+  await createBackup(source, { path: path(), version: 'test', print });
+
+  await restore();
+  const message = await (await jetstream(installation.nats).consumers.get(name, consumer)).next();
+  expect([message?.string(), message?.info.pending]).toEqual(['waiting', 0]);
+});
+
+test('keeps a dead letter that is replayed during the backup', async () => {
+  const { postgres, nats: connection } = installation;
+  const jsm = await jetstreamManager(connection);
+  await jetstream(connection).publish('whoosh.v1.dead.monitor-milestones', 'x');
+  const run = postgres.run.bind(postgres);
+  let isReplayed = false;
+  // Directly after the dump, the monitor stores the replayed event, and the gateway deletes the dead letter.
+  postgres.run = async (program, ...rest) => {
+    const reply = await run(program, ...rest);
+    if (program !== 'pg_dump' || isReplayed) return reply;
+    isReplayed = true;
+    await addEvent(randomUUID(), { 'monitor-milestones': 'monitor' });
+    await jsm.streams.deleteMessage('WHOOSH_DEAD', 1);
+    return reply;
+  };
+  await save();
+  await restore();
+  expect((await sql.query('select from monitor_inbox')).rowCount).toBe(1);
+});
+
+test('brings back the BarReports', async () => {
+  await sql.query(
+    `insert into bar_reports values ('w', 'c', 1, 0, 3, 2, 0, 0, true, 0, '[]', '[]', 1, now())`,
+  );
+  await save();
+  await sql.query('truncate bar_reports');
+  await restore();
+  expect((await sql.query('select from bar_reports')).rowCount).toBe(1);
 });
 
 test('restores a backup only into the data of its own Gitea server', async () => {

@@ -1,9 +1,11 @@
 /** `manifest.json`: what a backup contains, and which WHOOSH can restore it. */
 import { createHmac } from 'node:crypto';
 import { type StreamDescription } from './stream-snapshot.ts';
+import { type SavedReceivers } from './waiting-events.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
 export const DATABASE_FILE = 'database.dump';
+export const WAITING_EVENTS_FILE = 'waiting-events.jsonl';
 /** Only in a backup of a run with the sample Gitea server. */
 export const SAMPLE_GITEA_FILE = 'sample-gitea.tar';
 
@@ -29,6 +31,8 @@ export interface Manifest {
   readonly files: Readonly<Record<string, BackupFile>>;
   /** By the name of the file. */
   readonly streams: Readonly<Record<string, StreamDescription>>;
+  /** Missing without receivers of webhooks, and in backups of older versions. Those versions ignore it. */
+  readonly receivers?: SavedReceivers | undefined;
 }
 
 export function newManifest(content: Omit<Manifest, 'format'>): Manifest {

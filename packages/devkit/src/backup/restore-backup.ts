@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { STREAMS } from '@whoosh/contracts';
 import { readGiteaServer, writeGiteaServer } from '../dev/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
@@ -13,12 +14,14 @@ import {
   MANIFEST_FILE,
   parseManifest,
   SAMPLE_GITEA_FILE,
+  WAITING_EVENTS_FILE,
 } from './manifest.ts';
 import { type PostgresClient } from './postgres-client.ts';
 import { REPLACED_SCHEMA } from './replaced-schema.ts';
 import { republishEventsSql } from './republish-events.ts';
 import { restoreSampleGitea } from './sample-gitea.ts';
 import { deleteStream, restoreStream } from './stream-snapshot.ts';
+import { restoreWaitingEvents } from './waiting-events.ts';
 
 const STREAM_PART_BYTES = 128 * 1024;
 
@@ -97,6 +100,14 @@ async function restoreOtherData(
       print,
     });
   }
+  const { receivers } = manifest;
+  if (receivers === undefined) return;
+  const lines = () => createInterface({ input: createReadStream(join(path, WAITING_EVENTS_FILE)) });
+  await withProgress(
+    'restoring the events for receivers',
+    () => restoreWaitingEvents(nats, receivers, lines),
+    { print },
+  );
 }
 
 /** The backup would replace the data of another Gitea server, and no run with its own server would find it. */

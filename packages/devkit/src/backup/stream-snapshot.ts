@@ -4,19 +4,15 @@
  */
 import { type Msg, type NatsConnection, nuid } from '@nats-io/nats-core';
 import { inboxPrefix } from '@whoosh/contracts';
+import { type ApiError, ask, checked, REQUEST_TIMEOUT_MS } from './jetstream-request.ts';
 
 /** Settings and state of the stream, as the server describes them. The server needs both to restore it. */
 export interface StreamDescription {
   readonly config: { readonly name: string; readonly metadata?: Readonly<Record<string, string>> };
-  readonly state: { readonly messages: number; readonly bytes: number };
-}
-
-interface ApiError {
-  readonly error?: { readonly err_code: number; readonly description: string };
+  readonly state: { readonly messages: number; readonly bytes: number; readonly last_seq: number };
 }
 
 const API = '$JS.API.STREAM';
-const REQUEST_TIMEOUT_MS = 30_000;
 /** The server gives up after 5 s without an acknowledgement. */
 const SILENCE_MS_MAX = 15_000;
 const CODE_NOT_FOUND = 10059;
@@ -93,18 +89,4 @@ export async function restoreStream(
 export async function deleteStream(nats: NatsConnection, name: string): Promise<void> {
   const reply = await ask(nats, `${API}.DELETE.${name}`, {});
   if (reply.error?.err_code !== CODE_NOT_FOUND) checked(reply, `deleting ${name}`);
-}
-
-async function ask<Reply extends object>(
-  nats: NatsConnection,
-  subject: string,
-  body: object,
-): Promise<Reply & ApiError> {
-  const reply = await nats.request(subject, JSON.stringify(body), { timeout: REQUEST_TIMEOUT_MS });
-  return reply.json<Reply & ApiError>();
-}
-
-function checked<Reply extends object>(reply: Reply & ApiError, doing: string): Reply {
-  if (reply.error !== undefined) throw new Error(`${doing}: ${reply.error.description}`);
-  return reply;
 }
