@@ -112,7 +112,7 @@ function withSetupPermissions(subjects: readonly string[]): string {
 }
 
 test('after a restore, each receiver gets the events that waited for it, and no service gets them', async () => {
-  const { server, connectAs, save, restore } = await startInstallation(withSetupPermissions(['>']));
+  const { server, connectAs, save, restore } = await startInstallation(natsUserConfig());
   const { down, received, startGateway } = await startReceivers(server.url);
   const [monitor, operator, gateway] = [
     await connectAs('monitor'),

@@ -1,7 +1,7 @@
 /** The permissions of each NATS user, as nats-server checks them. */
 import { MESSAGES } from '../catalog.ts';
 import { type Service, SERVICES } from '../programs.ts';
-import { CONSUMERS, type StreamDecl, STREAMS } from '../streams.ts';
+import { CONSUMERS, eventReceiver, retrySubject, type StreamDecl, STREAMS } from '../streams.ts';
 import { type Right, rightsOf } from './rights.ts';
 
 /** Subjects in the syntax of NATS: `*` is one token, `>` all that follow. */
@@ -124,8 +124,17 @@ function consumersOfOthers(reader: Service): string[] {
 function setupPermissions(): Permissions {
   const requests = ['INFO', 'CREATE', 'UPDATE', 'DELETE', 'SNAPSHOT', 'RESTORE'];
   const parts = ['$JS.SNAPSHOT.ACK.>', '$JS.SNAPSHOT.RESTORE.>'];
+  // A backup reads the events that wait for receivers of webhooks, and a restore publishes them again.
+  const events = STREAMS.WHOOSH_EVENTS.name;
+  const receivers = [
+    `$JS.API.CONSUMER.NAMES.${events}`,
+    `$JS.API.CONSUMER.INFO.${events}.*`,
+    `$JS.API.CONSUMER.CREATE.${events}.*`,
+    `$JS.API.STREAM.MSG.GET.${events}`,
+    retrySubject(eventReceiver('*').consumer),
+  ];
   return {
-    publish: [...requests.map((request) => `$JS.API.STREAM.${request}.*`), ...parts],
+    publish: [...requests.map((request) => `$JS.API.STREAM.${request}.*`), ...parts, ...receivers],
     denyPublish: [],
     subscribe: [inboxOf('setup')],
   };
