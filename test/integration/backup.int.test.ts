@@ -4,7 +4,7 @@ import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
-import { STREAMS } from '@whoosh/contracts';
+import { reportsConsumer, STREAMS } from '@whoosh/contracts';
 import {
   connectAsSetup,
   createBackup,
@@ -179,6 +179,49 @@ test('brings back the BarReports', async () => {
   await sql.query('truncate bar_reports');
   await restore();
   expect((await sql.query('select from bar_reports')).rowCount).toBe(1);
+});
+
+test('lets reverb copy the BarReports again that are newer than the backup', async () => {
+  const { name, subjects } = STREAMS.BACKBEAT_REPORTS;
+  const jsm = await jetstreamManager(installation.nats);
+  await jsm.streams.add({ name, subjects: [...subjects] });
+  for (const durable of [reportsConsumer('c'), 'of-another-program'])
+    await jsm.consumers.add(name, { durable_name: durable, ack_policy: AckPolicy.Explicit });
+  await save();
+  await restore();
+  expect((await jsm.consumers.list(name).next()).map((consumer) => consumer.name)).toEqual([
+    'of-another-program',
+  ]);
+});
+
+test('refuses the database of another program, also with FORCE', async () => {
+  await save();
+  await sql.query(
+    'drop schema public cascade; create schema public; create table repository as select 1 as id',
+  );
+  await expect(restore({ force: true })).rejects.toThrow('not those of WHOOSH, such as repository');
+  expect((await sql.query('select from repository')).rowCount).toBe(1);
+  await sql.query('drop table repository');
+  await restore();
+  expect(await repositories()).toBe(0);
+});
+
+test('stops the services of a stack after its checks, and starts them only with complete data', async () => {
+  const calls: string[] = [];
+  const record = (call: string) => () => Promise.resolve(void calls.push(call));
+  const stopServices = () => record('stop')().then(() => ({ start: record('start'), undo: record('undo') }));
+  installation = { ...installation, stopServices };
+  await addRepository();
+  await save();
+  const callsOf = async (change: Partial<RestoreOptions>) => {
+    await restore(change).catch(record('failed'));
+    return calls.splice(0);
+  };
+  expect(await callsOf({ force: false })).toEqual(['failed']);
+  expect(await callsOf({ force: true, signal: AbortSignal.abort() })).toEqual(['stop', 'undo', 'failed']);
+  expect(await callsOf({ force: true })).toEqual(['stop', 'start']);
+  await installation.nats.close();
+  expect(await callsOf({ force: true })).toEqual(['stop', 'failed']);
 });
 
 test('restores a backup only into the data of its own Gitea server', async () => {

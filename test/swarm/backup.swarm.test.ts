@@ -1,14 +1,15 @@
 /** `make backup` and `make restore` with a stack in Docker Swarm. */
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { repositoryRoot } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
-import { addRepository } from '../main-workflow/main-workflow.ts';
+import { addRepository, openTask, pullRequestReady } from '../main-workflow/main-workflow.ts';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
+import { scaledContainers, scaleUp } from './scale.ts';
 
 let stack: DeployedStack;
 let directory: string;
@@ -27,10 +28,17 @@ async function run(command: 'backup' | 'restore', env: Readonly<Record<string, s
   return (await promisify(execFile)(process.execPath, [file], options)).stdout;
 }
 
-test('a restore brings back a repository that was removed, and the services work again', async () => {
+test('a restore brings back a removed repository and stops a newer agent, and then a task becomes a pull request', async () => {
   await addRepository(stack);
   const path = join(directory, 'backup');
-  expect(await run('backup', { TO: path })).toContain('has the backup');
+  // The manifest names the deployed version, not the one of the source code.
+  expect(await run('backup', { TO: path, VERSION: 'not-deployed' })).toContain('has the backup');
+  const { whoosh: version } = JSON.parse(await readFile(join(path, 'manifest.json'), 'utf8')) as {
+    whoosh: string;
+  };
+  expect(version).toContain(process.env['VERSION']);
+  await scaleUp(stack, { role: 'backup-tester', agents: 1 });
+  expect(await scaledContainers(stack)).toHaveLength(1);
   const repositories = async () =>
     (await stack.rest.get<{ items: { id: string }[] }>('/api/v1/repositories')).items.map(({ id }) => id);
   const before = await repositories();
@@ -50,4 +58,10 @@ test('a restore brings back a repository that was removed, and the services work
     describe: 'the repositories',
   });
   expect(await repositories()).toEqual(before);
-}, 600_000);
+  await until(async () => (await scaledContainers(stack)).length === 0, {
+    timeoutMs: 180_000,
+    everyMs: 500,
+    describe: 'the agent that the restored database does not know is stopped',
+  });
+  await pullRequestReady(stack, await openTask(stack, 'src/restored.ts'), 300_000);
+}, 900_000);

@@ -124,6 +124,11 @@ export function receiverOf(consumer: string): string | undefined {
 }
 const RECEIVER_PREFIX = 'receiver.';
 
+/** The durable consumer with which reverb copies the BarReports of a cluster to the database. */
+export function reportsConsumer(cluster: string): string {
+  return `reverb-reports-${cluster}`;
+}
+
 /** The subject for a replayed dead letter. Only this consumer receives it. */
 export function retrySubject(consumer: string): string {
   return `whoosh.v1.retry.${consumer}`;

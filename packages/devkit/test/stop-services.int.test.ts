@@ -33,11 +33,18 @@ test('after an interrupted restore, the next one starts the services with their 
   await stopServices(options);
   expect(await readFile(file, 'utf8')).toBe(sizes(0));
 
-  await (await stopServices(options))[Symbol.asyncDispose]();
+  // The next one fails before it changes anything. The data is still incomplete.
+  await (await stopServices(options)).undo();
+  expect(await readFile(file, 'utf8')).toBe(sizes(0));
+
+  await (await stopServices(options)).start();
+  expect(await readFile(file, 'utf8')).toBe(sizes(2));
+
+  await (await stopServices(options)).undo();
   expect(await readFile(file, 'utf8')).toBe(sizes(2));
 
   // What an operator has stopped stays so.
   await writeFile(file, sizes(0));
-  await (await stopServices(options))[Symbol.asyncDispose]();
+  await (await stopServices(options)).start();
   expect(await readFile(file, 'utf8')).toBe(sizes(0));
 });

@@ -1,6 +1,6 @@
 import { AckPolicy, type JsMsg } from '@nats-io/jetstream';
 import { type Bus } from '@whoosh/bus';
-import { backbeat, STREAMS } from '@whoosh/contracts';
+import { backbeat, reportsConsumer, STREAMS } from '@whoosh/contracts';
 import { pause } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -33,7 +33,7 @@ export interface ProjectionOptions {
  */
 export async function runProjection(options: ProjectionOptions, signal: AbortSignal): Promise<void> {
   const { bus, clusterId } = options;
-  const name = `reverb-reports-${clusterId}`;
+  const name = reportsConsumer(clusterId);
   await bus.jsm.consumers.add(STREAM, {
     durable_name: name,
     filter_subject: backbeat.storedReports.subject.at({ cluster: clusterId, window: 'x' }).replace(/x$/, '*'),

@@ -133,8 +133,11 @@ function setupPermissions(): Permissions {
     `$JS.API.STREAM.MSG.GET.${events}`,
     retrySubject(eventReceiver('*').consumer),
   ];
+  // A restore lets reverb copy the BarReports again.
+  const { name: reports } = STREAMS.BACKBEAT_REPORTS;
+  const copies = [`$JS.API.CONSUMER.NAMES.${reports}`, `$JS.API.CONSUMER.DELETE.${reports}.*`];
   return {
-    publish: [...requests.map((request) => `$JS.API.STREAM.${request}.*`), ...parts, ...receivers],
+    publish: [...requests.map((request) => `$JS.API.STREAM.${request}.*`), ...parts, ...receivers, ...copies],
     denyPublish: [],
     subscribe: [inboxOf('setup')],
   };

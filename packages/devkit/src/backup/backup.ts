@@ -13,7 +13,8 @@ try {
   const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-');
   const path = env['TO'] ? resolve(env['TO']) : resolve(repositoryRoot, 'backups', time);
   await using installation = await openInstallation({ env, mustBeStopped: false, print });
-  const { files } = await createBackup(installation, { path, version: await sourceVersion(env), print });
+  const version = installation.version ?? (await sourceVersion(env));
+  const { files } = await createBackup(installation, { path, version, print });
   const bytes = Object.values(files).reduce((sum, file) => sum + file.bytes, 0);
   print(`${path} has the backup (${(bytes / 1e6).toFixed(1)} MB). Copy it to another machine.`);
   print('It does not contain the secrets. docs/OPERATIONS.md names the files that you also need.');

@@ -4,6 +4,7 @@ import { readGiteaServer } from '../dev/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { NewBackupFolder } from './backup-folder.ts';
 import { type Installation } from './installation.ts';
+import { isPermissionViolation } from './jetstream-request.ts';
 import {
   DATABASE_FILE,
   keyFingerprint,
@@ -15,7 +16,7 @@ import {
 import { REPLACED_SCHEMA } from './replaced-schema.ts';
 import { hasSampleGitea, saveSampleGitea } from './sample-gitea.ts';
 import { saveStream, type StreamDescription, streamDescription } from './stream-snapshot.ts';
-import { isPermissionViolation, saveWaitingEvents } from './waiting-events.ts';
+import { saveWaitingEvents } from './waiting-events.ts';
 
 /**
  * The streams whose messages are nowhere else. The others have events that the database can publish again, webhooks of changes that the
@@ -30,7 +31,7 @@ const ATTEMPTS_MAX = 3;
 export interface BackupOptions {
   /** The new folder. */
   readonly path: string;
-  /** The version of the source code. */
+  /** The version of WHOOSH that has written the data. */
   readonly version: string;
   readonly print: PrintLine;
 }

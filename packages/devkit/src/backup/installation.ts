@@ -2,6 +2,7 @@ import { type NatsConnection } from '@nats-io/nats-core';
 import { connect } from '@nats-io/transport-node';
 import { inboxPrefix } from '@whoosh/contracts';
 import { type PostgresClient } from './postgres-client.ts';
+import { type StoppedServices } from './stop-services.ts';
 
 /** The parts of a WHOOSH that a backup reads and a restore replaces. Disposing closes connections and stops what was started for it. */
 export interface Installation extends AsyncDisposable {
@@ -12,6 +13,10 @@ export interface Installation extends AsyncDisposable {
   readonly secretKey: string | undefined;
   /** The data folder of `make run-dev`, which can have the state of the sample Gitea server. */
   readonly dataDirectory?: string;
+  /** The version that a stack runs. It can be older than this source code. */
+  readonly version?: string;
+  /** Only a stack can stop its services. */
+  readonly stopServices?: () => Promise<StoppedServices>;
 }
 
 const CONNECT_TIMEOUT_MS = 10_000;

@@ -1,4 +1,4 @@
-import { type NatsConnection } from '@nats-io/nats-core';
+import { type NatsConnection, PermissionViolationError } from '@nats-io/nats-core';
 
 export interface ApiError {
   readonly error?: { readonly err_code: number; readonly description: string };
@@ -20,4 +20,26 @@ export async function ask<Reply extends object>(
 export function checked<Reply extends object>(reply: Reply & ApiError, doing: string): Reply {
   if (reply.error !== undefined) throw new Error(`${doing}: ${reply.error.description}`);
   return reply;
+}
+
+/** Whether NATS has rejected a request because the user lacks the permission. */
+export function isPermissionViolation(cause: unknown): boolean {
+  return (
+    cause instanceof PermissionViolationError ||
+    (cause instanceof Error && isPermissionViolation(cause.cause))
+  );
+}
+
+export async function consumerNames(nats: NatsConnection, stream: string): Promise<string[]> {
+  const names: string[] = [];
+  for (let isMore = true; isMore;) {
+    const request = `$JS.API.CONSUMER.NAMES.${stream}`;
+    const reply = await ask<{ consumers: string[] | null; total: number }>(nats, request, {
+      offset: names.length,
+    });
+    const { consumers: page, total } = checked(reply, `listing the consumers of ${stream}`);
+    names.push(...(page ?? []));
+    isMore = page !== null && page.length > 0 && names.length < total;
+  }
+  return [...new Set(names)];
 }

@@ -19,7 +19,7 @@ export interface BackupFile {
 export interface Manifest {
   readonly format: number;
   readonly created_at: string;
-  /** The version of the source code. */
+  /** The version of WHOOSH that has written the data. */
   readonly whoosh: string;
   /** The newest migration of the database. */
   readonly schema: number;

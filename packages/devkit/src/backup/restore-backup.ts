@@ -6,7 +6,9 @@ import { STREAMS } from '@whoosh/contracts';
 import { readGiteaServer, writeGiteaServer } from '../dev/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { checkFiles } from './backup-folder.ts';
+import { copyReportsAgain } from './copy-reports-again.ts';
 import { type Installation } from './installation.ts';
+import { isPermissionViolation } from './jetstream-request.ts';
 import {
   DATABASE_FILE,
   keyFingerprint,
@@ -47,7 +49,10 @@ export async function openBackup({ path, newestSchema, print }: RestoreOptions):
   return manifest;
 }
 
-/** Replaces the data of an installation whose services do not run. They apply newer migrations when they start. */
+/**
+ * Replaces the data of an installation. It stops the services of a stack, and they only start again with complete data. Other services must
+ * not run. The services apply newer migrations when they start.
+ */
 export async function restoreBackup(
   installation: Installation,
   manifest: Manifest,
@@ -55,17 +60,31 @@ export async function restoreBackup(
 ): Promise<void> {
   const { postgres, secretKey, dataDirectory } = installation;
   const { force, print } = options;
-  await requireNoServices(postgres);
+  await requireOwnDatabase(postgres);
   if (dataDirectory !== undefined) await requireSameGitea(dataDirectory, manifest);
   if (!force && (await hasData(postgres)))
     throw new Error('This installation has data. FORCE=true deletes it and restores the backup.');
-  await withProgress('restoring the database', () => restoreDatabase(postgres, manifest, options), { print });
+  const services = await installation.stopServices?.();
+  try {
+    await requireNoServices(postgres);
+    await withProgress('restoring the database', () => restoreDatabase(postgres, manifest, options), {
+      print,
+    });
+  } catch (cause) {
+    await services?.undo();
+    throw cause;
+  }
   await restoreOtherData(installation, manifest, options).catch((cause: unknown) => {
     throw new Error(
-      'The database is replaced, but the restore is incomplete. Run `make restore` again with FORCE=true',
+      'The database is replaced, but the restore is incomplete. Do not start WHOOSH. Run `make restore` again with FORCE=true',
       { cause },
     );
   });
+  await services?.start();
+  if (manifest.receivers !== undefined)
+    print(
+      '  ! WHOOSH repeats what it did after the backup. Receivers of webhooks get these events again, with new ids.',
+    );
   const isOtherKey =
     manifest.secret_key !== null &&
     (secretKey === undefined || keyFingerprint(secretKey) !== manifest.secret_key);
@@ -90,6 +109,12 @@ async function restoreOtherData(
       { print },
     );
   }
+  await copyReportsAgain(nats).catch((cause: unknown) => {
+    if (!isPermissionViolation(cause)) throw cause;
+    print(
+      '  ! The BarReports since the backup stay missing in the database. Give the NATS user `setup` the permissions of deploy/nats-server.conf, and restore again.',
+    );
+  });
   // The streams of WHOOSH can have events that are newer than the database. Those of BACKBEAT count for themselves.
   for (const name of Object.keys(STREAMS).filter((stream) => stream.startsWith('WHOOSH_')))
     await deleteStream(nats, name);
@@ -130,9 +155,22 @@ async function requireNoServices(postgres: PostgresClient): Promise<void> {
     throw new Error(`These services still use the database: ${connected}. Stop them first.`);
 }
 
-/** A new installation has tables and agents, but no repository and no task. */
+/** A restore deletes all tables, so a wrong address must not reach those of another program. */
+async function requireOwnDatabase(postgres: PostgresClient): Promise<void> {
+  const tables = await postgres.query(
+    `select string_agg(tablename, ', ') from (select tablename from pg_tables where schemaname = 'public' order by 1 limit 3) as some_tables
+     where to_regclass('monitor_outbox') is null`,
+  );
+  if (tables !== '') {
+    throw new Error(
+      `This database has tables that are not those of WHOOSH, such as ${tables}. Check WHOOSH_DATABASE_*, or use an empty database.`,
+    );
+  }
+}
+
+/** A new installation has tables and agents, but nothing that a person or another program has entered. */
 async function hasData(postgres: PostgresClient): Promise<boolean> {
-  for (const table of ['repositories', 'tasks']) {
+  for (const table of ['repositories', 'tasks', 'slurp_artifacts', 'gitea_connection']) {
     if ((await postgres.query(`select to_regclass('${table}') is null`)) === 't') continue;
     if ((await postgres.query(`select exists (select from ${table})`)) === 't') return true;
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
 import { type Env } from '../dev/dev-settings.ts';
 import { stateDirectory } from '../paths.ts';
-import { dockerLines } from '../stack/docker-command.ts';
+import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
 import { dockerProgram } from '../stack/docker-program.ts';
 import { stackName } from '../stack/stack-options.ts';
 import { secretsDirectory } from '../stack/write-secrets.ts';
@@ -18,25 +18,33 @@ import { stopServices } from './stop-services.ts';
 /** As the containers of the stack know it. */
 const NATS = { host: 'nats', port: 4222 };
 
-export async function openStackInstallation({
-  env,
-  mustBeStopped,
-  print,
-}: LocalOptions): Promise<Installation> {
+export async function openStackInstallation({ env, print }: LocalOptions): Promise<Installation> {
   await using resources = new AsyncDisposableStack();
   const [docker, name] = [await dockerProgram(), stackName(env)];
   // It runs during a restore.
   const pulse = await containerOf(docker, `${name}_pulse`);
   const postgres = await postgresOf(docker, name, env);
   const sizesFile = join(stateDirectory, `stopped-${name}.json`);
-  if (mustBeStopped) resources.use(await stopServices({ docker, stack: name, sizesFile, print }));
   const tunnel = resources.use(await openTunnel(docker, pulse, NATS));
   const login = { user: 'setup', password: await secret('nats_setup') };
   const nats = await connectAsSetup(`nats://127.0.0.1:${tunnel.port}`, login);
   resources.defer(() => nats.close());
-  const installation = { postgres, nats, secretKey: await secret('secret_key') };
+  const installation = {
+    postgres,
+    nats,
+    secretKey: await secret('secret_key'),
+    version: await deployedVersion(docker, name),
+    stopServices: async () => await stopServices({ docker, stack: name, sizesFile, print }),
+  };
   const owned = resources.move();
   return { ...installation, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+/** The tag of the monitor's image. After a rollback, Docker names the older image again. */
+async function deployedVersion(docker: string, stack: string): Promise<string> {
+  const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
+  const image = await dockerCommand(docker, ['service', 'inspect', '--format', format, `${stack}_monitor`]);
+  return image.replace(/@.*/, '').replace(/.*:/, '');
 }
 
 async function postgresOf(docker: string, name: string, env: Env): Promise<PostgresClient> {

@@ -20,20 +20,27 @@ export interface StopOptions {
   readonly print: PrintLine;
 }
 
-/** Disposing prepares the streams and starts the services again. */
+export interface StoppedServices {
+  /** Prepares the streams, and starts the services. */
+  start(): Promise<void>;
+  /** Starts the services only if they ran before. After an incomplete restore, they stay stopped. */
+  undo(): Promise<void>;
+}
+
 export async function stopServices({
   docker,
   stack,
   sizesFile,
   print,
-}: StopOptions): Promise<AsyncDisposable> {
+}: StopOptions): Promise<StoppedServices> {
   const options = { timeoutMs: SCALE_TIMEOUT_MS };
   const scale = async (what: string, sizes: Sizes) => {
     const args = Object.entries(sizes).map(([service, size]) => `${service}=${size}`);
     await withProgress(what, () => dockerCommand(docker, ['service', 'scale', ...args], options), { print });
   };
   const services = STOPPED_SERVICES.map((service) => `${stack}_${service}`);
-  const before = sizesToRestore(await presentSizes(docker, services), await savedSizes(sizesFile));
+  const present = await presentSizes(docker, services);
+  const before = sizesToRestore(present, await savedSizes(sizesFile));
   await mkdir(dirname(sizesFile), { recursive: true });
   await writePrivateFile(sizesFile, JSON.stringify(before));
   const start = async () => {
@@ -41,13 +48,16 @@ export async function stopServices({
     await scale('starting the services', before);
     await rm(sizesFile, { force: true });
   };
+  const undo = async () => {
+    if (Object.values(present).some((size) => size > 0)) await start();
+  };
   try {
     await scale('stopping the services', Object.fromEntries(services.map((service) => [service, 0])));
   } catch (cause) {
-    await start();
+    await undo();
     throw cause;
   }
-  return { [Symbol.asyncDispose]: start };
+  return { start, undo };
 }
 
 /** A service that runs keeps its size: somebody has deployed the stack since the interrupted restore. */

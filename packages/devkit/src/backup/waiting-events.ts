@@ -2,9 +2,9 @@
  * Saves and restores the events that wait for a receiver of webhooks. Only the durable consumer of the receiver knows them. A restore
  * publishes them like replayed dead letters, so no service and no other receiver gets them again.
  */
-import { headers, MsgHdrsImpl, type NatsConnection, PermissionViolationError } from '@nats-io/nats-core';
+import { headers, MsgHdrsImpl, type NatsConnection } from '@nats-io/nats-core';
 import { eventReceiver, retrySubject, STREAMS } from '@whoosh/contracts';
-import { type ApiError, ask, checked, REQUEST_TIMEOUT_MS } from './jetstream-request.ts';
+import { type ApiError, ask, checked, consumerNames, REQUEST_TIMEOUT_MS } from './jetstream-request.ts';
 import { type StreamDescription, streamDescription } from './stream-snapshot.ts';
 
 /** The settings of the event stream and of the consumer of each receiver, as the server describes them. */
@@ -100,32 +100,15 @@ export async function restoreWaitingEvents(
   }
 }
 
-/** Whether NATS has rejected a request because the user lacks the permission. */
-export function isPermissionViolation(cause: unknown): boolean {
-  return (
-    cause instanceof PermissionViolationError ||
-    (cause instanceof Error && isPermissionViolation(cause.cause))
-  );
-}
-
 async function receiverConsumers(nats: NatsConnection): Promise<ConsumerInfo[]> {
-  const names: string[] = [];
-  for (let isMore = true; isMore;) {
-    const request = `$JS.API.CONSUMER.NAMES.${STREAM}`;
-    const reply = await ask<{ consumers: string[] | null; total: number }>(nats, request, {
-      offset: names.length,
-    });
-    const { consumers: page, total } = checked(reply, `listing the consumers of ${STREAM}`);
-    names.push(...(page ?? []));
-    isMore = (page ?? []).length > 0 && names.length < total;
-  }
+  const names = await consumerNames(nats, STREAM);
   const read = async (name: string) => {
     const reply = await nats.request(`$JS.API.CONSUMER.INFO.${STREAM}.${name}`, '', {
       timeout: REQUEST_TIMEOUT_MS,
     });
     return checked(reply.json<ConsumerInfo & ApiError>(), `reading ${name}`);
   };
-  return await Promise.all([...new Set(names)].filter((name) => name.startsWith(DURABLE_PREFIX)).map(read));
+  return await Promise.all(names.filter((name) => name.startsWith(DURABLE_PREFIX)).map(read));
 }
 
 async function* readMessages(
