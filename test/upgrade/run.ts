@@ -11,16 +11,20 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { dockerProgram, freePort, repositoryRoot } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
+import { collectEvents } from '../chaos/suite/collect-record.ts';
+import { judgeEvents } from '../chaos/suite/suite-rules.ts';
 import { addRepository, openTask, pullRequestReady } from '../main-workflow/main-workflow.ts';
 import { baseImages } from '../swarm/base-images.ts';
 import { deployedStack } from '../swarm/deployed-stack.ts';
 import { startEngine } from '../swarm/engine.ts';
 import { runWithResources } from '../swarm/run-with-resources.ts';
+import { type StackClients } from '../swarm/stack-clients.ts';
 import { underLoad } from '../swarm/under-load.ts';
 
 /** Every version since this one can be updated. */
 const FIRST_SUPPORTED = '9d4e5a184b';
 const STACK = 'whoosh-upgrade';
+const EVENTS_TIMEOUT_MS = 120_000;
 const RETURN_TIMEOUT_MS = 400_000;
 
 const print = (line: string) => console.log(line);
@@ -64,7 +68,10 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     await make('stack-deploy');
     return resources.use(await connect());
   });
-  print('The stack has been updated. Nothing accepted is lost, and nothing was done twice.');
+  const events = await eachChangeHasOneEvent(resources.use(await connect()));
+  print(
+    `The stack has been updated. Nothing accepted is lost, nothing was done twice, and all ${events} events are there.`,
+  );
 
   print(`returning to ${older}`);
   await git('-C', folder, 'checkout', '--quiet', older);
@@ -77,6 +84,21 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   await pullRequestReady(restored, await openTask(restored, 'src/returned.ts'), RETURN_TIMEOUT_MS);
   print('The older version works again with the data of its backup.');
   return 0;
+}
+
+/** Of both versions. It waits, because the newest change can still be in an outbox. Returns the number of events. */
+async function eachChangeHasOneEvent(stack: StackClients): Promise<number> {
+  let violations: readonly string[] = [];
+  const isComplete = async () => {
+    const record = await collectEvents(stack);
+    violations = [...judgeEvents(record)];
+    return violations.length === 0 && record.changes.length > 0 && record.events.length;
+  };
+  return await until(isComplete, {
+    timeoutMs: EVENTS_TIMEOUT_MS,
+    everyMs: 1_000,
+    describe: () => `one event for each change: ${violations.join('; ')}`,
+  });
 }
 
 async function git(...args: readonly string[]): Promise<string> {

@@ -2,7 +2,7 @@ import { jetstreamManager } from '@nats-io/jetstream';
 import { type NatsConnection } from '@nats-io/transport-node';
 import { STREAMS } from '@whoosh/contracts';
 import { REPOSITORY } from '../../main-workflow/main-workflow.ts';
-import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { type RunningWhoosh, type WhooshClients } from '../../main-workflow/running-whoosh.ts';
 import { type GiteaIssue, type StoredEvent, type StoredTask, type SuiteRecord } from './suite-rules.ts';
 
 /** The services that own entities. */
@@ -24,13 +24,16 @@ type Collected = Pick<SuiteRecord, 'issues' | 'tasks' | 'changes' | 'events'>;
 
 /** Reads Gitea, the database and the streams. */
 export async function collectRecord(whoosh: RunningWhoosh): Promise<Collected> {
-  const before = new Set(await changes(whoosh));
   const issues = await readIssues(whoosh);
+  return { issues, ...(await collectEvents(whoosh)), tasks: await tasks(whoosh) };
+}
+
+/** The changes of entities in the database, and the events in the stream. */
+export async function collectEvents(whoosh: WhooshClients): Promise<Pick<SuiteRecord, 'changes' | 'events'>> {
+  const before = new Set(await changes(whoosh));
   const published = await events(whoosh);
   const hasEvent = new Set(published.map(({ change }) => change));
   return {
-    issues,
-    tasks: await tasks(whoosh),
     events: published,
     // The agents still change. The event of a change during this reading can be missing.
     changes: (await changes(whoosh)).filter((change) => before.has(change) || hasEvent.has(change)),
@@ -94,7 +97,7 @@ async function tasks({ database }: RunningWhoosh): Promise<readonly StoredTask[]
 }
 
 /** All changes of entities that the database has. */
-async function changes({ database }: RunningWhoosh): Promise<readonly string[]> {
+async function changes({ database }: WhooshClients): Promise<readonly string[]> {
   const tables = OWNERS.map((owner) => `select life, life_id, revision from ${owner}_history`);
   const { rows } = await database.query<{ life: string; life_id: string; revision: number }>(
     tables.join(' union all '),
@@ -114,7 +117,7 @@ interface EventMessage {
   readonly data: { readonly delivery_id?: string };
 }
 
-async function events({ nats }: RunningWhoosh): Promise<readonly StoredEvent[]> {
+async function events({ nats }: WhooshClients): Promise<readonly StoredEvent[]> {
   const messages = await storedMessages(nats, STREAMS.WHOOSH_EVENTS.name);
   return messages
     .filter(({ subject }) => subject.startsWith('whoosh.v1.event.'))

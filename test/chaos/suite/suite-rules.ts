@@ -69,7 +69,7 @@ export function judgeSuite(record: SuiteRecord): readonly string[] {
     ...record.problems,
     ...acceptedRequests(record),
     ...issues(record),
-    ...events(record),
+    ...judgeEvents(record),
     ...recoveries(record),
     ...judgeBeats(record.beats),
   ];
@@ -116,7 +116,10 @@ function* issues({ issues: all, tasks }: SuiteRecord): Generator<string> {
 const MARKER = /<!-- whoosh:[^\n]*$/;
 
 /** Each change of an entity has one event. */
-function* events({ changes, events: all }: SuiteRecord): Generator<string> {
+export function* judgeEvents({
+  changes,
+  events: all,
+}: Pick<SuiteRecord, 'changes' | 'events'>): Generator<string> {
   const published = countsOf(all.flatMap(({ change }) => change ?? []));
   for (const change of changes) {
     const count = published.get(change) ?? 0;
