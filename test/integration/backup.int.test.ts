@@ -370,6 +370,25 @@ test('a restore that fails after the database reports that it is incomplete', as
   expect(await repositories()).toBe(0);
 });
 
+test('a restore that cannot put the database back leaves the services stopped, and the next one works', async () => {
+  await addRepository();
+  await save();
+  const calls: string[] = [];
+  const record = (call: string) => () => Promise.resolve(void calls.push(call));
+  const services = { start: record('start'), undo: record('undo') };
+  installation = { ...installation, stopServices: () => Promise.resolve(services) };
+  // The way back renames the old tables' schema to `public`. This trigger fails it, as a server that has crashed does.
+  await sql.query(`create schema faults;
+    create function faults.refuse() returns event_trigger language plpgsql as $$ begin
+      if to_regnamespace('whoosh_replaced') is not null then raise 'the server is gone'; end if; end $$;
+    create event trigger refuse on ddl_command_start when tag in ('ALTER SCHEMA') execute function faults.refuse()`);
+  await expect(restore({ force: true, signal: AbortSignal.abort() })).rejects.toThrow('Do not start WHOOSH');
+  expect(calls).toEqual([]);
+  await sql.query('drop schema faults cascade');
+  await restore({ force: true });
+  expect([await repositories(), calls]).toEqual([1, ['start']]);
+});
+
 test('Ctrl-C during a restore leaves the database as it was', async () => {
   await save();
   await addRepository();

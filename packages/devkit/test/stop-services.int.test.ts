@@ -5,46 +5,49 @@ import { stopServices } from '../src/backup/stop-services.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
 const SERVICES = ['gateway', 'monitor', 'composer', 'council', 'orchestrator', 'reverb'];
-/** Takes the place of Docker: the file `sizes` has its services. */
+/** Takes the place of Docker: each service has a file with its size. */
 const DOCKER = `#!/bin/sh
 cd "$(dirname "$0")"
 case "$2" in
-  inspect) cat sizes ;;
-  scale) shift 2; printf '%s\\n' "$@" > sizes ;;
+  inspect) cat shop_* ;;
+  scale) echo "$3" > "\${3%=*}" ;;
 esac
 `;
 
-const sizes = (size: number) => SERVICES.map((service) => `shop_${service}=${size}\n`).join('');
+const sizes = (size: number) => SERVICES.map((service) => `shop_${service}=${size}\n`);
 
 test('after an interrupted restore, the next one starts the services with their size', async () => {
   await using directory = await temporaryDirectory();
   const docker = join(directory.path, 'docker');
   await writeFile(docker, DOCKER);
   await chmod(docker, 0o755);
-  const file = join(directory.path, 'sizes');
+  const files = SERVICES.map((service) => join(directory.path, `shop_${service}`));
+  const read = () => Promise.all(files.map((file) => readFile(file, 'utf8')));
+  const deploy = (size: number) =>
+    Promise.all(files.map((file, at) => writeFile(file, sizes(size)[at] ?? '')));
   const options = {
     docker,
     stack: 'shop',
     sizesFile: join(directory.path, 'state', 'stopped.json'),
     print: () => undefined,
   };
-  await writeFile(file, sizes(2));
+  await deploy(2);
   // The process ends here, so nothing starts the services.
   await stopServices(options);
-  expect(await readFile(file, 'utf8')).toBe(sizes(0));
+  expect(await read()).toEqual(sizes(0));
 
   // The next one fails before it changes anything. The data is still incomplete.
   await (await stopServices(options)).undo();
-  expect(await readFile(file, 'utf8')).toBe(sizes(0));
+  expect(await read()).toEqual(sizes(0));
 
   await (await stopServices(options)).start();
-  expect(await readFile(file, 'utf8')).toBe(sizes(2));
+  expect(await read()).toEqual(sizes(2));
 
   await (await stopServices(options)).undo();
-  expect(await readFile(file, 'utf8')).toBe(sizes(2));
+  expect(await read()).toEqual(sizes(2));
 
   // What an operator has stopped stays so.
-  await writeFile(file, sizes(0));
+  await deploy(0);
   await (await stopServices(options)).start();
-  expect(await readFile(file, 'utf8')).toBe(sizes(0));
+  expect(await read()).toEqual(sizes(0));
 });

@@ -39,6 +39,9 @@ export interface RestoreOptions {
   readonly print: PrintLine;
 }
 
+/** The restore has failed, and all data is as before. After any other error, the data can be incomplete. */
+class NothingChanged extends Error {}
+
 /** Reads the manifest and all files, before a restore changes anything. */
 export async function openBackup({ path, newestSchema, print }: RestoreOptions): Promise<Manifest> {
   const text = await readFile(join(path, MANIFEST_FILE), 'utf8').catch((cause: unknown) => {
@@ -70,16 +73,17 @@ export async function restoreBackup(
     await withProgress('restoring the database', () => restoreDatabase(postgres, manifest, options), {
       print,
     });
+    await restoreOtherData(installation, manifest, options);
   } catch (cause) {
+    if (!(cause instanceof NothingChanged)) {
+      throw new Error(
+        'The restore is incomplete. Do not start WHOOSH. Run `make restore` again with FORCE=true',
+        { cause },
+      );
+    }
     await services?.undo();
     throw cause;
   }
-  await restoreOtherData(installation, manifest, options).catch((cause: unknown) => {
-    throw new Error(
-      'The database is replaced, but the restore is incomplete. Do not start WHOOSH. Run `make restore` again with FORCE=true',
-      { cause },
-    );
-  });
   await services?.start();
   if (manifest.receivers !== undefined)
     print(
@@ -152,7 +156,7 @@ async function requireNoServices(postgres: PostgresClient): Promise<void> {
     `select string_agg(distinct application_name, ', ') from pg_stat_activity where datname = current_database() and application_name in (${names})`,
   );
   if (connected !== '')
-    throw new Error(`These services still use the database: ${connected}. Stop them first.`);
+    throw new NothingChanged(`These services still use the database: ${connected}. Stop them first.`);
 }
 
 /** A restore deletes all tables, so a wrong address must not reach those of another program. */
@@ -206,6 +210,6 @@ async function restoreDatabase(
     );
   } catch (cause) {
     await postgres.query(`drop schema public cascade; alter schema ${REPLACED_SCHEMA} rename to public;`);
-    throw new Error('The database is as before, because the restore has failed', { cause });
+    throw new NothingChanged('The database is as before, because the restore has failed', { cause });
   }
 }

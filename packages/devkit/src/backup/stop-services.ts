@@ -36,7 +36,9 @@ export async function stopServices({
   const options = { timeoutMs: SCALE_TIMEOUT_MS };
   const scale = async (what: string, sizes: Sizes) => {
     const args = Object.entries(sizes).map(([service, size]) => `${service}=${size}`);
-    await withProgress(what, () => dockerCommand(docker, ['service', 'scale', ...args], options), { print });
+    // A single command would watch the services one after another, each for 20 s.
+    const scaleOne = async (arg: string) => await dockerCommand(docker, ['service', 'scale', arg], options);
+    await withProgress(what, () => Promise.all(args.map(scaleOne)), { print });
   };
   const services = STOPPED_SERVICES.map((service) => `${stack}_${service}`);
   const present = await presentSizes(docker, services);
