@@ -46,7 +46,7 @@ export async function startBacking(
     const servers = await natsServers(settings, natsCredentials);
     nats = servers.map(({ port }) => `nats://127.0.0.1:${port}`).join(',');
     natsMonitoring = `http://127.0.0.1:${servers[0]?.monitoringPort}`;
-    specs.push(...(await Promise.all(servers.map((server) => natsSpec(server)))));
+    specs.push(...(await Promise.all(servers.map((server) => natsSpec(server, servers.length > 1)))));
   }
   let databaseUrl: string | undefined;
   if (!external.database) {
@@ -106,10 +106,10 @@ cluster { name: "dev", listen: "127.0.0.1:${clusterPorts[at]}", routes: [${route
   );
 }
 
-async function natsSpec({ name, ...options }: NatsServerPlan): Promise<ProcessSpec> {
+async function natsSpec({ name, ...options }: NatsServerPlan, isCluster: boolean): Promise<ProcessSpec> {
   const { file, args } = await natsServerCommand(options);
   const env = { ...process.env, ...options.env };
-  return { name, file, args, env, ready: () => isHealthy(options.monitoringPort) };
+  return { name, file, args, env, ready: () => isHealthy(options.monitoringPort, isCluster) };
 }
 
 /** The port of the run before, if it is free: tasks and comments link to it. */
@@ -149,10 +149,15 @@ function giteaSpec(settings: DevSettings, secrets: DevSecrets, port: number): Pr
   };
 }
 
-/** A server is healthy when JetStream works, and its copies of all streams and consumers are current. */
-async function isHealthy(monitoringPort: number): Promise<true | string> {
+/**
+ * A server is healthy when JetStream works. In a cluster, its copies of all streams and consumers must be current too. A single server with a
+ * damaged stream counts as healthy, because only a start or a restore creates the stream again.
+ */
+async function isHealthy(monitoringPort: number, isCluster: boolean): Promise<true | string> {
   const signal = AbortSignal.timeout(probeTimeoutMs);
-  const reply = await fetch(`http://127.0.0.1:${monitoringPort}/healthz`, { signal }).catch(() => undefined);
+  const reply = await fetch(`http://127.0.0.1:${monitoringPort}/healthz?js-enabled-only=${!isCluster}`, {
+    signal,
+  }).catch(() => undefined);
   if (reply === undefined) return 'no answer';
   const { error } = (await reply.json()) as { error?: string };
   return reply.ok || (error ?? `answers ${reply.status}`);
