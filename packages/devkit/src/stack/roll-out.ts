@@ -4,7 +4,13 @@ import { writePrivateFile } from '../private-file.ts';
 import { type DeployOptions, deployStack } from './deploy-stack.ts';
 import { natsConfigurations } from './nats-configuration.ts';
 import { rotationFile } from './rotation-file.ts';
-import { afterSteps, type DeployedSecrets, secretSteps, type SecretStep } from './secret-steps.ts';
+import {
+  acceptsOldSecrets,
+  afterSteps,
+  type DeployedSecrets,
+  secretSteps,
+  type SecretStep,
+} from './secret-steps.ts';
 import { FIRST_DATABASE_PASSWORD, secretVariables, VERSION_KEY, versionOf } from './secrets.ts';
 import { readStackFile } from './stack-file.ts';
 import { secretsDirectory, writeSecrets } from './write-secrets.ts';
@@ -44,7 +50,7 @@ export async function rollOut({ env, natsServers = ['nats'], ...options }: RollO
   }
   await mkdir(join(secretsDirectory, DEPLOYED), { recursive: true, mode: 0o700 });
   await writePrivateFile(stateFile, JSON.stringify(afterSteps(wanted, deployed, overlap)));
-  if (Object.keys(steps.at(-1)?.accepted ?? {}).length > 0) options.print(OLD_SECRETS_REMINDER);
+  if (steps.slice(-1).some(acceptsOldSecrets)) options.print(OLD_SECRETS_REMINDER);
 }
 
 const DEPLOYED = 'deployed';

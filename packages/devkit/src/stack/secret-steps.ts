@@ -56,6 +56,11 @@ export function afterSteps(wanted: Values, deployed: DeployedSecrets, overlap: O
   return Object.fromEntries(secrets) as DeployedSecrets;
 }
 
+/** Whether the services accept an old value from others after this step. */
+export function acceptsOldSecrets({ accepted }: SecretStep): boolean {
+  return Object.keys(accepted).some((name) => CHECKED.has(name));
+}
+
 /** The others come from other systems, which accept the old and the new value for as long as the operator wants. */
 const CHECKED = new Set([...CHECKED_SECRETS.map(({ name }) => name), ROUTES_PASSWORD]);
 
