@@ -7,17 +7,21 @@ export interface Activity {
   readonly reports: readonly number[];
 }
 
-const PARTS = 3;
+/** Each has six minutes of an hour. A task needs less than one. */
+const PARTS_MAX = 10;
+/** A shorter part can be without a merge although all works. */
+const PART_SAMPLES_MIN = 20;
 /** On a busy machine, some claims are late. */
 const REPORTING_SHARE_MIN = 0.9;
 
-/** Each third of the run needs a merged pull request, and BarReports that count almost all agents on average. */
+/** Each tenth of the run needs a merged pull request, and BarReports that count almost all agents on average. A short run has fewer parts. */
 export function judgeActivity(activities: readonly Activity[], agents: number): string[] {
-  return Array.from({ length: PARTS }, (_, at) => {
+  const parts = Math.min(PARTS_MAX, Math.max(1, Math.floor(activities.length / PART_SAMPLES_MIN)));
+  return Array.from({ length: parts }, (_, at) => {
     const part = activities.filter(
-      (_activity, index) => Math.floor((index * PARTS) / activities.length) === at,
+      (_activity, index) => Math.floor((index * parts) / activities.length) === at,
     );
-    const name = `part ${at + 1} of ${PARTS}`;
+    const name = `part ${at + 1} of ${parts}`;
     const reporting = meanReporting(part);
     return [
       ...(part.some(({ merged }) => merged > 0) ? [] : [`no pull request was merged in ${name}`]),
