@@ -47,7 +47,11 @@ function meetHigherTerm(core: Core, message: Message): boolean {
   if (election && !message.transfer && isSticky(core)) return false;
   if (type === 'preVote' || (type === 'preVoteReply' && message.granted)) return true;
   const leads = type === 'append' || type === 'heartbeat' || type === 'snapshot';
+  // Only a granted vote restarts the election timer (figure 2). Otherwise candidates with old logs and fast
+  // clocks could keep all nodes that can win from campaigning.
+  const elapsed = type === 'vote' && !core.isLeader ? core.electionElapsed : 0;
   core.becomeFollower(message.term, leads ? message.from : NONE);
+  core.electionElapsed = elapsed;
   return true;
 }
 

@@ -67,6 +67,16 @@ describe('leader election (§5.2)', () => {
     expect(requests[0]).toMatchObject({ lastIndex: 2, lastTerm: 1 });
   });
 
+  test('a rejected vote request does not restart the election timer, although its term is adopted', () => {
+    const bench = new Bench({}, { entries: log(1, 1), hardState: { term: 1, vote: 0, commit: 0 } });
+    bench.ticks(ELECTION_TICKS - 1);
+    expect(bench.answer({ ...vote, term: 5 })).toMatchObject([
+      { type: 'voteReply', term: 5, granted: false },
+    ]);
+    bench.ticks(1);
+    expect(bench.node.status()).toMatchObject({ role: 'candidate', term: 6 });
+  });
+
   test('a candidate without a majority campaigns again in the next term', () => {
     const bench = candidate();
     expect(bench.ticks(ELECTION_TICKS)).toHaveLength(2);

@@ -76,6 +76,7 @@ const state = of('core.ts', [
 ]);
 
 const steps = of('step.ts', [
+  ['a rejected vote restarts the timer', 'core.electionElapsed = elapsed;', ''],
   [
     'acknowledgements of old terms count',
     'if (message.term < core.term) answerOldTerm',
