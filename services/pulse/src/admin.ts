@@ -7,7 +7,7 @@ import {
   sendJson,
   type ServiceContext,
 } from '@whoosh/lifecycle';
-import { TOKEN_HOLDER } from './domain/may-conduct.ts';
+import { ADMIN_PORT_CALLER } from './domain/may-conduct.ts';
 import { type PulseEnv } from './config.ts';
 import { type Pulse } from './pulse.ts';
 
@@ -22,7 +22,6 @@ export function addAdminRoutes(
     '/api/v1/status',
     answered(async () => ({ status: 200, body: await pulse.status() })),
   );
-  const by = tokens.length === 0 ? undefined : TOKEN_HOLDER;
   const guarded = (handler: Handler): RouteHandler =>
     answered(async (request) => {
       if (!hasBearerToken(request, tokens))
@@ -42,13 +41,13 @@ export function addAdminRoutes(
         );
         throw new CallError('invalid_argument', problems.join('; '));
       }
-      return { status: 202, body: await pulse.setTempo(change.data, by) };
+      return { status: 202, body: await pulse.setTempo(change.data, ADMIN_PORT_CALLER) };
     }),
   );
   admin.route(
     'DELETE',
     '/api/v1/tempo/ramp',
-    guarded(async () => ({ status: 200, body: await pulse.cancelRamp(by) })),
+    guarded(async () => ({ status: 200, body: await pulse.cancelRamp(ADMIN_PORT_CALLER) })),
   );
 }
 

@@ -75,7 +75,7 @@ export class Pulse {
     return this.#statusOf(reply.snapshot);
   }
 
-  /** `by` is the caller; undefined if callers need no identity. A forwarded change names it to the leader. */
+  /** `by` is the caller. A forwarded change names it to the leader. */
   async setTempo(change: TempoWish, by: Principal | undefined): Promise<TempoAccepted> {
     const accepted = await this.#atLeader(
       () => this.#setTempoHere(change),

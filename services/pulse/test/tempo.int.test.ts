@@ -147,6 +147,18 @@ describe('tempo', () => {
     );
   });
 
+  test('a follower forwards a change also when no admin token is configured', async () => {
+    await using pulses = await startPulses(3, {
+      cluster: 'open',
+      natsOf: () => nats.url,
+      flags: { bpm: '600' },
+    });
+    await Promise.all(pulses.map((pulse) => pulse.ready()));
+    const leader = await leaderOf(pulses);
+    const follower = pulses.find((pulse) => pulse !== leader) as PulseProcess;
+    expect(await follower.post('/api/v1/tempo', { tempo_bpm: 630 })).toMatchObject({ status: 202 });
+  });
+
   test('any node forwards a change to the leader, over HTTP and NATS', async () => {
     await using wire = await WireRecorder.open([nats.url], 'forward');
     await using pulses = await startPulses(3, {

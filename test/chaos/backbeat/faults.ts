@@ -11,6 +11,8 @@ import { type Excuse, type HeardFrame } from './wire-rules.ts';
 const EXCUSE_AFTER_MS = 3_000;
 const FRAMES_FOR_THE_GRID = 12;
 const DISK_ENDS_PULSE_MS = 15_000;
+/** 0: no response. 404: the node is starting. 409: the step is too large. 503 and 504: no leader answers. */
+const TEMPO_STATUSES = new Set([0, 202, 404, 409, 503, 504]);
 const FILL_CHUNK = Buffer.alloc(64 * 1024);
 
 /** Applies the planned faults to the cluster and removes them. */
@@ -129,6 +131,8 @@ export class Faults {
   async #changeTempo(through: LabProcess, { victim }: Fault): Promise<string> {
     const tempo_bpm = [236, 240, 244, 248][victim % 4];
     const status = await through.post('/api/v1/tempo', { tempo_bpm }).catch(() => 0);
+    if (!TEMPO_STATUSES.has(status))
+      this.violations.push(`${through.name} answers a tempo change with ${status}`);
     return `${through.name} ${tempo_bpm} BPM: ${status}`;
   }
 

@@ -1,6 +1,6 @@
 import { CallError, type Principal } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { requireAdmin, TOKEN_HOLDER } from './may-conduct.ts';
+import { requireAdmin, ADMIN_PORT_CALLER } from './may-conduct.ts';
 
 const as = (role: Principal['role']): Principal => ({ kind: 'user', id: 'u', role });
 
@@ -16,7 +16,7 @@ function codeOf(isGuarded: boolean, principal: Principal | undefined): string {
 
 test.each<[string, Principal | undefined, string]>([
   ['an admin', as('admin'), 'allowed'],
-  ['who came with the token to another node', TOKEN_HOLDER, 'allowed'],
+  ['who came with the token to another node', ADMIN_PORT_CALLER, 'allowed'],
   ['nobody', undefined, 'unauthenticated'],
   ['a user', as('user'), 'permission_denied'],
   ['an agent', as('agent'), 'permission_denied'],

@@ -1,7 +1,10 @@
 import { CallError, type Principal } from '@whoosh/contracts';
 
-/** The caller had the admin token over HTTP. A forwarded change names this principal to the leader. */
-export const TOKEN_HOLDER: Principal = { kind: 'system', id: 'admin-token', role: 'admin' };
+/**
+ * A caller that the admin port has accepted: it has the admin token, or none is configured. A forwarded change
+ * names this principal to the leader, because NATS calls without one change nothing.
+ */
+export const ADMIN_PORT_CALLER: Principal = { kind: 'system', id: 'admin-port', role: 'admin' };
 
 /**
  * Throws unless this caller may change the tempo. With an admin token for HTTP, calls over NATS need an admin
