@@ -40,6 +40,8 @@ export interface BeatConnection {
   connection: NatsConnection | undefined;
   roundTrip: RoundTrip | undefined;
   isConnected: boolean;
+  /** Monotonic time at which it has connected last. */
+  connectedAtMs: number;
   server: string;
 }
 
@@ -68,6 +70,7 @@ export class BeatConnections {
       connection: undefined,
       roundTrip: undefined,
       isConnected: false,
+      connectedAtMs: 0,
       server: servers[0] ?? '',
     }));
     for (const wire of this.#connections) void this.#open(wire);
@@ -75,6 +78,13 @@ export class BeatConnections {
 
   get isConnected(): boolean {
     return this.#connections.some((wire) => wire.isConnected);
+  }
+
+  /** Since when the oldest open connection receives beats, in monotonic time. Infinite without one. */
+  get listeningSinceMs(): number {
+    return Math.min(
+      ...this.#connections.filter((wire) => wire.isConnected).map((wire) => wire.connectedAtMs),
+    );
   }
 
   get states(): readonly { readonly server: string; readonly connected: boolean }[] {
@@ -167,7 +177,10 @@ export class BeatConnections {
   #connected(wire: BeatConnection, connection: NatsConnection, isConnected: boolean): void {
     if (wire.isConnected === isConnected) return;
     wire.isConnected = isConnected;
-    if (isConnected) wire.server = connection.getServer();
+    if (isConnected) {
+      wire.server = connection.getServer();
+      wire.connectedAtMs = performance.now();
+    }
     if (this.#closed) return;
     if (isConnected) this.#options.onReconnected(wire.server);
     else this.#options.onDisconnected(wire.server);

@@ -69,8 +69,6 @@ export class BeatDriver implements AsyncDisposable {
   #prepared: PreparedFrame | undefined;
   #proposed: { readonly index: number; readonly atMs: number } | undefined;
   #driftMs: number | null = null;
-  /** Start of the present time with at least one NATS connection. */
-  #listeningSinceMs = Number.POSITIVE_INFINITY;
   #transfers = 0;
   #isAdvancing = false;
   #isClosing = false;
@@ -198,7 +196,7 @@ export class BeatDriver implements AsyncDisposable {
       receivedMs: receivedMs === undefined ? undefined : receivedMs - this.#connections.deliveryMs,
       wallMs: nowMs - Date.now(),
     });
-    const received = { last: this.#grid.last, listeningSinceMs: this.#listeningSinceMs };
+    const received = { last: this.#grid.last, listeningSinceMs: this.#connections.listeningSinceMs };
     this.#publisher = startLeading(
       this.#publisher,
       { term, offsetMs },
@@ -355,17 +353,13 @@ export class BeatDriver implements AsyncDisposable {
   }
 
   #brokerConnected(server: string): void {
-    this.#listeningSinceMs = Math.min(this.#listeningSinceMs, performance.now());
     this.#emit({ type: 'reconnected' });
     this.#brokerChanged('info', 'connected to NATS', server);
   }
 
   #brokerDisconnected(server: string): void {
-    if (!this.#connections.isConnected) {
-      this.#listeningSinceMs = Number.POSITIVE_INFINITY;
-      const lost = this.#sent.lost();
-      if (lost !== undefined) this.#publisher = unsentFrom(this.#publisher, lost);
-    }
+    const lost = this.#sent.lost(this.#connections.listeningSinceMs);
+    if (lost !== undefined) this.#publisher = unsentFrom(this.#publisher, lost);
     this.#brokerChanged('warn', 'connection to NATS lost', server);
   }
 
