@@ -49,7 +49,11 @@ export class SuiteFaults {
     const endedMs = performance.now();
     const within = async (limitMs: number, missing: () => Promise<readonly string[]>) => {
       let last: readonly string[] = [];
-      const isOver = async () => (last = await missing()).length === 0;
+      const isOver = async () => {
+        const now = await missing();
+        if (now.length > 0) last = now;
+        return now.length === 0;
+      };
       const options = { timeoutMs: limitMs * PATIENCE, everyMs: LOOK_EVERY_MS };
       await until(isOver, options).catch(() => undefined);
       return { ms: performance.now() - endedMs, missing: last };

@@ -96,7 +96,7 @@ async function commitAll(faults: SuiteFaults): Promise<readonly Recovery[]> {
     recoveries.push(recovery);
     const { readyMs, accountedMs, missing } = recovery;
     console.log(
-      `${seconds(atMs).padStart(9)} s  ${describe(fault)}: ready after ${seconds(readyMs)} s, agents after ${seconds(accountedMs)} s ${missing}`,
+      `${seconds(atMs).padStart(9)} s  ${describe(fault)}: ready after ${seconds(readyMs)} s, agents after ${seconds(accountedMs)} s${missing && `, waited for ${missing}`}`,
     );
   }
   return recoveries;

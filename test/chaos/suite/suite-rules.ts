@@ -56,7 +56,7 @@ export interface Recovery {
   readonly readyMs: number;
   /** From the end of the fault until each agent was accounted for. */
   readonly accountedMs: number;
-  /** What was still missing when the wait was given up. */
+  /** What was missing last. */
   readonly missing: string;
 }
 
