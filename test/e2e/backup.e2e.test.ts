@@ -140,7 +140,12 @@ test('after a restore, the work continues, and Gitea has nothing twice', async (
   await moveGitea(directory, survivor);
   // The trial must not use the servers that the environment names.
   const elsewhere = { STACK: 'whoosh', WHOOSH_DATABASE_HOST: 'elsewhere', NATS_URL: 'elsewhere' };
-  expect(await run('restore', { FROM: backup, TRIAL: 'true', ...elsewhere })).toContain('can be restored');
+  expect(await run('restore', { FROM: backup, TRIAL: 'yes', ...elsewhere })).toContain(
+    'can be restored: repositories 1, tasks',
+  );
+  await expect(run('restore', { FROM: backup, TRIAL: 'ture' })).rejects.toThrow(
+    'TRIAL: must be true or false',
+  );
   expect(await run('restore', { FROM: backup })).toContain('is restored');
   await expect(run('restore', { FROM: backup })).rejects.toThrow('FORCE=true');
   await rm(join(directory, 'gitea.json'));

@@ -5,6 +5,7 @@ import { loadEnvironment } from '../load-environment.ts';
 import { repositoryRoot } from '../paths.ts';
 import { sourceVersion } from '../stack/source-version.ts';
 import { createBackup } from './create-backup.ts';
+import { describeData } from './describe-data.ts';
 import { openInstallation } from './open-installation.ts';
 
 const print = (line: string) => console.log(line);
@@ -16,7 +17,8 @@ try {
   const version = installation.version ?? (await sourceVersion(env));
   const { files } = await createBackup(installation, { path, version, print });
   const bytes = Object.values(files).reduce((sum, file) => sum + file.bytes, 0);
-  print(`${path} has the backup (${(bytes / 1e6).toFixed(1)} MB). Copy it to another machine.`);
+  const content = await describeData(installation.postgres);
+  print(`${path} has the backup (${(bytes / 1e6).toFixed(1)} MB, ${content}). Copy it to another machine.`);
   print('It does not contain the secrets. docs/OPERATIONS.md names the files that you also need.');
 } catch (cause) {
   console.error(messageOf(cause));

@@ -85,10 +85,6 @@ export async function restoreBackup(
     throw cause;
   }
   await services?.start();
-  if (manifest.receivers !== undefined)
-    print(
-      '  ! WHOOSH repeats what it did after the backup. Receivers of webhooks get these events again, with new ids.',
-    );
   const isOtherKey =
     manifest.secret_key !== null &&
     (secretKey === undefined || keyFingerprint(secretKey) !== manifest.secret_key);

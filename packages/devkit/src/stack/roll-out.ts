@@ -1,5 +1,6 @@
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { envSchema, flag, readEnv } from '@whoosh/config';
 import { writePrivateFile } from '../private-file.ts';
 import { type DeployOptions, deployStack } from './deploy-stack.ts';
 import { natsConfigurations } from './nats-configuration.ts';
@@ -38,10 +39,11 @@ export interface RollOutOptions extends DeployOptions {
  * deployment after a day.
  */
 export async function rollOut({ env, natsServers = ['nats'], ...options }: RollOutOptions): Promise<void> {
+  const { END_ROTATION: endsRotation } = readEnv(envSchema({ END_ROTATION: flag(false) }), env);
   const wanted = await writeSecrets(env, { natsServers });
   const stateFile = deployedSecretsFile(options.name);
   const deployed = await readDeployed(stateFile);
-  const overlap = { nowMs: Date.now(), overlapMs: env['END_ROTATION'] === 'true' ? 0 : OVERLAP_MS };
+  const overlap = { nowMs: Date.now(), overlapMs: endsRotation ? 0 : OVERLAP_MS };
   const steps = secretSteps(wanted, deployed, overlap);
   for (const [at, step] of steps.entries()) {
     if (steps.length > 1) options.print(STEP_MESSAGES[at] ?? '');
