@@ -27,10 +27,13 @@ export type DatabaseSettings = Omit<DatabaseConfig, 'url' | 'sessionUrl' | 'auto
 
 /** Without a free connection after this time, the database counts as unavailable. */
 const ACQUIRE_TIMEOUT_MS = 5_000;
-const STATEMENT_TIMEOUT_MS = 30_000;
+const STATEMENT_TIMEOUT_MS = 20_000;
 const IDLE_IN_TRANSACTION_TIMEOUT_MS = 60_000;
-/** Longer than the server's own limit, so it ends only queries that a broken connection never answers. */
-const QUERY_TIMEOUT_MS = STATEMENT_TIMEOUT_MS + 5_000;
+/**
+ * Longer than the server's own limit, so it ends only queries that a broken connection never answers. Such queries can fill the whole pool.
+ * So this time must stay well below the 30 s in which a service recovers.
+ */
+const QUERY_TIMEOUT_MS = STATEMENT_TIMEOUT_MS + 3_000;
 const KEEP_ALIVE_DELAY_MS = 30_000;
 const TRACED_CHARACTERS_MAX = 500;
 const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'none'] as const;
