@@ -1,11 +1,11 @@
 /** How the monitor's entities are locked, changed, stored and published: tasks and repositories. */
 import { repositories, tasks, type EventContract } from '@whoosh/contracts';
 import { type EntityType, type StepResult, type UnitOfWork } from '@whoosh/entities';
-import { stepRepository, type Repository, type RepositoryInput } from './domain/repository.ts';
-import { stepTask } from './domain/step-task.ts';
-import { type Task, type TaskInput } from './domain/task.ts';
-import { repositoryView, type RepositoryStore } from './store/repositories.ts';
-import { taskView, type TaskStore } from './store/tasks.ts';
+import { stepRepository, type Repository, type RepositoryInput } from './repositories/domain/repository.ts';
+import { stepTask } from './tasks/domain/step-task.ts';
+import { type Task, type TaskInput } from './tasks/domain/task.ts';
+import { repositoryView, type RepositoryStore } from './repositories/store.ts';
+import { taskView, type TaskStore } from './tasks/store.ts';
 
 export type TaskKey = { readonly id: string } | { readonly sourceType: string; readonly externalId: string };
 export type TaskType = EntityType<Task, TaskInput, TaskKey> &

@@ -3,8 +3,8 @@ import { databaseHealth, type DB } from '@whoosh/db';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { type GiteaClient } from './gitea/client.ts';
-import { type GiteaConnection } from './gitea/gitea-connection.ts';
-import { type IssueProblems } from './gitea/issue-problems.ts';
+import { type GiteaConnection } from './connection/gitea-connection.ts';
+import { type IssueProblems } from './intake/issue-problems.ts';
 
 interface HealthSources {
   readonly db: Kysely<DB>;

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { repositories } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { until } from '@whoosh/testkit';
-import { CommentStore } from '../src/store/comments.ts';
-import { marker } from '../src/domain/milestone.ts';
+import { CommentStore } from '../src/comments/store.ts';
+import { marker } from '../src/comments/domain/milestone.ts';
 import { INSTALLATION, openIntakeEnvironment, type IntakeEnvironment } from './running-monitor.ts';
 
 const REPO = 'acme/orders';

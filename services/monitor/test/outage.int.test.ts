@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { continueRequestedIssues } from '../src/jobs/continue-requested-issues.ts';
-import { retryOrderChecks } from '../src/jobs/retry-order-checks.ts';
+import { continueRequestedIssues } from '../src/intake/requested-issues/continue-requested-issues.ts';
+import { retryOrderChecks } from '../src/intake/triggers/retry-order-checks.ts';
 import { assemble } from '../src/monitor.ts';
 import { openIntakeEnvironment, openMonitorOptions } from './running-monitor.ts';
 

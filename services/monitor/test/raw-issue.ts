@@ -1,4 +1,4 @@
-import { type RawContent } from '../src/domain/intake.ts';
+import { type RawContent } from '../src/tasks/domain/content.ts';
 
 /** An issue with the label for work, as the tests of the rules read it. */
 export const RAW_ISSUE: RawContent = {

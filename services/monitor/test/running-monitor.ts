@@ -8,7 +8,7 @@ import { quietLog, until, type TestNats } from '@whoosh/testkit';
 import pg from 'pg';
 import { type MonitorSettings } from '../src/config.ts';
 import { IssueDocument } from '../src/gitea/documents.ts';
-import { toReadTexts } from '../src/gitea/issue-content.ts';
+import { toReadTexts } from '../src/intake/issue-content.ts';
 import { startMonitor, type Monitor, type MonitorOptions } from '../src/monitor.ts';
 
 export const TOKEN = 'monitor-test-token-0123456789abcdef0123';

@@ -1,7 +1,7 @@
 /** Reads what programs report about a commit. */
 import * as z from 'zod';
 import { type tasks } from '@whoosh/contracts';
-import { combineChecks } from '../domain/combined-checks.ts';
+import { combineChecks } from '../pull-requests/domain/combined-checks.ts';
 import { isLastPage, PAGE_ITEMS } from './paging.ts';
 import { parse } from './parse.ts';
 import { type GiteaResponse } from './requests.ts';

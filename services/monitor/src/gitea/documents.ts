@@ -1,6 +1,6 @@
 /** What the monitor reads from Gitea's responses. Only these fields go further. */
 import * as z from 'zod';
-import { type GiteaRepository } from '../domain/repository.ts';
+import { type GiteaRepository } from '../repositories/domain/repository.ts';
 
 /** The id tells users apart: after a user was renamed, somebody else can take the old login. */
 export const UserDocument = z.object({ id: z.number(), login: z.string() });

@@ -1,8 +1,8 @@
 /** Pull requests, reviews and commit statuses of one repository, as far as the monitor uses them. */
 import * as z from 'zod';
 import { type tasks } from '@whoosh/contracts';
-import { type BranchProtection } from '../domain/branch-protection.ts';
-import { type RequiredChecks } from '../domain/required-checks.ts';
+import { type BranchProtection } from '../intake/triggers/domain/branch-protection.ts';
+import { type RequiredChecks } from '../pull-requests/domain/required-checks.ts';
 import { type CommitStatus, readCommitStatus } from './commit-status.ts';
 import { UserDocument } from './documents.ts';
 import { GiteaError, isNotFound } from './gitea-error.ts';

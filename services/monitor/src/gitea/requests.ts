@@ -9,7 +9,7 @@ import { assertNoTransaction } from '@whoosh/failures';
 import { Semaphore } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';
 import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/telemetry';
-import { cleanText } from '../domain/clean-text.ts';
+import { cleanText } from '../shared/domain/clean-text.ts';
 import { type GiteaAccess } from './gitea-access.ts';
 import { GiteaError } from './gitea-error.ts';
 import { limitedFetch } from './limited-fetch.ts';

@@ -1,15 +1,15 @@
 /** Compares the kickoff of a council with Gitea: opens its pull request, and starts the steps of the plan after the merge. */
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { currentStep, kickoffComment, progressComment } from '../domain/kickoff.ts';
-import { WORK_LABEL } from '../domain/labels.ts';
-import { stepIssue, stepMarker, stepsOf } from '../domain/plan-steps.ts';
-import { OPEN_INTERVAL_MS } from '../domain/planned-time.ts';
-import { findOwnIssues } from '../gitea/find-own-issues.ts';
+import { currentStep, kickoffComment, progressComment } from './domain/kickoff.ts';
+import { WORK_LABEL } from '../repositories/domain/labels.ts';
+import { stepIssue, stepMarker, stepsOf } from './domain/plan-steps.ts';
+import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
+import { findOwnIssues } from '../intake/triggers/find-own-issues.ts';
 import { type PullDocument, type PullRequests, pullRequestView } from '../gitea/pull-requests.ts';
-import { setChorusLabel } from '../gitea/set-chorus-label.ts';
-import { comment } from '../pull-requests/comment.ts';
-import { type DueKickoff, type StoredStep } from '../store/kickoffs.ts';
+import { setChorusLabel } from '../intake/triggers/set-chorus-label.ts';
+import { comment } from '../comments/comment.ts';
+import { type DueKickoff, type StoredStep } from './store.ts';
 import { hasCodingAgent, type KickoffDeps, openKickoff } from './open-kickoff.ts';
 
 /** Returns when to compare again; null when nothing is left to do. */

@@ -4,15 +4,15 @@ import { agents, councils } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { secretsIn } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { type Artifact, kickoffFiles, kickoffText } from '../domain/kickoff.ts';
-import { stepsOf } from '../domain/plan-steps.ts';
+import { type Artifact, kickoffFiles, kickoffText } from './domain/kickoff.ts';
+import { stepsOf } from './domain/plan-steps.ts';
 import { type TaskType } from '../entities.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type PullDocument } from '../gitea/pull-requests.ts';
-import { comment, type CommentDeps, commentOnFailure } from '../pull-requests/comment.ts';
+import { comment, type CommentDeps, commentOnFailure } from '../comments/comment.ts';
 import { costOf } from '../pull-requests/cost-of.ts';
 import { presentBranch } from '../pull-requests/present-branch.ts';
-import { type DueKickoff, type KickoffStore } from '../store/kickoffs.ts';
+import { type DueKickoff, type KickoffStore } from './store.ts';
 
 export interface KickoffDeps extends CommentDeps {
   readonly bus: Bus;

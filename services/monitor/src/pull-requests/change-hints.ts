@@ -3,13 +3,13 @@ import { traceOf } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { linkToTrace } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import { releasedIssues } from '../domain/closing-pull-request.ts';
-import { isAheadOfClock } from '../domain/cursor.ts';
-import { type Repository } from '../domain/repository.ts';
+import { releasedIssues } from '../intake/triggers/domain/closing-pull-request.ts';
+import { isAheadOfClock } from '../intake/domain/cursor.ts';
+import { type Repository } from '../repositories/domain/repository.ts';
 import { type IssueDocument } from '../gitea/documents.ts';
-import { type KickoffStore } from '../store/kickoffs.ts';
-import { type OrderCheckStore } from '../store/order-checks.ts';
-import { type WorkStore } from '../store/work.ts';
+import { type KickoffStore } from '../kickoffs/store.ts';
+import { type OrderCheckStore } from '../intake/triggers/order-check-store.ts';
+import { type WorkStore } from '../tasks/work-store.ts';
 
 /** Gitea's `updated_at` has whole seconds, so a later change in the same second looks the same. */
 const SETTLED_MS = 2_000;

@@ -3,10 +3,10 @@ import { type work } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from '../domain/feedback.ts';
-import { OPEN_INTERVAL_MS } from '../domain/planned-time.ts';
-import { type Task } from '../domain/task.ts';
-import { closedComment, failedRepairsComment } from '../domain/work-comment.ts';
+import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from './domain/feedback.ts';
+import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
+import { type Task } from '../tasks/domain/task.ts';
+import { closedComment, failedRepairsComment } from '../comments/domain/work-comment.ts';
 import { type TaskType } from '../entities.ts';
 import {
   pullRequestView,
@@ -14,9 +14,9 @@ import {
   type PullRequests,
   type PullState,
 } from '../gitea/pull-requests.ts';
-import { type TaskStore } from '../store/tasks.ts';
-import { type DueAttempt } from '../store/work.ts';
-import { comment } from './comment.ts';
+import { type TaskStore } from '../tasks/store.ts';
+import { type DueAttempt } from '../tasks/work-store.ts';
+import { comment } from '../comments/comment.ts';
 import { AttemptEnded, publishResults, type AttemptContext, type PublishDeps } from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
 

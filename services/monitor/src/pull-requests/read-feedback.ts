@@ -1,6 +1,6 @@
 import { type Instant } from '@whoosh/stdx';
 import { type work } from '@whoosh/contracts';
-import { Conflicts } from '../domain/conflicts.ts';
+import { Conflicts } from './domain/conflicts.ts';
 import {
   askedAt,
   FEEDBACK_CHARACTERS_MAX,
@@ -12,8 +12,8 @@ import {
   mentions,
   type NewFeedback,
   type Remark,
-} from '../domain/feedback.ts';
-import { hasMarker } from '../domain/milestone.ts';
+} from './domain/feedback.ts';
+import { hasMarker } from '../comments/domain/milestone.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type CommentDocument } from '../gitea/documents.ts';
 import {
@@ -22,7 +22,7 @@ import {
   type PullRequests,
   type PullState,
 } from '../gitea/pull-requests.ts';
-import { type WriteAccess } from '../gitea/write-access.ts';
+import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type AttemptContext } from './publish-results.ts';
 
 /** Reviews whose comments were read and ask for nothing. */

@@ -1,0 +1,104 @@
+import { type teams } from '@whoosh/contracts';
+import { expect, test } from 'vitest';
+import { lostRoundComment, pullRequestComment, resultComment, teamComment } from './work-comment.ts';
+import { type Work } from '../../tasks/domain/work.ts';
+
+const team = {
+  members: [
+    { role: 'executor', agent_id: 'profile:claude' },
+    { role: 'reviewer', agent_id: 'profile:claude' },
+  ],
+  missing: [{ role: 'executor', skills: ['go'], reason: 'no agent is configured. Set WHOOSH_AGENT' }],
+  reason: 'stopped by @dev',
+} as unknown as teams.TeamView;
+
+test.each([
+  { happened: 'waiting' as const, text: 'Set WHOOSH\\_AGENT (`go`)' },
+  { happened: 'composed' as const, text: '**`claude` works on this issue.**' },
+  { happened: 'working' as const, text: '**`claude` works on this issue.**' },
+  { happened: 'cancelled' as const, text: 'Team cancelled' },
+  { happened: 'in_review' as const, text: undefined },
+  { happened: 'completed' as const, text: undefined },
+])('a team that is $happened: $text', ({ happened, text }) => {
+  const body = teamComment(happened, team)?.body;
+  if (text === undefined) expect(body).toBeUndefined();
+  else expect(body).toContain(text);
+  expect(body ?? '').not.toMatch(/@dev/);
+});
+
+test('one comment changes from waiting to working', () => {
+  expect(teamComment('waiting', team)?.milestone).toBe(teamComment('working', team)?.milestone);
+});
+
+test.each([
+  { name: 'a round with a result', status: 'in_review' as const, newest: 2, text: undefined },
+  {
+    name: 'a round without a result',
+    status: 'in_review' as const,
+    newest: 1,
+    text: 'it crashed. To try again',
+  },
+  { name: 'a round in which an agent works', status: 'working' as const, newest: 1, text: undefined },
+])('the comment on the pull request after $name: $text', ({ status, newest, text }) => {
+  const round = { number: 2, role: 'executor' as const, reason: 'there is new feedback' };
+  const work = { result: { round: newest }, pullRequest: { number: 8 } } as unknown as Work;
+  const comment = lostRoundComment({ status, round, reason: 'it crashed.' }, work);
+  if (text === undefined) expect(comment).toBeUndefined();
+  else expect(comment).toMatchObject({ milestone: 'round_2', pullRequest: 8 });
+  expect(comment?.body ?? '').toContain(text ?? '');
+});
+
+test('while an agent works, the comment links to its live view', () => {
+  const liveView = 'https://whoosh.example.com/#/agents/a';
+  expect(teamComment('working', team, liveView)?.body).toContain(`[Watch the agent](${liveView})`);
+});
+
+test.each([
+  { outcome: 'question' as const, text: 'Answer in a comment' },
+  { outcome: 'no_change' as const, text: 'Close the issue if you agree' },
+  { outcome: 'failed' as const, text: 'To try again' },
+  { outcome: 'done' as const, text: undefined },
+  { outcome: 'approved' as const, text: undefined },
+])('a round that ends with $outcome: $text', ({ outcome, text }) => {
+  const result = {
+    round: 2,
+    outcome,
+    agent: 'claude',
+    summary: 'Thanks @dev, fixes #3',
+    notices: [],
+    answers: [],
+  };
+  const comment = resultComment(result, []);
+  if (text === undefined) expect(comment).toBeUndefined();
+  else expect(comment?.body).toContain(text);
+  expect(comment?.body ?? '').not.toMatch(/@dev|#3/);
+});
+
+test.each([
+  { isDraft: true, isChecking: false, missing: [], text: 'is a draft, because it needs your attention' },
+  { isDraft: true, isChecking: true, missing: ['ci'], text: 'is a draft while its checks run' },
+  { isDraft: false, isChecking: true, missing: [], text: 'is ready for review' },
+  {
+    isDraft: false,
+    isChecking: false,
+    missing: ['ci', 'lint'],
+    text: 'is ready for review. Required checks have not reported: `ci`, `lint`',
+  },
+])('the comment on a pull request: $text', ({ text, ...state }) => {
+  expect(pullRequestComment(8, state).body).toBe(`**Pull request #8** ${text}.`);
+});
+
+test('a change that was held back is named', () => {
+  const notices = ['`ci.yml` was not changed: only people change workflows.'];
+  const result = {
+    round: 1,
+    outcome: 'no_change' as const,
+    agent: 'claude',
+    summary: 'Done.',
+    notices,
+    answers: [],
+  };
+  const body = resultComment(result, [])?.body;
+  expect(body).toContain('only people change workflows');
+  expect(body).not.toContain('Nothing to change');
+});

@@ -1,0 +1,77 @@
+/**
+ * Posts and edits the comments of `issue_comments` on their issues. The row exists first, then the comment in Gitea, then the row gets
+ * the comment's id. Each comment contains a marker. If the monitor stops in between, or a response is lost, it finds its own comment by
+ * this marker and does not post it twice.
+ */
+import { type Kysely } from 'kysely';
+import { type DB, type AdvisoryLock } from '@whoosh/db';
+import { inTraceOf, storedError } from '@whoosh/outbox';
+import { backoffCeilingMs, type Clock } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { marker } from './domain/milestone.ts';
+import { RETRY_DELAY } from '../shared/domain/planned-time.ts';
+import { type GiteaClient } from '../gitea/client.ts';
+import { type MonitorMetrics } from '../metrics.ts';
+import { type CommentStore, type UnpostedComment } from './store.ts';
+
+export interface PostCommentsDeps {
+  readonly db: Kysely<DB>;
+  readonly lock: AdvisoryLock;
+  readonly gitea: GiteaClient;
+  readonly comments: CommentStore;
+  readonly clock: Clock;
+  readonly metrics: MonitorMetrics;
+  readonly log: Log;
+  /** The id of this installation. */
+  readonly installation: string;
+}
+
+const COMMENTS_PER_ROUND = 20;
+
+/** One round over the comments that are not posted yet. Returns how many were posted or edited. */
+export async function postComments(deps: PostCommentsDeps): Promise<number> {
+  const { db, lock, gitea, comments, clock, metrics, log } = deps;
+  if (!(await lock.tryAcquire())) return 0;
+  let posted = 0;
+  const failedTasks = new Set<string>();
+  for (const comment of await comments.unposted(db, clock.now(), COMMENTS_PER_ROUND)) {
+    if (failedTasks.has(comment.taskId)) continue;
+    if (!(await lock.tryAcquire())) return posted;
+    try {
+      const task = { db, service: 'monitor', entityId: comment.taskId } as const;
+      const id = await inTraceOf(task, 'post comment', () => post(deps, comment));
+      await comments.posted(db, comment, id);
+      metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
+      posted += 1;
+    } catch (error) {
+      if (await gitea.isUnavailableAfter(error)) {
+        log.warn({ err: error }, 'dependency unavailable, all comments wait');
+        return posted;
+      }
+      failedTasks.add(comment.taskId);
+      metrics.comments.inc({ result: 'refused' });
+      const retryAt = clock.now() + backoffCeilingMs(RETRY_DELAY, comment.failures + 1);
+      const { taskId: task, milestone } = comment;
+      log.warn({ task, milestone, err: error }, 'comment not posted, trying again later');
+      await comments.failed(db, comment, { reason: storedError(error), retryAt });
+    }
+  }
+  return posted;
+}
+
+/** Returns the comment's id in Gitea. */
+async function post({ gitea, installation }: PostCommentsDeps, comment: UnpostedComment): Promise<number> {
+  const { giteaId, number, giteaCommentId } = comment;
+  const mark = marker(installation, comment.attempt, comment.milestone);
+  const body = `${comment.body}\n\n${mark}`;
+  if (giteaCommentId !== null && (await gitea.editComment(giteaId, giteaCommentId, body)))
+    return giteaCommentId;
+  // Everybody can write the marker, so the author must match too.
+  const own = await gitea.ownUser();
+  const known = (await gitea.comments(giteaId, number)).find(
+    ({ body: text, user }) => own !== undefined && user?.id === own.id && text.includes(mark),
+  );
+  if (known === undefined) return gitea.createComment(giteaId, number, body);
+  if (known.body !== body) await gitea.editComment(giteaId, known.id, body);
+  return known.id;
+}

@@ -1,0 +1,321 @@
+import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { isDependencyUnavailable } from '@whoosh/failures';
+import { type InboxMessage } from '@whoosh/outbox';
+import { type Clock, type Instant } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { type Kysely } from 'kysely';
+import { type DB } from '@whoosh/db';
+import { hasChorusLabel, type Content } from '../tasks/domain/content.ts';
+import { labelComment } from '../comments/domain/milestone.ts';
+import { isNewOrder, type Order } from './triggers/domain/orders.ts';
+import { type Repository } from '../repositories/domain/repository.ts';
+import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
+import {
+  recordContents,
+  type RecordedContent,
+  type RepositoryType,
+  type SeenInput,
+  type TaskType,
+} from '../entities.ts';
+import { type MonitorMetrics } from '../metrics.ts';
+import { type CommentStore } from '../comments/store.ts';
+import { type IssueTextStore } from './triggers/issue-text-store.ts';
+import { type KnownTask, type TaskStore } from '../tasks/store.ts';
+import { type GiteaClient } from '../gitea/client.ts';
+import { type IssueDocument } from '../gitea/documents.ts';
+import { toReading, toReadTexts } from './issue-content.ts';
+import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
+import { type OrderChecker } from './triggers/order-checker.ts';
+
+export interface IssueRecorderDeps {
+  readonly db: Kysely<DB>;
+  readonly gitea: GiteaClient;
+  readonly writer: EntityWriter;
+  readonly taskType: TaskType;
+  readonly repositoryType: RepositoryType;
+  readonly tasks: TaskStore;
+  readonly issueTexts: IssueTextStore;
+  readonly problems: IssueProblems;
+  readonly orderChecker: OrderChecker;
+  /** A merge closes the issue, and the pull request tells whether there was one. */
+  readonly readPullRequest: (giteaId: number, taskId: string) => Promise<void>;
+  readonly comments: CommentStore;
+  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
+  readonly commenting: boolean;
+  /** Starts the posting of comments at once. */
+  readonly postNow: () => void;
+  readonly clock: Clock;
+  readonly newId: () => string;
+  readonly metrics: MonitorMetrics;
+  readonly log: Log;
+}
+
+/** What led to the reading: `webhook`, `poll`, `initial_scan`, `sweep` or `manual`. */
+export type IntakeSource = 'webhook' | 'poll' | 'initial_scan' | 'sweep' | 'manual';
+
+interface StoreContext {
+  readonly known: ReadonlyMap<string, KnownTask>;
+  readonly orders: ReadonlyMap<string, Order>;
+  /** Of a single issue whose task was read before the issue. */
+  readonly formerUpdatedAt?: Instant | null;
+}
+
+export interface Recorded {
+  readonly changed: number;
+  readonly problems: readonly IssueProblem[];
+}
+
+/**
+ * Turns issues into tasks. Webhook, poll and scan all end here, so an issue may come twice, late or from two sources at once: a known
+ * content changes nothing.
+ */
+export class IssueRecorder {
+  readonly #deps: IssueRecorderDeps;
+
+  constructor(deps: IssueRecorderDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Records issues of one repository in one transaction. When that fails, each issue gets its own, and the result names those that
+   * fail again. Throws only when a dependency is unavailable.
+   */
+  async recordAll(
+    repository: Repository,
+    issues: readonly IssueDocument[],
+    source: IntakeSource,
+  ): Promise<Recorded> {
+    const readings = issues.map((issue) => toReading(issue, repository));
+    const contents = readings.map(({ content }) => content);
+    const { db, tasks, issueTexts, log } = this.#deps;
+    const known = await tasks.known(
+      db,
+      contents.map(({ externalId }) => externalId),
+    );
+    const { orders, problems } = await this.#deps.orderChecker.checkAll(repository, readings, known);
+    // After the check, which compares with the text of the reading before.
+    await issueTexts.save(db, repository.id, toReadTexts(issues), { isReadAgain: source === 'poll' });
+    problems.push(...(await this.#readPullRequests(repository, contents, known)));
+    const unchecked = new Set(problems.map(({ number }) => number));
+    const news = contents
+      .filter((content) => !unchecked.has(content.number ?? undefined))
+      .filter((content) => isNews(known.get(content.externalId), content, orders.get(content.externalId)))
+      // Ascending, so that two transactions lock tasks in the same order, and older issues become tasks first.
+      .toSorted((a, b) => (a.number ?? 0) - (b.number ?? 0));
+    const earlier = news.filter((content) => hasEarlierTimeThanKnown(known, content));
+    const later = news.filter((content) => !earlier.includes(content));
+    let changed = await this.#recordAgain(repository, earlier, source, problems);
+    if (later.length === 0) return { changed, problems };
+    try {
+      changed += await this.#store(repository, later, { known, orders }, source);
+      return { changed, problems };
+    } catch (error) {
+      if (isDependencyUnavailable(error)) throw error;
+      log.warn({ err: error, repository: repository.fullName }, 'page not stored, storing each issue');
+    }
+    for (const content of later) {
+      try {
+        changed += await this.#store(repository, [content], { known, orders }, source);
+      } catch (error) {
+        if (isDependencyUnavailable(error)) throw error;
+        const number = content.number ?? undefined;
+        log.warn({ err: error, repository: repository.fullName, number }, 'issue not stored, skipped');
+        problems.push({ number, problem: `cannot be stored: ${messageOf(error)}` });
+      }
+    }
+    return { changed, problems };
+  }
+
+  /** These issues were changed since they were read, or Gitea's clock was set back. Only a later reading tells. */
+  async #recordAgain(
+    repository: Repository,
+    contents: readonly Content[],
+    source: IntakeSource,
+    problems: IssueProblem[],
+  ): Promise<number> {
+    let changed = 0;
+    for (const { number } of contents) {
+      if (number === null) continue;
+      try {
+        if (await this.recordNumber(repository, number, source)) changed += 1;
+      } catch (error) {
+        if (await this.#deps.gitea.isUnavailableAfter(error)) throw error;
+        problems.push({ number, problem: messageOf(error) });
+      }
+    }
+    return changed;
+  }
+
+  /** Reads one issue again and records it. `message` is marked as done in the same transaction. */
+  async recordNumber(
+    repository: Repository,
+    number: number,
+    source: IntakeSource,
+    message?: InboxMessage,
+  ): Promise<boolean> {
+    const { db, gitea, tasks, problems } = this.#deps;
+    try {
+      // Before the request, so that the reading is newer than the stored task, whatever Gitea's clock says.
+      const known = await tasks.known(db, [`${repository.giteaId}#${number}`]);
+      const issue = await gitea.issue(repository.giteaId, number);
+      const isPull = issue?.pull_request !== null && issue?.pull_request !== undefined;
+      const changed = isPull
+        ? 0
+        : issue === undefined
+          ? await this.recordDeleted(repository, [number], 'the issue was deleted in Gitea', source, message)
+          : await this.#recordOne(repository, issue, known, source, message);
+      await problems.update(repository.id, [], [number]);
+      return changed > 0;
+    } catch (error) {
+      if (!(await gitea.isUnavailableAfter(error)))
+        await problems.update(repository.id, [{ number, problem: messageOf(error) }]);
+      throw error;
+    }
+  }
+
+  /** Ends the tasks of issues that no longer exist or are no longer monitored. Returns how many changed. */
+  async recordDeleted(
+    repository: Pick<Repository, 'giteaId'>,
+    numbers: readonly number[],
+    reason: string,
+    by: string,
+    message?: InboxMessage,
+  ): Promise<number> {
+    const { writer, taskType, clock } = this.#deps;
+    let changed = 0;
+    await writer.transaction(
+      async (unit) => {
+        changed = 0;
+        for (const number of numbers.toSorted((a, b) => a - b)) {
+          const key = { sourceType: 'gitea', externalId: `${repository.giteaId}#${number}` };
+          const input = { type: 'gone', reason, by, at: clock.now() } as const;
+          let revision = 0;
+          const decide = (task: { revision: number }) => {
+            ({ revision } = task);
+            return input;
+          };
+          const task = await unit.change(taskType, key, decide, { by, causationId: message?.eventId });
+          if (task !== undefined && task.revision !== revision) changed += 1;
+        }
+      },
+      { message },
+    );
+    return changed;
+  }
+
+  async #recordOne(
+    repository: Repository,
+    issue: IssueDocument,
+    known: ReadonlyMap<string, KnownTask>,
+    source: IntakeSource,
+    message: InboxMessage | undefined,
+  ): Promise<number> {
+    const { db, issueTexts, orderChecker } = this.#deps;
+    const reading = toReading(issue, repository);
+    const { content } = reading;
+    const { externalId } = content;
+    const task = known.get(externalId);
+    if (isClosing(task, content)) await this.#deps.readPullRequest(repository.giteaId, task.id);
+    const order = await orderChecker.checkOne(repository, reading, task);
+    await issueTexts.save(db, repository.id, toReadTexts([issue]));
+    const orders = new Map(order === undefined ? [] : [[externalId, order]]);
+    const formerUpdatedAt = task?.sourceUpdatedAt ?? null;
+    return this.#store(repository, [content], { known, orders, formerUpdatedAt }, source, message);
+  }
+
+  /** Of issues that were closed since their last reading. One that cannot be read concerns only its issue. */
+  async #readPullRequests(
+    repository: Repository,
+    contents: readonly Content[],
+    known: ReadonlyMap<string, KnownTask>,
+  ): Promise<IssueProblem[]> {
+    const problems: IssueProblem[] = [];
+    for (const content of contents) {
+      const task = known.get(content.externalId);
+      if (!isClosing(task, content)) continue;
+      try {
+        await this.#deps.readPullRequest(repository.giteaId, task.id);
+      } catch (error) {
+        if (isDependencyUnavailable(error)) throw error;
+        const problem = `cannot read its pull request: ${messageOf(error)}`;
+        problems.push({ number: content.number ?? undefined, problem });
+      }
+    }
+    return problems;
+  }
+
+  async #store(
+    repository: Repository,
+    contents: readonly Content[],
+    { known, orders, ...former }: StoreContext,
+    source: IntakeSource,
+    message?: InboxMessage,
+  ): Promise<number> {
+    const { writer, taskType, repositoryType, clock, newId, metrics } = this.#deps;
+    const { chorusLabelsOnly } = repository;
+    let changed = 0;
+    await writer.transaction(
+      async (unit) => {
+        const at = clock.now();
+        const inputs = contents.map((content): SeenInput => ({
+          type: 'seen',
+          content,
+          order: orders.get(content.externalId),
+          ...former,
+          newId: newId(),
+          chorusLabelsOnly,
+          by: source,
+          at,
+        }));
+        const isKnown = ({ content }: SeenInput): boolean => known.has(content.externalId);
+        const recorded = await recordContents(unit, taskType, inputs, isKnown, message?.eventId);
+        changed = recorded.length;
+        for (const each of recorded) await this.#comment(unit, each, orders.get(each.task.externalId), at);
+        if (repository.syncStatus === 'active' || !contents.some(({ labels }) => hasChorusLabel(labels)))
+          return;
+        const input = { type: 'content_seen', chorusIssues: 1, issues: 1, complete: false, at } as const;
+        await unit.change(repositoryType, { id: repository.id }, () => input, { by: 'monitor' });
+      },
+      { message },
+    );
+    metrics.issuesTaken.inc({ source }, changed);
+    return changed;
+  }
+
+  /** Says on the issue why its label starts no work, or that the work has stopped. */
+  async #comment(
+    unit: UnitOfWork,
+    { before, task }: RecordedContent,
+    order: Order | undefined,
+    at: Instant,
+  ): Promise<void> {
+    const { comments, commenting, postNow } = this.#deps;
+    const comment = commenting ? labelComment(before, task, order) : undefined;
+    if (comment === undefined) return;
+    await comments.want(unit.trx, { taskId: task.id, attempt: task.attempt, ...comment, at });
+    unit.afterCommit(postNow);
+  }
+}
+
+function isClosing(known: KnownTask | undefined, { issueState }: Content): known is KnownTask {
+  return known?.kind === 'work' && known.issueState === 'open' && issueState === 'closed';
+}
+
+function hasEarlierTimeThanKnown(known: ReadonlyMap<string, KnownTask>, content: Content): boolean {
+  const task = known.get(content.externalId);
+  return task !== undefined && hasEarlierTime(content, task);
+}
+
+/** Whether a reading can change the task. */
+function isNews(known: KnownTask | undefined, content: Content, order: Order | undefined): boolean {
+  if (known === undefined || known.removedAt !== null) return true;
+  if (order !== undefined && (order.kind !== known.kind || isNewOrder(known, order))) return true;
+  return known.contentRevision !== content.contentRevision || known.repository !== content.repository;
+}
+
+/** `sync_error` names several issues. */
+const PROBLEM_CHARACTERS_MAX = 200;
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message.slice(0, PROBLEM_CHARACTERS_MAX) : String(error);
+}

@@ -1,0 +1,62 @@
+import { type DB } from '@whoosh/db';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type Repository } from '../../repositories/domain/repository.ts';
+import { issueMarker, issueText, labelOf } from './domain/requested-issue.ts';
+import { type GiteaClient } from '../../gitea/client.ts';
+import { findOwnIssues } from '../triggers/find-own-issues.ts';
+import { setChorusLabel } from '../triggers/set-chorus-label.ts';
+import { ensureLabels } from '../../repositories/ensure-labels.ts';
+import { type RequestedIssueStore, type StoredRequest } from './store.ts';
+
+export interface CreateIssueDeps {
+  readonly db: Kysely<DB>;
+  readonly gitea: GiteaClient;
+  readonly requestedIssues: RequestedIssueStore;
+  readonly clock: Clock;
+}
+
+export interface CreatedIssue {
+  readonly number: number;
+  readonly url: string;
+}
+
+/**
+ * Creates the issue of a request, and then sets its label. Every step is stored, so a repeated request continues where the first one
+ * stopped. The number is stored before the label, because the check of orders accepts the label only with it.
+ *
+ * @param isFirst nobody has tried before, so the issue cannot exist yet
+ */
+export async function createIssue(
+  { db, gitea, requestedIssues, clock }: CreateIssueDeps,
+  repository: Repository,
+  request: StoredRequest,
+  isFirst: boolean,
+): Promise<CreatedIssue> {
+  const { id, kind } = request;
+  const known = isFirst ? undefined : await createdBefore(gitea, repository.giteaId, request);
+  const issue = known ?? (await createNew(gitea, repository.giteaId, request));
+  if (request.number === null) await requestedIssues.created(db, id, issue);
+  if (!request.isLabelled) {
+    await ensureLabels(gitea, repository);
+    await setChorusLabel(gitea, { giteaId: repository.giteaId, issue: issue.number, label: labelOf(kind) });
+    await requestedIssues.labelled(db, id, clock.now());
+  }
+  return issue;
+}
+
+async function createNew(gitea: GiteaClient, giteaId: number, request: StoredRequest): Promise<CreatedIssue> {
+  const { number, html_url: url } = await gitea.createIssue(giteaId, { ...issueText(request), ref: '' });
+  return { number, url };
+}
+
+async function createdBefore(
+  gitea: GiteaClient,
+  giteaId: number,
+  { id, createdAt, number, url }: StoredRequest,
+): Promise<CreatedIssue | undefined> {
+  if (number !== null) return { number, url: url ?? '' };
+  const marker = issueMarker(id);
+  const found = (await findOwnIssues(gitea, giteaId, { since: createdAt, markers: [marker] })).get(marker);
+  return found && { number: found.number, url: found.html_url ?? '' };
+}

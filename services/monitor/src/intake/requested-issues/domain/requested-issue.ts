@@ -1,0 +1,53 @@
+/** Issues that an administrator orders in WHOOSH. The monitor creates them in Gitea, with the label that starts agents. */
+import { repositories, tasks } from '@whoosh/contracts';
+import { type Content } from '../../../tasks/domain/content.ts';
+import { code } from '../../../comments/domain/milestone.ts';
+
+export type RequestedKind = 'brief' | 'work';
+
+export interface RequestedIssue {
+  readonly id: string;
+  readonly kind: RequestedKind;
+  readonly title: string;
+  readonly body: string;
+  /** The administrator, such as `user:ada`. */
+  readonly requestedBy: string;
+}
+
+const BRIEF_PREFIX = 'Design Brief: ';
+
+export function labelOf(kind: RequestedKind): string {
+  return kind === 'brief' ? tasks.BRIEF_LABEL : tasks.WORK_LABEL;
+}
+
+/** The title and text in Gitea. A council starts only for a title with "Design Brief". */
+export function issueText({ id, kind, title, body, requestedBy }: RequestedIssue): {
+  readonly title: string;
+  readonly body: string;
+} {
+  const line = title.replaceAll(/\s+/g, ' ').trim();
+  const needsPrefix = kind === 'brief' && !tasks.isBriefTitle(line);
+  const whole = Array.from(needsPrefix ? BRIEF_PREFIX + line : line);
+  const origin = `Ordered by ${code(requestedBy.replace(/^user:/, ''))} in WHOOSH.`;
+  return {
+    title: whole.slice(0, repositories.ISSUE_TITLE_CHARACTERS_MAX).join(''),
+    body: `${body.trim()}\n\n---\n${origin}\n\n${issueMarker(id)}`.trimStart(),
+  };
+}
+
+/** With this marker, the monitor finds the issue again when the response to its creation was lost. */
+export function issueMarker(id: string): string {
+  return `<!-- whoosh:issue:${id} -->`;
+}
+
+/**
+ * Whether the label that WHOOSH's own user has set is the order of an administrator. Author, marker, kind and the stored request must
+ * match, so that no other label of this user starts agents.
+ */
+export function isRequestedOrder(
+  { kind, author, body }: Pick<Content, 'kind' | 'author' | 'body'>,
+  user: string,
+  stored: Pick<RequestedIssue, 'id' | 'kind'> | undefined,
+): boolean {
+  return stored?.kind === kind && author === user && body.trimEnd().endsWith(issueMarker(stored.id));
+}

@@ -1,0 +1,144 @@
+import { type DB } from '@whoosh/db';
+import { type Backoff, type Instant } from '@whoosh/stdx';
+import { type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { type RequestedIssue, type RequestedKind } from './domain/requested-issue.ts';
+import { isRowDue, retryWaitMs, timeAfter } from '../../shared/due-rows.ts';
+
+/** Longer than the job needs for one request. */
+const RETRY: Backoff = { baseMs: 120_000, maxMs: 3_600_000 };
+
+/** A request with its progress in Gitea. */
+export interface StoredRequest extends RequestedIssue {
+  readonly repositoryId: string;
+  readonly createdAt: Instant;
+  readonly number: number | null;
+  readonly url: string | null;
+  readonly isLabelled: boolean;
+}
+
+/** The issues that administrators order in WHOOSH. The monitor is the only writer of `requested_issues`. */
+export class RequestedIssueStore {
+  /** @param dueAt when the job continues, unless the caller has finished before */
+  async add(
+    trx: Transaction<DB>,
+    issue: RequestedIssue & { readonly repositoryId: string },
+    { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
+  ): Promise<void> {
+    await trx
+      .insertInto('requested_issues')
+      .values({
+        id: issue.id,
+        repository_id: issue.repositoryId,
+        kind: issue.kind,
+        title: issue.title,
+        body: issue.body,
+        requested_by: issue.requestedBy,
+        due_at: new Date(dueAt),
+        created_at: new Date(at),
+      })
+      .execute();
+  }
+
+  async get(db: Kysely<DB>, id: string): Promise<StoredRequest> {
+    const row = await db
+      .selectFrom('requested_issues')
+      .selectAll()
+      .where('id', '=', id)
+      .executeTakeFirstOrThrow();
+    return toRequest(row);
+  }
+
+  /** Lets a repeated call continue. False while another call or the job works on the request. */
+  async resume(
+    db: Kysely<DB>,
+    id: string,
+    { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
+  ): Promise<boolean> {
+    const row = await db
+      .updateTable('requested_issues')
+      .where('id', '=', id)
+      .where('labelled_at', 'is', null)
+      .where((where) => where.or([where('due_at', 'is', null), isDue(at)]))
+      .set({ due_at: new Date(dueAt) })
+      .returning('id')
+      .executeTakeFirst();
+    return row !== undefined;
+  }
+
+  async created(
+    db: Kysely<DB>,
+    id: string,
+    { number, url }: { readonly number: number; readonly url: string },
+  ): Promise<void> {
+    await db.updateTable('requested_issues').where('id', '=', id).set({ number, url, body: '' }).execute();
+  }
+
+  async labelled(db: Kysely<DB>, id: string, at: Instant): Promise<void> {
+    await db
+      .updateTable('requested_issues')
+      .where('id', '=', id)
+      .set({ labelled_at: new Date(at), due_at: null })
+      .execute();
+  }
+
+  /** The caller knows the error, and decides whether to repeat the call. So the job leaves the request alone. */
+  async failed(db: Kysely<DB>, id: string): Promise<void> {
+    await db.updateTable('requested_issues').where('id', '=', id).set({ due_at: null }).execute();
+  }
+
+  /** The request behind an issue. Undefined for an issue that somebody has created in Gitea. */
+  async ofIssue(
+    db: Kysely<DB>,
+    repositoryId: string,
+    number: number,
+  ): Promise<{ readonly id: string; readonly kind: RequestedKind } | undefined> {
+    const row = await db
+      .selectFrom('requested_issues')
+      .select(['id', 'kind'])
+      .where('repository_id', '=', repositoryId)
+      .where('number', '=', number)
+      .executeTakeFirst();
+    return row && { id: row.id, kind: row.kind as RequestedKind };
+  }
+
+  /** Takes an interrupted request, so that nobody else continues it too. After a failure, it is due again. */
+  async takeDue(db: Kysely<DB>, now: Instant): Promise<StoredRequest | undefined> {
+    const due = db
+      .selectFrom('requested_issues')
+      .select('id')
+      .where(isDue(now))
+      .orderBy('due_at')
+      .limit(1)
+      .forUpdate()
+      .skipLocked();
+    const row = await db
+      .updateTable('requested_issues')
+      .where('id', '=', due)
+      .set({
+        failures: sql`failures + 1`,
+        due_at: timeAfter(now, retryWaitMs(RETRY, sql`failures + 1`)),
+      })
+      .returningAll()
+      .executeTakeFirst();
+    return row && toRequest(row);
+  }
+}
+
+function isDue(now: Instant) {
+  return isRowDue('due_at', now, retryWaitMs(RETRY, sql`failures`));
+}
+
+function toRequest(row: Selectable<DB['requested_issues']>): StoredRequest {
+  return {
+    id: row.id,
+    repositoryId: row.repository_id,
+    kind: row.kind as RequestedKind,
+    title: row.title,
+    body: row.body,
+    requestedBy: row.requested_by,
+    createdAt: row.created_at.getTime(),
+    number: row.number,
+    url: row.url,
+    isLabelled: row.labelled_at !== null,
+  };
+}

@@ -1,0 +1,229 @@
+import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
+import { type GiteaClient, type IssuePage } from '../gitea/client.ts';
+import { toGiteaRepository } from '../gitea/documents.ts';
+import { isNotFound } from '../gitea/gitea-error.ts';
+import { toReadTexts } from './issue-content.ts';
+import { type IssueProblem } from './issue-problems.ts';
+import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { readAhead } from '../gitea/paging.ts';
+import { hasChorusLabel } from '../tasks/domain/content.ts';
+import { isChorusLabel } from '../repositories/domain/labels.ts';
+import {
+  hasSameNames,
+  isDeleted,
+  REPOSITORY_MISSING,
+  type Repository,
+} from '../repositories/domain/repository.ts';
+import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
+import { type ChangeHints } from '../pull-requests/change-hints.ts';
+import { type RepositoryStore } from '../repositories/store.ts';
+import { type SyncLog } from '../repositories/sync-log.ts';
+
+export interface ScanDeps extends IssueRecorderDeps {
+  readonly recorder: IssueRecorder;
+  readonly repositories: RepositoryStore;
+  readonly syncLog: SyncLog;
+  readonly hints: ChangeHints;
+  /** Reads only issues with a CHORUS label, where the repository allows it. */
+  readonly eagerFilter: boolean;
+  /** Creates missing labels and the webhook. Stores what does not work, and throws only when Gitea is unavailable. */
+  readonly prepare: (repository: Repository) => Promise<void>;
+  readonly stopping: AbortSignal;
+}
+
+interface ScanResult {
+  readonly seen: number;
+  readonly chorus: number;
+  readonly changed: number;
+  /** Gitea's clock at the first page: all changes up to this time were read. */
+  readonly serverTime: Instant | undefined;
+}
+
+/** Open tasks that the pages did not show are read one by one, this many at once. */
+const SINGLE_READS_AT_ONCE = 2;
+
+/** Reads all issues of one repository. Never throws: a failure is stored with the repository, which is read again later. */
+export async function scanRepository(
+  deps: ScanDeps,
+  repository: Repository,
+  operation: ScanOperation,
+): Promise<void> {
+  const { clock, db, repositories, syncLog, log, stopping } = deps;
+  const startedAt = clock.now();
+  const { requestedAt } = repository.scan;
+  try {
+    const current = await updateName(deps, repository);
+    // Not with each scan: a label that a user has deleted stays deleted.
+    if (operation === 'initial_scan') await deps.prepare(current);
+    await change(deps, current, { type: 'scan_started', at: clock.now() });
+    const result = await readIssues(deps, current, startedAt, operation);
+    const { chorus: chorusIssues, seen: issues, serverTime } = result;
+    await change(deps, current, {
+      type: 'content_seen',
+      chorusIssues,
+      issues,
+      complete: true,
+      at: clock.now(),
+    });
+    if (serverTime !== undefined) await repositories.advanceCursor(db, [current.id], serverTime, clock.now());
+    await deps.hints.scanned(current);
+    await repositories.finishScan(db, current.id, { requestedAt, now: clock.now(), isComplete: true });
+    if (operation === 'sweep') deps.metrics.missedIssues.inc(result.changed);
+    await syncLog.add(repository.id, { operation, message: `${issues} issues read`, startedAt, ...result });
+    await rememberTexts(deps, current);
+  } catch (error) {
+    if (stopping.aborted) return;
+    log.warn({ err: error, repository: repository.fullName, operation }, 'repository not scanned');
+    await storeFailure(deps, repository, operation, error, startedAt);
+  }
+}
+
+async function change(
+  { writer, repositoryType }: ScanDeps,
+  { id }: Repository,
+  input: Parameters<ScanDeps['repositoryType']['step']>[1],
+): Promise<Repository | undefined> {
+  return writer.transaction((unit) => unit.change(repositoryType, { id }, () => input, { by: 'monitor' }));
+}
+
+/** The repository with its present names. Throws when Gitea does not know its id. */
+export async function updateName(
+  deps: Pick<ScanDeps, 'gitea' | 'writer' | 'repositoryType' | 'clock' | 'log'>,
+  repository: Repository,
+): Promise<Repository> {
+  const gitea = toGiteaRepository(await deps.gitea.repository(repository.giteaId));
+  if (hasSameNames(repository, gitea)) return repository;
+  const input = { type: 'renamed', gitea, at: deps.clock.now() } as const;
+  const changed = await deps.writer.transaction((unit) =>
+    unit.change(deps.repositoryType, { id: repository.id }, () => input, { by: 'monitor' }),
+  );
+  const { fullName: to, defaultBranch: branch } = gitea;
+  deps.log.info({ from: repository.fullName, to, branch }, 'repository or its default branch renamed');
+  return changed ?? { ...repository, ...gitea };
+}
+
+async function readIssues(
+  deps: ScanDeps,
+  repository: Repository,
+  startedAt: Instant,
+  operation: ScanOperation,
+): Promise<ScanResult> {
+  const { db, recorder, repositories, tasks, problems, stopping } = deps;
+  const seen = new Set<number>();
+  const invalid: IssueProblem[] = [];
+  let [changed, chorus, serverTime]: [number, number, Instant | undefined] = [0, 0, undefined];
+  for await (const page of readAhead(pagesOf(deps, repository))) {
+    stopping.throwIfAborted();
+    serverTime ??= page.serverTime;
+    // Pages shift when an issue is created meanwhile, so an issue can come twice.
+    const issues = page.issues.filter(({ number }) => !seen.has(number));
+    for (const { number } of issues) seen.add(number);
+    chorus += issues.filter(({ labels }) => hasChorusLabel((labels ?? []).map(({ name }) => name))).length;
+    const recorded = await recorder.recordAll(repository, issues, operation);
+    changed += recorded.changed;
+    invalid.push(...page.invalid, ...recorded.problems);
+    const progress = { startedAt, issuesRead: seen.size, issuesTotal: page.total ?? null };
+    await repositories.saveProgress(db, repository.id, progress);
+  }
+  await problems.replace(repository.id, invalid);
+  const missing = (await tasks.openNumbers(db, repository.id)).filter((number) => !seen.has(number));
+  const readNext = async (): Promise<void> => {
+    for (let number = missing.shift(); number !== undefined; number = missing.shift()) {
+      stopping.throwIfAborted();
+      if (await readOne(deps, repository, number, operation)) changed += 1;
+    }
+  };
+  await Promise.all(Array.from({ length: SINGLE_READS_AT_ONCE }, readNext));
+  return { seen: seen.size, chorus, changed, serverTime };
+}
+
+/**
+ * Reads the texts of all open issues once, because the scan may have read only those with a label. A person without write access may have
+ * written them, and a label counts only for a text from before it.
+ */
+async function rememberTexts(
+  { db, gitea, issueTexts, clock, stopping }: ScanDeps,
+  { id, giteaId }: Repository,
+): Promise<void> {
+  if (await issueTexts.isComplete(db, id)) return;
+  for await (const { issues } of gitea.issues(giteaId, { onlyOpen: true })) {
+    stopping.throwIfAborted();
+    await issueTexts.save(db, id, toReadTexts(issues));
+  }
+  await issueTexts.completed(db, id, clock.now());
+}
+
+/** An issue that fails is named in `sync_error` and does not stop the scan. */
+async function readOne(
+  { recorder, gitea }: ScanDeps,
+  repository: Repository,
+  number: number,
+  operation: ScanOperation,
+): Promise<boolean> {
+  try {
+    return await recorder.recordNumber(repository, number, operation);
+  } catch (error) {
+    if (await gitea.isUnavailableAfter(error)) throw error;
+    return false;
+  }
+}
+
+/**
+ * All issues, or with the eager filter those with a CHORUS label: one list per label, with the label's name as Gitea has it, because
+ * the filter is case-sensitive and ignores unknown names. When Gitea cannot list the labels, all issues are read.
+ */
+async function* pagesOf(
+  { gitea, eagerFilter }: { gitea: GiteaClient; eagerFilter: boolean },
+  { giteaId, owner, chorusLabelsOnly }: Repository,
+): AsyncGenerator<IssuePage> {
+  if (!eagerFilter || !chorusLabelsOnly) {
+    yield* gitea.issues(giteaId);
+    return;
+  }
+  const labels = await gitea.labels(giteaId).catch(async (error: unknown) => {
+    if (await gitea.isUnavailableAfter(error)) throw error;
+    return undefined;
+  });
+  if (labels === undefined) {
+    yield* gitea.issues(giteaId);
+    return;
+  }
+  const shared = await gitea.organisationLabels(owner);
+  const names = new Set([...labels, ...shared].map(({ name }) => name).filter(isChorusLabel));
+  for (const label of names) yield* gitea.issues(giteaId, { label });
+}
+
+async function storeFailure(
+  deps: ScanDeps,
+  repository: Repository,
+  operation: ScanOperation,
+  error: unknown,
+  startedAt: Instant,
+): Promise<void> {
+  const { clock, db, gitea, repositories, syncLog, metrics } = deps;
+  const isMissing = isNotFound(error) && !(await gitea.isUnavailableAfter(error));
+  const reason = isMissing ? REPOSITORY_MISSING : error instanceof Error ? error.message : String(error);
+  metrics.syncFailures.inc({ operation });
+  const retryInMs = backoffCeilingMs(SCAN_RETRY, repository.syncFailures + 1);
+  const failed = await change(deps, repository, { type: 'failed', reason, retryInMs, at: clock.now() });
+  const { requestedAt } = repository.scan;
+  await repositories.finishScan(db, repository.id, { requestedAt, now: clock.now(), isComplete: false });
+  await syncLog.add(repository.id, { operation, status: 'failed', message: reason, startedAt });
+  if (isMissing && failed !== undefined && isDeleted(failed, clock.now()))
+    await endTasks(deps, repository, reason);
+}
+
+const TASKS_PER_TRANSACTION = 50;
+
+/** Ends the work on all issues of a repository that was deleted or removed. */
+export async function endTasks(
+  { db, tasks, recorder, stopping }: Pick<ScanDeps, 'db' | 'tasks' | 'recorder' | 'stopping'>,
+  repository: Pick<Repository, 'id' | 'giteaId'>,
+  reason: string,
+): Promise<void> {
+  while (!stopping.aborted) {
+    const numbers = await tasks.openNumbers(db, repository.id, TASKS_PER_TRANSACTION);
+    if (numbers.length === 0) return;
+    await recorder.recordDeleted(repository, numbers, reason, 'monitor');
+  }
+}

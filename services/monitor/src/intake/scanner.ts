@@ -1,0 +1,66 @@
+import { type AdvisoryLock } from '@whoosh/db';
+import { type Instant } from '@whoosh/stdx';
+import { type Repository } from '../repositories/domain/repository.ts';
+import { dueScan, type ScanOperation } from './domain/scan-schedule.ts';
+import { scanRepository, type ScanDeps } from './scan-repository.ts';
+
+export interface ScannerOptions extends ScanDeps {
+  readonly lock: AdvisoryLock;
+  readonly sweepIntervalMs: number;
+  /** Reads all repositories once after the start. */
+  readonly fullRescan: boolean;
+}
+
+/** Sweeps read much and find little, so they never take the places of first scans and of requested ones. */
+const LIMITS = { scan: 2, sweep: 1 } as const;
+
+/**
+ * Runs scans beside the poll, so that no repository waits for another one. One replica does this at a time. A second scan of a
+ * repository starts only after the first one has ended.
+ */
+export class Scanner {
+  readonly #options: ScannerOptions;
+  readonly #running = new Map<string, { kind: keyof typeof LIMITS; ended: Promise<void> }>();
+  readonly #rescanned = new Set<string>();
+  #recoveredAt: Instant;
+  #wasGiteaOk = true;
+
+  constructor(options: ScannerOptions) {
+    this.#options = options;
+    this.#recoveredAt = options.clock.now();
+  }
+
+  /** Starts the scans that are due and have a free place. Does not wait for their end. */
+  async startDue(): Promise<void> {
+    const { lock, repositories, db, clock, gitea, sweepIntervalMs, fullRescan } = this.#options;
+    if (!(await lock.tryAcquire())) return;
+    const now = clock.now();
+    const isOk = gitea.state === 'ok';
+    if (isOk && !this.#wasGiteaOk) this.#recoveredAt = now;
+    this.#wasGiteaOk = isOk;
+    const schedule = { now, sweepIntervalMs, recoveredAt: this.#recoveredAt };
+    for (const repository of await repositories.monitored(db)) {
+      const isRescan = fullRescan && !this.#rescanned.has(repository.id);
+      const operation = dueScan(repository, schedule) ?? (isRescan ? 'manual' : undefined);
+      if (operation !== undefined) this.#start(repository, operation);
+    }
+  }
+
+  /** Resolves when all scans have ended. They end soon after the monitor begins to stop. */
+  async ended(): Promise<void> {
+    await Promise.all([...this.#running.values()].map(({ ended }) => ended));
+  }
+
+  #start(repository: Repository, operation: ScanOperation): void {
+    const kind = operation === 'sweep' ? 'sweep' : 'scan';
+    const running = [...this.#running.values()].filter((each) => each.kind === kind).length;
+    if (this.#running.has(repository.id) || running >= LIMITS[kind] || this.#options.stopping.aborted) return;
+    const ended = scanRepository(this.#options, repository, operation)
+      .catch((error: unknown) =>
+        this.#options.log.warn({ err: error, repository: repository.fullName }, 'scan result not stored'),
+      )
+      .finally(() => this.#running.delete(repository.id));
+    this.#rescanned.add(repository.id);
+    this.#running.set(repository.id, { kind, ended });
+  }
+}

@@ -1,0 +1,30 @@
+import { type Instant } from '@whoosh/stdx';
+import { type GiteaClient } from '../../gitea/client.ts';
+import { type IssueDocument } from '../../gitea/documents.ts';
+
+/** The clocks of Gitea and this machine can differ by less than this. */
+const CLOCK_DIFFERENCE_MS = 3_600_000;
+
+/**
+ * Finds issues that WHOOSH has created, although the response was lost or the monitor stopped before it stored the number.
+ *
+ * @param since no issue is older, by the clock of this machine
+ * @param markers the text of each issue ends with one of them. The result has the issues by their marker
+ */
+export async function findOwnIssues(
+  gitea: GiteaClient,
+  giteaId: number,
+  { since, markers }: { readonly since: Instant; readonly markers: readonly string[] },
+): Promise<ReadonlyMap<string, IssueDocument>> {
+  const found = new Map<string, IssueDocument>();
+  const own = await gitea.ownUser();
+  // Everybody can write the marker, so the author must match too.
+  if (own === undefined) return found;
+  for await (const { issues } of gitea.issues(giteaId, { since: since - CLOCK_DIFFERENCE_MS }))
+    for (const issue of issues) {
+      const text = (issue.body ?? '').trimEnd();
+      const marker = markers.find((each) => text.endsWith(each));
+      if (marker !== undefined && issue.user?.id === own.id) found.set(marker, issue);
+    }
+  return found;
+}

@@ -1,0 +1,261 @@
+import { type DB } from '@whoosh/db';
+import { classifyFailure } from '@whoosh/failures';
+import { storedError } from '@whoosh/outbox';
+import { type Clock, type Instant } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type BranchProtection, preventingRule } from './domain/branch-protection.ts';
+import { closingPullRequest } from './domain/closing-pull-request.ts';
+import { isAheadOfClock } from '../domain/cursor.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { type KnownText } from './domain/issue-text.ts';
+import {
+  checkOrder,
+  checkText,
+  isKnownOrder,
+  isRunning,
+  needsOrderCheck,
+  orderingUsers,
+  type Order,
+  type RefusalReason,
+  type TimelineEvent,
+} from './domain/orders.ts';
+import { isStepOrder } from '../../kickoffs/domain/plan-steps.ts';
+import { type Repository } from '../../repositories/domain/repository.ts';
+import { isRequestedOrder } from '../requested-issues/domain/requested-issue.ts';
+import { branchName } from '../../tasks/domain/work.ts';
+import { type IssueTextStore } from './issue-text-store.ts';
+import { type KickoffStore } from '../../kickoffs/store.ts';
+import { type OrderCheckStore } from './order-check-store.ts';
+import { type RequestedIssueStore } from '../requested-issues/store.ts';
+import { type KnownTask } from '../../tasks/store.ts';
+import { type GiteaClient } from '../../gitea/client.ts';
+import { type IssueReading } from '../issue-content.ts';
+import { type IssueProblem } from '../issue-problems.ts';
+import { type PullDocument } from '../../gitea/pull-requests.ts';
+import { type WriteAccess } from './write-access.ts';
+
+/** Results are remembered for this many issues. Older ones are checked again with their next reading. */
+const REMEMBERED_MAX = 10_000;
+
+export interface OrderCheckerDeps {
+  readonly db: Kysely<DB>;
+  readonly gitea: GiteaClient;
+  readonly access: WriteAccess;
+  readonly orderChecks: OrderCheckStore;
+  readonly issueTexts: IssueTextStore;
+  readonly kickoffs: KickoffStore;
+  readonly requestedIssues: RequestedIssueStore;
+  readonly clock: Clock;
+}
+
+interface OrderReader {
+  readonly timeline: ReturnType<GiteaClient['timelines']>;
+  readonly openPulls: () => Promise<PullDocument[]>;
+  readonly protections: () => Promise<BranchProtection[]>;
+}
+
+interface Check {
+  /** Undefined when running work has no newer order. */
+  readonly order: Order | undefined;
+  /** Of the issue. */
+  readonly updatedAt: Instant | null;
+  /** Gitea's clock when it returned the timeline. */
+  readonly at: Instant;
+  /** The text that was read before `newestEntry`. */
+  readonly sha256: string;
+  readonly newestEntry: number;
+}
+
+interface FailedCheck {
+  readonly number: number;
+  readonly error: string;
+}
+
+/**
+ * Finds out who has set the labels of issues, whether these users may start agents, and whether a pull request closes the issue already.
+ * When Gitea does not tell, nothing starts for this issue, and the job `retryOrderChecks` checks it again. All others go on.
+ */
+export class OrderChecker {
+  readonly #deps: OrderCheckerDeps;
+  /** Saves a request for each reading of an issue that has not changed since its check. */
+  readonly #checked = new Map<string, Check>();
+
+  constructor(deps: OrderCheckerDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Checks the issues that ask for new work. Returns their orders by external id, and a problem for each issue without a result.
+   * Throws only when Gitea or the token does not work at all.
+   */
+  async checkAll(
+    repository: Repository,
+    readings: readonly IssueReading[],
+    known: ReadonlyMap<string, KnownTask>,
+  ): Promise<{ orders: ReadonlyMap<string, Order>; problems: IssueProblem[] }> {
+    const asking = readings.filter(({ content }) => needsOrderCheck(known.get(content.externalId), content));
+    const orders = new Map<string, Order>();
+    if (asking.length === 0) return { orders, problems: [] };
+    const { db, orderChecks, clock } = this.#deps;
+    const waiting = await orderChecks.waiting(db, repository.id);
+    const failed: FailedCheck[] = [];
+    const read = this.#reader(repository);
+    const check = async (reading: IssueReading): Promise<void> => {
+      const number = reading.content.number ?? 0;
+      if (waiting.has(number)) return;
+      const { externalId } = reading.content;
+      try {
+        const order = await this.#check(repository, reading, known.get(externalId), read);
+        if (order !== undefined) orders.set(externalId, order);
+      } catch (error) {
+        if (classifyFailure(error).class === 'dependency_unavailable') throw error;
+        failed.push({ number, error: storedError(error) });
+      }
+    };
+    // The client limits the number of concurrent requests.
+    await Promise.all(asking.map(check));
+    await orderChecks.add(db, repository.id, failed, clock.now());
+    for (const { number } of asking.map(({ content }) => content)) {
+      const error = waiting.get(number ?? 0);
+      if (error !== undefined) failed.push({ number: number ?? 0, error });
+    }
+    const problems = failed.map(({ number, error }) => ({
+      number,
+      problem: `cannot check who has set its label: ${error}`,
+    }));
+    return { orders, problems };
+  }
+
+  /** Undefined when the issue asks for nothing, or for the work that already runs. Throws when Gitea does not tell who set the label. */
+  async checkOne(
+    repository: Repository,
+    reading: IssueReading,
+    known: KnownTask | undefined,
+  ): Promise<Order | undefined> {
+    const { db, orderChecks, clock } = this.#deps;
+    const { content } = reading;
+    const number = content.number ?? 0;
+    try {
+      const isAsking = needsOrderCheck(known, content);
+      const order = isAsking
+        ? await this.#check(repository, reading, known, this.#reader(repository))
+        : undefined;
+      await orderChecks.remove(db, repository.id, number);
+      return order;
+    } catch (error) {
+      await orderChecks.add(db, repository.id, [{ number, error: storedError(error) }], clock.now());
+      throw error;
+    }
+  }
+
+  /** Reads the open pull requests only once, so use the result for one batch of issues. */
+  #reader({ giteaId }: Repository): OrderReader {
+    const { gitea } = this.#deps;
+    let pulls: Promise<PullDocument[]> | undefined;
+    let protections: Promise<BranchProtection[]> | undefined;
+    return {
+      timeline: gitea.timelines(giteaId),
+      openPulls: () => (pulls ??= gitea.pullRequests(giteaId).then((all) => all.open())),
+      protections: () => (protections ??= gitea.pullRequests(giteaId).then((all) => all.protections())),
+    };
+  }
+
+  async #check(
+    repository: Repository,
+    reading: IssueReading,
+    task: KnownTask | undefined,
+    read: OrderReader,
+  ): Promise<Order | undefined> {
+    const { content, text } = reading;
+    const { number, externalId, sourceUpdatedAt } = content;
+    const last = this.#checked.get(externalId);
+    // Not any earlier time: after Gitea's clock was set back, new changes have earlier times.
+    const isUnchanged =
+      last !== undefined &&
+      sourceUpdatedAt !== null &&
+      sourceUpdatedAt === last.updatedAt &&
+      (sourceUpdatedAt < last.at || isAheadOfClock(sourceUpdatedAt, last.at));
+    // Work that starts needs a present check of its user's rights.
+    if (isUnchanged && (isRunning(task, content) || last.order?.refused)) return last.order;
+    const { events, newestEntry, serverTime } = await read.timeline(number ?? 0);
+    const remember = (order: Order | undefined): void => {
+      if (serverTime !== undefined)
+        this.#remember(externalId, {
+          order,
+          updatedAt: sourceUpdatedAt,
+          at: serverTime,
+          sha256: text.sha256,
+          // A known text keeps the entry of its first reading: a second check of the same order must not refuse it.
+          newestEntry: last?.sha256 === text.sha256 ? last.newestEntry : newestEntry,
+        });
+    };
+    if (isKnownOrder(task, content, events)) {
+      remember(undefined);
+      return undefined;
+    }
+    const refusals = await this.#refusals(repository, content, events);
+    const order = await this.#checkText(repository, reading, checkOrder(content, events, refusals));
+    const other = order.kind === 'work' && closingPullRequest(await read.openPulls(), number ?? 0);
+    if (other) return { kind: 'other', refused: null, otherPullRequest: other.number };
+    const rule = order.kind === 'work' ? await this.#preventingRule(content, read) : undefined;
+    if (rule !== undefined) return { kind: 'other', refused: null, protectedBranches: rule };
+    remember(order);
+    return order;
+  }
+
+  async #preventingRule({ number, title }: Content, read: OrderReader): Promise<string | undefined> {
+    const protections = await read.protections();
+    if (protections.length === 0) return undefined;
+    const own = await this.#deps.gitea.ownUser();
+    return preventingRule(protections, branchName(number ?? 0, title, 1), own?.login);
+  }
+
+  async #refusals(
+    { id, giteaId }: Repository,
+    content: Content,
+    events: readonly TimelineEvent[],
+  ): Promise<ReadonlyMap<string, RefusalReason>> {
+    const refusals = new Map<string, RefusalReason>();
+    for (const user of orderingUsers(content, events)) {
+      const reason = await this.#deps.access.refusalOf(giteaId, user);
+      if (reason === undefined) continue;
+      if (reason !== 'own_user' || !(await this.#isOwnOrder(id, content, user))) refusals.set(user, reason);
+    }
+    return refusals;
+  }
+
+  /** WHOOSH's own user starts the steps of a merged plan, and the issues that an administrator has ordered. */
+  async #isOwnOrder(repositoryId: string, content: Content, user: string): Promise<boolean> {
+    const { db, kickoffs, requestedIssues } = this.#deps;
+    const number = content.number ?? 0;
+    return (
+      isStepOrder(content, user, await kickoffs.orderedStep(db, repositoryId, number)) ||
+      isRequestedOrder(content, user, await requestedIssues.ofIssue(db, repositoryId, number))
+    );
+  }
+
+  /** Only users with write access and the author can edit an issue. */
+  async #checkText(
+    { id, giteaId }: Repository,
+    { content, text }: IssueReading,
+    order: Order,
+  ): Promise<Order> {
+    const { db, access, issueTexts } = this.#deps;
+    const { author, externalId, number } = content;
+    if (order.given === undefined) return order;
+    const refusal = author === null ? undefined : await access.refusalOf(giteaId, author);
+    if (author === null || refusal === undefined || refusal === 'own_user') return { ...order, text };
+    const read = await issueTexts.get(db, id, number ?? 0);
+    const last = this.#checked.get(externalId);
+    const entry = last?.sha256 === read?.sha256 ? (last?.newestEntry ?? 0) : 0;
+    const known: KnownText | undefined = read && { ...read, entry };
+    return checkText({ ...order, text }, author, text, known);
+  }
+
+  #remember(externalId: string, check: Check): void {
+    this.#checked.delete(externalId);
+    this.#checked.set(externalId, check);
+    const [oldest] = this.#checked.keys();
+    if (this.#checked.size > REMEMBERED_MAX && oldest !== undefined) this.#checked.delete(oldest);
+  }
+}

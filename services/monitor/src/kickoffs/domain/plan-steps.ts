@@ -1,0 +1,93 @@
+/** Reads the steps of a scaffold plan, and makes the text of an issue from each. */
+import { harmlessLine, harmlessMarkdown } from '../../comments/domain/harmless-text.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+
+export interface PlanStep {
+  /** Counts from 1. */
+  readonly step: number;
+  readonly title: string;
+  readonly body: string;
+}
+
+export const STEPS_MAX = 20;
+const TITLE_CHARACTERS_MAX = 200;
+const BODY_CHARACTERS_MAX = 32_000;
+
+const STEPS_HEADING = /^## +steps(?: *#+)? *$/i;
+const NEXT_HEADING = /^ {0,3}#{1,2} /;
+const ITEM = /^(\d{1,3}[.)] +)(\S.*)$/;
+const FENCE = /^ *(`{3,}|~{3,})/;
+
+/** One step for each numbered line below `## Steps`. Indented lines and code blocks after a numbered line belong to its step. */
+export function stepsOf(plan: string): PlanStep[] {
+  const items: { readonly indent: number; readonly lines: string[] }[] = [];
+  let isInside = false;
+  let fence: string | undefined;
+  for (const line of plan.replaceAll(/\r\n?/g, '\n').split('\n')) {
+    const item = fence === undefined ? ITEM.exec(line) : null;
+    if (fence === undefined && STEPS_HEADING.test(line)) isInside = true;
+    else if (fence === undefined && NEXT_HEADING.test(line)) isInside = false;
+    else if (isInside && item !== null) {
+      items.push({ indent: item[1]?.length ?? 0, lines: [item[2] ?? ''] });
+    } else if (isInside) {
+      const last = items.at(-1);
+      last?.lines.push(withoutIndent(line, last.indent));
+    }
+    const mark = FENCE.exec(line)?.[1];
+    if (fence === undefined) fence = mark;
+    else if (mark?.startsWith(fence) === true) fence = undefined;
+  }
+  return items.slice(0, STEPS_MAX).map(({ lines }, index) => {
+    const title = harmlessLine(plain(lines[0] ?? ''), TITLE_CHARACTERS_MAX);
+    const body = lines.join('\n').trim().slice(0, BODY_CHARACTERS_MAX);
+    return { step: index + 1, title: title === '' ? `Step ${index + 1}` : title, body };
+  });
+}
+
+function withoutIndent(line: string, indent: number): string {
+  return line.slice(Math.min(indent, line.length - line.trimStart().length));
+}
+
+/** A title shows Markdown as it is. */
+function plain(line: string): string {
+  return line.replaceAll(/\*\*|__|`/g, '').replace(/(?<![.:;])[.:;]+\s*$/, '');
+}
+
+export interface StepContext {
+  readonly councilId: string;
+  readonly steps: number;
+  /** The issue of the Design Brief. */
+  readonly brief: number;
+  readonly planPath: string;
+}
+
+/** The text of a step comes first, because agents look for the order there. */
+export function stepIssue(
+  { step, title, body }: PlanStep,
+  { councilId, steps, brief, planPath }: StepContext,
+): { readonly title: string; readonly body: string } {
+  const origin = `Step ${step} of ${steps} of the plan for #${brief}. The whole plan is in \`${planPath}\`.`;
+  const text = harmlessMarkdown(body, { keepsCode: true });
+  return { title, body: `${text}\n\n---\n${origin}\n\n${stepMarker(councilId, step)}` };
+}
+
+/**
+ * Whether the label on an issue is the monitor's own order to start a step. WHOOSH's user starts nothing else: author, marker and the
+ * stored step must match.
+ *
+ * @param user who has set the label: WHOOSH's own user
+ * @param stored the step that the monitor has started with this issue
+ */
+export function isStepOrder(
+  { kind, author, body }: Pick<Content, 'kind' | 'author' | 'body'>,
+  user: string,
+  stored: { readonly councilId: string; readonly step: number } | undefined,
+): boolean {
+  if (stored === undefined || kind !== 'work') return false;
+  return author === user && body.includes(stepMarker(stored.councilId, stored.step));
+}
+
+/** With this marker, the monitor finds the issue again when the response to its creation was lost. */
+export function stepMarker(councilId: string, step: number): string {
+  return `<!-- whoosh:step:${councilId}:${step} -->`;
+}

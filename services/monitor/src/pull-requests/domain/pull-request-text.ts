@@ -1,0 +1,146 @@
+/** Title and text of the pull request, and the comments on it. Short, and what a person must decide comes first. */
+import { type work } from '@whoosh/contracts';
+import { withoutDraftPrefix } from './draft.ts';
+import { harmlessLine, harmlessMarkdown } from '../../comments/domain/harmless-text.ts';
+
+/** What the texts need of a submitted result. */
+export interface ResultText {
+  readonly round: number;
+  readonly outcome: work.RoundRecord['outcome'];
+  readonly agent: string;
+  readonly title: string | null;
+  readonly summary: string;
+  readonly notices: readonly string[];
+  readonly checks: readonly work.CheckResult[];
+  readonly hasChecks: boolean;
+  readonly findings: readonly work.Finding[];
+  readonly answers: readonly work.Answer[];
+}
+
+const TITLE_CHARACTERS_MAX = 200;
+/** The rest of a longer summary is folded. */
+const SUMMARY_LINES_MAX = 8;
+const NOTICES_MAX = 10;
+
+export interface PullRequestParts {
+  readonly issue: { readonly number: number; readonly title: string };
+  /** With this result the pull request began: it explains the whole change. */
+  readonly first: ResultText;
+  readonly newest: ResultText;
+  /** What the monitor found in the files. */
+  readonly problems: readonly string[];
+  /** What the agents of the task have spent on models. */
+  readonly costUsd: number;
+}
+
+export function pullRequestText({ issue, first, newest, problems, costUsd }: PullRequestParts) {
+  const title = withoutDraftPrefix(harmlessLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX));
+  const parts = [
+    warningList([...problems, ...newest.notices]),
+    folded(harmlessMarkdown(first.summary)),
+    checkText(newest),
+    costLine(costUsd),
+    `Written by ${code(newest.agent)} for this issue: closes #${issue.number}`,
+  ];
+  return {
+    title: title === '' ? `Issue ${issue.number}` : title,
+    body: parts.filter((part) => part !== '').join('\n\n'),
+  };
+}
+
+/** What a person must know first. */
+export function warningList(warnings: readonly string[]): string {
+  return warnings
+    .slice(0, NOTICES_MAX)
+    .map((warning) => `- ⚠️ ${harmlessLine(warning, 1_000)}`)
+    .join('\n');
+}
+
+/** Empty when nothing was spent. */
+export function costLine(costUsd: number): string {
+  if (costUsd <= 0) return '';
+  return costUsd < 0.01 ? 'Cost: less than $0.01' : `Cost: $${costUsd.toFixed(2)}`;
+}
+
+/** What a person can rely on, and what not. */
+function checkText({ checks, hasChecks }: ResultText): string {
+  if (!hasChecks)
+    return '**Not checked:** this repository defines no checks. Name them in a file `.whoosh.yaml`, for example `checks: [npm test]`.';
+  const named = (status: work.CheckResult['status']): string =>
+    checks
+      .filter((check) => check.status === status)
+      .map(({ name }) => code(name))
+      .join(', ');
+  const [passed, failed, before] = [named('passed'), named('failed'), named('failed_before')];
+  return [
+    failed !== '' && `**Failed:** ${failed}`,
+    passed !== '' && `**Passed:** ${passed}`,
+    before !== '' && `**Failed before this change too:** ${before}`,
+  ]
+    .filter((line) => line !== false)
+    .join('\n');
+}
+
+/**
+ * The comment after a further round. It repeats the warnings, because the text of the pull request may be a person's by now.
+ *
+ * @param problems what the monitor found in the files
+ */
+export function roundComment(
+  result: ResultText,
+  feedback: readonly work.Feedback[],
+  problems: readonly string[],
+): string {
+  const parts = [
+    warningList([...problems, ...result.notices]),
+    folded(harmlessMarkdown(result.summary)),
+    answerList(result.answers, feedback),
+    checkText(result),
+  ];
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+/** What the agent did about each point. */
+export function answerList(answers: readonly work.Answer[], feedback: readonly work.Feedback[]): string {
+  const done = { fixed: 'Fixed', declined: 'Not changed', question: 'Question' };
+  const rows = answers.map(({ feedback: number, answer, text }) => {
+    const about = feedback.find((each) => each.number === number);
+    const place = about?.path
+      ? ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`
+      : '';
+    const quote = about === undefined || place !== '' ? '' : ` “${harmlessLine(about.body, 80)}”`;
+    return `- **${done[answer]}**${place}${quote}: ${harmlessLine(text, 2_000)}`;
+  });
+  return rows.join('\n');
+}
+
+/** The text of a review by an agent. */
+export function reviewText({ outcome, agent, summary, findings }: ResultText): string {
+  const verdict = outcome === 'approved' ? 'No blocking defect found' : 'Changes needed';
+  const rows = findings.map(({ path, line, blocking, text }) => {
+    const place = path === null ? '' : `${code(line === null ? path : `${path}:${line}`)}: `;
+    return `- ${blocking ? '**Blocking:** ' : ''}${place}${harmlessLine(text, 4_000)}`;
+  });
+  return [`**${verdict}** (review by ${code(agent)})`, folded(harmlessMarkdown(summary)), rows.join('\n')]
+    .filter((part) => part !== '')
+    .join('\n\n');
+}
+
+/** Folds what follows the first paragraphs. Code blocks stay whole. */
+function folded(text: string): string {
+  const lines = text.split('\n');
+  let isCode = false;
+  for (const [index, line] of lines.entries()) {
+    if (/^ {0,3}(```|~~~)/.test(line)) isCode = !isCode;
+    if (isCode || index < SUMMARY_LINES_MAX || line.trim() !== '') continue;
+    const [shown, rest] = [lines.slice(0, index).join('\n'), lines.slice(index + 1).join('\n')];
+    return rest.trim() === ''
+      ? shown
+      : `${shown}\n\n<details><summary>More</summary>\n\n${rest}\n\n</details>`;
+  }
+  return text;
+}
+
+function code(text: string): string {
+  return `\`${harmlessLine(text, 300).replaceAll('`', "'")}\``;
+}

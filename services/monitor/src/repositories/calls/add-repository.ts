@@ -1,0 +1,65 @@
+import { type CallContext } from '@whoosh/bus';
+import { CallError, principalName, repositories as contract, type RequestOf } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type EntityWriter } from '@whoosh/entities';
+import { idempotentCall } from '@whoosh/outbox';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type RepositoryType } from '../../entities.ts';
+import { type GiteaClient } from '../../gitea/client.ts';
+import { toGiteaRepository } from '../../gitea/documents.ts';
+import { repositoryView, type RepositoryStore } from '../store.ts';
+
+interface Dependencies {
+  readonly db: Kysely<DB>;
+  readonly gitea: GiteaClient;
+  readonly writer: EntityWriter;
+  readonly repositoryType: RepositoryType;
+  readonly repositories: RepositoryStore;
+  readonly clock: Clock;
+  readonly newId: () => string;
+  readonly scanNow: () => void;
+}
+
+/** Reads the repository from Gitea and stores it as `pending`. Its labels, its webhook and its first scan follow at once. */
+export function addRepository(deps: Dependencies) {
+  const { db, gitea, writer, repositoryType, repositories, clock, newId, scanNow } = deps;
+  return async (
+    request: RequestOf<typeof contract.addRepository>,
+    ctx: CallContext,
+  ): Promise<contract.RepositoryView> => {
+    const found = toGiteaRepository(await gitea.for(ctx.signal).repositoryByName(request.full_name));
+    const by = principalName(ctx);
+    const input = {
+      type: 'added',
+      gitea: found,
+      newId: newId(),
+      monitorIssues: request.monitor_issues,
+      chorusLabelsOnly: request.chorus_labels_only,
+      by,
+      at: clock.now(),
+    } as const;
+    const call = idempotentCall({ contract: contract.addRepository, request, ctx });
+    const view = await writer.transaction(
+      async (unit) => {
+        const former = await repositories.lockByGiteaId(unit.trx, found.giteaId);
+        const actor = { by, causationId: ctx.requestId };
+        const added =
+          former === undefined
+            ? await unit.create(repositoryType, input, actor)
+            : former.removedAt !== null &&
+              (await unit.change(repositoryType, { id: former.id }, () => input, actor));
+        return added ? repositoryView(added) : null;
+      },
+      { call },
+    );
+    if (view === null) {
+      const known = await repositories.byGiteaId(db, found.giteaId);
+      throw new CallError('conflict', `The repository ${found.fullName} was already added.`, {
+        details: { id: known?.id },
+      });
+    }
+    scanNow();
+    return view;
+  };
+}

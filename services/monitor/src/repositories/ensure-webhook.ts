@@ -1,0 +1,92 @@
+import { type EntityWriter } from '@whoosh/entities';
+import { sha256Hex, type Clock } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { type MonitorSettings } from '../config.ts';
+import { type Repository, type RepositoryInput } from './domain/repository.ts';
+import { type RepositoryType } from '../entities.ts';
+import { type GiteaClient, HOOK_EVENTS } from '../gitea/client.ts';
+import { type HookDocument } from '../gitea/documents.ts';
+import { GiteaError } from '../gitea/gitea-error.ts';
+
+export interface WebhookDeps {
+  readonly gitea: GiteaClient;
+  readonly writer: EntityWriter;
+  readonly repositoryType: RepositoryType;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly webhook: MonitorSettings['webhook'];
+}
+
+type Webhook = Omit<Extract<RepositoryInput, { type: 'hook' }>, 'type' | 'at'>;
+const OFF: Webhook = { webhook: 'off', webhookId: null, secretSha256: null };
+
+/**
+ * Creates or repairs the webhook of a repository, and stores the result. Gitea can neither show nor change a secret. So a webhook that
+ * is not known to have the present secret is replaced: first the new one is created, then the old ones are deleted.
+ */
+export async function ensureWebhook(deps: WebhookDeps, repository: Repository): Promise<void> {
+  const { webhook, log } = deps;
+  if (webhook === undefined) {
+    await removeWebhook(deps, repository);
+    return;
+  }
+  const { gitea } = deps;
+  const { giteaId } = repository;
+  const secret = webhook.secret.reveal();
+  const secretSha256 = sha256Hex(secret);
+  try {
+    const ours = (await gitea.hooks(giteaId)).filter(
+      ({ id, config }) => id === repository.webhookId || config.url === webhook.url,
+    );
+    const isCorrect = (hook: HookDocument): boolean =>
+      hook.id === repository.webhookId &&
+      repository.webhookSecretSha256 === secretSha256 &&
+      hook.config.url === webhook.url &&
+      hook.active &&
+      HOOK_EVENTS.every((event) => hook.events.includes(event));
+    const correct = ours.find(isCorrect)?.id;
+    const webhookId = correct ?? (await gitea.createHook(giteaId, webhook.url, secret));
+    await save(deps, repository, { webhook: 'installed', webhookId, secretSha256 });
+    if (correct === undefined) log.info({ repository: repository.fullName }, 'webhook created');
+    for (const { id } of ours) if (id !== webhookId) await gitea.deleteHook(giteaId, id);
+  } catch (error) {
+    if (!isRejection(error)) throw error;
+    if (repository.webhook !== 'refused')
+      log.warn({ err: error, repository: repository.fullName }, 'webhook rejected, the repository is polled');
+    await save(deps, repository, { ...OFF, webhook: 'refused', error: error.message });
+  }
+}
+
+/** Deletes our webhook. When Gitea does not allow it, stores the reason and does not try again. */
+export async function removeWebhook(deps: WebhookDeps, repository: Repository): Promise<void> {
+  const { giteaId, webhookId, fullName } = repository;
+  if (repository.webhook === 'off' && webhookId === null) return;
+  try {
+    if (webhookId !== null) await deps.gitea.deleteHook(giteaId, webhookId);
+  } catch (error) {
+    if (!isRejection(error)) throw error;
+    // A repository that no longer exists has no webhook either.
+    if (error.status !== 404)
+      deps.log.warn(
+        { err: error, repository: fullName, webhookId },
+        'webhook not deleted, delete it in gitea',
+      );
+  }
+  await save(deps, repository, OFF);
+}
+
+/** Gitea responded, and the same request would be rejected again. */
+function isRejection(error: unknown): error is GiteaError {
+  return (
+    error instanceof GiteaError &&
+    error.status !== undefined &&
+    error.failure.class !== 'dependency_unavailable'
+  );
+}
+
+async function save(deps: WebhookDeps, { id }: Repository, webhook: Webhook): Promise<void> {
+  const input = { type: 'hook', ...webhook, at: deps.clock.now() } as const;
+  await deps.writer.transaction((unit) =>
+    unit.change(deps.repositoryType, { id }, () => input, { by: 'monitor' }),
+  );
+}

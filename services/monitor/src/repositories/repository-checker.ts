@@ -1,0 +1,89 @@
+import { type DB, type AdvisoryLock } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { hasSameNames, isReadable, REPOSITORY_MISSING, type Repository } from './domain/repository.ts';
+import { toGiteaRepository } from '../gitea/documents.ts';
+import { GiteaError, isNotFound } from '../gitea/gitea-error.ts';
+import { type RepositoryStore } from './store.ts';
+import { ensureWebhook, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
+import { prepareLabels } from './prepare-repository.ts';
+
+export interface RepositoryCheckerOptions extends WebhookDeps {
+  readonly db: Kysely<DB>;
+  readonly lock: AdvisoryLock;
+  readonly repositories: RepositoryStore;
+  /** Each repository is checked once in this time, or less often when there are many. */
+  readonly intervalMs: number;
+  /** Ends the tasks of a removed repository. */
+  readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
+}
+
+/** With four small requests each, this keeps the load on Gitea low for any number of repositories. */
+const CHECKS_PER_TICK = 2;
+
+/**
+ * Finds and repairs what no poll shows: a missing or changed webhook, a renamed label, a renamed or deleted repository, another default
+ * branch. Cleans up after a repository was removed from WHOOSH.
+ */
+export class RepositoryChecker {
+  readonly #options: RepositoryCheckerOptions;
+  /** In monotonic milliseconds. */
+  readonly #checkedAt = new Map<string, number>();
+  /** The labels at the last check, by repository. Renaming a label does not change the `updated_at` of its issues. */
+  readonly #labels = new Map<string, string>();
+
+  constructor(options: RepositoryCheckerOptions) {
+    this.#options = options;
+  }
+
+  async tick(): Promise<void> {
+    const { lock, repositories, db, intervalMs, gitea } = this.#options;
+    if (gitea.state !== 'ok' || !(await lock.tryAcquire())) return;
+    for (const repository of await repositories.removedWithWork(db, CHECKS_PER_TICK)) {
+      await this.#guard(repository, () => this.#cleanUp(repository));
+    }
+    const now = performance.now();
+    const ageOf = ({ id }: Repository): number => now - (this.#checkedAt.get(id) ?? -intervalMs);
+    const due = (await repositories.monitored(db))
+      .filter(isReadable)
+      .filter((repository) => ageOf(repository) >= intervalMs)
+      .toSorted((a, b) => ageOf(b) - ageOf(a));
+    for (const repository of due.slice(0, CHECKS_PER_TICK)) {
+      this.#checkedAt.set(repository.id, now);
+      await this.#guard(repository, () => this.#check(repository));
+    }
+  }
+
+  async #check(repository: Repository): Promise<void> {
+    const { gitea, repositories, db, clock } = this.#options;
+    const { id, giteaId, owner } = repository;
+    // The scan stores the new names with the repository and its tasks.
+    if (!hasSameNames(repository, toGiteaRepository(await gitea.repository(giteaId))))
+      await repositories.requestScan(db, id, clock.now());
+    await ensureWebhook(this.#options, repository);
+    if (repository.problems.labels !== undefined) await prepareLabels(this.#options, repository);
+    const labels = [...(await gitea.labels(giteaId)), ...(await gitea.organisationLabels(owner))];
+    const present = JSON.stringify(labels.map(({ id: labelId, name }) => [labelId, name]));
+    const former = this.#labels.get(id);
+    this.#labels.set(id, present);
+    if (former !== undefined && former !== present) await repositories.requestScan(db, id, clock.now());
+  }
+
+  async #cleanUp(repository: Repository): Promise<void> {
+    await this.#options.endTasks(repository, 'the repository was removed from WHOOSH');
+    await removeWebhook(this.#options, repository);
+  }
+
+  /** One repository that fails does not keep the others from their check. */
+  async #guard(repository: Repository, work: () => Promise<void>): Promise<void> {
+    const { db, clock, repositories, log } = this.#options;
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof GiteaError)) throw error;
+      log.warn({ err: error, repository: repository.fullName }, 'repository not checked');
+      // The scan stores the reason, and ends the work when the repository does not come back.
+      if (isNotFound(error) && repository.syncError !== REPOSITORY_MISSING)
+        await repositories.requestScan(db, repository.id, clock.now());
+    }
+  }
+}

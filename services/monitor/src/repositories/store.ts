@@ -1,0 +1,303 @@
+import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { CallError, type Page, type repositories } from '@whoosh/contracts';
+import { type PageOptions, readPage } from '@whoosh/entities';
+import { type DB, type Repositories } from '@whoosh/db';
+import { type Instant } from '@whoosh/stdx';
+import { isMonitored, type Repository, type Scan } from './domain/repository.ts';
+
+type Connection = Kysely<DB> | Transaction<DB>;
+
+/** The monitored repositories. The monitor is the only writer of `repositories`. */
+export class RepositoryStore {
+  async lock(trx: Transaction<DB>, id: string): Promise<Repository | undefined> {
+    const row = await trx
+      .selectFrom('repositories')
+      .selectAll()
+      .where('id', '=', id)
+      .forUpdate()
+      .executeTakeFirst();
+    return row === undefined ? undefined : fromRow(row);
+  }
+
+  async lockByGiteaId(trx: Transaction<DB>, giteaId: number): Promise<Repository | undefined> {
+    const row = await trx
+      .selectFrom('repositories')
+      .selectAll()
+      .where('gitea_id', '=', String(giteaId))
+      .forUpdate()
+      .executeTakeFirst();
+    return row === undefined ? undefined : fromRow(row);
+  }
+
+  async get(db: Connection, id: string): Promise<Repository> {
+    const row = await db.selectFrom('repositories').selectAll().where('id', '=', id).executeTakeFirst();
+    if (row === undefined)
+      throw new CallError('not_found', `There is no repository ${id}.`, { details: { id } });
+    return fromRow(row);
+  }
+
+  async byGiteaId(db: Connection, giteaId: number): Promise<Repository | undefined> {
+    const row = await db
+      .selectFrom('repositories')
+      .selectAll()
+      .where('gitea_id', '=', String(giteaId))
+      .executeTakeFirst();
+    return row === undefined ? undefined : fromRow(row);
+  }
+
+  async presentGiteaIds(db: Connection): Promise<number[]> {
+    const rows = await db
+      .selectFrom('repositories')
+      .select('gitea_id')
+      .where('removed_at', 'is', null)
+      .execute();
+    return rows.map(({ gitea_id: id }) => Number(id));
+  }
+
+  /** Every monitored repository, oldest first. */
+  async monitored(db: Connection): Promise<Repository[]> {
+    const rows = await db
+      .selectFrom('repositories')
+      .selectAll()
+      // For the index.
+      .where('removed_at', 'is', null)
+      .orderBy('id')
+      .execute();
+    return rows.map(fromRow).filter(isMonitored);
+  }
+
+  /** Removed repositories that still have a webhook or open tasks. */
+  async removedWithWork(db: Connection, limit: number): Promise<Repository[]> {
+    const rows = await db
+      .selectFrom('repositories')
+      .selectAll()
+      .where('removed_at', 'is not', null)
+      .where((where) =>
+        where.or([
+          where('webhook_id', 'is not', null),
+          where.exists(
+            where
+              .selectFrom('tasks')
+              .select('tasks.id')
+              .whereRef('tasks.repository_id', '=', 'repositories.id')
+              .where('tasks.issue_state', '=', 'open'),
+          ),
+        ]),
+      )
+      .limit(limit)
+      .execute();
+    return rows.map(fromRow);
+  }
+
+  async list(
+    db: Connection,
+    filter: PageOptions & { sync_status?: string | undefined },
+  ): Promise<Page<Repository>> {
+    let query = db.selectFrom('repositories').selectAll().where('removed_at', 'is', null);
+    if (filter.sync_status !== undefined) query = query.where('sync_status', '=', filter.sync_status);
+    const { items, nextCursor } = await readPage(query, filter);
+    return { items: items.map(fromRow), nextCursor };
+  }
+
+  /** Returns false when Gitea's id is stored already. */
+  async insert(trx: Transaction<DB>, repository: Repository): Promise<boolean> {
+    const inserted = await trx
+      .insertInto('repositories')
+      .values(toRow(repository))
+      .onConflict((conflict) => conflict.column('gitea_id').doNothing())
+      .returning('id')
+      .executeTakeFirst();
+    return inserted !== undefined;
+  }
+
+  async update(trx: Transaction<DB>, repository: Repository): Promise<void> {
+    const { id, created_at: _created, ...rest } = toRow(repository);
+    await trx.updateTable('repositories').set(rest).where('id', '=', id).execute();
+  }
+
+  /** Stores up to which time of Gitea's clock a scan has read all changes. A newer cursor stays. */
+  async advanceCursor(db: Connection, ids: readonly string[], cursor: Instant, now: Instant): Promise<void> {
+    if (ids.length === 0) return;
+    await db
+      .updateTable('repositories')
+      .set({
+        last_issue_sync: sql`greatest(last_issue_sync, ${new Date(cursor)})`,
+        last_sync_at: new Date(now),
+      })
+      .where('id', 'in', ids)
+      .execute();
+  }
+
+  /** Stores up to which time of Gitea's clock the poll has read all changes. */
+  async saveCursor(db: Connection, ids: readonly string[], cursor: Instant, now: Instant): Promise<void> {
+    if (ids.length === 0) return;
+    await db
+      .updateTable('repositories')
+      .set({ last_issue_sync: new Date(cursor), last_sync_at: new Date(now) })
+      .where('id', 'in', ids)
+      .execute();
+  }
+
+  /** Requests a scan. A second request before its end joins the first one. */
+  async requestScan(db: Connection, id: string, now: Instant): Promise<void> {
+    await db
+      .updateTable('repositories')
+      .set({ scan_requested_at: new Date(now) })
+      .where('id', '=', id)
+      .where('scan_requested_at', 'is', null)
+      .execute();
+  }
+
+  async saveProgress(db: Connection, id: string, scan: Omit<Scan, 'requestedAt'>): Promise<void> {
+    await db
+      .updateTable('repositories')
+      .set({
+        scan_started_at: date(scan.startedAt),
+        scan_issues_read: scan.issuesRead,
+        scan_issues_total: scan.issuesTotal,
+      })
+      .where('id', '=', id)
+      .execute();
+  }
+
+  /**
+   * Ends a scan.
+   *
+   * @param requestedAt the request that the scan has carried out. A newer one stays, and leads to another scan
+   */
+  async finishScan(
+    db: Connection,
+    id: string,
+    { requestedAt, now, isComplete }: { requestedAt: Instant | null; now: Instant; isComplete: boolean },
+  ): Promise<void> {
+    const at = new Date(now);
+    await db
+      .updateTable('repositories')
+      .set({
+        scan_started_at: null,
+        scan_requested_at: sql`nullif(scan_requested_at, ${date(requestedAt)}::timestamptz)`,
+        ...(isComplete && { last_sweep_at: at, last_sync_at: at }),
+      })
+      .where('id', '=', id)
+      .execute();
+  }
+}
+
+const iso = (at: Instant | null) => (at === null ? null : new Date(at).toISOString());
+const date = (at: Instant | null) => (at === null ? null : new Date(at));
+
+export function repositoryView(repository: Repository): repositories.RepositoryView {
+  return {
+    id: repository.id,
+    gitea_id: repository.giteaId,
+    full_name: repository.fullName,
+    owner: repository.owner,
+    name: repository.name,
+    url: repository.url,
+    default_branch: repository.defaultBranch,
+    monitor_issues: repository.monitorIssues,
+    chorus_labels_only: repository.chorusLabelsOnly,
+    sync_status: repository.syncStatus,
+    sync_error: repository.syncError ?? problemsOf(repository),
+    webhook: repository.webhook,
+    webhook_error: repository.problems.webhook ?? null,
+    scan: scanView(repository.scan),
+    last_issue_sync: iso(repository.lastIssueSync),
+    last_sync_at: iso(repository.lastSyncAt),
+    removed_at: iso(repository.removedAt),
+    revision: repository.revision,
+    created_at: new Date(repository.createdAt).toISOString(),
+    updated_at: new Date(repository.updatedAt).toISOString(),
+  };
+}
+
+/** Problems of a repository that is read nevertheless. */
+function problemsOf({ problems: { issues, labels } }: Repository): string | null {
+  return [issues, labels].filter((text) => text !== undefined).join(' ') || null;
+}
+
+function scanView({
+  requestedAt,
+  startedAt,
+  issuesRead,
+  issuesTotal,
+}: Scan): repositories.RepositoryView['scan'] {
+  if (requestedAt === null && startedAt === null) return null;
+  return {
+    requested_at: iso(requestedAt),
+    started_at: iso(startedAt),
+    issues_read: issuesRead,
+    issues_total: issuesTotal,
+  };
+}
+
+function toRow(repository: Repository): Insertable<Repositories> & { id: string } {
+  return {
+    id: repository.id,
+    gitea_id: repository.giteaId,
+    full_name: repository.fullName,
+    owner: repository.owner,
+    name: repository.name,
+    url: repository.url,
+    default_branch: repository.defaultBranch,
+    monitor_issues: repository.monitorIssues,
+    chorus_labels_only: repository.chorusLabelsOnly,
+    sync_status: repository.syncStatus,
+    sync_error: repository.syncError,
+    sync_failures: repository.syncFailures,
+    retry_at: date(repository.retryAt),
+    missing_since: date(repository.missingSince),
+    problems: JSON.stringify(repository.problems),
+    scan_requested_at: date(repository.scan.requestedAt),
+    scan_started_at: date(repository.scan.startedAt),
+    scan_issues_read: repository.scan.issuesRead,
+    scan_issues_total: repository.scan.issuesTotal,
+    webhook: repository.webhook,
+    webhook_id: repository.webhookId,
+    webhook_secret_sha256: repository.webhookSecretSha256,
+    last_issue_sync: date(repository.lastIssueSync),
+    last_sync_at: date(repository.lastSyncAt),
+    last_sweep_at: date(repository.lastSweepAt),
+    removed_at: date(repository.removedAt),
+    revision: repository.revision,
+    created_at: new Date(repository.createdAt),
+    updated_at: new Date(repository.updatedAt),
+  };
+}
+
+// The CHECK constraints of the table hold these columns to the unions that the casts name.
+function fromRow(row: Selectable<Repositories>): Repository {
+  return {
+    id: row.id,
+    giteaId: Number(row.gitea_id),
+    fullName: row.full_name,
+    owner: row.owner,
+    name: row.name,
+    url: row.url,
+    defaultBranch: row.default_branch,
+    monitorIssues: row.monitor_issues,
+    chorusLabelsOnly: row.chorus_labels_only,
+    syncStatus: row.sync_status as Repository['syncStatus'],
+    syncError: row.sync_error,
+    syncFailures: row.sync_failures,
+    retryAt: row.retry_at?.getTime() ?? null,
+    missingSince: row.missing_since?.getTime() ?? null,
+    problems: row.problems as Repository['problems'],
+    scan: {
+      requestedAt: row.scan_requested_at?.getTime() ?? null,
+      startedAt: row.scan_started_at?.getTime() ?? null,
+      issuesRead: row.scan_issues_read,
+      issuesTotal: row.scan_issues_total,
+    },
+    webhook: row.webhook as Repository['webhook'],
+    webhookId: row.webhook_id === null ? null : Number(row.webhook_id),
+    webhookSecretSha256: row.webhook_secret_sha256,
+    lastIssueSync: row.last_issue_sync?.getTime() ?? null,
+    lastSyncAt: row.last_sync_at?.getTime() ?? null,
+    lastSweepAt: row.last_sweep_at?.getTime() ?? null,
+    removedAt: row.removed_at?.getTime() ?? null,
+    revision: row.revision,
+    createdAt: row.created_at.getTime(),
+    updatedAt: row.updated_at.getTime(),
+  };
+}

@@ -1,0 +1,76 @@
+import { type AdvisoryLock } from '@whoosh/db';
+import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
+import { storedError } from '@whoosh/outbox';
+import { backoffCeilingMs, type Clock, type Instant } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { RETRY_DELAY } from './domain/planned-time.ts';
+import { type GiteaClient } from '../gitea/client.ts';
+import { GITEA } from '../gitea/gitea-error.ts';
+
+export interface CompareDueDeps {
+  readonly lock: AdvisoryLock;
+  readonly gitea: GiteaClient;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export interface DueRow {
+  readonly taskId: string;
+  readonly failures: number;
+  /** When the row became due. */
+  readonly dueAt: Instant;
+}
+
+/** Stored rows that the monitor compares with Gitea, such as attempts with their pull requests. */
+export interface Comparison<Due extends DueRow> {
+  due(now: Instant, limit: number): Promise<Due[]>;
+  /** Returns when to compare again; null waits for a hint. */
+  compare(due: Due): Promise<Instant | null>;
+  /** Plans the next comparison, unless a change has made the row due again meanwhile. */
+  compared(due: Due, nextAt: Instant | null): Promise<void>;
+  failed(due: Due, reason: string, retryAt: Instant): Promise<void>;
+}
+
+const ROWS_PER_ROUND = 50;
+const CONCURRENT_MAX = 4;
+/** Without them, nothing works. */
+const OWN_DEPENDENCIES = new Set([undefined, 'database', 'nats']);
+
+/** One round over the rows that are due. */
+export async function compareDue<Due extends DueRow>(
+  deps: CompareDueDeps,
+  comparison: Comparison<Due>,
+): Promise<void> {
+  if (!(await deps.lock.tryAcquire())) return;
+  const waiting = await comparison.due(deps.clock.now(), ROWS_PER_ROUND);
+  const next = async (): Promise<void> => {
+    for (let due = waiting.shift(); due !== undefined; due = waiting.shift()) {
+      // When Gitea is unavailable, all rows wait for the next round.
+      if (!(await compareOne(deps, comparison, due))) waiting.length = 0;
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_MAX }, next));
+}
+
+/** Returns false when Gitea is unavailable. */
+async function compareOne<Due extends DueRow>(
+  { gitea, clock, log }: CompareDueDeps,
+  comparison: Comparison<Due>,
+  due: Due,
+): Promise<boolean> {
+  try {
+    await comparison.compared(due, await comparison.compare(due));
+    return true;
+  } catch (error) {
+    const { dependency } = classifyFailure(error);
+    if (isDependencyUnavailable(error) && OWN_DEPENDENCIES.has(dependency)) throw error;
+    if (dependency === GITEA && (await gitea.isUnavailableAfter(error))) {
+      log.warn({ err: error }, 'gitea unavailable, all pull requests wait');
+      return false;
+    }
+    const retryAt = clock.now() + backoffCeilingMs(RETRY_DELAY, due.failures + 1);
+    log.warn({ err: error, task: due.taskId }, 'pull request not compared, trying again later');
+    await comparison.failed(due, storedError(error), retryAt);
+    return true;
+  }
+}

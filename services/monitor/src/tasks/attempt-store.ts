@@ -1,0 +1,121 @@
+/** The table `task_attempts`: the issue's text when an attempt began, and the state of its work. The monitor is the only writer. */
+import { type tasks, type work } from '@whoosh/contracts';
+import { type DB, type TaskAttempts } from '@whoosh/db';
+import { type Insertable, type Selectable, type Transaction } from 'kysely';
+import { type Task } from './domain/task.ts';
+import { type Work } from './domain/work.ts';
+
+/** What a task needs of its current attempt, for a query that calls the table `work`. */
+export const WORK_COLUMNS = [
+  'work.branch as work_branch',
+  'work.base_branch as work_base_branch',
+  'work.files as work_files',
+  'work.head as work_head',
+  'work.result as work_result',
+  'work.feedback as work_feedback',
+  'work.pull_request as work_pull_request',
+  'work.pull_request_url as work_pull_request_url',
+  'work.pull_request_state as work_pull_request_state',
+  'work.pull_request_checks as work_pull_request_checks',
+] as const;
+
+type AttemptRow = Selectable<TaskAttempts>;
+type WorkColumn =
+  | 'branch'
+  | 'base_branch'
+  | 'files'
+  | 'head'
+  | 'result'
+  | 'feedback'
+  | 'pull_request'
+  | 'pull_request_url'
+  | 'pull_request_state'
+  | 'pull_request_checks';
+export type WorkColumns = { readonly [Column in WorkColumn as `work_${Column}`]: AttemptRow[Column] | null };
+
+export function workOf(row: WorkColumns): Work | null {
+  if (row.work_branch === null || row.work_base_branch === null) return null;
+  return {
+    branch: row.work_branch,
+    baseBranch: row.work_base_branch,
+    // Only `attemptRow` writes this column.
+    files: row.work_files as work.Attachment[],
+    head: row.work_head,
+    pullRequest: pullRequestOf(row),
+    feedback: row.work_feedback ?? 0,
+    // Only `attemptRow` writes this column.
+    result: row.work_result as tasks.RoundResult | null,
+  };
+}
+
+/** The row of a brief has no branch, and the pull request with the plan of its council. */
+export function planOf(row: WorkColumns): tasks.PullRequestView | null {
+  return row.work_branch === null ? pullRequestOf(row) : null;
+}
+
+function pullRequestOf(row: WorkColumns): tasks.PullRequestView | null {
+  if (row.work_pull_request === null) return null;
+  return {
+    number: row.work_pull_request,
+    url: row.work_pull_request_url ?? '',
+    // The table's CHECK constraints guarantee the types of these casts.
+    state: row.work_pull_request_state as tasks.PullRequestView['state'],
+    checks: row.work_pull_request_checks as tasks.PullRequestView['checks'],
+  };
+}
+
+/** Undefined while no agent may work on the task. The members of a council push nothing, so the row of a brief has no branch. */
+export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
+  const { work } = task;
+  const pull = work?.pullRequest ?? task.plan;
+  if (work === null && task.kind !== 'brief') return undefined;
+  return {
+    task_id: task.id,
+    attempt: task.attempt,
+    title: task.title,
+    body: task.body,
+    base_branch: work?.baseBranch ?? null,
+    branch: work?.branch ?? null,
+    files: JSON.stringify(work?.files ?? []),
+    head: work?.head ?? null,
+    result: work?.result == null ? null : JSON.stringify(work.result),
+    feedback: work?.feedback ?? 0,
+    pull_request: pull?.number ?? null,
+    pull_request_url: pull?.url ?? null,
+    pull_request_state: pull?.state ?? null,
+    pull_request_checks: pull?.checks ?? null,
+    created_at: new Date(task.updatedAt),
+  };
+}
+
+/** Inserts the row when the attempt begins. Later changes leave its text and its own branch as they are. */
+export async function saveAttempt(trx: Transaction<DB>, task: Task): Promise<void> {
+  const row = attemptRow(task);
+  if (row === undefined) return;
+  const { base_branch, head, result, feedback, pull_request, pull_request_url } = row;
+  const { pull_request_state, pull_request_checks } = row;
+  const changes = { base_branch, head, result, feedback, pull_request, pull_request_url };
+  await trx
+    .insertInto('task_attempts')
+    .values(row)
+    .onConflict((conflict) =>
+      conflict
+        .columns(['task_id', 'attempt'])
+        .doUpdateSet({ ...changes, pull_request_state, pull_request_checks }),
+    )
+    .execute();
+}
+
+/** Lets the monitor close the pull requests of earlier attempts. */
+export async function endEarlierAttempts(
+  trx: Transaction<DB>,
+  { id, attempt, updatedAt }: Task,
+): Promise<void> {
+  await trx
+    .updateTable('task_attempts')
+    .where('task_id', '=', id)
+    .where('attempt', '<', attempt)
+    .where('branch', 'is not', null)
+    .set({ due_at: new Date(updatedAt) })
+    .execute();
+}

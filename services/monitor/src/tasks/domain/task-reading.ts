@@ -1,0 +1,179 @@
+/** What a reading of the issue changes: rules T1, T2, T4 and T5 of `step-task.ts`. */
+import { tasks } from '@whoosh/contracts';
+import { hasChorusLabel, type Content, type TaskKind } from './content.ts';
+import { BRIEF_LABEL, isChorusLabel } from '../../repositories/domain/labels.ts';
+import { labelComment } from '../../comments/domain/milestone.ts';
+import { isNewOrder, type Order } from '../../intake/triggers/domain/orders.ts';
+import { changeTask, type Task, type TaskInput, type TaskStatus, type TaskStep } from './task.ts';
+import { newWork } from './work.ts';
+
+type Seen = Extract<TaskInput, { type: 'seen' }>;
+
+export function onReading(task: Task | undefined, input: Seen): TaskStep | undefined {
+  const step = task === undefined ? first(input) : again(task, input);
+  return withReason(task, withWork(step, input.order), input);
+}
+
+function first({ content, order, newId, chorusLabelsOnly, by, at }: Seen): TaskStep | undefined {
+  // An issue that was closed before its first reading asks for nothing. After reopening, it is new.
+  if (content.issueState === 'closed') return undefined;
+  if (chorusLabelsOnly && !hasChorusLabel(content.labels)) return undefined;
+  const kind = order?.kind ?? 'other';
+  const task: Task = {
+    ...content,
+    kind,
+    id: newId,
+    status: 'open',
+    attempt: 1,
+    orderEntry: entryOf(order),
+    councilId: null,
+    assignedTeamId: null,
+    notStarted: null,
+    work: null,
+    plan: null,
+    removedAt: null,
+    revision: 1,
+    createdAt: at,
+    updatedAt: at,
+  };
+  return {
+    task,
+    event: tasks.taskOpened,
+    change: { from: null, to: 'open', reason: `seen as ${kind}`, by },
+  };
+}
+
+/** Whether the issue has an earlier time than the stored task: the reading is older, or Gitea's clock was set back. */
+export function hasEarlierTime(
+  content: Pick<Content, 'sourceUpdatedAt'>,
+  task: Pick<Task, 'sourceUpdatedAt'>,
+): boolean {
+  return (
+    content.sourceUpdatedAt !== null &&
+    task.sourceUpdatedAt !== null &&
+    content.sourceUpdatedAt < task.sourceUpdatedAt
+  );
+}
+
+function again(task: Task, { content, order, formerUpdatedAt, by, at }: Seen): TaskStep | undefined {
+  if (hasEarlierTime(content, task) && formerUpdatedAt !== task.sourceUpdatedAt) return undefined;
+  const kind = kindAfter(task, content, order);
+  const isOrderedAgain = kind === task.kind && order?.kind === kind && isNewOrder(task, order);
+  const isUnchanged =
+    !isOrderedAgain &&
+    content.contentRevision === task.contentRevision &&
+    content.repository === task.repository &&
+    kind === task.kind &&
+    task.removedAt === null;
+  if (isUnchanged) return undefined;
+  const moved: Task = { ...task, ...content, kind, removedAt: null };
+  const change = (next: Task, event: TaskStep['event'], reason: string) =>
+    changeTask(task, next, event, reason, { by, at });
+
+  if (content.issueState === 'closed') {
+    return task.issueState === 'closed'
+      ? change(moved, tasks.taskChanged, 'edited while closed')
+      : change({ ...moved, status: endOf(task) }, tasks.taskClosed, 'the issue was closed');
+  }
+  const isNewlyOrdered = order !== undefined && isNewOrder(task, order);
+  if (task.removedAt !== null && task.status === 'completed' && !isNewlyOrdered) {
+    const same = content.kind === task.kind ? { ...moved, kind: task.kind } : moved;
+    return change(same, tasks.taskChanged, 'the issue can be read again');
+  }
+  if (task.issueState === 'closed' || task.removedAt !== null) {
+    return change(newAttempt(moved, order), tasks.taskReopened, 'the issue was opened again');
+  }
+  if (isOrderedAgain) return change(newAttempt(moved, order), tasks.taskOpened, 'the label was set again');
+  if (kind === task.kind) return change(moved, tasks.taskChanged, changedParts(task, content));
+  if (kind === 'other') {
+    const status = task.status === 'completed' ? 'completed' : 'cancelled';
+    return change({ ...moved, status }, tasks.taskChanged, reasonToStop(task, content));
+  }
+  // The text of an attempt belongs to its first order.
+  const isFirstOrder =
+    task.kind === 'other' &&
+    task.status === 'open' &&
+    task.councilId === null &&
+    task.assignedTeamId === null;
+  const ordered = isFirstOrder ? { ...moved, orderEntry: entryOf(order) } : newAttempt(moved, order);
+  return change(ordered, tasks.taskOpened, `became ${kind}`);
+}
+
+/** The work that the task does after this reading. Without a checked order, nothing new starts. */
+function kindAfter(task: Task, content: Content, order: Order | undefined): TaskKind {
+  const isOpen = task.issueState === 'open' && task.removedAt === null;
+  const isCouncilActive = task.kind === 'brief' && ['in_progress', 'completed'].includes(task.status);
+  // A new title does not stop an active council. Only a removed label or a closed issue does.
+  if (isOpen && isCouncilActive && tasks.hasLabel(content.labels, BRIEF_LABEL)) return 'brief';
+  if (order !== undefined) return order.kind;
+  if (content.kind === 'other') return 'other';
+  if (content.issueState === 'closed') return task.kind;
+  return isOpen && task.kind === content.kind ? task.kind : 'other';
+}
+
+function reasonToStop(task: Task, content: Content): string {
+  const removed = task.labels.filter((label) => isChorusLabel(label) && !content.labels.includes(label));
+  if (removed.length > 0) return `the label ${removed.join(', ')} was removed`;
+  return content.title === task.title
+    ? 'its label is no order'
+    : 'the title is not that of a Design Brief any more';
+}
+
+export function onDeletion(task: Task, input: Extract<TaskInput, { type: 'gone' }>): TaskStep | undefined {
+  if (task.removedAt !== null) return undefined;
+  const status = task.status === 'completed' ? 'completed' : 'cancelled';
+  const patch = { issueState: 'closed', status, removedAt: input.at } as const;
+  return changeTask(task, patch, tasks.taskClosed, input.reason, input);
+}
+
+/** The status of a task whose issue was closed. */
+function endOf({ status, work }: Task): TaskStatus {
+  const isDone = work?.pullRequest?.state === 'merged' || work?.result?.outcome === 'no_change';
+  return status === 'completed' || isDone ? 'completed' : 'cancelled';
+}
+
+function newAttempt(task: Task, order: Order | undefined): Task {
+  const none = { councilId: null, assignedTeamId: null, work: null, plan: null };
+  return { ...task, ...none, attempt: task.attempt + 1, orderEntry: entryOf(order), status: 'open' };
+}
+
+function entryOf(order: Order | undefined): number | null {
+  return order?.given?.entry ?? null;
+}
+
+/** A new order for a team begins the work of this attempt, with the issue's present title. */
+function withWork(step: TaskStep | undefined, order: Order | undefined): TaskStep | undefined {
+  if (step === undefined) return undefined;
+  const { task } = step;
+  if (task.kind !== 'work' || task.work !== null || task.issueState === 'closed') return step;
+  return { ...step, task: { ...task, work: newWork(task, task.attempt, order?.text?.files ?? []) ?? null } };
+}
+
+/** Adds why the issue starts no work. A reading without a check of its label repeats the known reason. */
+function withReason(
+  before: Task | undefined,
+  step: TaskStep | undefined,
+  { order }: Seen,
+): TaskStep | undefined {
+  if (step === undefined) return undefined;
+  const { task } = step;
+  const known = order === undefined && hasSameOrder(before, task) ? before.notStarted : null;
+  const notStarted = labelComment(before, task, order)?.body ?? known;
+  return { ...step, task: { ...task, notStarted } };
+}
+
+function hasSameOrder(before: Task | undefined, { kind, issueState, labels, title }: Task): before is Task {
+  if (before === undefined || kind !== 'other' || issueState === 'closed') return false;
+  return before.title === title && before.labels.join('\n') === labels.join('\n');
+}
+
+function changedParts(task: Task, content: Content): string {
+  const parts = [
+    content.title !== task.title && 'title',
+    content.bodySha256 !== task.bodySha256 && 'body',
+    content.labels.join('\n') !== task.labels.join('\n') && 'labels',
+    content.assignees.join('\n') !== task.assignees.join('\n') && 'assignees',
+    content.repository !== task.repository && 'repository name',
+  ].filter((part) => part !== false);
+  return `changed: ${parts.join(', ') || 'nothing visible'}`;
+}

@@ -1,0 +1,102 @@
+import { type Change, type EventContract, type tasks } from '@whoosh/contracts';
+import { type Instant } from '@whoosh/stdx';
+import { type Content } from './content.ts';
+import { type Order } from '../../intake/triggers/domain/orders.ts';
+import { type Work } from './work.ts';
+
+export type TaskStatus = tasks.TaskView['status'];
+
+export interface Task extends Content {
+  readonly id: string;
+  readonly status: TaskStatus;
+  readonly attempt: number;
+  /** The entry of the issue's timeline that gave the order for this attempt. Null without one. */
+  readonly orderEntry: number | null;
+  readonly councilId: string | null;
+  readonly assignedTeamId: string | null;
+  /** Why its label starts no work, as Markdown. The comment on the issue has the same text. */
+  readonly notStarted: string | null;
+  /** Of the current attempt. Null while no agent may work on an issue. */
+  readonly work: Work | null;
+  /** Of a brief: the pull request with the plan of its council. Null before it is open. */
+  readonly plan: tasks.PullRequestView | null;
+  readonly removedAt: Instant | null;
+  readonly revision: number;
+  readonly createdAt: Instant;
+  readonly updatedAt: Instant;
+}
+
+export type TaskInput =
+  | {
+      readonly type: 'seen';
+      readonly content: Content;
+      /** Undefined when no check was needed: then only work that already runs goes on. */
+      readonly order: Order | undefined;
+      /** `sourceUpdatedAt` of the stored task before Gitea was asked for this issue. Left out when it was read only afterwards. */
+      readonly formerUpdatedAt?: Instant | null;
+      readonly newId: string;
+      readonly chorusLabelsOnly: boolean;
+      readonly by: string;
+      readonly at: Instant;
+    }
+  | { readonly type: 'gone'; readonly reason: string; readonly by: string; readonly at: Instant }
+  | {
+      readonly type: 'council';
+      readonly happened: CouncilHappened;
+      readonly councilId: string;
+      /** The council's revision in this event. */
+      readonly revision: number;
+      readonly attempt: number;
+      readonly reason: string;
+      readonly at: Instant;
+    }
+  | {
+      readonly type: 'team';
+      readonly happened: TeamHappened;
+      readonly teamId: string;
+      /** The team's revision in this event. */
+      readonly revision: number;
+      readonly attempt: number;
+      readonly reason: string;
+      readonly at: Instant;
+    }
+  | {
+      readonly type: 'plan';
+      readonly pullRequest: tasks.PullRequestView;
+      readonly attempt: number;
+      readonly at: Instant;
+    }
+  | WorkInput;
+
+/** Results of agents, and what the monitor reads from the pull request. */
+export type WorkInput = { readonly attempt: number; readonly by: string; readonly at: Instant } & (
+  | { readonly type: 'result'; readonly result: tasks.RoundResult; readonly head: string | null }
+  | {
+      readonly type: 'pull_request';
+      readonly pullRequest: tasks.PullRequestView;
+      /** The branch into which it will be merged. People can choose another one. Missing in old histories. */
+      readonly baseBranch?: string;
+    }
+  | { readonly type: 'feedback'; readonly feedback: number }
+);
+
+export type CouncilHappened = 'forming' | 'active' | 'completed' | 'failed' | 'cancelled';
+export type TeamHappened =
+  'waiting' | 'composed' | 'deployed' | 'working' | 'in_review' | 'completed' | 'failed' | 'cancelled';
+
+export interface TaskStep {
+  readonly task: Task;
+  readonly event: EventContract<tasks.TaskView & { change: Change }>;
+  readonly change: Change;
+}
+
+export function changeTask(
+  before: Task,
+  patch: Partial<Task>,
+  event: TaskStep['event'],
+  reason: string,
+  { by, at }: { readonly by: string; readonly at: Instant },
+): TaskStep {
+  const task = { ...before, ...patch, revision: before.revision + 1, updatedAt: at };
+  return { task, event, change: { from: before.status, to: task.status, reason, by } };
+}

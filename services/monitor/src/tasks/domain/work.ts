@@ -1,0 +1,57 @@
+/** The work of agents in one attempt of a task: where they push, what they submitted, and the pull request for it. */
+import { type tasks, type work } from '@whoosh/contracts';
+import { type Content } from './content.ts';
+
+export interface Work {
+  readonly branch: string;
+  readonly baseBranch: string;
+  /** The files of the issue when the attempt began. */
+  readonly files: readonly work.Attachment[];
+  /** The newest commit that an agent has submitted. */
+  readonly head: string | null;
+  readonly pullRequest: tasks.PullRequestView | null;
+  /** The number of the newest feedback. */
+  readonly feedback: number;
+  readonly result: tasks.RoundResult | null;
+}
+
+/** Branch names stay readable in lists. */
+const SLUG_CHARACTERS_MAX = 40;
+
+/** `whoosh/7-add-retry`, for the second attempt `whoosh/7-add-retry.2`. Computed once per attempt: the title can change later. */
+export function branchName(number: number, title: string, attempt: number): string {
+  const slug = slugOf(title);
+  return `whoosh/${number}${slug === '' ? '' : `-${slug}`}${attempt === 1 ? '' : `.${attempt}`}`;
+}
+
+/** Whether a branch belongs to any attempt at this issue. */
+export function isBranchOf(branch: string, number: number): boolean {
+  return branch === `whoosh/${number}` || /^whoosh\/(\d+)[-.]/.exec(branch)?.[1] === String(number);
+}
+
+function slugOf(title: string): string {
+  const words = title
+    .normalize('NFKD')
+    .replaceAll(/\p{Mark}/gu, '')
+    .replaceAll('ß', 'ss')
+    .toLowerCase()
+    .split(/[^a-z0-9]+/)
+    .filter((word) => word !== '');
+  let slug = words.shift()?.slice(0, SLUG_CHARACTERS_MAX) ?? '';
+  for (const word of words) {
+    if (slug.length + 1 + word.length > SLUG_CHARACTERS_MAX) break;
+    slug += `-${word}`;
+  }
+  return slug;
+}
+
+/** Undefined for a task without an issue in a repository: agents have no place to work. */
+export function newWork(
+  { number, title, baseBranch }: Content,
+  attempt: number,
+  files: Work['files'],
+): Work | undefined {
+  if (number === null || baseBranch === null) return undefined;
+  const branch = branchName(number, title, attempt);
+  return { branch, baseBranch, files, head: null, pullRequest: null, feedback: 0, result: null };
+}

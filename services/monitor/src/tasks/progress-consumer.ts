@@ -1,0 +1,166 @@
+/** Events of councils and teams. Each changes the status of a task and the comment on its issue, in one transaction. */
+import { type Bus } from '@whoosh/bus';
+import { type councils, deployments, type teams } from '@whoosh/contracts';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
+import { type Clock } from '@whoosh/stdx';
+import { councilComment } from '../comments/domain/milestone.ts';
+import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
+import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
+import { type TaskType } from '../entities.ts';
+import { kickoffBranch } from '../kickoffs/domain/kickoff.ts';
+import { type CommentStore } from '../comments/store.ts';
+import { type KickoffStore } from '../kickoffs/store.ts';
+import { type TaskStore } from './store.ts';
+
+export interface MilestoneDeps {
+  readonly bus: Bus;
+  /** The address of WHOOSH's page for people. Undefined: comments have no link to it. */
+  readonly publicUrl: string | undefined;
+  readonly writer: EntityWriter;
+  readonly taskType: TaskType;
+  readonly tasks: TaskStore;
+  readonly comments: CommentStore;
+  readonly kickoffs: KickoffStore;
+  /** Starts the job that opens the pull requests of councils. */
+  readonly compareKickoffsNow: () => void;
+  readonly clock: Clock;
+  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
+  readonly commenting: boolean;
+  /** Starts the posting of comments at once. */
+  readonly postNow: () => void;
+}
+
+const COUNCIL: ReadonlySet<string> = new Set<CouncilHappened>([
+  'forming',
+  'active',
+  'completed',
+  'failed',
+  'cancelled',
+]);
+const TEAM: ReadonlySet<string> = new Set<TeamHappened>([
+  'waiting',
+  'composed',
+  'deployed',
+  'working',
+  'in_review',
+  'completed',
+  'failed',
+  'cancelled',
+]);
+
+export function onMilestone(deps: MilestoneDeps): InboxHandler {
+  return async (message) => {
+    const event = inboxEvent(message);
+    const [, noun = '', happened = ''] = event.type.split('.');
+    if (noun === 'council') {
+      const council = event.data as councils.CouncilView;
+      // Seats and phases leave the task's state alone; the present state of the council says what it is.
+      const input = COUNCIL.has(happened) ? (happened as CouncilHappened) : council.status;
+      await apply(
+        deps,
+        council.task_id,
+        {
+          type: 'council',
+          happened: input,
+          councilId: council.id,
+          revision: council.revision,
+          attempt: council.attempt,
+          reason: council.reason ?? council.status,
+        },
+        message,
+        () => councilComment(happened, council),
+      );
+    } else if (noun === 'team') {
+      const team = event.data as teams.TeamView;
+      // `team.changed` has no state of its own; the team's status says what it is.
+      const status = TEAM.has(happened) ? happened : team.status;
+      if (!TEAM.has(status)) return;
+      const input = status as TeamHappened;
+      const liveView = await liveViewOf(deps, team);
+      await apply(
+        deps,
+        team.task_id,
+        {
+          type: 'team',
+          happened: input,
+          teamId: team.id,
+          revision: team.revision,
+          attempt: team.attempt,
+          reason: team.reason ?? team.status,
+        },
+        message,
+        ({ work }) => teamComment(input, team, liveView) ?? lostRoundComment(team, work),
+      );
+    }
+  };
+}
+
+/** The page that shows what the agent of the current round does. Undefined when there is no agent yet. */
+async function liveViewOf(
+  { bus, publicUrl }: MilestoneDeps,
+  team: teams.TeamView,
+): Promise<string | undefined> {
+  const member = team.members.find(({ role }) => role === team.round?.role);
+  if (publicUrl === undefined || member?.agent_id == null) return undefined;
+  const { agent_id: holder, deployment_id: id } = member;
+  const isRunning = !holder.startsWith('profile:');
+  if (!isRunning && id === null) return undefined;
+  try {
+    const agentId = id === null ? holder : (await bus.call(deployments.getDeployment, { id })).agent_id;
+    return `${publicUrl.replace(/\/+$/, '')}/#/agents/${encodeURIComponent(agentId)}`;
+  } catch {
+    // The next event of the team adds the link.
+    return undefined;
+  }
+}
+
+type OwnerInput = Extract<TaskInput, { type: 'council' | 'team' }>;
+type WithoutTime<Input> = Input extends unknown ? Omit<Input, 'at'> : never;
+
+async function apply(
+  deps: MilestoneDeps,
+  taskId: string,
+  input: WithoutTime<OwnerInput>,
+  message: InboxMessage,
+  commentOn: (task: Task) => PlacedComment | undefined,
+): Promise<void> {
+  const { writer, taskType, tasks, comments, clock, commenting, postNow } = deps;
+  await writer.transaction(
+    async (unit) => {
+      const task = await taskType.lock(unit.trx, { id: taskId });
+      if (task === undefined) return;
+      // A replayed dead letter can be older than what the task knows already.
+      const ownerId = input.type === 'council' ? input.councilId : input.teamId;
+      if (input.revision < (await tasks.ownerRevision(unit.trx, taskId, ownerId))) return;
+      const at = clock.now();
+      // When the label was removed, the comment "Work stopped" has given the reason already.
+      const isKnown = input.happened === 'cancelled' && task.kind === 'other';
+      const isCurrent = input.attempt === task.attempt && task.number !== null;
+      const comment = commentOn(task);
+      if (comment !== undefined && commenting && isCurrent && !isKnown) {
+        await comments.want(unit.trx, { taskId, attempt: task.attempt, ...comment, at });
+        unit.afterCommit(postNow);
+      }
+      if (input.happened === 'completed' && input.type === 'council' && isCurrent)
+        await addKickoff(deps, unit, task, input.councilId);
+      const by = input.type === 'council' ? 'council' : 'composer';
+      const actor = { by, causationId: message.eventId };
+      await unit.change(taskType, { id: taskId }, () => ({ ...input, at }), actor);
+    },
+    { message },
+  );
+}
+
+/** A job then opens the pull request with the artifacts of the council. */
+async function addKickoff(
+  { kickoffs, compareKickoffsNow, clock }: MilestoneDeps,
+  unit: UnitOfWork,
+  { id: taskId, attempt, number, baseBranch }: Task,
+  councilId: string,
+): Promise<void> {
+  if (number === null || baseBranch === null) return;
+  const branch = kickoffBranch(number, attempt);
+  await kickoffs.add(unit.trx, { councilId, taskId, attempt, branch, baseBranch, at: clock.now() });
+  unit.afterCommit(compareKickoffsNow);
+}

@@ -1,0 +1,297 @@
+import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { CallError, type Page, tasks as contract, type tasks } from '@whoosh/contracts';
+import { type PageOptions, readPage } from '@whoosh/entities';
+import { type DB, type Tasks } from '@whoosh/db';
+import { truncateUtf8 } from '@whoosh/stdx';
+import { type Task } from './domain/task.ts';
+import {
+  attemptRow,
+  planOf,
+  endEarlierAttempts,
+  saveAttempt,
+  WORK_COLUMNS,
+  workOf,
+  type WorkColumns,
+} from './attempt-store.ts';
+
+type Connection = Kysely<DB> | Transaction<DB>;
+
+export type KnownTask = Pick<
+  Task,
+  | 'id'
+  | 'contentRevision'
+  | 'repository'
+  | 'kind'
+  | 'issueState'
+  | 'sourceUpdatedAt'
+  | 'removedAt'
+  | 'orderEntry'
+>;
+
+/** More open issues than any repository has. */
+const OPEN_NUMBERS_MAX = 100_000;
+
+/** The tasks. The monitor is the only writer of `tasks`. */
+export class TaskStore {
+  /** Locks the task until the transaction ends, so that its changes happen one after another. */
+  async lockBySource(
+    trx: Transaction<DB>,
+    sourceType: string,
+    externalId: string,
+  ): Promise<Task | undefined> {
+    const row = await selectTasks(trx)
+      .where('source_type', '=', sourceType)
+      .where('external_id', '=', externalId)
+      .forUpdate('tasks')
+      .executeTakeFirst();
+    return row === undefined ? undefined : fromRow(row);
+  }
+
+  async lock(trx: Transaction<DB>, id: string): Promise<Task | undefined> {
+    const row = await selectTasks(trx).where('id', '=', id).forUpdate('tasks').executeTakeFirst();
+    return row === undefined ? undefined : fromRow(row);
+  }
+
+  /** The newest revision of this council or team that changed the task; 0 when none did. */
+  async ownerRevision(trx: Transaction<DB>, id: string, ownerId: string): Promise<number> {
+    const { revision } = await trx
+      .selectFrom('monitor_history')
+      .select(sql<number | null>`max((input->>'revision')::int)`.as('revision'))
+      .where('life_id', '=', id)
+      .where(sql`coalesce(input->>'councilId', input->>'teamId')`, '=', ownerId)
+      .executeTakeFirstOrThrow();
+    return revision ?? 0;
+  }
+
+  async get(db: Connection, id: string): Promise<Task> {
+    const row = await selectTasks(db).where('id', '=', id).executeTakeFirst();
+    if (row === undefined) throw new CallError('not_found', `There is no task ${id}.`, { details: { id } });
+    return fromRow(row);
+  }
+
+  /** Returns false when another writer has stored the task of this source. */
+  async insert(trx: Transaction<DB>, task: Task): Promise<boolean> {
+    const inserted = await trx
+      .insertInto('tasks')
+      .values(toRow(task))
+      .onConflict((conflict) => conflict.columns(['source_type', 'external_id']).doNothing())
+      .returning('id')
+      .executeTakeFirst();
+    if (inserted !== undefined) await saveAttempt(trx, task);
+    return inserted !== undefined;
+  }
+
+  /** Returns the ids of the tasks that no other writer has stored. */
+  async insertAll(trx: Transaction<DB>, tasks: readonly Task[]): Promise<ReadonlySet<string>> {
+    const inserted = await trx
+      .insertInto('tasks')
+      .values(tasks.map(toRow))
+      .onConflict((conflict) => conflict.columns(['source_type', 'external_id']).doNothing())
+      .returning('id')
+      .execute();
+    const ids = new Set(inserted.map(({ id }) => id));
+    const attempts = tasks.flatMap((task) => (ids.has(task.id) ? (attemptRow(task) ?? []) : []));
+    if (attempts.length > 0) await trx.insertInto('task_attempts').values(attempts).execute();
+    return ids;
+  }
+
+  async update(trx: Transaction<DB>, before: Task, task: Task): Promise<void> {
+    const { id, created_at: _created, ...rest } = toRow(task);
+    await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
+    if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
+    if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
+  }
+
+  async list(
+    db: Connection,
+    filter: PageOptions & {
+      repository_id?: string | undefined;
+      number?: number | undefined;
+      status?: string | undefined;
+      kind?: string | undefined;
+    },
+  ): Promise<Page<Task>> {
+    let query = selectTasks(db);
+    if (filter.repository_id !== undefined) query = query.where('repository_id', '=', filter.repository_id);
+    if (filter.number !== undefined) query = query.where('number', '=', filter.number);
+    if (filter.status !== undefined) query = query.where('status', '=', filter.status);
+    if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
+    const { items, nextCursor } = await readPage(query, filter);
+    return { items: items.map(fromRow), nextCursor };
+  }
+
+  /** The tasks of issues, by external id, as far as they tell whether a reading changes something. */
+  async known(db: Connection, externalIds: readonly string[]): Promise<Map<string, KnownTask>> {
+    if (externalIds.length === 0) return new Map();
+    const rows = await db
+      .selectFrom('tasks')
+      .select([
+        'id',
+        'external_id',
+        'content_revision',
+        'repository',
+        'kind',
+        'issue_state',
+        'issue_updated_at',
+        'removed_at',
+        'order_entry',
+      ])
+      .where('source_type', '=', 'gitea')
+      .where('external_id', 'in', externalIds)
+      .execute();
+    return new Map(
+      rows.map((row) => [
+        row.external_id,
+        {
+          id: row.id,
+          contentRevision: row.content_revision,
+          repository: row.repository,
+          kind: row.kind as Task['kind'],
+          issueState: row.issue_state as Task['issueState'],
+          sourceUpdatedAt: row.issue_updated_at?.getTime() ?? null,
+          removedAt: row.removed_at?.getTime() ?? null,
+          orderEntry: numberOrNull(row.order_entry),
+        },
+      ]),
+    );
+  }
+
+  /** Numbers of the issues that were open when they were read last. A scan must find them again. */
+  async openNumbers(db: Connection, repositoryId: string, limit = OPEN_NUMBERS_MAX): Promise<number[]> {
+    const rows = await db
+      .selectFrom('tasks')
+      .select('number')
+      .where('repository_id', '=', repositoryId)
+      .where('issue_state', '=', 'open')
+      .where('number', 'is not', null)
+      .orderBy('number')
+      .limit(limit)
+      .execute();
+    return rows.flatMap(({ number }) => (number === null ? [] : [number]));
+  }
+}
+
+/** Tasks with the work of their current attempt. */
+function selectTasks(db: Connection) {
+  return db
+    .selectFrom('tasks')
+    .leftJoin('task_attempts as work', (join) =>
+      join.onRef('work.task_id', '=', 'tasks.id').onRef('work.attempt', '=', 'tasks.attempt'),
+    )
+    .selectAll('tasks')
+    .select(WORK_COLUMNS);
+}
+
+export function taskView(task: Task): tasks.TaskView {
+  return {
+    id: task.id,
+    source_type: task.sourceType,
+    external_id: task.externalId,
+    repository_id: task.repositoryId,
+    repository: task.repository,
+    number: task.number,
+    title: task.title,
+    body_excerpt: truncateUtf8(task.body, contract.BODY_EXCERPT_BYTES_MAX).text,
+    body_sha256: task.bodySha256,
+    body_truncated: task.bodyTruncated,
+    url: task.url,
+    labels: [...task.labels],
+    assignees: [...task.assignees],
+    author: task.author,
+    kind: task.kind,
+    issue_state: task.issueState,
+    status: task.status,
+    priority: task.priority,
+    attempt: task.attempt,
+    council_id: task.councilId,
+    assigned_team_id: task.assignedTeamId,
+    not_started: task.notStarted,
+    branch: task.work?.branch ?? null,
+    pull_request: task.work?.pullRequest ?? task.plan,
+    feedback: task.work?.feedback ?? 0,
+    result: task.work?.result ?? null,
+    content_revision: task.contentRevision,
+    removed_at: task.removedAt === null ? null : new Date(task.removedAt).toISOString(),
+    revision: task.revision,
+    created_at: new Date(task.createdAt).toISOString(),
+    updated_at: new Date(task.updatedAt).toISOString(),
+  };
+}
+
+function toRow(task: Task): Insertable<Tasks> & { id: string } {
+  return {
+    id: task.id,
+    source_type: task.sourceType,
+    external_id: task.externalId,
+    repository_id: task.repositoryId,
+    repository: task.repository,
+    number: task.number,
+    title: task.title,
+    body: task.body,
+    body_sha256: task.bodySha256,
+    body_truncated: task.bodyTruncated,
+    url: task.url,
+    labels: [...task.labels],
+    assignees: [...task.assignees],
+    author: task.author,
+    kind: task.kind,
+    issue_state: task.issueState,
+    base_branch: task.baseBranch,
+    status: task.status,
+    priority: task.priority,
+    attempt: task.attempt,
+    order_entry: task.orderEntry,
+    council_id: task.councilId,
+    assigned_team_id: task.assignedTeamId,
+    not_started: task.notStarted,
+    content_revision: task.contentRevision,
+    issue_updated_at: task.sourceUpdatedAt === null ? null : new Date(task.sourceUpdatedAt),
+    removed_at: task.removedAt === null ? null : new Date(task.removedAt),
+    revision: task.revision,
+    created_at: new Date(task.createdAt),
+    updated_at: new Date(task.updatedAt),
+  };
+}
+
+// The table's CHECK constraints guarantee the types of these casts.
+function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
+  return {
+    id: row.id,
+    sourceType: row.source_type,
+    externalId: row.external_id,
+    repositoryId: row.repository_id,
+    repository: row.repository,
+    number: row.number,
+    title: row.title,
+    body: row.body,
+    bodySha256: row.body_sha256,
+    bodyTruncated: row.body_truncated,
+    url: row.url,
+    labels: row.labels,
+    assignees: row.assignees,
+    author: row.author,
+    kind: row.kind as Task['kind'],
+    issueState: row.issue_state as Task['issueState'],
+    baseBranch: row.base_branch,
+    status: row.status as Task['status'],
+    priority: row.priority as Task['priority'],
+    attempt: row.attempt,
+    orderEntry: numberOrNull(row.order_entry),
+    councilId: row.council_id,
+    assignedTeamId: row.assigned_team_id,
+    notStarted: row.not_started,
+    work: workOf(row),
+    plan: planOf(row),
+    contentRevision: row.content_revision,
+    sourceUpdatedAt: row.issue_updated_at?.getTime() ?? null,
+    removedAt: row.removed_at?.getTime() ?? null,
+    revision: row.revision,
+    createdAt: row.created_at.getTime(),
+    updatedAt: row.updated_at.getTime(),
+  };
+}
+
+/** The driver returns a bigint as text. */
+function numberOrNull(value: string | null): number | null {
+  return value === null ? null : Number(value);
+}

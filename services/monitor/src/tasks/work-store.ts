@@ -1,0 +1,368 @@
+import { type tasks, work as contract } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Instant } from '@whoosh/stdx';
+import { type Kysely, type NotNull, type Transaction } from 'kysely';
+import { type NewFeedback } from '../pull-requests/domain/feedback.ts';
+import { type IssueContext } from './domain/issue-context.ts';
+import { comparisonWaitMs, isRowDue } from '../shared/due-rows.ts';
+
+type Connection = Kysely<DB> | Transaction<DB>;
+
+export interface AttemptKey {
+  readonly taskId: string;
+  readonly attempt: number;
+}
+
+/** What an agent submits at the end of a round. */
+export interface NewResult extends AttemptKey {
+  readonly id: string;
+  readonly round: number;
+  readonly outcome: tasks.RoundResult['outcome'];
+  readonly head: string | null;
+  readonly agent: string;
+  readonly title: string | null;
+  readonly summary: string;
+  readonly notices: readonly string[];
+  readonly checks: readonly contract.CheckResult[];
+  readonly hasChecks: boolean;
+  readonly findings: readonly contract.Finding[];
+  readonly answers: readonly contract.Answer[];
+  readonly at: Instant;
+}
+
+export interface StoredResult extends NewResult {
+  /** Whether the pull request or a comment shows it. */
+  readonly isPublished: boolean;
+}
+
+/** An attempt that must be compared with its pull request. */
+export interface DueAttempt extends AttemptKey {
+  /** Of the repository. */
+  readonly giteaId: number;
+  readonly failures: number;
+  readonly dueAt: Instant;
+  /** False after a newer attempt has begun. */
+  readonly isCurrent: boolean;
+  readonly pullRequest: number | null;
+  readonly branch: string;
+  readonly baseBranch: string;
+  /** Of the monitor's text in the pull request. */
+  readonly textSha256: string | null;
+  /** Of the text that the monitor was about to write. Null when it has written it. */
+  readonly nextTextSha256: string | null;
+  readonly beganAt: Instant;
+}
+
+/** Results and feedback of attempts. The monitor is the only writer of `task_results` and `task_feedback`. */
+export class WorkStore {
+  /** Returns false when the same result was submitted before. */
+  async addResult(trx: Transaction<DB>, result: NewResult): Promise<boolean> {
+    const added = await trx
+      .insertInto('task_results')
+      .values({
+        id: result.id,
+        task_id: result.taskId,
+        attempt: result.attempt,
+        round: result.round,
+        outcome: result.outcome,
+        head: result.head,
+        agent: result.agent,
+        title: result.title,
+        summary: result.summary,
+        notices: JSON.stringify(result.notices),
+        checks: JSON.stringify(result.checks),
+        has_checks: result.hasChecks,
+        findings: JSON.stringify(result.findings),
+        answers: JSON.stringify(result.answers),
+        submitted_at: new Date(result.at),
+      })
+      .onConflict((conflict) => conflict.constraint('task_results_key').doNothing())
+      .returning('id')
+      .executeTakeFirst();
+    return added !== undefined;
+  }
+
+  async countResults(trx: Transaction<DB>, { taskId, attempt }: AttemptKey, round: number): Promise<number> {
+    const { count } = await trx
+      .selectFrom('task_results')
+      .select(({ fn }) => fn.countAll<string>().as('count'))
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .where('round', '=', round)
+      .executeTakeFirstOrThrow();
+    return Number(count);
+  }
+
+  /** The newest results, oldest first. Ids contain the time, and a clock can be set back, so the round counts first. */
+  async results(db: Connection, { taskId, attempt }: AttemptKey): Promise<StoredResult[]> {
+    const rows = await db
+      .selectFrom('task_results')
+      .selectAll()
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .orderBy('round', 'desc')
+      .orderBy('id', 'desc')
+      .limit(contract.WORK_ITEMS_MAX)
+      .execute();
+    // Only `addResult` writes these columns.
+    return rows.toReversed().map((row) => ({
+      id: row.id,
+      taskId,
+      attempt,
+      round: row.round,
+      outcome: row.outcome as NewResult['outcome'],
+      head: row.head,
+      agent: row.agent,
+      title: row.title,
+      summary: row.summary,
+      notices: row.notices as string[],
+      checks: row.checks as contract.CheckResult[],
+      hasChecks: row.has_checks,
+      findings: row.findings as contract.Finding[],
+      answers: row.answers as contract.Answer[],
+      at: row.submitted_at.getTime(),
+      isPublished: row.published_at !== null,
+    }));
+  }
+
+  /** The newest feedback, oldest first. */
+  async feedback(db: Connection, { taskId, attempt }: AttemptKey): Promise<contract.Feedback[]> {
+    const rows = await db
+      .selectFrom('task_feedback')
+      .selectAll()
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .orderBy('number', 'desc')
+      .limit(contract.WORK_ITEMS_MAX)
+      .execute();
+    return rows.toReversed().map(({ number, kind, author, body, path, line, created_at: createdAt }) => ({
+      number,
+      kind: kind as contract.Feedback['kind'],
+      author,
+      body,
+      path,
+      line,
+      created_at: createdAt.toISOString(),
+    }));
+  }
+
+  /** The issue's text when the attempt began. Undefined when no agent may work on it. */
+  async order(db: Connection, { taskId, attempt }: AttemptKey): Promise<tasks.TaskOrder | undefined> {
+    return db
+      .selectFrom('task_attempts')
+      .select(['title', 'body'])
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .executeTakeFirst();
+  }
+
+  /** The context is null until an agent has asked for its work. */
+  async context(
+    db: Connection,
+    { taskId, attempt }: AttemptKey,
+  ): Promise<{ context: IssueContext | null; beganAt: Instant }> {
+    const row = await db
+      .selectFrom('task_attempts')
+      .select(['issue_context', 'created_at'])
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .executeTakeFirstOrThrow();
+    // Only `saveContext` writes this column.
+    return { context: row.issue_context as IssueContext | null, beganAt: row.created_at.getTime() };
+  }
+
+  async saveContext(db: Connection, key: AttemptKey, context: IssueContext): Promise<void> {
+    await this.#at(db, key)
+      .set({ issue_context: JSON.stringify(context) })
+      .execute();
+  }
+
+  /** Returns false when this review, comment or failure is known. */
+  async addFeedback(
+    trx: Transaction<DB>,
+    { taskId, attempt }: AttemptKey,
+    number: number,
+    feedback: NewFeedback,
+  ): Promise<boolean> {
+    const added = await trx
+      .insertInto('task_feedback')
+      .values({
+        task_id: taskId,
+        attempt,
+        number,
+        kind: feedback.kind,
+        source_id: feedback.sourceId,
+        author: feedback.author,
+        body: feedback.body,
+        path: feedback.path,
+        line: feedback.line,
+        created_at: new Date(feedback.createdAt),
+      })
+      .onConflict((conflict) => conflict.constraint('task_feedback_source_key').doNothing())
+      .returning('number')
+      .executeTakeFirst();
+    return added !== undefined;
+  }
+
+  /** Whether the task still wants this attempt. */
+  async isWanted(db: Connection, { taskId, attempt }: AttemptKey): Promise<boolean> {
+    const row = await db
+      .selectFrom('tasks')
+      .select('id')
+      .where('id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .where('status', '<>', 'cancelled')
+      .executeTakeFirst();
+    return row !== undefined;
+  }
+
+  async resultsPublished(db: Connection, ids: readonly string[], at: Instant): Promise<void> {
+    if (ids.length === 0) return;
+    await db
+      .updateTable('task_results')
+      .set({ published_at: new Date(at) })
+      .where('id', 'in', ids)
+      .execute();
+  }
+
+  /** Before the monitor writes a text into the pull request. */
+  async writingText(db: Connection, key: AttemptKey, sha256: string): Promise<void> {
+    await this.#at(db, key).set({ pull_request_next_sha256: sha256 }).execute();
+  }
+
+  async textWritten(db: Connection, key: AttemptKey, sha256: string): Promise<void> {
+    await this.#at(db, key).set({ pull_request_sha256: sha256, pull_request_next_sha256: null }).execute();
+  }
+
+  /** The attempts to compare with their pull requests now. Those that wait longest come first. */
+  async due(db: Connection, now: Instant, limit: number): Promise<DueAttempt[]> {
+    const rows = await db
+      .selectFrom('task_attempts as work')
+      .innerJoin('tasks as task', 'task.id', 'work.task_id')
+      .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
+      .select([
+        'work.task_id',
+        'work.attempt',
+        'work.failures',
+        'work.due_at',
+        'work.branch',
+        'work.base_branch',
+        'work.pull_request',
+        'work.pull_request_sha256',
+        'work.pull_request_next_sha256',
+      ])
+      .select(['work.created_at', 'task.attempt as current_attempt', 'repository.gitea_id'])
+      .where(isRowDue('work.due_at', now, comparisonWaitMs('work.failures')))
+      .where('work.branch', 'is not', null)
+      .where('repository.removed_at', 'is', null)
+      .orderBy('work.due_at')
+      .limit(limit)
+      .$narrowType<{ branch: NotNull; base_branch: NotNull; due_at: NotNull }>()
+      .execute();
+    return rows.map((row) => ({
+      taskId: row.task_id,
+      attempt: row.attempt,
+      giteaId: Number(row.gitea_id),
+      failures: row.failures,
+      dueAt: row.due_at.getTime(),
+      isCurrent: row.attempt === row.current_attempt,
+      branch: row.branch,
+      baseBranch: row.base_branch,
+      pullRequest: row.pull_request,
+      textSha256: row.pull_request_sha256,
+      nextTextSha256: row.pull_request_next_sha256,
+      beganAt: row.created_at.getTime(),
+    }));
+  }
+
+  /**
+   * Plans the next comparison; null waits for a hint. Keeps a time that was set since the attempt was read, also an earlier one: a result
+   * can be stored a moment after its time.
+   */
+  async compared(
+    db: Connection,
+    due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>,
+    nextAt: Instant | null,
+  ): Promise<void> {
+    await this.#at(db, due)
+      .where('due_at', '=', new Date(due.dueAt))
+      .set({ due_at: nextAt === null ? null : new Date(nextAt), failures: 0, last_error: null })
+      .execute();
+  }
+
+  async compareFailed(db: Connection, key: AttemptKey, reason: string, retryAt: Instant): Promise<void> {
+    await this.#at(db, key)
+      .set((set) => ({
+        due_at: new Date(retryAt),
+        failures: set('failures', '+', 1),
+        last_error: reason,
+      }))
+      .execute();
+  }
+
+  async dueNow(db: Connection, { taskId, attempt }: AttemptKey, now: Instant): Promise<void> {
+    await this.#at(db, { taskId, attempt })
+      .set({ due_at: new Date(now) })
+      .execute();
+  }
+
+  /** Something has changed in these issues or pull requests of a repository. Returns the tasks that it concerns. */
+  async changed(
+    db: Connection,
+    repositoryId: string,
+    numbers: readonly number[],
+    now: Instant,
+  ): Promise<readonly string[]> {
+    if (numbers.length === 0) return [];
+    const rows = await currentOf(db, repositoryId)
+      .where((where) =>
+        where.or([where('task_attempts.pull_request', 'in', numbers), where('tasks.number', 'in', numbers)]),
+      )
+      .set({ due_at: new Date(now) })
+      .returning('task_attempts.task_id')
+      .execute();
+    return rows.map(({ task_id: id }) => id);
+  }
+
+  /** Compares the work of a repository that waits after a failure, and open work that waits for a hint. Returns how many attempts. */
+  async compareWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
+    const { numUpdatedRows } = await currentOf(db, repositoryId)
+      .where((where) =>
+        where.or([
+          where('task_attempts.failures', '>', 0),
+          where.and([
+            where('task_attempts.due_at', 'is', null),
+            where('tasks.issue_state', '=', 'open'),
+            where('tasks.status', '<>', 'cancelled'),
+            where('task_attempts.pull_request_state', 'is distinct from', 'merged'),
+          ]),
+        ]),
+      )
+      .set({ due_at: new Date(now) })
+      .executeTakeFirstOrThrow();
+    return Number(numUpdatedRows);
+  }
+
+  /** The same as `changed` for a commit that an agent has submitted. */
+  async commitChecked(db: Connection, repositoryId: string, sha: string, now: Instant): Promise<number> {
+    const { numUpdatedRows } = await currentOf(db, repositoryId)
+      .where('task_attempts.head', '=', sha)
+      .set({ due_at: new Date(now) })
+      .executeTakeFirstOrThrow();
+    return Number(numUpdatedRows);
+  }
+
+  #at(db: Connection, { taskId, attempt }: AttemptKey) {
+    return db.updateTable('task_attempts').where('task_id', '=', taskId).where('attempt', '=', attempt);
+  }
+}
+
+function currentOf(db: Connection, repositoryId: string) {
+  return db
+    .updateTable('task_attempts')
+    .from('tasks')
+    .whereRef('tasks.id', '=', 'task_attempts.task_id')
+    .whereRef('tasks.attempt', '=', 'task_attempts.attempt')
+    .where('task_attempts.branch', 'is not', null)
+    .where('tasks.repository_id', '=', repositoryId);
+}
