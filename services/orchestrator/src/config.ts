@@ -23,7 +23,7 @@ import { RoleId } from '@whoosh/contracts';
 import { voucherProblems } from './credentials/agent-keys.ts';
 import { DISCOVERY_METHODS, type DiscoverySettings } from './discovery/agent-discovery.ts';
 import { dockerEnv, registryProblems } from './docker/docker-env.ts';
-import { proxyEnvironment } from './domain/proxy-environment.ts';
+import { proxyEnvironment } from './runtime/swarm/domain/proxy-environment.ts';
 import { isAccountSeed } from './nats-auth/account-key.ts';
 import { budget, PRICES_FILE } from './usage/settings.ts';
 

@@ -1,16 +1,19 @@
 /** What the package `entities` must know about agents, deployments, scaling operations and assignments. */
 import { agents, assignments, deployments, scaling } from '@whoosh/contracts';
 import { type Actor, type EntityType, type UnitOfWork } from '@whoosh/entities';
-import { type Agent, type AgentInput, stepAgent } from './domain/agent.ts';
-import { type Assignment, type AssignmentInput, stepAssignment } from './domain/assignments/assignment.ts';
-import { type Deployment, type DeploymentInput, stepDeployment } from './domain/deployment.ts';
-import { type ScalingInput, type ScalingOperation, stepScaling } from './domain/scaling/operation.ts';
+import { type Agent, type AgentInput, stepAgent } from './agents/domain/agent.ts';
+import { type Assignment, type AssignmentInput, stepAssignment } from './assignments/domain/assignment.ts';
+import { type Deployment, type DeploymentInput, stepDeployment } from './deployments/domain/deployment.ts';
+import { type ScalingInput, type ScalingOperation, stepScaling } from './scaling/domain/operation.ts';
 import { type OrchestratorMetrics } from './metrics.ts';
-import { type AgentStore } from './store/agents.ts';
-import { type AssignmentStore } from './store/assignments.ts';
-import { type DeploymentStore } from './store/deployments.ts';
-import { type ScalingStore } from './store/scaling.ts';
-import { agentView, assignmentView, deploymentView, scalingView } from './store/views.ts';
+import { type AgentStore } from './agents/store.ts';
+import { type AssignmentStore } from './assignments/store.ts';
+import { type DeploymentStore } from './deployments/store.ts';
+import { type ScalingStore } from './scaling/store.ts';
+import { agentView } from './agents/view.ts';
+import { assignmentView } from './assignments/view.ts';
+import { deploymentView } from './deployments/view.ts';
+import { scalingView } from './scaling/view.ts';
 
 export interface EntityTypes {
   readonly agent: EntityType<Agent, AgentInput>;

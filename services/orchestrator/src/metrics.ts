@@ -1,5 +1,5 @@
-import { type Deployment } from './domain/deployment.ts';
-import { type ScalingOperation } from './domain/scaling/operation.ts';
+import { type Deployment } from './deployments/domain/deployment.ts';
+import { type ScalingOperation } from './scaling/domain/operation.ts';
 import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
 
 export class OrchestratorMetrics {

@@ -13,7 +13,7 @@ import { cloneDatabase, quietLog, startNats } from '@whoosh/testkit';
 import { type Kysely } from 'kysely';
 import { AccountKey } from '../src/nats-auth/account-key.ts';
 import { admitAgents } from '../src/nats-auth/admit-agents.ts';
-import { DeploymentStore } from '../src/store/deployments.ts';
+import { DeploymentStore } from '../src/deployments/store.ts';
 import { begun, newDeployment, wantedSeat } from './domain-fixtures.ts';
 
 const PASSWORD = 'a password for tests';

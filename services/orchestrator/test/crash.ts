@@ -6,7 +6,11 @@ import { newPrivateKey } from '@whoosh/beat-signatures';
 import { Random } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { expect } from 'vitest';
-import { type Deployment, type DeploymentInput, stepDeployment } from '../src/domain/deployment.ts';
+import {
+  type Deployment,
+  type DeploymentInput,
+  stepDeployment,
+} from '../src/deployments/domain/deployment.ts';
 import { type OrchestratorProcess, startOrchestratorProcess } from './orchestrator-process.ts';
 import { startTestGateway } from './test-gateway.ts';
 import { ScriptedCouncil } from './scripted-council.ts';

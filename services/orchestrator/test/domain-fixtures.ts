@@ -1,13 +1,19 @@
 /** Agents, deployments and inputs for the tests of the domain. */
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import fc from 'fast-check';
-import { type Agent, type AgentInput, type Origin, type Profile, stepAgent } from '../src/domain/agent.ts';
+import {
+  type Agent,
+  type AgentInput,
+  type Origin,
+  type Profile,
+  stepAgent,
+} from '../src/agents/domain/agent.ts';
 import {
   type Deployment,
   type DeploymentInput,
   stepDeployment,
   type Want,
-} from '../src/domain/deployment.ts';
+} from '../src/deployments/domain/deployment.ts';
 
 export const wantedSeat: Want = {
   id: 'd1',

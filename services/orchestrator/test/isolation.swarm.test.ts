@@ -9,7 +9,7 @@ import { agentContainerEnvironment } from '../src/config.ts';
 import { DockerClient } from '../src/docker/docker-client.ts';
 import { DockerMetrics } from '../src/docker/docker-metrics.ts';
 import { logLines } from '../src/docker/log-lines.ts';
-import { SwarmRuntime } from '../src/runtime/swarm-runtime.ts';
+import { SwarmRuntime } from '../src/runtime/swarm/swarm-runtime.ts';
 import { startAgentsOnNats } from './agents-on-nats.ts';
 import { newSpec, untilRunning } from './runtime-contract.ts';
 

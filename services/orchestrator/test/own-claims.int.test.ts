@@ -7,7 +7,7 @@ import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Secret } from '@whoosh/config';
 import { quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { OwnClaims } from '../src/jobs/own-claims.ts';
+import { OwnClaims } from '../src/own-claims/own-claims.ts';
 import { startAgentsOnNats } from './agents-on-nats.ts';
 import { CLUSTER, startTestEnvironment, type TestEnvironment } from './test-environment.ts';
 

@@ -10,7 +10,7 @@ import { newId, processesWith } from '@whoosh/lifecycle';
 import { quietLog, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type AgentSpec } from '../src/runtime/agent-runtime.ts';
-import { ProcessRuntime } from '../src/runtime/process-runtime.ts';
+import { ProcessRuntime } from '../src/runtime/process/process-runtime.ts';
 import { newSpec, SLOW, testRuntimeContract, untilRunning } from './runtime-contract.ts';
 
 const AGENT_SIM = fileURLToPath(new URL('../../agent-sim/src/main.ts', import.meta.url));

@@ -3,11 +3,15 @@
  * gates report, when an administrator decides, and when the orchestrator crashes.
  */
 import { Random } from '@whoosh/stdx';
-import { type Deployment, type DeploymentInput, stepDeployment } from '../src/domain/deployment.ts';
-import { HEALTHY_WITHIN, limitMs } from '../src/domain/limits.ts';
-import { type Observed, plan, type PlanStep } from '../src/domain/plan.ts';
-import { type Gate } from '../src/domain/scaling/gates.ts';
-import { inputOfGates, nextInput } from '../src/domain/scaling/next-input.ts';
+import {
+  type Deployment,
+  type DeploymentInput,
+  stepDeployment,
+} from '../src/deployments/domain/deployment.ts';
+import { HEALTHY_WITHIN, limitMs } from '../src/time/domain/limits.ts';
+import { type Observed, plan, type PlanStep } from '../src/deployments/domain/plan.ts';
+import { type Gate } from '../src/scaling/domain/gates.ts';
+import { inputOfGates, nextInput } from '../src/scaling/domain/next-input.ts';
 import {
   deploymentChange,
   hasEnded,
@@ -16,8 +20,8 @@ import {
   type ScalingOperation,
   stepScaling,
   waveSizes,
-} from '../src/domain/scaling/operation.ts';
-import { waveDeployments } from '../src/domain/scaling/wave-deployments.ts';
+} from '../src/scaling/domain/operation.ts';
+import { waveDeployments } from '../src/scaling/domain/wave-deployments.ts';
 import { begun } from './domain-fixtures.ts';
 
 const BEAT_MS = 2_000;

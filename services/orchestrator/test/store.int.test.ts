@@ -6,11 +6,11 @@ import { newRegistry } from '@whoosh/telemetry';
 import { cloneDatabase, quietLog } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { stepAssignment } from '../src/domain/assignments/assignment.ts';
-import { type LastSeen } from '../src/domain/tracked-agents.ts';
-import { AgentStore } from '../src/store/agents.ts';
-import { AssignmentStore } from '../src/store/assignments.ts';
-import { DeploymentStore } from '../src/store/deployments.ts';
+import { stepAssignment } from '../src/assignments/domain/assignment.ts';
+import { type LastSeen } from '../src/presence/domain/tracked-agents.ts';
+import { AgentStore } from '../src/agents/store.ts';
+import { AssignmentStore } from '../src/assignments/store.ts';
+import { DeploymentStore } from '../src/deployments/store.ts';
 import { begun, newAgent, newDeployment, wantedSeat } from './domain-fixtures.ts';
 
 const AGENTS = 200;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { quietLog } from '@whoosh/testkit';
-import { ProcessRuntime } from '../src/runtime/process-runtime.ts';
+import { ProcessRuntime } from '../src/runtime/process/process-runtime.ts';
 
 const STUBBORN = fileURLToPath(new URL('stubborn-agent.ts', import.meta.url));
 

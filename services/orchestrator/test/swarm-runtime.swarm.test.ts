@@ -4,8 +4,8 @@ import { until } from '@whoosh/testkit';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { DockerClient } from '../src/docker/docker-client.ts';
 import { DockerMetrics } from '../src/docker/docker-metrics.ts';
-import { AgentSecrets } from '../src/runtime/agent-secrets.ts';
-import { type SwarmRuntime } from '../src/runtime/swarm-runtime.ts';
+import { AgentSecrets } from '../src/runtime/swarm/agent-secrets.ts';
+import { type SwarmRuntime } from '../src/runtime/swarm/swarm-runtime.ts';
 import { newSpec, SLOW, testRuntimeContract, untilRunning } from './runtime-contract.ts';
 import { AGENT_IMAGE, startTestSwarm, type TestSwarm } from './test-swarm.ts';
 

@@ -7,7 +7,7 @@ import { newRegistry } from '@whoosh/telemetry';
 import { freePort, quietLog, type ServiceProcess, startServiceProcess, until } from '@whoosh/testkit';
 import { DockerClient } from '../src/docker/docker-client.ts';
 import { DockerMetrics } from '../src/docker/docker-metrics.ts';
-import { SwarmRuntime, type SwarmRuntimeOptions } from '../src/runtime/swarm-runtime.ts';
+import { SwarmRuntime, type SwarmRuntimeOptions } from '../src/runtime/swarm/swarm-runtime.ts';
 
 const DOCKER_PROXY = fileURLToPath(new URL('../../docker-proxy/src/main.ts', import.meta.url));
 interface NamedObject {

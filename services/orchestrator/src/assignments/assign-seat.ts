@@ -2,10 +2,10 @@ import { type Bus } from '@whoosh/bus';
 import { assignments, teams } from '@whoosh/contracts';
 import { type Actor, type UnitOfWork } from '@whoosh/entities';
 import { type Instant } from '@whoosh/stdx';
-import { type AssignedSeat, type AssignmentOrder } from '../domain/assignments/assignment.ts';
-import { runningAgentSeat } from '../domain/seats.ts';
+import { type AssignedSeat, type AssignmentOrder } from './domain/assignment.ts';
+import { runningAgentSeat } from '../seats/domain/seats.ts';
 import { type EntityTypes } from '../entities.ts';
-import { type AssignmentStore } from '../store/assignments.ts';
+import { type AssignmentStore } from './store.ts';
 
 export interface AssignSeatOptions {
   readonly bus: Pick<Bus, 'call'>;

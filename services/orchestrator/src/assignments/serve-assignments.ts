@@ -6,10 +6,10 @@ import { idempotentCall, traceOf } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type AgentTokens } from '../credentials/agent-tokens.ts';
-import { type Assignment, type AssignmentInput } from '../domain/assignments/assignment.ts';
+import { type Assignment, type AssignmentInput } from './domain/assignment.ts';
 import { type EntityTypes } from '../entities.ts';
-import { type AssignmentStore } from '../store/assignments.ts';
-import { assignmentView } from '../store/views.ts';
+import { type AssignmentStore } from './store.ts';
+import { assignmentView } from './view.ts';
 
 export interface ServeAssignmentsOptions {
   readonly db: Kysely<DB>;

@@ -1,5 +1,5 @@
 import { supervise } from '@whoosh/lifecycle';
-import { AssignmentBroker, type AssignmentBrokerOptions } from '../jobs/assignment-broker.ts';
+import { AssignmentBroker, type AssignmentBrokerOptions } from './assignment-broker.ts';
 import { serveAssignments, type ServeAssignmentsOptions } from './serve-assignments.ts';
 
 export type AssignmentsOptions = AssignmentBrokerOptions & Omit<ServeAssignmentsOptions, 'onChanged'>;

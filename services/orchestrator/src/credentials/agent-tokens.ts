@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type Secret } from '@whoosh/config';
 import { type Instant, sha256Hex } from '@whoosh/stdx';
 import { SignJWT } from 'jose';
-import { type Agent } from '../domain/agent.ts';
+import { type Agent } from '../agents/domain/agent.ts';
 
 const JOIN_TOKEN_BYTES = 32;
 /** Agents renew their token from half of this time. */

@@ -3,7 +3,7 @@ import { type Clock, type Instant } from '@whoosh/stdx';
 import { Gauge, type Log, type Registry } from '@whoosh/telemetry';
 import { type DockerClient } from '../docker/docker-client.ts';
 import { DockerError } from '../docker/docker-error.ts';
-import { agentsOfAddresses, agentsOfTasks, type FoundAgent } from '../domain/found-agents.ts';
+import { agentsOfAddresses, agentsOfTasks, type FoundAgent } from './domain/found-agents.ts';
 import { readAgentTasks } from './read-agent-tasks.ts';
 import { resolveAgents } from './resolve-agents.ts';
 

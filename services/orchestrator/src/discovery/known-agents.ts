@@ -1,5 +1,5 @@
-import { type MatchedAgents, matchRegistered } from '../domain/found-agents.ts';
-import { type AgentStore } from '../store/agents.ts';
+import { type MatchedAgents, matchRegistered } from './domain/found-agents.ts';
+import { type AgentStore } from '../agents/store.ts';
 import { type AgentDiscovery } from './agent-discovery.ts';
 
 /** Compares the agents that were found on the network with those in the registry. */

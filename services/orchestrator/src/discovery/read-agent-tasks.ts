@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type DockerClient } from '../docker/docker-client.ts';
-import { type AgentTask, matchingNames } from '../domain/found-agents.ts';
+import { type AgentTask, matchingNames } from './domain/found-agents.ts';
 
 const Named = z.object({ ID: z.string(), Spec: z.object({ Name: z.string() }) });
 const Node = z.object({ ID: z.string(), Description: z.object({ Hostname: z.string() }) });

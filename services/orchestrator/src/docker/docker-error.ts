@@ -1,4 +1,4 @@
-import { type DockerProblem, problemOfRequest } from '../domain/docker-problem.ts';
+import { type DockerProblem, problemOfRequest } from './domain/docker-problem.ts';
 
 /** Docker could not do what this service asked for. The message is for operators. */
 export class DockerError extends Error {

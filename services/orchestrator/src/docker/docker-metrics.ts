@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from '@whoosh/telemetry';
-import { type DockerProblem } from '../domain/docker-problem.ts';
+import { type DockerProblem } from './domain/docker-problem.ts';
 
 /** What keeps agents from starting in the swarm. */
 export class DockerMetrics {

@@ -13,8 +13,8 @@ import { type DockerClient } from '../docker/docker-client.ts';
 import { swarmSettings } from '../docker/docker-env.ts';
 import { type DockerMetrics } from '../docker/docker-metrics.ts';
 import { type AgentRuntime } from './agent-runtime.ts';
-import { ProcessRuntime } from './process-runtime.ts';
-import { SwarmRuntime } from './swarm-runtime.ts';
+import { ProcessRuntime } from './process/process-runtime.ts';
+import { SwarmRuntime } from './swarm/swarm-runtime.ts';
 
 export interface ChosenRuntime {
   /** Undefined: deployments are stored and wait. */

@@ -1,8 +1,8 @@
 import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { type Clock } from '@whoosh/stdx';
-import { backbeatGate, chorusGate, type Gate, kachingGate } from '../domain/scaling/gates.ts';
-import { type Limit, limitMs } from '../domain/limits.ts';
-import { type AgentStore } from '../store/agents.ts';
+import { backbeatGate, chorusGate, type Gate, kachingGate } from './domain/gates.ts';
+import { type Limit, limitMs } from '../time/domain/limits.ts';
+import { type AgentStore } from '../agents/store.ts';
 
 export interface HealthGatesOptions {
   /** Undefined when BACKBEAT is disabled: then its gate is left out. */

@@ -1,15 +1,10 @@
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
-import {
-  hasEnded,
-  type ScalingOperation,
-  type ScalingOrder,
-  waveSizes,
-} from '../domain/scaling/operation.ts';
-import { isGivenUp, type PoolAgent, shortage, surplus } from '../domain/scaling/pool.ts';
+import { hasEnded, type ScalingOperation, type ScalingOrder, waveSizes } from './domain/operation.ts';
+import { isGivenUp, type PoolAgent, shortage, surplus } from './domain/pool.ts';
 import { changeDeployment, type EntityTypes } from '../entities.ts';
-import { type DeploymentStore } from '../store/deployments.ts';
-import { type ScalingStore } from '../store/scaling.ts';
+import { type DeploymentStore } from '../deployments/store.ts';
+import { type ScalingStore } from './store.ts';
 import { isScaling, type ScalingOperations } from './scaling-operations.ts';
 
 export interface PoolOptions {

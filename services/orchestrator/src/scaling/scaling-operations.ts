@@ -6,10 +6,10 @@ import {
   type ScalingInput,
   type ScalingOperation,
   type ScalingOrder,
-} from '../domain/scaling/operation.ts';
-import { waveDeployments, type WaveDeploymentsOptions } from '../domain/scaling/wave-deployments.ts';
+} from './domain/operation.ts';
+import { waveDeployments, type WaveDeploymentsOptions } from './domain/wave-deployments.ts';
 import { changeDeployment, type EntityTypes } from '../entities.ts';
-import { type DeploymentStore } from '../store/deployments.ts';
+import { type DeploymentStore } from '../deployments/store.ts';
 
 export interface ScalingOperationsOptions extends WaveDeploymentsOptions {
   readonly types: EntityTypes;

@@ -4,18 +4,13 @@ import { CallError, principalName, type ReplyOf, scaling } from '@whoosh/contrac
 import { type EntityWriter } from '@whoosh/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import {
-  hasEnded,
-  type ScalingInput,
-  type ScalingOperation,
-  waveSizes,
-} from '../domain/scaling/operation.ts';
-import { readyAgents } from '../domain/scaling/pool.ts';
+import { hasEnded, type ScalingInput, type ScalingOperation, waveSizes } from './domain/operation.ts';
+import { readyAgents } from './domain/pool.ts';
 import { type AgentRuntime } from '../runtime/agent-runtime.ts';
-import { type DeploymentStore } from '../store/deployments.ts';
-import { type ScalingStore } from '../store/scaling.ts';
-import { toText } from '../store/times.ts';
-import { scalingView } from '../store/views.ts';
+import { type DeploymentStore } from '../deployments/store.ts';
+import { type ScalingStore } from './store.ts';
+import { toText } from '../time/convert.ts';
+import { scalingView } from './view.ts';
 import { type HealthGates } from './health-gates.ts';
 import { type Pool } from './pool.ts';
 import { type ScalingOperations } from './scaling-operations.ts';

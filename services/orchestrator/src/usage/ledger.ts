@@ -2,7 +2,7 @@ import { CallError, type usage } from '@whoosh/contracts';
 import { type DB, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, sql, type Transaction } from 'kysely';
-import { toDate } from '../store/times.ts';
+import { toDate } from '../time/convert.ts';
 import { type Budget, type BudgetLimits, budgetsOf, exhaustedText } from './domain/budgets.ts';
 
 /** After the last call. An issue can wait for months until somebody asks for a change. */

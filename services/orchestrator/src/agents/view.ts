@@ -1,0 +1,40 @@
+import { type agents } from '@whoosh/contracts';
+import { type Agent, type ReceivedClaim } from './domain/agent.ts';
+import { toText } from '../time/convert.ts';
+
+export function agentView(agent: Agent): agents.AgentView {
+  return {
+    id: agent.id,
+    agent_id: agent.agentId,
+    name: agent.name,
+    role: agent.role,
+    capabilities: [...agent.capabilities],
+    model: agent.model,
+    endpoint: agent.endpoint,
+    accepts_assignments: agent.acceptsAssignments,
+    source: agent.source,
+    deployment_id: agent.deploymentId,
+    council_id: agent.councilId,
+    team_id: agent.teamId,
+    status: agent.status,
+    activity: agent.activity,
+    epoch: agent.epoch,
+    last_seen: toText(agent.lastSeen),
+    last_claim: agent.lastClaim === null ? null : claimView(agent.lastClaim),
+    revision: agent.revision,
+    created_at: toText(agent.createdAt),
+    updated_at: toText(agent.updatedAt),
+  };
+}
+
+function claimView(claim: ReceivedClaim): NonNullable<agents.AgentView['last_claim']> {
+  return {
+    beat_index: claim.beatIndex,
+    state: claim.state,
+    task_id: claim.taskId,
+    beats_left: claim.beatsLeft,
+    due_beat: claim.dueBeat ?? null,
+    progress: claim.progress,
+    at: toText(claim.at),
+  };
+}

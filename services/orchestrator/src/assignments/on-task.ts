@@ -1,0 +1,38 @@
+import { type CloudEvent, type tasks } from '@whoosh/contracts';
+import { type EntityWriter } from '@whoosh/entities';
+import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
+import { type Clock } from '@whoosh/stdx';
+import { type EntityTypes } from '../entities.ts';
+import { type AssignmentStore } from './store.ts';
+
+export interface TasksOptions {
+  readonly assignments: AssignmentStore;
+  readonly writer: EntityWriter;
+  readonly types: EntityTypes;
+  readonly clock: Clock;
+}
+
+/** Ends the assignments of a task that has ended. Without this, they would wait for an agent for ever. */
+export function onTask({ assignments, writer, types, clock }: TasksOptions): InboxHandler {
+  return async (message) => {
+    const { data: task } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
+    const hasEnded = task.status === 'completed' || task.status === 'cancelled' || task.removed_at !== null;
+    if (!hasEnded) return;
+    const actor = { by: `task ${task.id}`, causationId: message.eventId };
+    const reason = `the task is ${task.removed_at === null ? task.status : 'deleted'}`;
+    const hasResult = task.status === 'completed';
+    const input = { type: 'unwanted', at: clock.now(), reason, hasResult } as const;
+    const open = await assignments.openOf({ taskId: task.id });
+    if (open.length === 0) return;
+    await writer.transaction(
+      async (unit) => {
+        for (const { id, seat } of open) {
+          // An event of an earlier attempt can arrive late.
+          if (seat === undefined || seat.attempt <= task.attempt)
+            await unit.change(types.assignment, id, () => input, actor);
+        }
+      },
+      { message },
+    );
+  };
+}

@@ -1,0 +1,118 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { begun, newDeployment, wantedSeat } from '../../../test/domain-fixtures.ts';
+import { type Deployment, type DeploymentInput, isUnderWay } from './deployment.ts';
+import { plan } from './plan.ts';
+
+const CLAUDE = 'profile:claude';
+const INPUTS: Readonly<Record<string, DeploymentInput>> = {
+  begun: begun(),
+  seen_running: { type: 'seen_running', at: 2, generation: 1, runtimeRef: 'r' },
+  unwanted: { type: 'unwanted', at: 4, reason: 'done' },
+};
+
+function ofTeam(id: string, ownerId: string, ...inputs: readonly string[]): Deployment {
+  const want = {
+    ...wantedSeat,
+    id,
+    agentId: id,
+    ownerKind: 'team',
+    ownerId,
+    profileAgentId: CLAUDE,
+  } as const;
+  return newDeployment(want, ...inputs.map((type) => INPUTS[type] as DeploymentInput));
+}
+
+function stepsOf(deployments: readonly Deployment[], agentsMax: number | undefined) {
+  const limits = new Map(agentsMax === undefined ? [] : [[CLAUDE, agentsMax]]);
+  const observed = deployments
+    .filter((one) => isUnderWay(one) || one.status === 'draining')
+    .map(({ id, generation }) => ({
+      ref: `${id}.${generation}`,
+      deploymentId: id,
+      generation,
+      state: 'running' as const,
+    }));
+  const planned = plan({ deployments, observed, agentsMax: limits, councilProfileId: CLAUDE, now: 10 });
+  return Object.fromEntries(planned.map(({ deploymentId, steps }) => [deploymentId, steps]));
+}
+
+test('no more agents of a profile start than it allows, oldest first, and the others get the reason', () => {
+  const running = ofTeam('a', 't1', 'begun', 'seen_running');
+  const waiting = [ofTeam('b', 't2'), ofTeam('c', 't3')];
+  const reason = '2 agents with profile:claude already run, which is its maximum';
+  expect(stepsOf([running, ...waiting], 2)).toEqual({
+    b: [{ type: 'begin' }],
+    c: [{ type: 'hold', reason }],
+  });
+  const held = newDeployment(
+    { ...wantedSeat, id: 'c', ownerKind: 'team', profileAgentId: CLAUDE },
+    {
+      type: 'held',
+      at: 5,
+      reason,
+    },
+  );
+  expect(held).toMatchObject({ status: 'wanted', reason, revision: 2 });
+  expect(stepsOf([running, ofTeam('b', 't2', 'begun', 'seen_running'), held], 2)).toEqual({});
+  expect(stepsOf([running, held], 2)).toEqual({ c: [{ type: 'begin' }] });
+});
+
+const ofCouncil = (id: string, ...inputs: readonly DeploymentInput[]) =>
+  newDeployment({ ...wantedSeat, id, agentId: id }, ...inputs);
+
+test('five agents of a council start at the same time, and the next one when one of them is healthy', () => {
+  const started = [INPUTS['begun']!, INPUTS['seen_running']!];
+  const starting = ['a', 'b', 'c', 'd'].map((id) => ofCouncil(id, ...started));
+  const wanted = [ofCouncil('f'), ofCouncil('g')];
+  expect(stepsOf([...starting, ...wanted], 9)).toMatchObject({
+    f: [{ type: 'begin' }],
+    g: [{ type: 'hold', reason: expect.stringContaining('5 agents of its council start now') }],
+  });
+  const healthy = ofCouncil('e', ...started, { type: 'claim_heard', at: 3 });
+  expect(stepsOf([...starting, healthy, ofCouncil('f')], 9)).toEqual({ f: [{ type: 'begin' }] });
+});
+
+test('the agents of a council may exceed the maximum of their profile, and teams wait for them', () => {
+  const running = ofCouncil('a', INPUTS['begun']!, INPUTS['seen_running']!);
+  const deployments = [running, ofCouncil('b'), ofTeam('c', 't1')];
+  expect(stepsOf(deployments, 1)).toMatchObject({ b: [{ type: 'begin' }], c: [{ type: 'hold' }] });
+});
+
+test('the agent of the next round starts when the one before has stopped', () => {
+  const before = ofTeam('a', 't1', 'begun', 'seen_running', 'unwanted');
+  const next = ofTeam('b', 't1');
+  expect(Object.keys(stepsOf([before, next], 9))).toEqual(['a']);
+  expect(stepsOf([next], 9)).toEqual({ b: [{ type: 'begin' }] });
+});
+
+test('an agent whose profile is not configured any more waits, and the reason names the settings', () => {
+  const steps = stepsOf([ofTeam('a', 't1')], undefined);
+  expect(steps).toMatchObject({ a: [{ type: 'hold', reason: expect.stringContaining('WHOOSH_AGENT') }] });
+});
+
+test('a running agent keeps its place when the maximum is lowered', () => {
+  const running = ['a', 'b', 'c'].map((id) => ofTeam(id, id, 'begun', 'seen_running'));
+  expect(stepsOf(running, 1)).toEqual({});
+});
+
+test('whatever runs, stops or is busy, the maximum holds', () => {
+  const histories = [[], ['begun'], ['begun', 'seen_running'], ['begun', 'seen_running', 'unwanted']];
+  const one = fc.tuple(fc.constantFrom(...histories), fc.boolean());
+  fc.assert(
+    fc.property(fc.array(one, { maxLength: 12 }), fc.integer({ min: 1, max: 6 }), (all, max) => {
+      const deployments = all.map(([inputs], at) => ofTeam(`d${at}`, `t${at}`, ...inputs));
+      const busy = new Set(all.flatMap(([, isBusy], at) => (isBusy ? [`d${at}`] : [])));
+      const agentsMax = new Map([[CLAUDE, max]]);
+      const begun = plan({ deployments, observed: [], busy, agentsMax, now: 10 }).filter(
+        ({ deploymentId, steps }) => {
+          expect(busy.has(deploymentId)).toBe(false);
+          const isFirst = deployments.some(({ id, status }) => id === deploymentId && status === 'wanted');
+          return isFirst && steps.some(({ type }) => type === 'begin');
+        },
+      );
+      const running = deployments.filter((item) => item.status !== 'wanted' || busy.has(item.id)).length;
+      expect(begun.length).toBeLessThanOrEqual(Math.max(0, max - running));
+    }),
+  );
+});

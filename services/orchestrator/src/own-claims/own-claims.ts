@@ -1,0 +1,110 @@
+import { DeliverPolicy } from '@nats-io/jetstream';
+import { type Agent } from '@whoosh/backbeat-sdk';
+import { type Bus } from '@whoosh/bus';
+import { backbeat, readEvent, STREAMS } from '@whoosh/contracts';
+import { type Clock, LogThrottle, truncateUtf8 } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { type Operation, operationOf, OwnOperations } from './domain/own-operations.ts';
+
+export interface OwnClaimsOptions {
+  readonly bus: Pick<Bus, 'js'>;
+  /** WHOOSH as an agent. */
+  readonly self: Agent;
+  /** One replica at a time sends the claims. */
+  readonly hasLock: () => Promise<boolean>;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** After a restart, the events of this time tell what WHOOSH is doing. */
+const PAST_MS = 60 * 60_000;
+const BATCH_MAX = 200;
+/** NATS deletes an unused consumer after this time. */
+const INACTIVE_MS = 30_000;
+const LOG_INTERVAL_MS = 60_000;
+
+/**
+ * Sends the StatusClaims of WHOOSH itself: in each beat one per operation, or `idle`. All replicas follow the events, so another one can
+ * continue at any time.
+ */
+export class OwnClaims {
+  readonly #options: OwnClaimsOptions;
+  readonly #operations = new OwnOperations();
+  readonly #throttle = new LogThrottle<'failed'>(LOG_INTERVAL_MS);
+  readonly #startedAt: number;
+  #sequence = 0;
+
+  constructor(options: OwnClaimsOptions) {
+    this.#options = options;
+    this.#startedAt = options.clock.now();
+  }
+
+  /** Follows the events and the beat until `signal` aborts. After an error, the caller starts it again. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { self } = this.#options;
+    const leave = [
+      self.onDownbeat(() => this.#operations.onDownbeat()),
+      self.onBeat(async ({ replayed }) => {
+        if (replayed !== true) await this.#report();
+      }),
+    ];
+    try {
+      await this.#followEvents(signal);
+    } finally {
+      for (const unsubscribe of leave) unsubscribe();
+    }
+  }
+
+  async #followEvents(signal: AbortSignal): Promise<void> {
+    const from =
+      this.#sequence > 0
+        ? { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq: this.#sequence + 1 }
+        : {
+            deliver_policy: DeliverPolicy.StartTime,
+            opt_start_time: new Date(this.#startedAt - PAST_MS).toISOString(),
+          };
+    const consumer = await this.#options.bus.js.consumers.get(STREAMS.WHOOSH_EVENTS.name, {
+      filter_subjects: 'whoosh.v1.event.>',
+      inactive_threshold: INACTIVE_MS,
+      ...from,
+    });
+    const messages = await consumer.consume({ max_messages: BATCH_MAX });
+    const stop = () => void messages.close();
+    signal.addEventListener('abort', stop, { once: true });
+    if (signal.aborted) stop();
+    try {
+      for await (const message of messages) {
+        this.#sequence = message.seq;
+        const read = readEvent(message.data);
+        const operation = read.kind === 'event' ? operationOf(read.event) : undefined;
+        if (operation)
+          this.#operations.apply(operation, { isPast: message.time.getTime() < this.#startedAt });
+      }
+    } finally {
+      signal.removeEventListener('abort', stop);
+    }
+    if (!signal.aborted) throw new Error('the consumer of WHOOSH_EVENTS ended');
+  }
+
+  async #report(): Promise<void> {
+    const { self, hasLock, log } = this.#options;
+    const operations = this.#operations.next();
+    if (!(await hasLock())) return;
+    const claims = operations.length === 0 ? [{ state: 'idle' } as const] : operations.map(claimOf);
+    const results = await Promise.allSettled(claims.map((claim) => self.emitStatusClaim(claim)));
+    const failed = results.find((result) => result.status === 'rejected');
+    const suppressed = failed && this.#throttle.pass('failed', performance.now());
+    if (failed !== undefined && suppressed !== undefined) {
+      log.warn({ err: failed.reason as unknown, suppressed }, 'own StatusClaims not stored');
+    }
+  }
+}
+
+function claimOf({ id, state, phase, notes }: Operation) {
+  return { task_id: id, state, notes: shortened(notes), metadata: { phase } };
+}
+
+/** The text of an issue can be in it, with any characters. */
+function shortened(notes: string): string {
+  return truncateUtf8(notes.replaceAll(/\p{Cc}+/gu, ' '), backbeat.NOTES_CHARACTERS_MAX).text;
+}

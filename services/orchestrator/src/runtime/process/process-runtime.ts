@@ -1,0 +1,249 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { EventEmitter, once } from 'node:events';
+import { mkdir, open } from 'node:fs/promises';
+import { setTimeout as wait } from 'node:timers/promises';
+import { randomBytes } from 'node:crypto';
+import { killProcessesWith, processesWith } from '@whoosh/lifecycle';
+import { type Log } from '@whoosh/telemetry';
+import { type Observed } from '../../deployments/domain/plan.ts';
+import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
+import { type AgentFile, AgentFiles, type LogLimits, nameOf, refOf } from './agent-files.ts';
+import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
+import { probeAgent, requestStop } from './probe-agent.ts';
+
+export interface ProcessRuntimeOptions {
+  readonly stateDirectory: string;
+  /** The files that agents run. Members of councils with a coding agent run that of teams, and so do pools. */
+  readonly programs: Readonly<Record<'council' | 'team', string>>;
+  /** Holds the checkouts of teams. Their agents start here. */
+  readonly workDirectory: string;
+  /** Variables of all agents. */
+  readonly environment: Readonly<Record<string, string>>;
+  readonly logs: LogLimits;
+  readonly log: Log;
+}
+
+const NONCE = 'WHOOSH_AGENT_NONCE';
+const NONCE_BYTES = 16;
+/** Until a process has added its address to its lease. On a busy machine this takes seconds. */
+const START_WITHIN_MS = 30_000;
+/** A process that an orchestrator has started just before its own end is visible within this time. */
+const VISIBLE_WITHIN_MS = 2_000;
+/** An agent whose port does not answer for this long has ended. Should it continue, it stops because its lease is gone. */
+const UNRESPONSIVE_MAX_MS = 30_000;
+/** An agent ends its programs within 3 s. */
+const STOP_WITHIN_MS = 6_000;
+const EXIT_REPORTED_MS = 500;
+const POLL_INTERVAL_MS = 50;
+const CLEAN_INTERVAL_MS = 60_000;
+
+/**
+ * Runs agents as processes of this machine. Each has its own process group and keeps running when the orchestrator stops. Its file is its
+ * lease: written before the process starts, completed by the process with its address. An agent stops when its lease is gone or has
+ * another nonce. So no process is ever killed by a pid that another program may have now.
+ */
+export class ProcessRuntime implements AgentRuntime {
+  readonly kind = 'process';
+  readonly startingPollMs = 150;
+  readonly #options: ProcessRuntimeOptions;
+  readonly #files: AgentFiles;
+  /** Agents that this process started: Node reports their end. */
+  readonly #children = new Map<string, ChildProcess>();
+  /** Agents whose lease is written and whose process does not run yet. */
+  readonly #starting = new Set<string>();
+  readonly #unresponsiveSince = new Map<string, number>();
+  readonly #changes = new EventEmitter();
+  #cleanedAtMs = performance.now();
+
+  private constructor(options: ProcessRuntimeOptions, files: AgentFiles) {
+    this.#options = options;
+    this.#files = files;
+  }
+
+  static async open(options: ProcessRuntimeOptions): Promise<ProcessRuntime> {
+    await mkdir(options.workDirectory, { recursive: true, mode: 0o700 });
+    return new ProcessRuntime(options, await AgentFiles.open(options.stateDirectory, options.logs));
+  }
+
+  unavailable(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  async deploy(spec: AgentSpec): Promise<void> {
+    const ref = refOf(spec);
+    this.#starting.add(ref);
+    try {
+      await this.#start(ref, spec);
+    } finally {
+      this.#starting.delete(ref);
+    }
+  }
+
+  async #start(ref: string, spec: AgentSpec): Promise<void> {
+    const isHost = spec.ownerKind !== 'council' || spec.environment['WHOOSH_AGENT_PROFILE'] !== undefined;
+    const nonce = randomBytes(NONCE_BYTES).toString('hex');
+    const { joinToken, key, run = null } = spec;
+    const file = { nonce, started_at: new Date().toISOString(), pid: null, admin_url: null, run };
+    await this.#files.write(ref, file, { joinToken, privateKey: key?.privateKey });
+    const log = await open(this.#files.logPathOf(ref), 'a', 0o600);
+    try {
+      const child = spawn(process.execPath, [this.#options.programs[isHost ? 'team' : 'council']], {
+        cwd: isHost ? this.#options.workDirectory : this.#files.directory,
+        detached: true,
+        env: {
+          ...this.#options.environment,
+          ...spec.environment,
+          ...(isHost && { WHOOSH_WORK_DIR: this.#options.workDirectory }),
+          ...(key && { BACKBEAT_SIGNING_KEY_FILE: this.#files.keyPathOf(ref) }),
+          ...(key && { BACKBEAT_SIGNING_KEY_NAME: key.name }),
+          WHOOSH_AGENT_TOKEN_FILE: this.#files.tokenPathOf(ref),
+          NATS_USER: spec.agentId,
+          NATS_PASSWORD_FILE: this.#files.tokenPathOf(ref),
+          WHOOSH_AGENT_RECORD: this.#files.pathOf(ref),
+          // The reason of a failure is read from the log, which must be JSON.
+          WHOOSH_LOGGING_ENVIRONMENT: 'production',
+          [NONCE]: nonce,
+        },
+        stdio: ['ignore', log.fd, log.fd],
+      });
+      await once(child, 'spawn');
+      child.unref();
+      this.#children.set(ref, child);
+      this.#changes.emit('change');
+      child.once('exit', () => this.#changes.emit('change'));
+    } catch (cause) {
+      await this.#files.remove(ref);
+      throw cause;
+    } finally {
+      await log.close();
+    }
+  }
+
+  async list(): Promise<Observed[]> {
+    if (performance.now() - this.#cleanedAtMs > CLEAN_INTERVAL_MS) {
+      this.#cleanedAtMs = performance.now();
+      await this.#files.clean();
+    }
+    const agents = await Promise.all((await this.#files.refs()).map((ref) => this.inspect(ref)));
+    return agents.filter((one) => one !== undefined);
+  }
+
+  async inspect(ref: string): Promise<Observed | undefined> {
+    const name = nameOf(ref);
+    const file = name && (await this.#files.read(ref));
+    if (name === undefined || file === undefined) return undefined;
+    if (file !== 'invalid' && (await this.#hasNoProcess(ref, file))) {
+      await this.#files.remove(ref);
+      return undefined;
+    }
+    const found = file === 'invalid' ? ended('its lease cannot be read') : await this.#probe(ref, file);
+    if (found.state !== 'ended') return { ref, ...name, state: found.state };
+    const why = reasonInLog(await this.logs(ref, REASON_LINES));
+    return {
+      ref,
+      ...name,
+      state: 'ended',
+      reason: why === undefined ? found.reason : `${found.reason}: ${why}`,
+    };
+  }
+
+  async remove(ref: string): Promise<void> {
+    const file = await this.#files.read(ref);
+    if (file !== undefined && file !== 'invalid') {
+      await this.#stop(ref, file);
+      // What the agent has started can continue in a process group of its own.
+      if (file.run !== null) await killProcessesWith('WHOOSH_RUN', file.run);
+    }
+    // A process that still runs stops when it finds no lease.
+    await this.#files.remove(ref);
+    this.#children.delete(ref);
+    this.#unresponsiveSince.delete(ref);
+  }
+
+  async logs(ref: string, linesMax: number): Promise<string[]> {
+    return nameOf(ref) === undefined ? [] : await this.#files.logTail(ref, linesMax);
+  }
+
+  async watch(onChange: () => void, signal: AbortSignal): Promise<void> {
+    this.#changes.on('change', onChange);
+    if (!signal.aborted) await once(signal, 'abort');
+    this.#changes.off('change', onChange);
+  }
+
+  /** The orchestrator was killed after it had written the lease, and before it had started the agent. So no agent has failed. */
+  async #hasNoProcess(ref: string, { admin_url: adminUrl, nonce, started_at: startedAt }: AgentFile) {
+    if (adminUrl !== null || this.#children.has(ref) || this.#starting.has(ref)) return false;
+    if (Date.now() - Date.parse(startedAt) < VISIBLE_WITHIN_MS) return false;
+    return (await processesWith(NONCE, nonce)).length === 0;
+  }
+
+  async #probe(ref: string, file: AgentFile): Promise<Found> {
+    const child = this.#children.get(ref);
+    if (child !== undefined && hasExited(child)) return ended(reasonOfExit(child));
+    if (file.admin_url === null) {
+      const isLate = Date.now() - Date.parse(file.started_at) > START_WITHIN_MS;
+      return isLate ? ended('it did not start') : { state: 'starting' };
+    }
+    const { result } = await probeAgent(file.admin_url, file.nonce);
+    if (result !== 'timeout') this.#unresponsiveSince.delete(ref);
+    if (result === 'agent') return { state: 'running' };
+    if (result === 'gone') {
+      // Node reports the end of a process a moment after its port has closed, and then with the reason.
+      if (child !== undefined) await isTrueWithin(() => Promise.resolve(hasExited(child)), EXIT_REPORTED_MS);
+      return ended(child !== undefined && hasExited(child) ? reasonOfExit(child) : 'its port is closed');
+    }
+    const since = this.#unresponsiveSince.get(ref) ?? performance.now();
+    this.#unresponsiveSince.set(ref, since);
+    return performance.now() - since > UNRESPONSIVE_MAX_MS
+      ? ended('its port does not answer')
+      : { state: 'running' };
+  }
+
+  /** Asks the agent to stop and waits. Then kills it. */
+  async #stop(ref: string, { admin_url: adminUrl, nonce }: AgentFile): Promise<void> {
+    const child = this.#children.get(ref);
+    // Only the agent has the nonce in its environment. Its pid alone could belong to another program now.
+    const isGone = async () =>
+      child === undefined ? (await processesWith(NONCE, nonce)).length === 0 : hasExited(child);
+    // Not awaited: an agent that hangs does not answer, and its time runs already.
+    if (adminUrl !== null) void requestStop(adminUrl, nonce);
+    else child?.kill('SIGTERM');
+    if (await isTrueWithin(isGone, STOP_WITHIN_MS)) return;
+    this.#options.log.warn({ ref }, 'agent did not stop in time, killing it');
+    for (const pid of await processesWith(NONCE, nonce)) killGroup(pid);
+    await killProcessesWith(NONCE, nonce);
+  }
+}
+
+type Found =
+  { readonly state: 'starting' | 'running' } | { readonly state: 'ended'; readonly reason: string };
+
+function ended(reason: string): Found {
+  return { state: 'ended', reason };
+}
+
+function reasonOfExit({ signalCode, exitCode }: ChildProcess): string {
+  return signalCode === null ? `it exited with ${exitCode}` : `it was stopped by ${signalCode}`;
+}
+
+function hasExited(child: ChildProcess): boolean {
+  return child.exitCode !== null || child.signalCode !== null;
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, 'SIGKILL');
+  } catch (cause) {
+    // It has just ended, or it is in the group of another process.
+    if ((cause as NodeJS.ErrnoException).code !== 'ESRCH') throw cause;
+  }
+}
+
+async function isTrueWithin(condition: () => Promise<boolean>, ms: number): Promise<boolean> {
+  const until = performance.now() + ms;
+  while (performance.now() < until) {
+    if (await condition()) return true;
+    await wait(POLL_INTERVAL_MS);
+  }
+  return false;
+}

@@ -1,0 +1,111 @@
+/** Decides from the newest view of a council or team which agents it needs. Pure: the same view gives the same seats. */
+import { type councils, type teams } from '@whoosh/contracts';
+import { PROFILE_PREFIX } from '../../agents/domain/agent.ts';
+
+/**
+ * The ids of all agents that the orchestrator starts begin with this, and no others. So one line in the list of trusted keys covers
+ * them.
+ */
+export const DEPLOYED_AGENT_PREFIX = 'whoosh-';
+
+export interface Owner {
+  readonly kind: 'council' | 'team';
+  readonly id: string;
+  readonly taskId: string;
+  readonly project: string | null;
+  readonly status: string;
+  /** Why it ended. */
+  readonly reason: string | null;
+  readonly revision: number;
+  /** Of the task. */
+  readonly attempt: number;
+}
+
+export interface Seat {
+  readonly role: string;
+  readonly slot: number;
+  /** The id with which the agent of this seat registers. It is the same for every attempt. */
+  readonly agentId: string;
+  /** The profile that the deployed agent uses. Null for a council: its role decides when the agent starts. */
+  readonly profileAgentId: string | null;
+}
+
+export function councilOwner(view: councils.CouncilView): Owner {
+  return {
+    kind: 'council',
+    id: view.id,
+    taskId: view.task_id,
+    project: view.project_name,
+    status: view.status,
+    reason: view.reason,
+    revision: view.revision,
+    attempt: view.attempt,
+  };
+}
+
+export function teamOwner(view: teams.TeamView): Owner {
+  return {
+    kind: 'team',
+    id: view.id,
+    taskId: view.task_id,
+    project: view.project_name,
+    status: view.status,
+    reason: view.reason,
+    revision: view.revision,
+    attempt: view.attempt,
+  };
+}
+
+/** One agent per seat while the council forms or works. A seat that another agent has claimed needs none of ours. */
+export function councilSeats(view: councils.CouncilView): Seat[] {
+  if (view.status !== 'forming' && view.status !== 'active') return [];
+  return [...view.core_agents, ...view.optional_agents]
+    .filter(({ status }) => status === 'open' || status === 'claimed')
+    .map((seat) => ({ seat, agentId: agentIdOf(seat.role, 0, view.id) }))
+    .filter(({ seat, agentId }) => seat.agent_id === null || seat.agent_id === agentId)
+    .map(({ seat, agentId }) => ({ role: seat.role, slot: 0, agentId, profileAgentId: null }));
+}
+
+const TEAM_WANTS_AGENTS = new Set<teams.TeamView['status']>(['composed', 'deployed', 'working']);
+
+/**
+ * One agent for the current round, unless a running agent works in it. Its slot is the number of the round, because an agent that was
+ * removed never returns.
+ */
+export function teamSeats(view: teams.TeamView): Seat[] {
+  const current = currentRound(view);
+  if (current === undefined || isRunningAgent(current.holder)) return [];
+  const { role, number: slot, holder: profileAgentId } = current;
+  return [{ role, slot, agentId: agentIdOf(role, slot, view.id), profileAgentId }];
+}
+
+/** The seat of the current round, when the team has chosen a running agent for it. */
+export interface RunningAgentSeat {
+  readonly role: string;
+  readonly round: number;
+  readonly agentId: string;
+}
+
+export function runningAgentSeat(view: teams.TeamView): RunningAgentSeat | undefined {
+  const current = currentRound(view);
+  if (current === undefined || !isRunningAgent(current.holder)) return undefined;
+  return { role: current.role, round: current.number, agentId: current.holder };
+}
+
+function currentRound({ status, round, members }: teams.TeamView) {
+  if (!TEAM_WANTS_AGENTS.has(status) || round == null) return undefined;
+  const holder = members.find((member) => member.role === round.role)?.agent_id ?? null;
+  return { ...round, holder };
+}
+
+/** The other holders of seats are profiles, with which an agent is started. */
+function isRunningAgent(holder: string | null): holder is string {
+  return holder !== null && !holder.startsWith(PROFILE_PREFIX);
+}
+
+/** Uses the end of the owner's id, which is random. Its beginning is a time and can be the same for two owners. */
+export function agentIdOf(role: string, slot: number, ownerId: string): string {
+  const tail = ownerId.replaceAll('-', '').slice(-12);
+  const seat = slot === 0 ? role : `${role}-${slot}`;
+  return `${DEPLOYED_AGENT_PREFIX}${seat}-${tail}`;
+}
