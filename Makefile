@@ -8,7 +8,7 @@ DEVKIT := $(NODE) packages/devkit/src
 MIGRATE := $(DEVKIT)/migrate.ts
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo status logs reset test test-agents check dev ci build production pack page gen migrate migrate-down \
+.PHONY: help run-dev demo status logs reset test test-unit test-agents check dev ci build production pack page gen migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -31,10 +31,13 @@ reset: ## Forget the data of the dev run
 
 test: export AGENTS ?= pi
 test: ## Types, lint, format, layers; unit, tidy, integration and end-to-end tests; one real coding agent
-	$(DEVKIT)/check.ts unit tidy integration agents e2e
+	$(DEVKIT)/check.ts checks unit tidy integration agents e2e
+
+test-unit: ## The unit tests alone, without any server
+	$(DEVKIT)/check.ts unit
 
 test-agents: ## All real coding agents with a scripted model, without a key (AGENTS=pi,qwen for some)
-	$(WITH) vitest run --project agents
+	$(DEVKIT)/check.ts agents
 
 test-swarm: ## The main workflow and updates on a real Docker Swarm, with agents as containers (TESTS=main-workflow)
 	$(NODE) test/swarm/run.ts
@@ -52,7 +55,7 @@ test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, da
 	$(NODE) test/observability/run.ts
 
 check: ## Types, lint, format, layers
-	$(DEVKIT)/check.ts
+	$(DEVKIT)/check.ts checks
 
 dev: ## Format, check, test, build
 	$(WITH) prettier --write --log-level warn .

@@ -3,12 +3,11 @@
  * dashboards. A real OpenTelemetry Collector receives the trace of a task. Without Prometheus, or without Go to build the collector, the
  * exit code is 69.
  */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { repositoryRoot } from '@whoosh/devkit';
+import { spawnSync } from 'node:child_process';
+import { reportResults, runTests } from '@whoosh/devkit';
 import { buildCollector, canBuildCollector } from './collector-program.ts';
 
-/** Tells the continuous integration that nothing was tested. */
+/** Tells a script that nothing was tested. */
 const PROGRAM_MISSING = 69;
 
 const missing = ['prometheus', 'promtool'].filter(
@@ -28,10 +27,4 @@ for (const reason of reasons) console.error(`NOT TESTED: alerts, dashboards and 
 if (reasons.length > 0) process.exit(PROGRAM_MISSING);
 
 await buildCollector();
-const vitest = spawn('vitest', ['run', '--project', 'observability'], {
-  cwd: repositoryRoot,
-  stdio: 'inherit',
-});
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => vitest.kill(signal));
-const [code] = (await once(vitest, 'exit')) as [number | null];
-process.exit(code ?? 1);
+process.exit(reportResults([await runTests('observability')]));

@@ -5,12 +5,10 @@
  * - `TESTS=services/gateway` selects files.
  * - `PICTURES=docs/images` refreshes the pictures in the documentation.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { repositoryRoot } from '@whoosh/devkit';
+import { reportResults, runTests, selectedFiles } from '@whoosh/devkit';
 import { browserPath } from '@whoosh/testkit';
 
-/** Tells the continuous integration that nothing was tested. */
+/** Tells a script that nothing was tested. */
 const NO_BROWSER = 69;
 
 const browser = browserPath();
@@ -20,12 +18,6 @@ if (browser === undefined) {
   );
   process.exit(NO_BROWSER);
 }
-const files = (process.env['TESTS'] ?? '').split(' ').filter((file) => file !== '');
-const vitest = spawn('vitest', ['run', '--project', 'page', ...files], {
-  cwd: repositoryRoot,
-  stdio: 'inherit',
-  env: { ...process.env, CHROMIUM_BIN: browser },
-});
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => vitest.kill(signal));
-const [code] = (await once(vitest, 'exit')) as [number | null];
-process.exit(code ?? 1);
+process.exit(
+  reportResults([await runTests('page', { files: selectedFiles(), env: { CHROMIUM_BIN: browser } })]),
+);

@@ -1,7 +1,7 @@
 import { NoEngine } from './engine.ts';
 
 const INTERRUPTED = 130;
-/** Tells the continuous integration that nothing was tested. */
+/** Tells a script that nothing was tested. */
 const NO_ENGINE = 69;
 
 /** Runs `main`, which returns an exit code. Removes its resources at the end, and after Ctrl-C. Then ends this process. */

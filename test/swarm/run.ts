@@ -2,8 +2,6 @@
  * `make test-swarm`: deploys WHOOSH with `docker stack deploy` to a real Docker Swarm, runs the tests against it, and removes everything.
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import {
   buildImages,
   dockerCommand,
@@ -11,8 +9,10 @@ import {
   freePort,
   readImageOptions,
   removeStack,
-  repositoryRoot,
+  reportResults,
   rollOut,
+  runTests,
+  selectedFiles,
   sourceVersion,
   stackOptions,
 } from '@whoosh/devkit';
@@ -56,13 +56,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   }
   await rollOut({ ...options, variables, env: {}, docker, print });
 
-  const vitest = spawn('vitest', ['run', '--project', 'swarm', ...(process.env['TESTS'] ?? '').split(' ')], {
-    cwd: repositoryRoot,
-    stdio: 'inherit',
-    env: { ...process.env, ...variables },
-  });
-  const [code] = (await once(vitest, 'exit')) as [number | null];
-  return code ?? 1;
+  return reportResults([await runTests('swarm', { files: selectedFiles(), env: variables })]);
 }
 
 await runWithResources(main);

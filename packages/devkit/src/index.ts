@@ -40,3 +40,4 @@ export { connectAsSetup, type Installation } from './backup/installation.ts';
 export { localPostgresClient } from './backup/local-postgres-client.ts';
 export { newestMigration } from './backup/newest-migration.ts';
 export { openBackup, restoreBackup, type RestoreOptions } from './backup/restore-backup.ts';
+export { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';

@@ -1,6 +1,6 @@
 /**
  * Starts a server from each source that this machine can use, and applies the migrations. Downloading takes minutes, so the sources that
- * download run only with `TEST_DOWNLOADS=true`.
+ * download run only with `TEST_DOWNLOADS=true`, and in CI.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ import { temporaryDirectory } from './temporary-directory.ts';
 
 const INSTALL_TIMEOUT_MS = 600_000;
 const MIGRATE = join(repositoryRoot, 'packages', 'db', 'src', 'main.ts');
-const isDownloading = process.env['TEST_DOWNLOADS'] === 'true';
+const isDownloading = process.env['TEST_DOWNLOADS'] === 'true' || process.env['CI'] === 'true';
 const [micromamba] = await findExecutables('micromamba', pathFolders(process.env['PATH']));
 
 afterEach(() => void vi.unstubAllEnvs());

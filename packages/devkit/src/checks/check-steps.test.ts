@@ -1,13 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkSteps, countsOf, summaryOf, totalOf } from './check-steps.ts';
-
-test('fails when no test ran or no result was written', () => {
-  expect(countsOf(undefined)).toEqual({ passed: false, note: 'no result was written' });
-  const none = JSON.stringify({ numPassedTests: 0, numFailedTests: 0, numPendingTests: 0 });
-  expect(countsOf(none)).toEqual({ passed: false, note: 'no test ran' });
-  const some = JSON.stringify({ numPassedTests: 3, numFailedTests: 1, numPendingTests: 2 });
-  expect(countsOf(some)).toEqual({ passed: false, note: '3 passed, 1 failed, 2 skipped' });
-});
+import { checkSteps, summaryOf, totalOf } from './check-steps.ts';
 
 test('the layers step fails when it checked no files', () => {
   const layers = checkSteps.find(({ name }) => name === 'layers');
@@ -31,4 +23,9 @@ test('adds up the tests of all steps', () => {
   expect(
     totalOf([step, { ...step, note: '12 passed' }, { ...step, note: '3 passed, 2 failed, 1 skipped' }]),
   ).toBe('15 passed, 2 failed');
+});
+
+test('the summary names each flaky file', () => {
+  const step = { name: 'e2e', passed: true, seconds: 1, note: '', flaky: ['test/a.test.ts'] };
+  expect(summaryOf([step])).toContain('FLAKY   test/a.test.ts failed, and passed when it was repeated');
 });

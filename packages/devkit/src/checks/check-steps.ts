@@ -25,17 +25,14 @@ export const checkSteps: readonly CheckStep[] = [
   { name: 'layers', command: ['turbo', 'boundaries'], proof: /Checked [1-9]\d* files/ },
 ];
 
-export function testStep(project: string, resultFile: string): CheckStep {
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${resultFile}`];
-  return { name: project, command: ['vitest', 'run', '--project', project, ...reporters] };
-}
-
 export interface StepResult {
   readonly name: string;
   readonly passed: boolean;
   readonly seconds: number;
   /** The number of tests, or the reason for the failure. */
   readonly note: string;
+  /** Test files that failed, and passed when they were repeated. */
+  readonly flaky?: readonly string[];
 }
 
 /** The closing summary: one line per step, and the verdict as the last. */
@@ -46,7 +43,10 @@ export function summaryOf(results: readonly StepResult[]): string {
   );
   const failed = results.filter(({ passed }) => !passed).map(({ name }) => name);
   const verdict = failed.length === 0 ? 'All passed.' : `Failed: ${failed.join(', ')}.`;
-  return ['', 'Summary', ...lines.map((line) => line.trimEnd()), verdict].join('\n');
+  const flaky = results
+    .flatMap((result) => result.flaky ?? [])
+    .map((file) => `  FLAKY   ${file} failed, and passed when it was repeated. Find the cause.`);
+  return ['', 'Summary', ...lines.map((line) => line.trimEnd()), ...flaky, verdict].join('\n');
 }
 
 /** The tests of all steps together, in the plain form that continuous integrations read; undefined where none ran. */
@@ -55,20 +55,4 @@ export function totalOf(results: readonly StepResult[]): string | undefined {
     results.reduce((total, { note }) => total + Number(new RegExp(`(\\d+) ${word}`).exec(note)?.[1] ?? 0), 0);
   const [passed, failed] = [sum('passed'), sum('failed')];
   return passed + failed === 0 ? undefined : `${passed} passed, ${failed} failed`;
-}
-
-/** How many tests vitest ran, from its JSON report; none at all is a failure. */
-export function countsOf(report: string | undefined): { readonly passed: boolean; readonly note: string } {
-  if (report === undefined) return { passed: false, note: 'no result was written' };
-  const {
-    numPassedTests: passed,
-    numFailedTests: failed,
-    numPendingTests: skipped,
-  } = JSON.parse(report) as Record<'numPassedTests' | 'numFailedTests' | 'numPendingTests', number>;
-  const parts = [
-    `${passed} passed`,
-    ...(failed > 0 ? [`${failed} failed`] : []),
-    ...(skipped > 0 ? [`${skipped} skipped`] : []),
-  ];
-  return { passed: passed > 0 && failed === 0, note: passed === 0 ? 'no test ran' : parts.join(', ') };
 }

@@ -1,0 +1,68 @@
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type StepResult, summaryOf, totalOf } from './check-steps.ts';
+import { runStep, type StepOptions } from './run-step.ts';
+import { filesToRepeat, judgeReport, mergeReports, type TestReport } from './test-report.ts';
+
+const REPORTER = join(import.meta.dirname, 'vitest-reporter.ts');
+
+export interface TestOptions extends StepOptions {
+  /** Parts of file names. By default, all files of the project run. */
+  readonly files?: readonly string[];
+  /** Another configuration than that of the repository. */
+  readonly config?: string;
+}
+
+/** Runs a project of vitest. A failed file is repeated once, alone. If it passes then, it is reported as flaky. */
+export async function runTests(project: string, options: TestOptions = {}): Promise<StepResult> {
+  const first = await runVitest(project, options, options.files ?? []);
+  let { step, report } = first;
+  const repeated = report === undefined || options.signal?.aborted ? [] : filesToRepeat(report);
+  if (report !== undefined && repeated.length > 0) {
+    console.log(`\nThese files failed and run once more: ${repeated.join(', ')}`);
+    const second = await runVitest(project, options, ['--maxWorkers=1', ...repeated]);
+    step = { ...second.step, seconds: step.seconds + second.step.seconds };
+    if (second.report !== undefined) report = mergeReports(report, second.report);
+  }
+  const { passed, note } = judgeReport(report, { ...process.env, ...options.env }['CI'] === 'true');
+  const flaky = repeated.filter(
+    (file) => report?.files.find(({ path }) => path === file)?.hasFailed === false,
+  );
+  return {
+    ...step,
+    passed: step.passed && passed,
+    note: passed && !step.passed ? `${note}, but vitest ${step.note}` : note,
+    flaky,
+  };
+}
+
+/** Prints the summary, and returns the exit code. */
+export function reportResults(results: readonly StepResult[]): number {
+  console.log(summaryOf(results));
+  const total = totalOf(results);
+  if (total !== undefined) console.log(total);
+  return results.every(({ passed }) => passed) ? 0 : 1;
+}
+
+/** The files that `TESTS` selects. */
+export function selectedFiles(): string[] {
+  return (process.env['TESTS'] ?? '').split(' ').filter((file) => file !== '');
+}
+
+async function runVitest(
+  project: string,
+  options: TestOptions,
+  args: readonly string[],
+): Promise<{ readonly step: StepResult; readonly report: TestReport | undefined }> {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'whoosh-report-'));
+  const file = join(folder.path, 'report.json');
+  const flags = ['--reporter=default', `--reporter=${REPORTER}`];
+  if (options.config !== undefined) flags.push(`--config=${options.config}`);
+  const step = await runStep(
+    { name: project, command: ['vitest', 'run', '--project', project, ...flags, ...args] },
+    { ...options, env: { ...options.env, TEST_REPORT_FILE: file } },
+  );
+  const text = await readFile(file, 'utf8').catch(() => undefined);
+  return { step, report: text === undefined ? undefined : (JSON.parse(text) as TestReport) };
+}
