@@ -78,7 +78,7 @@ export interface MonitorSettings {
   readonly fullRescan: boolean;
   readonly commenting: boolean;
   /** Who may start agents with a label, besides the rule that this needs write access. */
-  readonly orders: { readonly programs: readonly string[]; readonly acceptOwnUser: boolean };
+  readonly triggers: { readonly bots: readonly string[]; readonly acceptOwnUser: boolean };
   /** Whether the steps of a merged plan become issues. */
   readonly createsIssues: boolean;
   /** The address of WHOOSH's page for people, for links in comments. */
@@ -109,8 +109,8 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     eagerFilter: env.WHOOSH_GITEA_EAGER_FILTER,
     fullRescan: env.WHOOSH_GITEA_FULL_RESCAN,
     commenting: env.WHOOSH_GITEA_COMMENTS,
-    orders: {
-      programs: env.WHOOSH_GITEA_PROGRAMS,
+    triggers: {
+      bots: env.WHOOSH_GITEA_PROGRAMS,
       acceptOwnUser: env.WHOOSH_GITEA_ACCEPT_OWN_LABELS,
     },
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,

@@ -137,9 +137,10 @@ function unchanged<S>(state: S | undefined): StepResult<S> {
   return { state, transitions: [] };
 }
 
-/** The body is a column of the task; the history keeps its digest. */
+/** The body is a column of the task; the history keeps its digest. Stored entries call the trigger `order`. */
 function withoutBody(input: TaskInput): unknown {
   if (input.type !== 'seen') return input;
   const { body: _body, ...content } = input.content;
-  return { ...input, content };
+  const { trigger, ...rest } = input;
+  return { ...rest, content, order: trigger };
 }

@@ -62,7 +62,7 @@ export class MonitorMetrics {
     });
     this.comments = new Counter({
       name: 'whoosh_monitor_comments_total',
-      help: 'Milestone comments on issues, by result.',
+      help: 'Status comments on issues, by result.',
       labelNames: ['result'],
       registers,
     });

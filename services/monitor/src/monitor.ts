@@ -13,12 +13,12 @@ import { type MonitorSettings } from './config.ts';
 import { monitorHealth } from './health.ts';
 import { repositoryType, taskType } from './entities.ts';
 import { issueOfDelivery, onDelivery } from './intake/webhook-consumer.ts';
-import { onMilestone } from './tasks/progress-consumer.ts';
+import { onProgress } from './tasks/progress-consumer.ts';
 import { type Repository } from './repositories/domain/repository.ts';
 import { IssueProblems } from './intake/issue-problems.ts';
 import { IssueRecorder } from './intake/issue-recorder.ts';
 import { openGiteaClients } from './connection/open-clients.ts';
-import { OrderChecker } from './intake/triggers/order-checker.ts';
+import { TriggerChecker } from './intake/triggers/trigger-checker.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
 import { addRepository } from './repositories/calls/add-repository.ts';
 import { createRequestedIssue } from './intake/requested-issues/create-issue-call.ts';
@@ -38,28 +38,28 @@ import { repositoryLogs } from './repositories/calls/repository-logs.ts';
 import { submitResult, submitReview } from './tasks/calls/submit-work.ts';
 import { syncRepository } from './repositories/calls/sync-repository.ts';
 import { updateRepository } from './repositories/calls/update-repository.ts';
-import { compareAttempts } from './pull-requests/compare-attempts.ts';
-import { compareKickoffs } from './kickoffs/compare-kickoffs.ts';
+import { reconcileAttempts } from './pull-requests/reconcile-attempts.ts';
+import { reconcileKickoffs } from './kickoffs/reconcile-kickoffs.ts';
 import { continueRequestedIssues } from './intake/requested-issues/continue-requested-issues.ts';
 import { Poller } from './intake/poller.ts';
 import { postComments } from './comments/post-comments.ts';
 import { prepareRepository } from './repositories/prepare-repository.ts';
 import { repeat } from './shared/repeat.ts';
 import { RepositoryChecker } from './repositories/repository-checker.ts';
-import { retryOrderChecks } from './intake/triggers/retry-order-checks.ts';
+import { retryTriggerChecks } from './intake/triggers/retry-trigger-checks.ts';
 import { endTasks } from './intake/scan-repository.ts';
 import { Scanner } from './intake/scanner.ts';
 import { SyncLog } from './repositories/sync-log.ts';
 import { trimSyncLogs } from './repositories/trim-sync-logs.ts';
 import { MonitorMetrics } from './metrics.ts';
 import { ChangeHints } from './pull-requests/change-hints.ts';
-import { readPullRequest } from './pull-requests/compare-attempt.ts';
+import { readPullRequest } from './pull-requests/reconcile-attempt.ts';
 import { FeedbackReader } from './pull-requests/read-feedback.ts';
 import { CommentStore } from './comments/store.ts';
 import { findEntities } from './shared/find-entities.ts';
 import { IssueTextStore } from './intake/triggers/issue-text-store.ts';
 import { KickoffStore } from './kickoffs/store.ts';
-import { OrderCheckStore } from './intake/triggers/order-check-store.ts';
+import { TriggerCheckStore } from './intake/triggers/trigger-check-store.ts';
 import { RepositoryStore } from './repositories/store.ts';
 import { RequestedIssueStore } from './intake/requested-issues/store.ts';
 import { SyncLogStore } from './repositories/sync-log-store.ts';
@@ -127,7 +127,7 @@ export function assemble(
     repositories: new RepositoryStore(),
     logs: new SyncLogStore(),
     comments: new CommentStore(),
-    orderChecks: new OrderCheckStore(),
+    triggerChecks: new TriggerCheckStore(),
     issueTexts: new IssueTextStore(),
     kickoffs: new KickoffStore(),
     requestedIssues: new RequestedIssueStore(),
@@ -147,15 +147,15 @@ export function assemble(
   const types = { taskType: taskType(stores.tasks), repositoryType: repositoryType(stores.repositories) };
   const onCount = (issues: number): void => metrics.skippedIssues.set(issues);
   const problems = new IssueProblems({ writer, type: types.repositoryType, clock, onCount });
-  const access = new WriteAccess({ gitea, clock, ...settings.orders });
-  const orderChecker = new OrderChecker({ db, gitea, access, clock, ...stores });
+  const access = new WriteAccess({ gitea, clock, ...settings.triggers });
+  const triggerChecker = new TriggerChecker({ db, gitea, access, clock, ...stores });
   const commentSignal = new WakeSignal();
   const postNow = (): void => commentSignal.wake();
-  const compareSignal = new WakeSignal();
-  const compareNow = (): void => compareSignal.wake();
+  const reconcileSignal = new WakeSignal();
+  const reconcileNow = (): void => reconcileSignal.wake();
   const kickoffSignal = new WakeSignal();
-  const compareKickoffsNow = (): void => kickoffSignal.wake();
-  const commenting = { orderChecker, installation, commenting: settings.commenting, postNow };
+  const reconcileKickoffsNow = (): void => kickoffSignal.wake();
+  const commenting = { triggerChecker, installation, commenting: settings.commenting, postNow };
   const shared = { db, gitea, writer, ...types, ...stores, ...commenting, problems, clock, newId, metrics };
   const running = {
     ...shared,
@@ -168,14 +168,14 @@ export function assemble(
     relay,
     outbox,
     recorder: new IssueRecorder(running),
-    hints: new ChangeHints({ ...running, compareNow, compareKickoffsNow }),
+    hints: new ChangeHints({ ...running, reconcileNow, reconcileKickoffsNow }),
     syncLog: new SyncLog(running),
     scanSignal: new WakeSignal(),
     commentSignal,
-    compareSignal,
-    compareNow,
+    reconcileSignal,
+    reconcileNow,
     kickoffSignal,
-    compareKickoffsNow,
+    reconcileKickoffsNow,
     ...clients,
     access,
     feedbackReader: new FeedbackReader({ gitea, reviewer, access }),
@@ -221,7 +221,7 @@ async function startConsumers({ bus, settings }: MonitorOptions, parts: Parts, i
   await inbox.consume(CONSUMERS['monitor-inbox'], onDelivery(parts), { entityOf: issueOfDelivery });
   await inbox.consume(
     CONSUMERS['monitor-milestones'],
-    onMilestone({ ...parts, bus, publicUrl: settings.publicUrl }),
+    onProgress({ ...parts, bus, publicUrl: settings.publicUrl }),
   );
 }
 
@@ -257,15 +257,15 @@ function startJobs(
   });
   run('repository checks', Math.min(SCHEDULE_INTERVAL_MS, checkIntervalMs), () => checker.tick());
   run('sync log', TRIM_INTERVAL_MS, () => trimSyncLogs(db, logs, clock));
-  run('order checks', SCHEDULE_INTERVAL_MS, () => retryOrderChecks(parts));
-  run('ordered issues', SCHEDULE_INTERVAL_MS, () => continueRequestedIssues(parts));
+  run('trigger checks', SCHEDULE_INTERVAL_MS, () => retryTriggerChecks(parts));
+  run('requested issues', SCHEDULE_INTERVAL_MS, () => continueRequestedIssues(parts));
 
-  const comparing = { ...parts, bus, lock: lock('monitor-pull-requests') };
-  run('pull requests', SCHEDULE_INTERVAL_MS, () => compareAttempts(comparing), parts.compareSignal);
+  const reconciling = { ...parts, bus, lock: lock('monitor-pull-requests') };
+  run('pull requests', SCHEDULE_INTERVAL_MS, () => reconcileAttempts(reconciling), parts.reconcileSignal);
 
   const { createsIssues } = settings;
   const planning = { ...parts, bus, createsIssues, lock: lock('monitor-kickoffs') };
-  run('kickoffs', SCHEDULE_INTERVAL_MS, () => compareKickoffs(planning), parts.kickoffSignal);
+  run('kickoffs', SCHEDULE_INTERVAL_MS, () => reconcileKickoffs(planning), parts.kickoffSignal);
 
   if (settings.commenting) {
     const posting = { ...parts, lock: lock('monitor-comments') };

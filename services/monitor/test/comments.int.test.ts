@@ -4,7 +4,7 @@ import { repositories } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { until } from '@whoosh/testkit';
 import { CommentStore } from '../src/comments/store.ts';
-import { marker } from '../src/comments/domain/milestone.ts';
+import { marker } from '../src/comments/domain/status-comment.ts';
 import { INSTALLATION, openIntakeEnvironment, type IntakeEnvironment } from './running-monitor.ts';
 
 const REPO = 'acme/orders';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { continueRequestedIssues } from '../src/intake/requested-issues/continue-requested-issues.ts';
-import { retryOrderChecks } from '../src/intake/triggers/retry-order-checks.ts';
+import { retryTriggerChecks } from '../src/intake/triggers/retry-trigger-checks.ts';
 import { assemble } from '../src/monitor.ts';
 import { openIntakeEnvironment, openMonitorOptions } from './running-monitor.ts';
 
@@ -8,7 +8,7 @@ import { openIntakeEnvironment, openMonitorOptions } from './running-monitor.ts'
 const JOBS = [
   {
     name: 'the check of an order',
-    run: retryOrderChecks,
+    run: retryTriggerChecks,
     add: `insert into order_checks (repository_id, number, failures, retry_at, error)
       select id, n, 8, now() - interval '1 s', '' from repositories, generate_series(1, 3) n`,
     waiting: 'select failures from order_checks order by failures',

@@ -149,7 +149,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     commenting: addresses.commenting ?? true,
     createsIssues: true,
     publicUrl: addresses.publicUrl,
-    orders: { programs: ['renovate'], acceptOwnUser: false },
+    triggers: { bots: ['renovate'], acceptOwnUser: false },
     pollIntervalMs: addresses.pollIntervalMs ?? 100,
     sweepIntervalMs: addresses.sweepIntervalMs ?? 3_600_000,
     checkIntervalMs: addresses.checkIntervalMs ?? 3_600_000,

@@ -5,7 +5,7 @@ import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import { sql, type Kysely, type Transaction } from 'kysely';
 import { CommentStore } from '../src/comments/store.ts';
 import { KickoffStore } from '../src/kickoffs/store.ts';
-import { OrderCheckStore } from '../src/intake/triggers/order-check-store.ts';
+import { TriggerCheckStore } from '../src/intake/triggers/trigger-check-store.ts';
 import { RepositoryStore } from '../src/repositories/store.ts';
 import { RequestedIssueStore } from '../src/intake/requested-issues/store.ts';
 import { SyncLogStore } from '../src/repositories/sync-log-store.ts';
@@ -95,10 +95,10 @@ test('an attempt stays due when a result was stored while it was compared, altho
   const dueRows = async () => work.due(db, later, 5);
   const [due] = await dueRows();
   await work.dueNow(db, due!, due!.dueAt - 1);
-  await work.compared(db, due!, null);
+  await work.reconciled(db, due!, null);
   const [again] = await dueRows();
   expect(again).toBeDefined();
-  await work.compared(db, again!, null);
+  await work.reconciled(db, again!, null);
   expect(await dueRows()).toEqual([]);
 });
 
@@ -148,25 +148,25 @@ test('a scan wakes work that waits after a failure', async () => {
   const at = Date.now();
   const councilId = '018f0000-0000-7000-8000-0000000000c1';
   await kickoffs.add(db as Transaction<DB>, { councilId, ...key, branch: 'b', baseBranch: 'main', at });
-  await work.compareFailed(db, key, 'no', at + 5_000);
-  await kickoffs.compareFailed(db, councilId, 'no', at + 5_000);
+  await work.reconcileFailed(db, key, 'no', at + 5_000);
+  await kickoffs.reconcileFailed(db, councilId, 'no', at + 5_000);
   const due = async () => [(await work.due(db, at, 5)).length, (await kickoffs.due(db, at, 5)).length];
   expect(await due()).toEqual([0, 0]);
-  await work.compareWaiting(db, repositoryId, at);
-  await kickoffs.compareWaiting(db, repositoryId, at);
+  await work.reconcileWaiting(db, repositoryId, at);
+  await kickoffs.reconcileWaiting(db, repositoryId, at);
   expect(await due()).toEqual([1, 1]);
 });
 
 test('planned work does not wait an hour longer when the clock is set back by an hour', async () => {
   const { repositoryId, key } = await newAttempt();
   const [work, comments, kickoffs] = [new WorkStore(), new CommentStore(), new KickoffStore()];
-  const [checks, requests] = [new OrderCheckStore(), new RequestedIssueStore()];
+  const [checks, requests] = [new TriggerCheckStore(), new RequestedIssueStore()];
   const at = Date.now();
   await work.dueNow(db, key, at);
   const councilId = '018f0000-0000-7000-8000-0000000000c1';
   const trx = db as Transaction<DB>;
   await kickoffs.add(trx, { councilId, ...key, branch: 'b', baseBranch: 'main', at });
-  await comments.want(trx, { ...key, milestone: 'council', body: 'Hello', at });
+  await comments.want(trx, { ...key, topic: 'council', body: 'Hello', at });
   const [comment] = await comments.unposted(db, at, 5);
   await comments.failed(db, comment!, { reason: 'no', retryAt: at });
   await checks.add(db, repositoryId, [{ number: 100, error: 'no' }], at);

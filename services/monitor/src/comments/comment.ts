@@ -1,7 +1,7 @@
 import { type DB } from '@whoosh/db';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { type Comment, escape } from './domain/milestone.ts';
+import { type StatusComment, escape } from './domain/status-comment.ts';
 import { type PlacedComment } from './domain/work-comment.ts';
 import { GiteaError } from '../gitea/gitea-error.ts';
 import { type CommentStore } from './store.ts';
@@ -38,11 +38,11 @@ export async function commentOnFailure(
   deps: CommentDeps,
   due: AttemptKey & { readonly failures: number },
   error: unknown,
-  { milestone, body }: Comment,
+  { topic, body }: StatusComment,
 ): Promise<void> {
   if (due.failures + 1 !== FAILURES_UNTIL_COMMENT || !(error instanceof GiteaError)) return;
   await comment(deps, due, {
-    milestone,
+    topic,
     body: `${body}: ${escape(error.message)} WHOOSH tries again.`,
   });
 }

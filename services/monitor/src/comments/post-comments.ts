@@ -8,7 +8,7 @@ import { type DB, type AdvisoryLock } from '@whoosh/db';
 import { inTraceOf, storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { marker } from './domain/milestone.ts';
+import { marker } from './domain/status-comment.ts';
 import { RETRY_DELAY } from '../shared/domain/planned-time.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type MonitorMetrics } from '../metrics.ts';
@@ -51,8 +51,8 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
       failedTasks.add(comment.taskId);
       metrics.comments.inc({ result: 'refused' });
       const retryAt = clock.now() + backoffCeilingMs(RETRY_DELAY, comment.failures + 1);
-      const { taskId: task, milestone } = comment;
-      log.warn({ task, milestone, err: error }, 'comment not posted, trying again later');
+      const { taskId: task, topic } = comment;
+      log.warn({ task, topic, err: error }, 'comment not posted, trying again later');
       await comments.failed(db, comment, { reason: storedError(error), retryAt });
     }
   }
@@ -62,7 +62,7 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
 /** Returns the comment's id in Gitea. */
 async function post({ gitea, installation }: PostCommentsDeps, comment: UnpostedComment): Promise<number> {
   const { giteaId, number, giteaCommentId } = comment;
-  const mark = marker(installation, comment.attempt, comment.milestone);
+  const mark = marker(installation, comment.attempt, comment.topic);
   const body = `${comment.body}\n\n${mark}`;
   if (giteaCommentId !== null && (await gitea.editComment(giteaId, giteaCommentId, body)))
     return giteaCommentId;

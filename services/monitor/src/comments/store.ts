@@ -1,15 +1,15 @@
 import { sql, type Kysely, type Transaction } from 'kysely';
 import { type DB } from '@whoosh/db';
 import { sha256Hex, type Instant } from '@whoosh/stdx';
-import { comparisonWaitMs, isRowDue } from '../shared/due-rows.ts';
+import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
 
 /** They announce what agents do or did. When a task is cancelled, they are out of date. */
-const WORK_MILESTONES = '^(team|pull_request|pull_request_closed|round_[0-9]+|checks_[0-9]+)$';
+const WORK_TOPICS = '^(team|pull_request|pull_request_closed|round_[0-9]+|checks_[0-9]+)$';
 
 export interface UnpostedComment {
   readonly taskId: string;
   readonly attempt: number;
-  readonly milestone: string;
+  readonly topic: string;
   readonly body: string;
   readonly bodySha256: string;
   readonly giteaCommentId: number | null;
@@ -20,7 +20,7 @@ export interface UnpostedComment {
   readonly number: number;
 }
 
-/** The comments that the monitor wants on issues: one per task, attempt and milestone. The monitor is the only writer of `issue_comments`. */
+/** The comments that the monitor wants on issues: one per task, attempt and topic, which the column `milestone` holds. The monitor is the only writer of `issue_comments`. */
 export class CommentStore {
   /** Stores the text that the comment should have. Returns whether it changed. */
   async want(
@@ -28,7 +28,7 @@ export class CommentStore {
     comment: {
       readonly taskId: string;
       readonly attempt: number;
-      readonly milestone: string;
+      readonly topic: string;
       readonly body: string;
       readonly at: Instant;
       /** Gets the comment instead of the task's issue. */
@@ -42,7 +42,7 @@ export class CommentStore {
       .values({
         task_id: comment.taskId,
         attempt: comment.attempt,
-        milestone: comment.milestone,
+        milestone: comment.topic,
         body: comment.body,
         body_sha256: digest,
         pull_request: comment.pullRequest ?? null,
@@ -73,7 +73,7 @@ export class CommentStore {
     return rows.map((row) => ({
       taskId: row.task_id,
       attempt: row.attempt,
-      milestone: row.milestone,
+      topic: row.milestone,
       body: row.body,
       bodySha256: row.body_sha256,
       giteaCommentId: row.gitea_comment_id === null ? null : Number(row.gitea_comment_id),
@@ -105,11 +105,11 @@ export class CommentStore {
         .where((where) =>
           where.or([
             where('comment.retry_at', 'is', null),
-            isRowDue('comment.retry_at', now, comparisonWaitMs('comment.failures')),
+            isRowDue('comment.retry_at', now, reconcileWaitMs('comment.failures')),
           ]),
         )
         .where(
-          sql<boolean>`not (comment.milestone ~ ${WORK_MILESTONES} and (task.status = 'cancelled' or comment.attempt < task.attempt))`,
+          sql<boolean>`not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))`,
         )
         .where('task.number', 'is not', null)
         .where('task.removed_at', 'is', null)
@@ -158,6 +158,6 @@ export class CommentStore {
       .updateTable('issue_comments')
       .where('task_id', '=', comment.taskId)
       .where('attempt', '=', comment.attempt)
-      .where('milestone', '=', comment.milestone);
+      .where('milestone', '=', comment.topic);
   }
 }

@@ -1,6 +1,6 @@
 /** Reads who set and removed labels of an issue, and who reopened it. */
 import { type Instant } from '@whoosh/stdx';
-import { type TimelineEvent } from '../intake/triggers/domain/orders.ts';
+import { type TimelineEvent } from '../intake/triggers/domain/trigger.ts';
 import { type TimelineDocument, TimelineDocuments } from './documents.ts';
 import { GiteaError } from './gitea-error.ts';
 import { PAGE_ITEMS } from './paging.ts';

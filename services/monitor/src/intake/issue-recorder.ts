@@ -6,8 +6,8 @@ import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type DB } from '@whoosh/db';
 import { hasChorusLabel, type Content } from '../tasks/domain/content.ts';
-import { labelComment } from '../comments/domain/milestone.ts';
-import { isNewOrder, type Order } from './triggers/domain/orders.ts';
+import { labelComment } from '../comments/domain/status-comment.ts';
+import { isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
 import {
@@ -25,7 +25,7 @@ import { type GiteaClient } from '../gitea/client.ts';
 import { type IssueDocument } from '../gitea/documents.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
-import { type OrderChecker } from './triggers/order-checker.ts';
+import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
 export interface IssueRecorderDeps {
   readonly db: Kysely<DB>;
@@ -36,7 +36,7 @@ export interface IssueRecorderDeps {
   readonly tasks: TaskStore;
   readonly issueTexts: IssueTextStore;
   readonly problems: IssueProblems;
-  readonly orderChecker: OrderChecker;
+  readonly triggerChecker: TriggerChecker;
   /** A merge closes the issue, and the pull request tells whether there was one. */
   readonly readPullRequest: (giteaId: number, taskId: string) => Promise<void>;
   readonly comments: CommentStore;
@@ -55,8 +55,8 @@ export type IntakeSource = 'webhook' | 'poll' | 'initial_scan' | 'sweep' | 'manu
 
 interface StoreContext {
   readonly known: ReadonlyMap<string, KnownTask>;
-  readonly orders: ReadonlyMap<string, Order>;
-  /** Of a single issue whose task was read before the issue. */
+  readonly triggers: ReadonlyMap<string, Trigger>;
+  /** Set only when the task was read before its issue, which proves that the reading is the newer one. */
   readonly formerUpdatedAt?: Instant | null;
 }
 
@@ -92,14 +92,14 @@ export class IssueRecorder {
       db,
       contents.map(({ externalId }) => externalId),
     );
-    const { orders, problems } = await this.#deps.orderChecker.checkAll(repository, readings, known);
+    const { triggers, problems } = await this.#deps.triggerChecker.checkAll(repository, readings, known);
     // After the check, which compares with the text of the reading before.
     await issueTexts.save(db, repository.id, toReadTexts(issues), { isReadAgain: source === 'poll' });
     problems.push(...(await this.#readPullRequests(repository, contents, known)));
     const unchecked = new Set(problems.map(({ number }) => number));
     const news = contents
       .filter((content) => !unchecked.has(content.number ?? undefined))
-      .filter((content) => isNews(known.get(content.externalId), content, orders.get(content.externalId)))
+      .filter((content) => isNews(known.get(content.externalId), content, triggers.get(content.externalId)))
       // Ascending, so that two transactions lock tasks in the same order, and older issues become tasks first.
       .toSorted((a, b) => (a.number ?? 0) - (b.number ?? 0));
     const earlier = news.filter((content) => hasEarlierTimeThanKnown(known, content));
@@ -107,7 +107,7 @@ export class IssueRecorder {
     let changed = await this.#recordAgain(repository, earlier, source, problems);
     if (later.length === 0) return { changed, problems };
     try {
-      changed += await this.#store(repository, later, { known, orders }, source);
+      changed += await this.#store(repository, later, { known, triggers }, source);
       return { changed, problems };
     } catch (error) {
       if (isDependencyUnavailable(error)) throw error;
@@ -115,7 +115,7 @@ export class IssueRecorder {
     }
     for (const content of later) {
       try {
-        changed += await this.#store(repository, [content], { known, orders }, source);
+        changed += await this.#store(repository, [content], { known, triggers }, source);
       } catch (error) {
         if (isDependencyUnavailable(error)) throw error;
         const number = content.number ?? undefined;
@@ -210,17 +210,17 @@ export class IssueRecorder {
     source: IntakeSource,
     message: InboxMessage | undefined,
   ): Promise<number> {
-    const { db, issueTexts, orderChecker } = this.#deps;
+    const { db, issueTexts, triggerChecker } = this.#deps;
     const reading = toReading(issue, repository);
     const { content } = reading;
     const { externalId } = content;
     const task = known.get(externalId);
     if (isClosing(task, content)) await this.#deps.readPullRequest(repository.giteaId, task.id);
-    const order = await orderChecker.checkOne(repository, reading, task);
+    const trigger = await triggerChecker.checkOne(repository, reading, task);
     await issueTexts.save(db, repository.id, toReadTexts([issue]));
-    const orders = new Map(order === undefined ? [] : [[externalId, order]]);
+    const triggers = new Map(trigger === undefined ? [] : [[externalId, trigger]]);
     const formerUpdatedAt = task?.sourceUpdatedAt ?? null;
-    return this.#store(repository, [content], { known, orders, formerUpdatedAt }, source, message);
+    return this.#store(repository, [content], { known, triggers, formerUpdatedAt }, source, message);
   }
 
   /** Of issues that were closed since their last reading. One that cannot be read concerns only its issue. */
@@ -247,7 +247,7 @@ export class IssueRecorder {
   async #store(
     repository: Repository,
     contents: readonly Content[],
-    { known, orders, ...former }: StoreContext,
+    { known, triggers, ...former }: StoreContext,
     source: IntakeSource,
     message?: InboxMessage,
   ): Promise<number> {
@@ -260,7 +260,7 @@ export class IssueRecorder {
         const inputs = contents.map((content): SeenInput => ({
           type: 'seen',
           content,
-          order: orders.get(content.externalId),
+          trigger: triggers.get(content.externalId),
           ...former,
           newId: newId(),
           chorusLabelsOnly,
@@ -270,7 +270,7 @@ export class IssueRecorder {
         const isKnown = ({ content }: SeenInput): boolean => known.has(content.externalId);
         const recorded = await recordContents(unit, taskType, inputs, isKnown, message?.eventId);
         changed = recorded.length;
-        for (const each of recorded) await this.#comment(unit, each, orders.get(each.task.externalId), at);
+        for (const each of recorded) await this.#comment(unit, each, triggers.get(each.task.externalId), at);
         if (repository.syncStatus === 'active' || !contents.some(({ labels }) => hasChorusLabel(labels)))
           return;
         const input = { type: 'content_seen', chorusIssues: 1, issues: 1, complete: false, at } as const;
@@ -286,11 +286,11 @@ export class IssueRecorder {
   async #comment(
     unit: UnitOfWork,
     { before, task }: RecordedContent,
-    order: Order | undefined,
+    trigger: Trigger | undefined,
     at: Instant,
   ): Promise<void> {
     const { comments, commenting, postNow } = this.#deps;
-    const comment = commenting ? labelComment(before, task, order) : undefined;
+    const comment = commenting ? labelComment(before, task, trigger) : undefined;
     if (comment === undefined) return;
     await comments.want(unit.trx, { taskId: task.id, attempt: task.attempt, ...comment, at });
     unit.afterCommit(postNow);
@@ -307,9 +307,9 @@ function hasEarlierTimeThanKnown(known: ReadonlyMap<string, KnownTask>, content:
 }
 
 /** Whether a reading can change the task. */
-function isNews(known: KnownTask | undefined, content: Content, order: Order | undefined): boolean {
+function isNews(known: KnownTask | undefined, content: Content, trigger: Trigger | undefined): boolean {
   if (known === undefined || known.removedAt !== null) return true;
-  if (order !== undefined && (order.kind !== known.kind || isNewOrder(known, order))) return true;
+  if (trigger !== undefined && (trigger.kind !== known.kind || isNewTrigger(known, trigger))) return true;
   return known.contentRevision !== content.contentRevision || known.repository !== content.repository;
 }
 

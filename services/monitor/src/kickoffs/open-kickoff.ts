@@ -33,7 +33,7 @@ export async function openKickoff(deps: KickoffDeps, due: DueKickoff): Promise<P
     return await open(deps, due);
   } catch (error) {
     const body = '**No pull request for the plan yet**';
-    await commentOnFailure(deps, due, error, { milestone: 'kickoff', body });
+    await commentOnFailure(deps, due, error, { topic: 'kickoff', body });
     throw error;
   }
 }
@@ -45,7 +45,7 @@ async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullDocument | 
   const secrets = secretsIn(artifacts.map(({ content }) => content).join('\n'), deps.tokens());
   if (secrets.length > 0) {
     const body = `**No pull request for the plan**: its documents contain a secret (${secrets.join(', ')}). Revoke it.`;
-    await comment(deps, due, { milestone: 'kickoff', body });
+    await comment(deps, due, { topic: 'kickoff', body });
     return undefined;
   }
   const { files, planPath } = kickoffFiles(due, artifacts);

@@ -3,7 +3,7 @@ import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Transaction, type NotNull } from 'kysely';
 import { type StepProgress } from './domain/kickoff.ts';
 import { type PlanStep } from './domain/plan-steps.ts';
-import { comparisonWaitMs, isRowDue } from '../shared/due-rows.ts';
+import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -16,7 +16,7 @@ export interface NewKickoff {
   readonly at: Instant;
 }
 
-/** A kickoff that must be compared with Gitea. */
+/** A kickoff that must be reconciled with Gitea. */
 export interface DueKickoff {
   readonly councilId: string;
   readonly taskId: string;
@@ -46,7 +46,7 @@ type StepTime = 'ordered_at' | 'labelled_at' | 'closed_at';
 
 /** The pull requests of councils and the steps of their plans. The monitor is the only writer of `kickoffs` and `kickoff_steps`. */
 export class KickoffStore {
-  /** Also compares the earlier kickoffs of the task once more, so that their pull requests are closed. */
+  /** Also reconciles the earlier kickoffs of the task once more, so that their pull requests are closed. */
   async add(trx: Transaction<DB>, kickoff: NewKickoff): Promise<void> {
     const at = new Date(kickoff.at);
     await trx.updateTable('kickoffs').where('task_id', '=', kickoff.taskId).set({ due_at: at }).execute();
@@ -85,7 +85,7 @@ export class KickoffStore {
           )
           .as('is_newest'),
       )
-      .where(isRowDue('kickoff.due_at', now, comparisonWaitMs('kickoff.failures')))
+      .where(isRowDue('kickoff.due_at', now, reconcileWaitMs('kickoff.failures')))
       .where('repository.removed_at', 'is', null)
       .orderBy('kickoff.due_at')
       .limit(limit)
@@ -145,7 +145,7 @@ export class KickoffStore {
       title: row.title,
       body: row.body,
       issue: row.issue,
-      isOrdered: row.ordered_at !== null,
+      isStarted: row.ordered_at !== null,
       isLabelled: row.labelled_at !== null,
       isClosed: row.closed_at !== null,
     }));
@@ -167,7 +167,7 @@ export class KickoffStore {
   }
 
   /** The council and step whose issue this is. Undefined unless the monitor has decided to start it. */
-  async orderedStep(
+  async startedStep(
     db: Connection,
     repositoryId: string,
     issue: number,
@@ -214,10 +214,10 @@ export class KickoffStore {
   }
 
   /**
-   * Compares the kickoffs of a repository that wait after a failure, or until a person reopens their pull request. Returns how many. One
+   * Reconciles the kickoffs of a repository that wait after a failure, or until a person reopens their pull request. Returns how many. One
    * without a pull request had nothing to open, for example because its members were simulated.
    */
-  async compareWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
+  async reconcileWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
     const { numUpdatedRows } = await db
       .updateTable('kickoffs')
       .from('tasks')
@@ -238,8 +238,8 @@ export class KickoffStore {
     return Number(numUpdatedRows);
   }
 
-  /** Plans the next comparison; null waits for a hint. Keeps a time that was set since the kickoff was read. */
-  async compared(
+  /** Plans the next reconciliation; null waits for a hint. Keeps a time that was set since the kickoff was read. */
+  async reconciled(
     db: Connection,
     { councilId, dueAt }: Pick<DueKickoff, 'councilId' | 'dueAt'>,
     nextAt: Instant | null,
@@ -250,7 +250,7 @@ export class KickoffStore {
       .execute();
   }
 
-  async compareFailed(db: Connection, councilId: string, reason: string, retryAt: Instant): Promise<void> {
+  async reconcileFailed(db: Connection, councilId: string, reason: string, retryAt: Instant): Promise<void> {
     await this.#at(db, councilId)
       .set((set) => ({
         due_at: new Date(retryAt),

@@ -8,7 +8,7 @@ import { isAheadOfClock } from '../intake/domain/cursor.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { type IssueDocument } from '../gitea/documents.ts';
 import { type KickoffStore } from '../kickoffs/store.ts';
-import { type OrderCheckStore } from '../intake/triggers/order-check-store.ts';
+import { type TriggerCheckStore } from '../intake/triggers/trigger-check-store.ts';
 import { type WorkStore } from '../tasks/work-store.ts';
 
 /** Gitea's `updated_at` has whole seconds, so a later change in the same second looks the same. */
@@ -19,16 +19,16 @@ export interface ChangeHintsDeps {
   readonly db: Kysely<DB>;
   readonly work: WorkStore;
   readonly kickoffs: KickoffStore;
-  readonly orderChecks: OrderCheckStore;
+  readonly triggerChecks: TriggerCheckStore;
   readonly clock: Clock;
-  /** Starts the comparison of pull requests at once. */
-  readonly compareNow: () => void;
+  /** Starts the reconciliation of pull requests at once. */
+  readonly reconcileNow: () => void;
   /** The same for the pull requests of councils and the steps of their plans. */
-  readonly compareKickoffsNow: () => void;
+  readonly reconcileKickoffsNow: () => void;
 }
 
 /**
- * Tells which attempts to compare with their pull requests, because a webhook or the poll has seen a change. The poll reads each change
+ * Tells which attempts to reconcile with their pull requests, because a webhook or the poll has seen a change. The poll reads each change
  * several times, and only the first readings count.
  */
 export class ChangeHints {
@@ -44,7 +44,7 @@ export class ChangeHints {
     changes: readonly IssueDocument[],
     serverTime: Instant | undefined,
   ): Promise<void> {
-    const { db, orderChecks, clock } = this.#deps;
+    const { db, triggerChecks, clock } = this.#deps;
     const news = changes.filter((change) => this.#isNews(repository, change, serverTime));
     await this.changed(
       repository,
@@ -52,14 +52,14 @@ export class ChangeHints {
     );
     const error = 'its other pull request was closed, reading it again';
     const released = releasedIssues(news).map((number) => ({ number, error }));
-    await orderChecks.add(db, repository.id, released, clock.now());
+    await triggerChecks.add(db, repository.id, released, clock.now());
   }
 
   async changed({ id }: Pick<Repository, 'id'>, numbers: readonly number[]): Promise<void> {
-    const { db, work, kickoffs, clock, compareNow, compareKickoffsNow } = this.#deps;
+    const { db, work, kickoffs, clock, reconcileNow, reconcileKickoffsNow } = this.#deps;
     const tasks = await work.changed(db, id, numbers, clock.now());
-    if (tasks.length > 0) compareNow();
-    if ((await kickoffs.changed(db, id, numbers, clock.now())) > 0) compareKickoffsNow();
+    if (tasks.length > 0) reconcileNow();
+    if ((await kickoffs.changed(db, id, numbers, clock.now())) > 0) reconcileKickoffsNow();
     // From the task's trace, people find the webhook of its merge.
     for (const entityId of tasks)
       linkToTrace(await traceOf({ db, service: 'monitor', entityId }), 'change in Gitea');
@@ -70,15 +70,15 @@ export class ChangeHints {
    * hint, for example while the repository was disabled.
    */
   async scanned({ id }: Pick<Repository, 'id'>): Promise<void> {
-    const { db, work, kickoffs, clock, compareNow, compareKickoffsNow } = this.#deps;
-    if ((await work.compareWaiting(db, id, clock.now())) > 0) compareNow();
-    if ((await kickoffs.compareWaiting(db, id, clock.now())) > 0) compareKickoffsNow();
+    const { db, work, kickoffs, clock, reconcileNow, reconcileKickoffsNow } = this.#deps;
+    if ((await work.reconcileWaiting(db, id, clock.now())) > 0) reconcileNow();
+    if ((await kickoffs.reconcileWaiting(db, id, clock.now())) > 0) reconcileKickoffsNow();
   }
 
-  /** A program has reported about a commit. */
+  /** CI has reported about a commit. */
   async checked({ id }: Pick<Repository, 'id'>, sha: string): Promise<void> {
-    const { db, work, clock, compareNow } = this.#deps;
-    if ((await work.commitChecked(db, id, sha, clock.now())) > 0) compareNow();
+    const { db, work, clock, reconcileNow } = this.#deps;
+    if ((await work.commitChecked(db, id, sha, clock.now())) > 0) reconcileNow();
   }
 
   #isNews(

@@ -8,7 +8,7 @@ import { type Log } from '@whoosh/telemetry';
 import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
 import { shouldBeDraft, withDraftPrefix, withoutDraftPrefix } from './domain/draft.ts';
-import { code, marker } from '../comments/domain/milestone.ts';
+import { code, marker } from '../comments/domain/status-comment.ts';
 import { pullRequestText, reviewText, roundComment } from './domain/pull-request-text.ts';
 import { missingChecks, REQUIRED_CHECKS_WAIT_MS } from './domain/required-checks.ts';
 import { type Task } from '../tasks/domain/task.ts';
@@ -132,14 +132,14 @@ async function create(
   const other = closingPullRequest(open, task.number);
   if (other !== undefined) {
     const body = `**No pull request yet** for the branch ${code(head)}: #${other.number} already closes this issue. WHOOSH opens its own when you close that one.`;
-    await comment(deps, due, { milestone: 'pull_request', body });
+    await comment(deps, due, { topic: 'pull_request', body });
     return undefined;
   }
   // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
   const sameBranch = open.find((pull) => isBetween(pull, base, head));
   if (sameBranch !== undefined) {
     const body = `**No pull request yet** for the branch ${code(head)}: ${code(sameBranch.user?.login ?? 'somebody')} has opened #${sameBranch.number} from it. WHOOSH opens its own when you close that one.`;
-    await comment(deps, due, { milestone: 'pull_request', body });
+    await comment(deps, due, { topic: 'pull_request', body });
     return undefined;
   }
   const { title, body } = textOf({ task, done, problems: [], costUsd: 0 });
@@ -153,7 +153,7 @@ async function create(
       : undefined;
     if (found !== undefined) return found;
     const reported = `**No pull request yet** for the branch ${code(head)}`;
-    await commentOnFailure(deps, due, error, { milestone: 'pull_request', body: reported });
+    await commentOnFailure(deps, due, error, { topic: 'pull_request', body: reported });
     throw error;
   }
 }
@@ -198,7 +198,7 @@ async function update(
   if (done.length > 1 && newest !== undefined) {
     const feedback = await deps.work.feedback(deps.db, key);
     const body = roundComment(newest, feedback, found);
-    await comment(deps, due, { milestone: `round_${newest.round}`, body, pullRequest: pull.number });
+    await comment(deps, due, { topic: `round_${newest.round}`, body, pullRequest: pull.number });
   }
   return edited;
 }
@@ -236,7 +236,7 @@ async function checkFiles(
 }
 
 /**
- * A secret is in Gitea already, so a person must revoke it. The comment comes first: after a crash, the next comparison may find a closed pull
+ * A secret is in Gitea already, so a person must revoke it. The comment comes first: after a crash, the next reconciliation may find a closed pull
  * request, and then nothing else would ask for this. Removing the branch limits who can read the secret.
  */
 async function withdraw(

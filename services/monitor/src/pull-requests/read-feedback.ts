@@ -7,13 +7,13 @@ import {
   feedbackOf,
   feedbackOfChecks,
   feedbackOfConflict,
-  isReviewOrder,
+  isChangeRequest,
   lagOfGitea,
   mentions,
   type NewFeedback,
   type Remark,
 } from './domain/feedback.ts';
-import { hasMarker } from '../comments/domain/milestone.ts';
+import { hasMarker } from '../comments/domain/status-comment.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type CommentDocument } from '../gitea/documents.ts';
 import {
@@ -36,7 +36,7 @@ export interface FeedbackReaderDeps {
   readonly access: WriteAccess;
 }
 
-/** Finds what people, programs and Gitea say about the work of an attempt. */
+/** Finds what people, CI and Gitea say about the work of an attempt. */
 export class FeedbackReader {
   readonly #deps: FeedbackReaderDeps;
   readonly #knownReviews = new Set<string>();
@@ -152,11 +152,11 @@ export class FeedbackReader {
       const createdAt = review.submitted_at;
       const author = user.login;
       const whole: Remark[] = [
-        { kind: 'review', id, author, body: limited(body), path: null, line: null, createdAt },
+        { kind: 'review', id, author, body: truncate(body), path: null, line: null, createdAt },
       ];
       if ((lines ?? 0) > 0)
         whole.push(...(await this.#onLines(giteaId, await pulls.lineComments(number, id), createdAt)));
-      if (isReviewOrder(state, whole, names)) remarks.push(...whole.filter((remark) => remark.body !== ''));
+      if (isChangeRequest(state, whole, names)) remarks.push(...whole.filter((remark) => remark.body !== ''));
       else this.#ignore(key);
     }
     return remarks;
@@ -185,17 +185,17 @@ export class FeedbackReader {
 
 function ofComment({ id, user, body, created_at: createdAt }: CommentDocument): Remark | undefined {
   if (user === null || user === undefined) return undefined;
-  return { kind: 'comment', id, author: user.login, body: limited(body), path: null, line: null, createdAt };
+  return { kind: 'comment', id, author: user.login, body: truncate(body), path: null, line: null, createdAt };
 }
 
 /** All comments of a review count at the time when it was submitted, so they stay together. */
 function ofLine(comment: LineCommentDocument, author: string, createdAt: string): Remark {
   const { id, body, path, position, original_position: original } = comment;
   const line = position === 0 ? original : position;
-  return { kind: 'line_comment', id, author, body: limited(body), path, line: line ?? null, createdAt };
+  return { kind: 'line_comment', id, author, body: truncate(body), path, line: line ?? null, createdAt };
 }
 
-function limited(body: string): string {
+function truncate(body: string): string {
   return body.slice(0, FEEDBACK_CHARACTERS_MAX);
 }
 

@@ -23,11 +23,11 @@ export function retryWaitMs({ baseMs, maxMs }: Backoff, failures: RawBuilder<num
 }
 
 /**
- * Of comparisons with Gitea, and of comments.
+ * The longest wait of a reconciliation or a comment.
  *
  * @param failures the column that counts the failures in a row
  */
-export function comparisonWaitMs(failures: string): RawBuilder<number> {
+export function reconcileWaitMs(failures: string): RawBuilder<number> {
   const count = sql.ref<number>(failures);
   return sql`case when ${count} = 0 then ${OPEN_INTERVAL_MS}::int else ${retryWaitMs(RETRY_DELAY, count)} end`;
 }

@@ -4,7 +4,7 @@ import { type councils, deployments, type teams } from '@whoosh/contracts';
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { councilComment } from '../comments/domain/milestone.ts';
+import { councilComment } from '../comments/domain/status-comment.ts';
 import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
 import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
 import { type TaskType } from '../entities.ts';
@@ -13,7 +13,7 @@ import { type CommentStore } from '../comments/store.ts';
 import { type KickoffStore } from '../kickoffs/store.ts';
 import { type TaskStore } from './store.ts';
 
-export interface MilestoneDeps {
+export interface ProgressDeps {
   readonly bus: Bus;
   /** The address of WHOOSH's page for people. Undefined: comments have no link to it. */
   readonly publicUrl: string | undefined;
@@ -23,7 +23,7 @@ export interface MilestoneDeps {
   readonly comments: CommentStore;
   readonly kickoffs: KickoffStore;
   /** Starts the job that opens the pull requests of councils. */
-  readonly compareKickoffsNow: () => void;
+  readonly reconcileKickoffsNow: () => void;
   readonly clock: Clock;
   /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
   readonly commenting: boolean;
@@ -49,7 +49,7 @@ const TEAM: ReadonlySet<string> = new Set<TeamHappened>([
   'cancelled',
 ]);
 
-export function onMilestone(deps: MilestoneDeps): InboxHandler {
+export function onProgress(deps: ProgressDeps): InboxHandler {
   return async (message) => {
     const event = inboxEvent(message);
     const [, noun = '', happened = ''] = event.type.split('.');
@@ -98,7 +98,7 @@ export function onMilestone(deps: MilestoneDeps): InboxHandler {
 
 /** The page that shows what the agent of the current round does. Undefined when there is no agent yet. */
 async function liveViewOf(
-  { bus, publicUrl }: MilestoneDeps,
+  { bus, publicUrl }: ProgressDeps,
   team: teams.TeamView,
 ): Promise<string | undefined> {
   const member = team.members.find(({ role }) => role === team.round?.role);
@@ -119,7 +119,7 @@ type OwnerInput = Extract<TaskInput, { type: 'council' | 'team' }>;
 type WithoutTime<Input> = Input extends unknown ? Omit<Input, 'at'> : never;
 
 async function apply(
-  deps: MilestoneDeps,
+  deps: ProgressDeps,
   taskId: string,
   input: WithoutTime<OwnerInput>,
   message: InboxMessage,
@@ -154,7 +154,7 @@ async function apply(
 
 /** A job then opens the pull request with the artifacts of the council. */
 async function addKickoff(
-  { kickoffs, compareKickoffsNow, clock }: MilestoneDeps,
+  { kickoffs, reconcileKickoffsNow, clock }: ProgressDeps,
   unit: UnitOfWork,
   { id: taskId, attempt, number, baseBranch }: Task,
   councilId: string,
@@ -162,5 +162,5 @@ async function addKickoff(
   if (number === null || baseBranch === null) return;
   const branch = kickoffBranch(number, attempt);
   await kickoffs.add(unit.trx, { councilId, taskId, attempt, branch, baseBranch, at: clock.now() });
-  unit.afterCommit(compareKickoffsNow);
+  unit.afterCommit(reconcileKickoffsNow);
 }

@@ -16,18 +16,18 @@ export interface IssueContextDeps {
   readonly access: WriteAccess;
 }
 
-interface OrderedIssue {
+interface AttemptIssue {
   readonly giteaId: number;
   readonly number: number;
   /** Of the issue, when the attempt began. */
   readonly files: readonly work.Attachment[];
-  /** Of the attempt. Later comments do not belong to the order. */
+  /** Of the attempt. Later comments do not belong to its instructions. */
   readonly beganAt: Instant;
 }
 
 export async function readIssueContext(
   { gitea, access }: IssueContextDeps,
-  { giteaId, number, files, beganAt }: OrderedIssue,
+  { giteaId, number, files, beganAt }: AttemptIssue,
 ): Promise<IssueContext> {
   const comments = earlierComments((await gitea.comments(giteaId, number)).map(toComment), beganAt);
   const writers = new Set<string>();

@@ -25,7 +25,7 @@ export type KnownTask = Pick<
   | 'issueState'
   | 'sourceUpdatedAt'
   | 'removedAt'
-  | 'orderEntry'
+  | 'triggerEntry'
 >;
 
 /** More open issues than any repository has. */
@@ -150,7 +150,7 @@ export class TaskStore {
           issueState: row.issue_state as Task['issueState'],
           sourceUpdatedAt: row.issue_updated_at?.getTime() ?? null,
           removedAt: row.removed_at?.getTime() ?? null,
-          orderEntry: numberOrNull(row.order_entry),
+          triggerEntry: numberOrNull(row.order_entry),
         },
       ]),
     );
@@ -240,7 +240,7 @@ function toRow(task: Task): Insertable<Tasks> & { id: string } {
     status: task.status,
     priority: task.priority,
     attempt: task.attempt,
-    order_entry: task.orderEntry,
+    order_entry: task.triggerEntry,
     council_id: task.councilId,
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
@@ -276,7 +276,7 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     status: row.status as Task['status'],
     priority: row.priority as Task['priority'],
     attempt: row.attempt,
-    orderEntry: numberOrNull(row.order_entry),
+    triggerEntry: numberOrNull(row.order_entry),
     councilId: row.council_id,
     assignedTeamId: row.assigned_team_id,
     notStarted: row.not_started,

@@ -4,7 +4,7 @@ import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, type Transaction } from 'kysely';
 import { type NewFeedback } from '../pull-requests/domain/feedback.ts';
 import { type IssueContext } from './domain/issue-context.ts';
-import { comparisonWaitMs, isRowDue } from '../shared/due-rows.ts';
+import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -35,7 +35,7 @@ export interface StoredResult extends NewResult {
   readonly isPublished: boolean;
 }
 
-/** An attempt that must be compared with its pull request. */
+/** An attempt that must be reconciled with its pull request. */
 export interface DueAttempt extends AttemptKey {
   /** Of the repository. */
   readonly giteaId: number;
@@ -147,7 +147,7 @@ export class WorkStore {
   }
 
   /** The issue's text when the attempt began. Undefined when no agent may work on it. */
-  async order(db: Connection, { taskId, attempt }: AttemptKey): Promise<tasks.TaskOrder | undefined> {
+  async instructions(db: Connection, { taskId, attempt }: AttemptKey): Promise<tasks.TaskOrder | undefined> {
     return db
       .selectFrom('task_attempts')
       .select(['title', 'body'])
@@ -234,7 +234,7 @@ export class WorkStore {
     await this.#at(db, key).set({ pull_request_sha256: sha256, pull_request_next_sha256: null }).execute();
   }
 
-  /** The attempts to compare with their pull requests now. Those that wait longest come first. */
+  /** The attempts to reconcile with their pull requests now. Those that wait longest come first. */
   async due(db: Connection, now: Instant, limit: number): Promise<DueAttempt[]> {
     const rows = await db
       .selectFrom('task_attempts as work')
@@ -252,7 +252,7 @@ export class WorkStore {
         'work.pull_request_next_sha256',
       ])
       .select(['work.created_at', 'task.attempt as current_attempt', 'repository.gitea_id'])
-      .where(isRowDue('work.due_at', now, comparisonWaitMs('work.failures')))
+      .where(isRowDue('work.due_at', now, reconcileWaitMs('work.failures')))
       .where('work.branch', 'is not', null)
       .where('repository.removed_at', 'is', null)
       .orderBy('work.due_at')
@@ -276,10 +276,10 @@ export class WorkStore {
   }
 
   /**
-   * Plans the next comparison; null waits for a hint. Keeps a time that was set since the attempt was read, also an earlier one: a result
+   * Plans the next reconciliation; null waits for a hint. Keeps a time that was set since the attempt was read, also an earlier one: a result
    * can be stored a moment after its time.
    */
-  async compared(
+  async reconciled(
     db: Connection,
     due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>,
     nextAt: Instant | null,
@@ -290,7 +290,7 @@ export class WorkStore {
       .execute();
   }
 
-  async compareFailed(db: Connection, key: AttemptKey, reason: string, retryAt: Instant): Promise<void> {
+  async reconcileFailed(db: Connection, key: AttemptKey, reason: string, retryAt: Instant): Promise<void> {
     await this.#at(db, key)
       .set((set) => ({
         due_at: new Date(retryAt),
@@ -324,8 +324,8 @@ export class WorkStore {
     return rows.map(({ task_id: id }) => id);
   }
 
-  /** Compares the work of a repository that waits after a failure, and open work that waits for a hint. Returns how many attempts. */
-  async compareWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
+  /** Reconciles the work of a repository that waits after a failure, and open work that waits for a hint. Returns how many attempts. */
+  async reconcileWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
     const { numUpdatedRows } = await currentOf(db, repositoryId)
       .where((where) =>
         where.or([

@@ -27,7 +27,7 @@ test.each([
 });
 
 test('one comment changes from waiting to working', () => {
-  expect(teamComment('waiting', team)?.milestone).toBe(teamComment('working', team)?.milestone);
+  expect(teamComment('waiting', team)?.topic).toBe(teamComment('working', team)?.topic);
 });
 
 test.each([
@@ -44,7 +44,7 @@ test.each([
   const work = { result: { round: newest }, pullRequest: { number: 8 } } as unknown as Work;
   const comment = lostRoundComment({ status, round, reason: 'it crashed.' }, work);
   if (text === undefined) expect(comment).toBeUndefined();
-  else expect(comment).toMatchObject({ milestone: 'round_2', pullRequest: 8 });
+  else expect(comment).toMatchObject({ topic: 'round_2', pullRequest: 8 });
   expect(comment?.body ?? '').toContain(text ?? '');
 });
 

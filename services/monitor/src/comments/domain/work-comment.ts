@@ -1,15 +1,15 @@
 /** The comments about the work of a team on an issue: who works, what the agents ask, and how it ended. */
 import { type teams, type work } from '@whoosh/contracts';
 import { REPAIRS_MAX } from '../../pull-requests/domain/feedback.ts';
-import { harmlessMarkdown } from './harmless-text.ts';
+import { sanitizeMarkdown } from './sanitize.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
-import { code, type Comment, ended, escape, LIST_ITEMS_MAX } from './milestone.ts';
+import { code, type StatusComment, ended, escape, LIST_ITEMS_MAX } from './status-comment.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 
 /** Belongs to the pull request instead of the issue. */
-export interface PlacedComment extends Comment {
+export interface PlacedComment extends StatusComment {
   readonly pullRequest?: number;
 }
 
@@ -21,20 +21,20 @@ export function teamComment(
   happened: TeamHappened,
   team: teams.TeamView,
   liveView?: string,
-): Comment | undefined {
+): StatusComment | undefined {
   switch (happened) {
     case 'waiting':
-      return { milestone: 'team', body: waiting(team) };
+      return { topic: 'team', body: waiting(team) };
     case 'composed':
     case 'deployed':
     case 'working':
       return {
-        milestone: 'team',
+        topic: 'team',
         body: `**${workers(team)} on this issue.**${liveView === undefined ? '' : ` [Watch the agent](${liveView})`}`,
       };
     case 'failed':
     case 'cancelled':
-      return { milestone: 'team_finished', body: ended('Team', happened, team.reason) };
+      return { topic: 'team_finished', body: ended('Team', happened, team.reason) };
     default:
       // The pull request shows the rest.
       return undefined;
@@ -49,7 +49,7 @@ export function lostRoundComment(
   if (status !== 'in_review' || round == null || (work?.result?.round ?? 0) >= round.number) return undefined;
   const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
   return {
-    milestone: `round_${round.number}`,
+    topic: `round_${round.number}`,
     body: `**No agent works on this any more**: ${why}. To try again, write a comment that begins with \`@whoosh\`.`,
     ...(work?.pullRequest && { pullRequest: work.pullRequest.number }),
   };
@@ -83,26 +83,26 @@ export function resultComment(
     answers,
   }: Pick<ResultText, 'round' | 'outcome' | 'agent' | 'summary' | 'notices' | 'answers'>,
   feedback: readonly work.Feedback[],
-): Comment | undefined {
-  const text = [warningList(notices), harmlessMarkdown(summary), answerList(answers, feedback)]
+): StatusComment | undefined {
+  const text = [warningList(notices), sanitizeMarkdown(summary), answerList(answers, feedback)]
     .filter((part) => part !== '')
     .join('\n\n');
-  const milestone = `round_${round}` as const;
+  const topic = `round_${round}` as const;
   switch (outcome) {
     case 'question':
       return {
-        milestone,
+        topic,
         body: `**Question** from ${code(agent)}:\n\n${text}\n\nAnswer in a comment, and the work continues.`,
       };
     case 'no_change':
       return {
-        milestone,
+        topic,
         // Changes that only a person may make are among the notices.
         body: `${notices.length > 0 ? '**No pull request**' : '**Nothing to change**'}, says ${code(agent)}:\n\n${text}\n\nClose the issue if you agree. Otherwise write a comment that begins with \`@whoosh\`.`,
       };
     case 'failed':
       return {
-        milestone,
+        topic,
         body: `**The work of ${code(agent)} failed:**\n\n${text}\n\nTo try again, write a comment that begins with \`@whoosh\`.`,
       };
     default:
@@ -118,14 +118,14 @@ export function pullRequestComment(
     isChecking,
     missing,
   }: { readonly isDraft: boolean; readonly isChecking: boolean; readonly missing: readonly string[] },
-): Comment {
+): StatusComment {
   const draft = isChecking
     ? 'is a draft while its checks run'
     : 'is a draft, because it needs your attention';
   const state = isDraft ? draft : 'is ready for review';
   const names = missing.slice(0, LIST_ITEMS_MAX).map(code).join(', ');
   const silent = isChecking || names === '' ? '' : ` Required checks have not reported: ${names}.`;
-  return { milestone: 'pull_request', body: `**Pull request #${number}** ${state}.${silent}` };
+  return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${silent}` };
 }
 
 /**
@@ -134,30 +134,34 @@ export function pullRequestComment(
  * @param secrets the kinds of secrets in the change
  * @param remaining the branch, when Gitea has refused to delete it
  */
-export function secretComment(pullRequest: number, secrets: readonly string[], remaining?: string): Comment {
+export function secretComment(
+  pullRequest: number,
+  secrets: readonly string[],
+  remaining?: string,
+): StatusComment {
   const branch =
     remaining === undefined
       ? 'and deletes its branch'
       : `but may not delete its branch. **Delete the branch ${code(remaining)} by hand**`;
   return {
-    milestone: 'secret_found',
+    topic: 'secret_found',
     body: `**Revoke the secret** (${secrets.join(', ')}) in pull request #${pullRequest}, because Gitea may still show the commit. WHOOSH closes the pull request ${branch}. To start a new attempt, remove the label and set it again.`,
   };
 }
 
 /** The answer to a comment on work whose pull request a person has closed. */
-export function closedComment(pullRequest: number, issue: number): Comment {
+export function closedComment(pullRequest: number, issue: number): StatusComment {
   return {
-    milestone: 'pull_request_closed',
+    topic: 'pull_request_closed',
     body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. Reopen it, and your comment counts. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again.`,
   };
 }
 
 /** @param failed the names of the checks */
-export function failedRepairsComment(round: number, failed: readonly string[]): Comment {
+export function failedRepairsComment(round: number, failed: readonly string[]): StatusComment {
   const names = failed.slice(0, LIST_ITEMS_MAX).map(code).join(', ');
   return {
-    milestone: `checks_${round}`,
+    topic: `checks_${round}`,
     body: `**A person has to look:** checks still fail after ${REPAIRS_MAX} repairs: ${names}. To let the agent try again, write a comment that begins with \`@whoosh\`.`,
   };
 }

@@ -28,7 +28,7 @@ export async function continueRequestedIssues(deps: Dependencies): Promise<void>
     } catch (error) {
       log.warn(
         { err: error, repository: repository.fullName },
-        'ordered issue not created, trying again later',
+        'requested issue not created, trying again later',
       );
       if (await gitea.isUnavailableAfter(error)) return;
     }

@@ -22,7 +22,7 @@ interface Dependencies extends CreateIssueDeps {
 /** The job continues a request that has not ended after this time. It is longer than the deadline of a call. */
 const INTERRUPTED_AFTER_MS = 30_000;
 
-/** Stores the order of an administrator, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
+/** Stores the request of an administrator, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
 export function createRequestedIssue(deps: Dependencies) {
   const { db, gitea, writer, repositories, requestedIssues, clock, newId } = deps;
   return async (

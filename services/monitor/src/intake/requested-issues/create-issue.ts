@@ -23,7 +23,7 @@ export interface CreatedIssue {
 
 /**
  * Creates the issue of a request, and then sets its label. Every step is stored, so a repeated request continues where the first one
- * stopped. The number is stored before the label, because the check of orders accepts the label only with it.
+ * stopped. The number is stored before the label, because the trigger check accepts the label only with it.
  *
  * @param isFirst nobody has tried before, so the issue cannot exist yet
  */

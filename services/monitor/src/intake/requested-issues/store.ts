@@ -16,7 +16,7 @@ export interface StoredRequest extends RequestedIssue {
   readonly isLabelled: boolean;
 }
 
-/** The issues that administrators order in WHOOSH. The monitor is the only writer of `requested_issues`. */
+/** The issues that administrators request in WHOOSH. The monitor is the only writer of `requested_issues`. */
 export class RequestedIssueStore {
   /** @param dueAt when the job continues, unless the caller has finished before */
   async add(

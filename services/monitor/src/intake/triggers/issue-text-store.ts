@@ -14,7 +14,7 @@ export interface ReadText {
 export class IssueTextStore {
   /**
    * A text that is known already keeps the time of its first reading. A new one never gets an earlier time than the text before it: after
-   * Gitea's clock was set back, an order from before must not count for it.
+   * Gitea's clock was set back, a trigger from before must not count for it.
    *
    * @param isReadAgain the next poll repeats this reading. So a text with an earlier time may replace the known one, although it can be an
    *   old one that comes late.

@@ -35,7 +35,7 @@ function accessWith(scopes: readonly string[], options: Partial<WriteAccessOptio
   return new WriteAccess({
     gitea: new GiteaClient(requests),
     clock: { now: () => now },
-    programs: ['Renovate'],
+    bots: ['Renovate'],
     acceptOwnUser: false,
     ...options,
   });
@@ -47,8 +47,8 @@ test.each([
   // An administrator of the server: not in the list of assignees.
   ['operator', undefined],
   ['reader', 'no_write_access'],
-  ['renovate', 'program'],
-  ['gitea-actions', 'program'],
+  ['renovate', 'bot'],
+  ['gitea-actions', 'bot'],
   ['whoosh', 'own_user'],
   ['nobody-with-this-name', 'no_write_access'],
 ])('%s: %s', async (login, expected) => {

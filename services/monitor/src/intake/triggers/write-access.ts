@@ -1,12 +1,12 @@
 import { type Clock, type Instant, isDue } from '@whoosh/stdx';
-import { type RefusalReason } from './domain/orders.ts';
+import { type RefusalReason } from './domain/trigger.ts';
 import { type GiteaClient } from '../../gitea/client.ts';
 import { type TeamDocument } from '../../gitea/documents.ts';
 
 /** A change of somebody's rights counts after this time at the latest. */
 const CACHE_MS = 60_000;
 /** Gitea's own user for its actions. */
-const GITEA_PROGRAMS = ['gitea-actions'];
+const BUILT_IN_BOTS = ['gitea-actions'];
 
 interface Writers {
   readonly certain: ReadonlySet<string>;
@@ -24,26 +24,26 @@ interface Cached {
 export interface WriteAccessOptions {
   readonly gitea: GiteaClient;
   readonly clock: Clock;
-  /** Logins of programs that set labels, such as bots. Gitea does not tell them from people. */
-  readonly programs: readonly string[];
+  /** Logins of bots that set labels. Gitea does not tell them from people. */
+  readonly bots: readonly string[];
   /** Accepts labels that the monitor's own user has set. */
   readonly acceptOwnUser: boolean;
 }
 
-/** Who may give orders in a repository: users with write access, but no programs. */
+/** Who may start work in a repository: users with write access, but no bots. */
 export class WriteAccess {
   readonly #options: WriteAccessOptions;
-  readonly #programs: ReadonlySet<string>;
+  readonly #bots: ReadonlySet<string>;
   readonly #cache = new Map<number, Cached>();
 
   constructor(options: WriteAccessOptions) {
     this.#options = options;
-    this.#programs = new Set([...GITEA_PROGRAMS, ...options.programs].map(fold));
+    this.#bots = new Set([...BUILT_IN_BOTS, ...options.bots].map(fold));
   }
 
   /** Undefined: the user may. Throws when Gitea does not tell. */
   async refusalOf(giteaId: number, login: string): Promise<RefusalReason | undefined> {
-    if (this.#programs.has(fold(login))) return 'program';
+    if (this.#bots.has(fold(login))) return 'bot';
     if (!this.#options.acceptOwnUser) {
       const own = await this.#options.gitea.ownUser();
       if (own !== undefined && fold(own.login) === fold(login)) return 'own_user';

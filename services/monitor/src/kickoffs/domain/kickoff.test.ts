@@ -56,10 +56,10 @@ test('the title of the plan keeps letters of all languages', () => {
 });
 
 test('the comment shows which steps are done, and the next one begins after the closed ones', () => {
-  const step = { title: 'Add it', isOrdered: false, isClosed: false };
+  const step = { title: 'Add it', isStarted: false, isClosed: false };
   const steps = [
-    { ...step, step: 1, issue: 9, isOrdered: true, isClosed: true },
-    { ...step, step: 2, issue: 10, isOrdered: true },
+    { ...step, step: 1, issue: 9, isStarted: true, isClosed: true },
+    { ...step, step: 2, issue: 10, isStarted: true },
     { ...step, step: 3, issue: 11 },
   ];
   expect(currentStep(steps)?.step).toBe(2);

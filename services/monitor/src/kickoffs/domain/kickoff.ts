@@ -3,8 +3,8 @@
  * one after another.
  */
 import { type councils } from '@whoosh/contracts';
-import { harmlessLine } from '../../comments/domain/harmless-text.ts';
-import { type Comment } from '../../comments/domain/milestone.ts';
+import { sanitizeLine } from '../../comments/domain/sanitize.ts';
+import { type StatusComment } from '../../comments/domain/status-comment.ts';
 import { type PlanStep } from './plan-steps.ts';
 import { costLine } from '../../pull-requests/domain/pull-request-text.ts';
 import { branchName } from '../../tasks/domain/work.ts';
@@ -71,37 +71,37 @@ export function kickoffText({ issue, title, planPath, steps, createsIssues, cost
     costLine(costUsd),
   ];
   return {
-    title: `Plan for ${harmlessLine(projectOf(title), TITLE_CHARACTERS_MAX)}`,
+    title: `Plan for ${sanitizeLine(projectOf(title), TITLE_CHARACTERS_MAX)}`,
     body: parts.filter((part) => part !== '').join('\n\n'),
   };
 }
 
-export function kickoffComment(pullRequest: number, isMerged: boolean): Comment {
+export function kickoffComment(pullRequest: number, isMerged: boolean): StatusComment {
   const state = isMerged ? 'is merged' : 'has the plan. Read it, and merge it if you agree';
-  return { milestone: 'kickoff', body: `**Pull request #${pullRequest}** ${state}.` };
+  return { topic: 'kickoff', body: `**Pull request #${pullRequest}** ${state}.` };
 }
 
 export interface StepProgress {
   readonly step: number;
   readonly title: string;
   readonly issue: number | null;
-  readonly isOrdered: boolean;
+  readonly isStarted: boolean;
   readonly isClosed: boolean;
 }
 
-export function progressComment(steps: readonly StepProgress[]): Comment {
+export function progressComment(steps: readonly StepProgress[]): StatusComment {
   const closed = steps.filter(({ isClosed }) => isClosed).length;
-  const rows = steps.map(({ title, issue, isOrdered, isClosed }) => {
+  const rows = steps.map(({ title, issue, isStarted, isClosed }) => {
     const place = issue === null ? '' : ` #${issue}`;
-    const state = isOrdered && !isClosed ? ' (in work)' : '';
-    return `- [${isClosed ? 'x' : ' '}]${place} ${harmlessLine(title, TITLE_CHARACTERS_MAX)}${state}`;
+    const state = isStarted && !isClosed ? ' (in work)' : '';
+    return `- [${isClosed ? 'x' : ' '}]${place} ${sanitizeLine(title, TITLE_CHARACTERS_MAX)}${state}`;
   });
   const next =
     closed === steps.length
       ? ' You can close this issue.'
       : ' Each step starts when the issue before it is closed.';
   return {
-    milestone: 'kickoff_steps',
+    topic: 'kickoff_steps',
     body: `**${closed} of ${steps.length} steps are done.**${next}\n\n${rows.join('\n')}`,
   };
 }

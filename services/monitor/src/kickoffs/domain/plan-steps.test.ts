@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { isStepOrder, stepIssue, stepMarker, STEPS_MAX, stepsOf } from './plan-steps.ts';
+import { isStepTrigger, stepIssue, stepMarker, STEPS_MAX, stepsOf } from './plan-steps.ts';
 
 describe('the steps of a plan', () => {
   test.each([
@@ -51,7 +51,7 @@ describe('the steps of a plan', () => {
   });
 });
 
-test('the issue of a step keeps its code, gives no other order, and ends with its marker', () => {
+test('the issue of a step keeps its code, triggers nothing else, and ends with its marker', () => {
   const step = { step: 2, title: 'Add it', body: 'Thanks @dev, see #3.\n\n```ts\nimport "@a/b";\n```' };
   const { body } = stepIssue(step, { councilId: 'c', steps: 4, brief: 7, planPath: 'docs/plan.md' });
   expect(body).toContain('import "@a/b";');
@@ -71,6 +71,6 @@ describe("a label of WHOOSH's own user", () => {
     { name: 'needs its own issue', issue: { ...issue, author: 'dev' }, stored, isOrder: false },
     { name: 'needs the marker', issue: { ...issue, body: 'Text' }, stored, isOrder: false },
   ])('$name', ({ issue: content, stored: row, isOrder }) => {
-    expect(isStepOrder(content, 'whoosh', row)).toBe(isOrder);
+    expect(isStepTrigger(content, 'whoosh', row)).toBe(isOrder);
   });
 });

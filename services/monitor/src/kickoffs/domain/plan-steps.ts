@@ -1,5 +1,5 @@
 /** Reads the steps of a scaffold plan, and makes the text of an issue from each. */
-import { harmlessLine, harmlessMarkdown } from '../../comments/domain/harmless-text.ts';
+import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 
 export interface PlanStep {
@@ -38,7 +38,7 @@ export function stepsOf(plan: string): PlanStep[] {
     else if (mark?.startsWith(fence) === true) fence = undefined;
   }
   return items.slice(0, STEPS_MAX).map(({ lines }, index) => {
-    const title = harmlessLine(plain(lines[0] ?? ''), TITLE_CHARACTERS_MAX);
+    const title = sanitizeLine(plain(lines[0] ?? ''), TITLE_CHARACTERS_MAX);
     const body = lines.join('\n').trim().slice(0, BODY_CHARACTERS_MAX);
     return { step: index + 1, title: title === '' ? `Step ${index + 1}` : title, body };
   });
@@ -61,24 +61,24 @@ export interface StepContext {
   readonly planPath: string;
 }
 
-/** The text of a step comes first, because agents look for the order there. */
+/** The text of a step comes first, because agents look for their instructions there. */
 export function stepIssue(
   { step, title, body }: PlanStep,
   { councilId, steps, brief, planPath }: StepContext,
 ): { readonly title: string; readonly body: string } {
   const origin = `Step ${step} of ${steps} of the plan for #${brief}. The whole plan is in \`${planPath}\`.`;
-  const text = harmlessMarkdown(body, { keepsCode: true });
+  const text = sanitizeMarkdown(body, { keepsCode: true });
   return { title, body: `${text}\n\n---\n${origin}\n\n${stepMarker(councilId, step)}` };
 }
 
 /**
- * Whether the label on an issue is the monitor's own order to start a step. WHOOSH's user starts nothing else: author, marker and the
+ * Whether the label on an issue is the monitor's own trigger for a step. WHOOSH's user starts nothing else: author, marker and the
  * stored step must match.
  *
  * @param user who has set the label: WHOOSH's own user
  * @param stored the step that the monitor has started with this issue
  */
-export function isStepOrder(
+export function isStepTrigger(
   { kind, author, body }: Pick<Content, 'kind' | 'author' | 'body'>,
   user: string,
   stored: { readonly councilId: string; readonly step: number } | undefined,

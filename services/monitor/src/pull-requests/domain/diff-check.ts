@@ -3,7 +3,7 @@ import { secretsIn } from '@whoosh/stdx';
 
 export const DIFF_FILES_MAX = 200;
 
-/** Programs run these files with the repository's secrets, or they decide who must review. */
+/** CI runs these files with the repository's secrets, or they decide who must review. */
 const SENSITIVE =
   /^(\.(gitea|github|forgejo)\/workflows\/|\.woodpecker|\.drone|\.gitlab-ci|\.whoosh\.ya?ml$)|(^|\/)CODEOWNERS$/i;
 
@@ -34,7 +34,7 @@ export function checkDiff(
   const warnings =
     sensitive.length === 0
       ? []
-      : [`Changes files with special rights: ${sensitive.join(', ')}. Read them before a program runs them.`];
+      : [`Changes files with special rights: ${sensitive.join(', ')}. Read them before CI runs them.`];
   return { secrets: secretsIn(addedLines(diff ?? ''), known), problems, warnings };
 }
 

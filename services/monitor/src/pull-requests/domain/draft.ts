@@ -10,7 +10,7 @@ export interface DraftFacts {
   readonly hasNewResult: boolean;
   /** A check of the agent failed, or the files have a problem. */
   readonly needsPerson: boolean;
-  /** What programs report about the newest commit. */
+  /** What CI reports about the newest commit. */
   readonly checks: tasks.PullRequestView['checks'];
 }
 

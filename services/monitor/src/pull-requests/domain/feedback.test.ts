@@ -5,7 +5,7 @@ import {
   lagOfGitea,
   feedbackOfChecks,
   isAfterLastRepair,
-  isReviewOrder,
+  isChangeRequest,
   mentions,
   type Remark,
 } from './feedback.ts';
@@ -52,8 +52,8 @@ test.each([
   { state: 'COMMENT', body: '@whoosh rename it', is: true },
   { state: 'COMMENT', body: 'Nice.', is: false },
   { state: 'APPROVED', body: '@whoosh thanks', is: false },
-])('a review $state with "$body" is an order: $is', ({ state, body, is }) => {
-  expect(isReviewOrder(state, [{ body } as Remark], ['whoosh'])).toBe(is);
+])('a review $state with "$body" requests a change: $is', ({ state, body, is }) => {
+  expect(isChangeRequest(state, [{ body } as Remark], ['whoosh'])).toBe(is);
 });
 
 test.each([

@@ -2,7 +2,7 @@
 import { type work } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 
-/** A review or comment that may be an order. Its author is checked separately. */
+/** A review or comment that may request a change. Its author is checked separately. */
 export interface Remark {
   readonly kind: 'review' | 'line_comment' | 'comment';
   /** Id in Gitea. */
@@ -76,7 +76,11 @@ function withoutInlineCode(text: string): string {
 }
 
 /** A review with its comments on lines counts as a whole, when it requests changes or mentions WHOOSH anywhere. */
-export function isReviewOrder(state: string, remarks: readonly Remark[], names: readonly string[]): boolean {
+export function isChangeRequest(
+  state: string,
+  remarks: readonly Remark[],
+  names: readonly string[],
+): boolean {
   if (state === 'REQUEST_CHANGES') return true;
   return state === 'COMMENT' && remarks.some(({ body }) => mentions(body, names));
 }
@@ -114,7 +118,7 @@ export function feedbackOf({ kind, id, author, body, path, line, createdAt }: Re
   return { kind, sourceId: String(id), author, body, path, line, createdAt };
 }
 
-/** Undefined when programs had their repairs: what fails then needs a person. */
+/** Returns undefined once the limit of CI fixes is reached, because a person must look then. */
 export function feedbackOfChecks(
   head: string,
   failed: readonly { readonly name: string; readonly description: string; readonly url: string }[],

@@ -1,7 +1,7 @@
 /** Title and text of the pull request, and the comments on it. Short, and what a person must decide comes first. */
 import { type work } from '@whoosh/contracts';
 import { withoutDraftPrefix } from './draft.ts';
-import { harmlessLine, harmlessMarkdown } from '../../comments/domain/harmless-text.ts';
+import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 
 /** What the texts need of a submitted result. */
 export interface ResultText {
@@ -34,10 +34,10 @@ export interface PullRequestParts {
 }
 
 export function pullRequestText({ issue, first, newest, problems, costUsd }: PullRequestParts) {
-  const title = withoutDraftPrefix(harmlessLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX));
+  const title = withoutDraftPrefix(sanitizeLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX));
   const parts = [
     warningList([...problems, ...newest.notices]),
-    folded(harmlessMarkdown(first.summary)),
+    folded(sanitizeMarkdown(first.summary)),
     checkText(newest),
     costLine(costUsd),
     `Written by ${code(newest.agent)} for this issue: closes #${issue.number}`,
@@ -52,7 +52,7 @@ export function pullRequestText({ issue, first, newest, problems, costUsd }: Pul
 export function warningList(warnings: readonly string[]): string {
   return warnings
     .slice(0, NOTICES_MAX)
-    .map((warning) => `- ⚠️ ${harmlessLine(warning, 1_000)}`)
+    .map((warning) => `- ⚠️ ${sanitizeLine(warning, 1_000)}`)
     .join('\n');
 }
 
@@ -93,7 +93,7 @@ export function roundComment(
 ): string {
   const parts = [
     warningList([...problems, ...result.notices]),
-    folded(harmlessMarkdown(result.summary)),
+    folded(sanitizeMarkdown(result.summary)),
     answerList(result.answers, feedback),
     checkText(result),
   ];
@@ -108,8 +108,8 @@ export function answerList(answers: readonly work.Answer[], feedback: readonly w
     const place = about?.path
       ? ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`
       : '';
-    const quote = about === undefined || place !== '' ? '' : ` “${harmlessLine(about.body, 80)}”`;
-    return `- **${done[answer]}**${place}${quote}: ${harmlessLine(text, 2_000)}`;
+    const quote = about === undefined || place !== '' ? '' : ` “${sanitizeLine(about.body, 80)}”`;
+    return `- **${done[answer]}**${place}${quote}: ${sanitizeLine(text, 2_000)}`;
   });
   return rows.join('\n');
 }
@@ -119,9 +119,9 @@ export function reviewText({ outcome, agent, summary, findings }: ResultText): s
   const verdict = outcome === 'approved' ? 'No blocking defect found' : 'Changes needed';
   const rows = findings.map(({ path, line, blocking, text }) => {
     const place = path === null ? '' : `${code(line === null ? path : `${path}:${line}`)}: `;
-    return `- ${blocking ? '**Blocking:** ' : ''}${place}${harmlessLine(text, 4_000)}`;
+    return `- ${blocking ? '**Blocking:** ' : ''}${place}${sanitizeLine(text, 4_000)}`;
   });
-  return [`**${verdict}** (review by ${code(agent)})`, folded(harmlessMarkdown(summary)), rows.join('\n')]
+  return [`**${verdict}** (review by ${code(agent)})`, folded(sanitizeMarkdown(summary)), rows.join('\n')]
     .filter((part) => part !== '')
     .join('\n\n');
 }
@@ -142,5 +142,5 @@ function folded(text: string): string {
 }
 
 function code(text: string): string {
-  return `\`${harmlessLine(text, 300).replaceAll('`', "'")}\``;
+  return `\`${sanitizeLine(text, 300).replaceAll('`', "'")}\``;
 }

@@ -1,9 +1,9 @@
 /**
- * Whether the checks that the base branch requires have reported about a commit. Programs need some time after a push until they report that
- * they run. Until then, Gitea knows no check or only a part of them, which looks like a success.
+ * Whether the checks that the base branch requires have reported about a commit. CI needs some time after a push until it reports that
+ * it runs. Until then, Gitea knows no check or only a part of them, which looks like a success.
  */
 
-/** A program that is switched off never reports. Then a person decides. */
+/** CI that is switched off never reports. Then a person decides. */
 export const REQUIRED_CHECKS_WAIT_MS = 30 * 60_000;
 
 /** From the protection of the base branch. */

@@ -13,7 +13,7 @@ interface Dependencies {
 export function getTask({ db, tasks, work }: Dependencies) {
   return async ({ id }: { id: string }): Promise<contract.TaskWithBody> => {
     const task = await tasks.get(db, id);
-    const order = await work.order(db, { taskId: id, attempt: task.attempt });
-    return { ...taskView(task), body: task.body, ...(order && { order }) };
+    const instructions = await work.instructions(db, { taskId: id, attempt: task.attempt });
+    return { ...taskView(task), body: task.body, ...(instructions && { order: instructions }) };
   };
 }

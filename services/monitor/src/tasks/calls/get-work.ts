@@ -30,13 +30,13 @@ export function getWork({ bus, db, gitea, access, repositories, tasks, work }: D
         `No agent may work on task ${id}: it has no open issue with the label for a team.`,
       );
     const key = { taskId: id, attempt };
-    const [order, stored, feedback, results] = await Promise.all([
-      work.order(db, key),
+    const [instructions, stored, feedback, results] = await Promise.all([
+      work.instructions(db, key),
       work.context(db, key),
       work.feedback(db, key),
       work.results(db, key),
     ]);
-    assert(order, 'stored together with the work');
+    assert(instructions, 'stored together with the work');
     let { context } = stored;
     if (context === null) {
       const { giteaId } = await repositories.get(db, repositoryId);
@@ -50,7 +50,7 @@ export function getWork({ bus, db, gitea, access, repositories, tasks, work }: D
       repository,
       number,
       url: task.url,
-      ...order,
+      ...instructions,
       comments: [...context.comments],
       attachments: [...context.attachments],
       base_branch: current.baseBranch,

@@ -44,7 +44,7 @@ export function ingestTask({ writer, taskType, clock, newId }: Dependencies) {
       type: 'seen',
       content,
       // The caller has proved its right by its token.
-      order: { kind: content.kind, refused: null },
+      trigger: { kind: content.kind, refused: null },
       newId: newId(),
       chorusLabelsOnly: false,
       by,

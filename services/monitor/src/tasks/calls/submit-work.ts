@@ -37,7 +37,7 @@ export interface SubmitWorkDeps {
   readonly clock: Clock;
   readonly newId: () => string;
   /** Starts the job that creates and updates pull requests. */
-  readonly compareNow: () => void;
+  readonly reconcileNow: () => void;
 }
 
 export function submitResult(deps: SubmitWorkDeps) {
@@ -108,7 +108,7 @@ async function submit(
       unit.afterCommit(postNow);
     }
     await work.dueNow(unit.trx, { taskId, attempt }, at);
-    unit.afterCommit(deps.compareNow);
+    unit.afterCommit(deps.reconcileNow);
     return taskView(changed ?? task);
   });
 }

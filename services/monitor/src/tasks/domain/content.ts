@@ -42,7 +42,7 @@ const TITLE_BYTES_MAX = 255 * 4;
 
 /** Cuts long texts, decides the kind, and computes the content revision. The same revision again changes nothing. */
 export function normalise(raw: RawContent): Content {
-  const { body, truncated } = limitedBody(raw.body);
+  const { body, truncated } = truncateBody(raw.body);
   const title = truncateUtf8(raw.title, TITLE_BYTES_MAX).text;
   const labels = [...new Set(raw.labels)].toSorted();
   const assignees = [...new Set(raw.assignees)].toSorted();
@@ -63,7 +63,7 @@ export function normalise(raw: RawContent): Content {
 /** Agents and people must see that a text goes on in Gitea. */
 const CUT_NOTICE = `\n\n[This text is longer than ${contract.TASK_BODY_BYTES_MAX / 1024} KiB. The rest is only in Gitea.]`;
 
-function limitedBody(whole: string): { body: string; truncated: boolean } {
+function truncateBody(whole: string): { body: string; truncated: boolean } {
   const { text, truncated } = truncateUtf8(whole, contract.TASK_BODY_BYTES_MAX);
   if (!truncated) return { body: text, truncated };
   const bytes = contract.TASK_BODY_BYTES_MAX - CUT_NOTICE.length;

@@ -6,10 +6,10 @@ import { type Task, type TaskInput } from './task.ts';
 
 const content = normalise(RAW_ISSUE);
 /** @param entry of the timeline, where the label was set */
-const ordered = (entry: number): TaskInput => ({
+const triggered = (entry: number): TaskInput => ({
   type: 'seen',
   content,
-  order: { kind: 'work', refused: null, given: { label: 'bzzz-task', entry, at: entry } },
+  trigger: { kind: 'work', refused: null, given: { label: 'bzzz-task', entry, at: entry } },
   newId: 't1',
   chorusLabelsOnly: true,
   by: 'poll',
@@ -26,10 +26,10 @@ const gone: TaskInput = { type: 'gone', reason: 'Gitea cannot find this reposito
 
 test.each([
   { name: 'stays completed', entry: 3, expected: { status: 'completed', attempt: 1 } },
-  { name: 'starts a new attempt after a newer order', entry: 5, expected: { status: 'open', attempt: 2 } },
+  { name: 'starts a new attempt after a newer trigger', entry: 5, expected: { status: 'open', attempt: 2 } },
 ])('completed work on an issue that could not be read for a while $name', ({ entry, expected }) => {
   let task: Task | undefined;
-  for (const input of [ordered(3), merged, gone, ordered(entry), ordered(entry)])
+  for (const input of [triggered(3), merged, gone, triggered(entry), triggered(entry)])
     task = stepTask(task, input)?.task ?? task;
   expect(task).toMatchObject({ ...expected, kind: 'work', removedAt: null, issueState: 'open' });
 });

@@ -1,7 +1,7 @@
 /** What agents read besides the issue's text: comments of users with write access, and files. Both are from before the attempt. */
 import { work } from '@whoosh/contracts';
 import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
-import { hasMarker } from '../../comments/domain/milestone.ts';
+import { hasMarker } from '../../comments/domain/status-comment.ts';
 
 export interface DatedFile extends work.Attachment {
   readonly at: Instant;
@@ -51,7 +51,7 @@ export function issueContext(
   return {
     comments: relevant.map(({ author, body, at }) => ({
       author,
-      body: limited(body),
+      body: truncate(body),
       created_at: isoTime(at),
     })),
     attachments: [...files, ...relevant.flatMap((comment) => comment.files.filter(({ at }) => at <= beganAt))]
@@ -60,7 +60,7 @@ export function issueContext(
   };
 }
 
-function limited(body: string): string {
+function truncate(body: string): string {
   const { text, truncated } = truncateUtf8(body, work.ISSUE_COMMENT_BYTES_MAX);
   return truncated ? `${text}\n[The rest of this comment is not shown]` : text;
 }

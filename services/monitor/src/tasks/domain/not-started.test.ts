@@ -1,30 +1,30 @@
 import { expect, test } from 'vitest';
 import { RAW_ISSUE } from '../../../test/raw-issue.ts';
 import { normalise, type RawContent } from './content.ts';
-import { type Order } from '../../intake/triggers/domain/orders.ts';
+import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { stepTask } from './step-task.ts';
 import { type Task, type TaskInput } from './task.ts';
 
 const BRIEF = 'Design Brief: order tracking';
 const WORK = { labels: ['bzzz-task'], title: 'Fix it' };
-const REFUSED: Order = {
+const REFUSED: Trigger = {
   kind: 'other',
   refused: { label: 'bzzz-task', user: 'reader', reason: 'no_write_access', isReopening: false },
 };
 
-/** A reading of the issue. Without `order`, its label was not checked. */
-function seen(patch: Partial<RawContent>, order?: Order): TaskInput {
+/** A reading of the issue. Without `trigger`, its label was not checked. */
+function seen(patch: Partial<RawContent>, trigger?: Trigger): TaskInput {
   const brief = { title: BRIEF, body: 'Goal', labels: ['chorus-entrypoint'] };
   const content = normalise({ ...RAW_ISSUE, ...brief, ...patch });
-  return { type: 'seen', content, order, newId: 't1', chorusLabelsOnly: true, by: 'poll', at: 5 };
+  return { type: 'seen', content, trigger, newId: 't1', chorusLabelsOnly: true, by: 'poll', at: 5 };
 }
 
-const NO_ORDER: Order = { kind: 'other', refused: null };
+const NO_TRIGGER: Trigger = { kind: 'other', refused: null };
 
 test.each<{ name: string; inputs: TaskInput[]; reason: RegExp | null }>([
   {
     name: 'names what a brief lacks',
-    inputs: [seen({ title: 'Order tracking' }, NO_ORDER)],
+    inputs: [seen({ title: 'Order tracking' }, NO_TRIGGER)],
     reason: /also needs "Design Brief" in the title/,
   },
   {
@@ -44,7 +44,7 @@ test.each<{ name: string; inputs: TaskInput[]; reason: RegExp | null }>([
   },
   {
     name: 'ends when work starts',
-    inputs: [seen({ title: 'Order tracking' }, NO_ORDER), seen({}, { kind: 'brief', refused: null })],
+    inputs: [seen({ title: 'Order tracking' }, NO_TRIGGER), seen({}, { kind: 'brief', refused: null })],
     reason: null,
   },
 ])('the reason why an issue starts no work $name', ({ inputs, reason }) => {

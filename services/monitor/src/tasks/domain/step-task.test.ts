@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RAW_ISSUE } from '../../../test/raw-issue.ts';
 import { normalise, type Content, type RawContent } from './content.ts';
-import { type Order } from '../../intake/triggers/domain/orders.ts';
+import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { stepTask } from './step-task.ts';
 import { type Task, type TaskInput } from './task.ts';
 
@@ -14,11 +14,11 @@ const RAW: RawContent = {
   labels: ['chorus-entrypoint'],
 };
 const content = (patch: Partial<RawContent> = {}): Content => normalise({ ...RAW, ...patch });
-/** A reading whose order, if it has one, comes from a user with write access. */
-const seen = (patch: Partial<RawContent> = {}, order?: Order): TaskInput => ({
+/** A reading whose trigger, if it has one, comes from a user with write access. */
+const seen = (patch: Partial<RawContent> = {}, trigger?: Trigger): TaskInput => ({
   type: 'seen',
   content: content(patch),
-  order: order ?? { kind: content(patch).kind, refused: null },
+  trigger: trigger ?? { kind: content(patch).kind, refused: null },
   newId: 't1',
   chorusLabelsOnly: true,
   by: 'poll',
@@ -62,15 +62,15 @@ const pull = (state: 'open' | 'merged'): TaskInput => ({
   ...OF_FIRST_ATTEMPT,
 });
 const WORK = { labels: ['bzzz-task'], title: 'Fix it' };
-const REFUSED: Order = {
+const REFUSED: Trigger = {
   kind: 'other',
   refused: { label: 'bzzz-task', user: 'reader', reason: 'no_write_access', isReopening: false },
 };
 const unchecked = (patch: Partial<RawContent> = {}): TaskInput =>
-  ({ ...seen(patch), order: undefined }) as TaskInput;
+  ({ ...seen(patch), trigger: undefined }) as TaskInput;
 
 describe('a label that was set again between two readings', () => {
-  const given = (entry: number): Order => ({
+  const given = (entry: number): Trigger => ({
     kind: 'work',
     refused: null,
     given: { label: 'bzzz-task', entry, at: entry },
@@ -80,11 +80,11 @@ describe('a label that was set again between two readings', () => {
     const inputs = [seen(WORK, given(3)), team('working'), seen(WORK, given(3)), seen(WORK, given(5))];
     const { task, events } = play([...inputs, seen(WORK, given(5)), unchecked(WORK)]);
     expect(events).toEqual(['opened:>open', 'changed:open>in_progress', 'opened:in_progress>open']);
-    expect(task).toMatchObject({ attempt: 2, orderEntry: 5, assignedTeamId: null });
+    expect(task).toMatchObject({ attempt: 2, triggerEntry: 5, assignedTeamId: null });
     expect(task?.work?.branch).toBe('whoosh/7-fix-it.2');
   });
 
-  test('stops the work when its user may give no orders', () => {
+  test('stops the work when its user may not start work', () => {
     const { task } = play([seen(WORK, given(3)), team('working'), seen(WORK, REFUSED)]);
     expect(task).toMatchObject({ kind: 'other', status: 'cancelled', attempt: 1 });
   });
@@ -302,7 +302,7 @@ describe('the states of a task', () => {
       attempt: 1,
     },
     {
-      name: 'another order for an issue is a new attempt, because its text belongs to the first one (T4)',
+      name: 'another trigger for an issue is a new attempt, because its text belongs to the first one (T4)',
       inputs: [seen(WORK), seen()],
       events: ['opened:>open', 'opened:open>open'],
       attempt: 2,
@@ -365,7 +365,7 @@ describe('the states of a task', () => {
       { minLength: 1, maxLength: 6 },
     );
     fc.assert(
-      fc.property(history, fc.array(fc.nat(20), { maxLength: 20 }), (versions, order) => {
+      fc.property(history, fc.array(fc.nat(20), { maxLength: 20 }), (versions, sequence) => {
         const readings = versions.map((version, index) =>
           content({
             ...version,
@@ -375,13 +375,13 @@ describe('the states of a task', () => {
         );
         const newest = readings.length - 1;
         const inputs = [
-          ...order.map((n) => n % readings.length),
+          ...sequence.map((n) => n % readings.length),
           newest,
-          ...order.map((n) => n % readings.length),
+          ...sequence.map((n) => n % readings.length),
         ].map((index): TaskInput => ({
           type: 'seen',
           content: readings[index]!,
-          order: { kind: readings[index]!.kind, refused: null },
+          trigger: { kind: readings[index]!.kind, refused: null },
           newId: 't',
           chorusLabelsOnly: true,
           by: 'poll',

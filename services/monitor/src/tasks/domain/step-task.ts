@@ -7,7 +7,7 @@
  * - T3: Only the council or team of the current attempt changes the task.
  * - T4: Removing the label ends the work. Setting it again, replacing it, or reopening the issue starts a new attempt, also when both happen
  *   between two readings. An issue that could not be read for a while starts one too, unless its work was completed.
- * - T5: A label starts work only after the check of its order ({@link Order}).
+ * - T5: A label starts work only after the check of its trigger ({@link Trigger}).
  * - T6: A merged pull request completes the task. A closed issue without one cancels it, unless there was nothing to change.
  */
 import { unreachable } from '@whoosh/stdx';

@@ -2,8 +2,8 @@
 import { tasks } from '@whoosh/contracts';
 import { hasChorusLabel, type Content, type TaskKind } from './content.ts';
 import { BRIEF_LABEL, isChorusLabel } from '../../repositories/domain/labels.ts';
-import { labelComment } from '../../comments/domain/milestone.ts';
-import { isNewOrder, type Order } from '../../intake/triggers/domain/orders.ts';
+import { labelComment } from '../../comments/domain/status-comment.ts';
+import { isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { changeTask, type Task, type TaskInput, type TaskStatus, type TaskStep } from './task.ts';
 import { newWork } from './work.ts';
 
@@ -11,21 +11,21 @@ type Seen = Extract<TaskInput, { type: 'seen' }>;
 
 export function onReading(task: Task | undefined, input: Seen): TaskStep | undefined {
   const step = task === undefined ? first(input) : again(task, input);
-  return withReason(task, withWork(step, input.order), input);
+  return withReason(task, withWork(step, input.trigger), input);
 }
 
-function first({ content, order, newId, chorusLabelsOnly, by, at }: Seen): TaskStep | undefined {
+function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): TaskStep | undefined {
   // An issue that was closed before its first reading asks for nothing. After reopening, it is new.
   if (content.issueState === 'closed') return undefined;
   if (chorusLabelsOnly && !hasChorusLabel(content.labels)) return undefined;
-  const kind = order?.kind ?? 'other';
+  const kind = trigger?.kind ?? 'other';
   const task: Task = {
     ...content,
     kind,
     id: newId,
     status: 'open',
     attempt: 1,
-    orderEntry: entryOf(order),
+    triggerEntry: entryOf(trigger),
     councilId: null,
     assignedTeamId: null,
     notStarted: null,
@@ -55,12 +55,12 @@ export function hasEarlierTime(
   );
 }
 
-function again(task: Task, { content, order, formerUpdatedAt, by, at }: Seen): TaskStep | undefined {
+function again(task: Task, { content, trigger, formerUpdatedAt, by, at }: Seen): TaskStep | undefined {
   if (hasEarlierTime(content, task) && formerUpdatedAt !== task.sourceUpdatedAt) return undefined;
-  const kind = kindAfter(task, content, order);
-  const isOrderedAgain = kind === task.kind && order?.kind === kind && isNewOrder(task, order);
+  const kind = kindAfter(task, content, trigger);
+  const isTriggeredAgain = kind === task.kind && trigger?.kind === kind && isNewTrigger(task, trigger);
   const isUnchanged =
-    !isOrderedAgain &&
+    !isTriggeredAgain &&
     content.contentRevision === task.contentRevision &&
     content.repository === task.repository &&
     kind === task.kind &&
@@ -75,37 +75,40 @@ function again(task: Task, { content, order, formerUpdatedAt, by, at }: Seen): T
       ? change(moved, tasks.taskChanged, 'edited while closed')
       : change({ ...moved, status: endOf(task) }, tasks.taskClosed, 'the issue was closed');
   }
-  const isNewlyOrdered = order !== undefined && isNewOrder(task, order);
-  if (task.removedAt !== null && task.status === 'completed' && !isNewlyOrdered) {
+  const isNewlyTriggered = trigger !== undefined && isNewTrigger(task, trigger);
+  if (task.removedAt !== null && task.status === 'completed' && !isNewlyTriggered) {
     const same = content.kind === task.kind ? { ...moved, kind: task.kind } : moved;
     return change(same, tasks.taskChanged, 'the issue can be read again');
   }
   if (task.issueState === 'closed' || task.removedAt !== null) {
-    return change(newAttempt(moved, order), tasks.taskReopened, 'the issue was opened again');
+    return change(newAttempt(moved, trigger), tasks.taskReopened, 'the issue was opened again');
   }
-  if (isOrderedAgain) return change(newAttempt(moved, order), tasks.taskOpened, 'the label was set again');
+  if (isTriggeredAgain)
+    return change(newAttempt(moved, trigger), tasks.taskOpened, 'the label was set again');
   if (kind === task.kind) return change(moved, tasks.taskChanged, changedParts(task, content));
   if (kind === 'other') {
     const status = task.status === 'completed' ? 'completed' : 'cancelled';
     return change({ ...moved, status }, tasks.taskChanged, reasonToStop(task, content));
   }
-  // The text of an attempt belongs to its first order.
-  const isFirstOrder =
+  // The text of an attempt belongs to its first trigger.
+  const isFirstTrigger =
     task.kind === 'other' &&
     task.status === 'open' &&
     task.councilId === null &&
     task.assignedTeamId === null;
-  const ordered = isFirstOrder ? { ...moved, orderEntry: entryOf(order) } : newAttempt(moved, order);
-  return change(ordered, tasks.taskOpened, `became ${kind}`);
+  const triggered = isFirstTrigger
+    ? { ...moved, triggerEntry: entryOf(trigger) }
+    : newAttempt(moved, trigger);
+  return change(triggered, tasks.taskOpened, `became ${kind}`);
 }
 
-/** The work that the task does after this reading. Without a checked order, nothing new starts. */
-function kindAfter(task: Task, content: Content, order: Order | undefined): TaskKind {
+/** The work that the task does after this reading. Without a checked trigger, nothing new starts. */
+function kindAfter(task: Task, content: Content, trigger: Trigger | undefined): TaskKind {
   const isOpen = task.issueState === 'open' && task.removedAt === null;
   const isCouncilActive = task.kind === 'brief' && ['in_progress', 'completed'].includes(task.status);
   // A new title does not stop an active council. Only a removed label or a closed issue does.
   if (isOpen && isCouncilActive && tasks.hasLabel(content.labels, BRIEF_LABEL)) return 'brief';
-  if (order !== undefined) return order.kind;
+  if (trigger !== undefined) return trigger.kind;
   if (content.kind === 'other') return 'other';
   if (content.issueState === 'closed') return task.kind;
   return isOpen && task.kind === content.kind ? task.kind : 'other';
@@ -115,7 +118,7 @@ function reasonToStop(task: Task, content: Content): string {
   const removed = task.labels.filter((label) => isChorusLabel(label) && !content.labels.includes(label));
   if (removed.length > 0) return `the label ${removed.join(', ')} was removed`;
   return content.title === task.title
-    ? 'its label is no order'
+    ? 'its label starts no work'
     : 'the title is not that of a Design Brief any more';
 }
 
@@ -132,37 +135,40 @@ function endOf({ status, work }: Task): TaskStatus {
   return status === 'completed' || isDone ? 'completed' : 'cancelled';
 }
 
-function newAttempt(task: Task, order: Order | undefined): Task {
+function newAttempt(task: Task, trigger: Trigger | undefined): Task {
   const none = { councilId: null, assignedTeamId: null, work: null, plan: null };
-  return { ...task, ...none, attempt: task.attempt + 1, orderEntry: entryOf(order), status: 'open' };
+  return { ...task, ...none, attempt: task.attempt + 1, triggerEntry: entryOf(trigger), status: 'open' };
 }
 
-function entryOf(order: Order | undefined): number | null {
-  return order?.given?.entry ?? null;
+function entryOf(trigger: Trigger | undefined): number | null {
+  return trigger?.given?.entry ?? null;
 }
 
-/** A new order for a team begins the work of this attempt, with the issue's present title. */
-function withWork(step: TaskStep | undefined, order: Order | undefined): TaskStep | undefined {
+/** A new trigger for a team begins the work of this attempt, with the issue's present title. */
+function withWork(step: TaskStep | undefined, trigger: Trigger | undefined): TaskStep | undefined {
   if (step === undefined) return undefined;
   const { task } = step;
   if (task.kind !== 'work' || task.work !== null || task.issueState === 'closed') return step;
-  return { ...step, task: { ...task, work: newWork(task, task.attempt, order?.text?.files ?? []) ?? null } };
+  return {
+    ...step,
+    task: { ...task, work: newWork(task, task.attempt, trigger?.text?.files ?? []) ?? null },
+  };
 }
 
 /** Adds why the issue starts no work. A reading without a check of its label repeats the known reason. */
 function withReason(
   before: Task | undefined,
   step: TaskStep | undefined,
-  { order }: Seen,
+  { trigger }: Seen,
 ): TaskStep | undefined {
   if (step === undefined) return undefined;
   const { task } = step;
-  const known = order === undefined && hasSameOrder(before, task) ? before.notStarted : null;
-  const notStarted = labelComment(before, task, order)?.body ?? known;
+  const known = trigger === undefined && hasSameTrigger(before, task) ? before.notStarted : null;
+  const notStarted = labelComment(before, task, trigger)?.body ?? known;
   return { ...step, task: { ...task, notStarted } };
 }
 
-function hasSameOrder(before: Task | undefined, { kind, issueState, labels, title }: Task): before is Task {
+function hasSameTrigger(before: Task | undefined, { kind, issueState, labels, title }: Task): before is Task {
   if (before === undefined || kind !== 'other' || issueState === 'closed') return false;
   return before.title === title && before.labels.join('\n') === labels.join('\n');
 }

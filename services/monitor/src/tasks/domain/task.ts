@@ -1,7 +1,7 @@
 import { type Change, type EventContract, type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type Content } from './content.ts';
-import { type Order } from '../../intake/triggers/domain/orders.ts';
+import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Work } from './work.ts';
 
 export type TaskStatus = tasks.TaskView['status'];
@@ -10,8 +10,8 @@ export interface Task extends Content {
   readonly id: string;
   readonly status: TaskStatus;
   readonly attempt: number;
-  /** The entry of the issue's timeline that gave the order for this attempt. Null without one. */
-  readonly orderEntry: number | null;
+  /** The entry of the issue's timeline that triggered this attempt. Null without one. */
+  readonly triggerEntry: number | null;
   readonly councilId: string | null;
   readonly assignedTeamId: string | null;
   /** Why its label starts no work, as Markdown. The comment on the issue has the same text. */
@@ -31,7 +31,7 @@ export type TaskInput =
       readonly type: 'seen';
       readonly content: Content;
       /** Undefined when no check was needed: then only work that already runs goes on. */
-      readonly order: Order | undefined;
+      readonly trigger: Trigger | undefined;
       /** `sourceUpdatedAt` of the stored task before Gitea was asked for this issue. Left out when it was read only afterwards. */
       readonly formerUpdatedAt?: Instant | null;
       readonly newId: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isRequestedOrder, issueMarker, issueText } from './requested-issue.ts';
+import { isRequestTrigger, issueMarker, issueText } from './requested-issue.ts';
 
 const issue = {
   id: 'a1',
@@ -33,12 +33,12 @@ test('the text names the administrator and ends with the marker', () => {
 const content = { kind: 'work', author: 'whoosh', body: issueText(issue).body } as const;
 
 test.each([
-  ['the issue as it was ordered', content, issue, true],
-  ['an issue that nobody has ordered', content, undefined, false],
+  ['the issue as it was requested', content, issue, true],
+  ['an issue that nobody has requested', content, undefined, false],
   ['another kind of work', { ...content, kind: 'brief' }, issue, false],
   ['the issue of another author', { ...content, author: 'mallory' }, issue, false],
   ['another request', content, { ...issue, id: 'b2' }, false],
   ['a text after the marker', { ...content, body: `${content.body}\nmore` }, issue, false],
-] as const)('%s: an order is %4$s', (_, given, stored, expected) => {
-  expect(isRequestedOrder(given, 'whoosh', stored)).toBe(expected);
+] as const)('%s: a trigger is %4$s', (_, given, stored, expected) => {
+  expect(isRequestTrigger(given, 'whoosh', stored)).toBe(expected);
 });

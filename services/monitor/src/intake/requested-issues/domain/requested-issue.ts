@@ -1,7 +1,7 @@
-/** Issues that an administrator orders in WHOOSH. The monitor creates them in Gitea, with the label that starts agents. */
+/** Issues that an administrator requests in WHOOSH. The monitor creates them in Gitea, with the label that starts agents. */
 import { repositories, tasks } from '@whoosh/contracts';
 import { type Content } from '../../../tasks/domain/content.ts';
-import { code } from '../../../comments/domain/milestone.ts';
+import { code } from '../../../comments/domain/status-comment.ts';
 
 export type RequestedKind = 'brief' | 'work';
 
@@ -41,10 +41,10 @@ export function issueMarker(id: string): string {
 }
 
 /**
- * Whether the label that WHOOSH's own user has set is the order of an administrator. Author, marker, kind and the stored request must
+ * Whether the label that WHOOSH's own user has set follows the request of an administrator. Author, marker, kind and the stored request must
  * match, so that no other label of this user starts agents.
  */
-export function isRequestedOrder(
+export function isRequestTrigger(
   { kind, author, body }: Pick<Content, 'kind' | 'author' | 'body'>,
   user: string,
   stored: Pick<RequestedIssue, 'id' | 'kind'> | undefined,

@@ -1,5 +1,5 @@
 /**
- * Whether an issue still has the text that it had when a person gave an order. The author of an issue can edit it at any time, also
+ * Whether an issue still has the text that it had when a person triggered the work. The author of an issue can edit it at any time, also
  * without write access, and Gitea's API tells neither who has edited a text nor when. So the monitor remembers each text that it reads.
  */
 import { type work } from '@whoosh/contracts';
@@ -32,14 +32,14 @@ export function issueText(
 }
 
 /**
- * Whether the monitor had read this text before the order. Each order changes the issue, so an earlier time of its last change means an
+ * Whether the monitor had read this text before the trigger. Each trigger changes the issue, so an earlier time of its last change means an
  * earlier reading. Gitea's times have whole seconds: within the same second, only the timeline tells.
  */
 export function isFromBefore(
   text: IssueText,
   known: KnownText | undefined,
-  order: { readonly entry: number; readonly at: Instant },
+  trigger: { readonly entry: number; readonly at: Instant },
 ): boolean {
   if (known?.sha256 !== text.sha256) return false;
-  return known.updatedAt < order.at || (known.entry > 0 && known.entry < order.entry);
+  return known.updatedAt < trigger.at || (known.entry > 0 && known.entry < trigger.entry);
 }

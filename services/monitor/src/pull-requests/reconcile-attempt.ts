@@ -1,4 +1,4 @@
-/** Compares one attempt with its pull request: publishes results, stores state and feedback, and plans the next comparison. */
+/** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
 import { type work } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { inTraceOf } from '@whoosh/outbox';
@@ -20,28 +20,28 @@ import { comment } from '../comments/comment.ts';
 import { AttemptEnded, publishResults, type AttemptContext, type PublishDeps } from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
 
-export interface CompareDeps extends PublishDeps {
+export interface ReconcileDeps extends PublishDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
   readonly feedbackReader: FeedbackReader;
 }
 
-/** While programs or Gitea check a commit, no change of the pull request says when they end. */
+/** While CI or Gitea checks a commit, no change of the pull request says when they end. */
 const CHECKING_INTERVAL_MS = 30_000;
 
-/** Returns when to compare again; null waits for a hint. */
-export async function compareAttempt(deps: CompareDeps, due: DueAttempt): Promise<Instant | null> {
+/** Returns when to reconcile again; null waits for a hint. */
+export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
   try {
-    return await compare(deps, due);
+    return await reconcile(deps, due);
   } catch (error) {
-    // The next comparison reads the present state of the task.
+    // The next reconciliation reads the present state of the task.
     if (error instanceof AttemptEnded) return deps.clock.now();
     throw error;
   }
 }
 
-async function compare(deps: CompareDeps, due: DueAttempt): Promise<Instant | null> {
+async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
   const { db, gitea, tasks, work, clock } = deps;
   const task = await tasks.get(db, due.taskId);
   if (!due.isCurrent) return closeEarlier(deps, due);
@@ -73,7 +73,7 @@ async function compare(deps: CompareDeps, due: DueAttempt): Promise<Instant | nu
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */
-function publishNewResults(deps: CompareDeps, context: AttemptContext): Promise<PullState | undefined> {
+function publishNewResults(deps: ReconcileDeps, context: AttemptContext): Promise<PullState | undefined> {
   const publish = () => publishResults(deps, context);
   if (context.results.every(({ isPublished }) => isPublished)) return publish();
   const task = { db: deps.db, service: 'monitor', entityId: context.task.id } as const;
@@ -87,7 +87,7 @@ async function readState(pulls: PullRequests, number: number): Promise<PullState
 
 /** Agents repair failed checks only a few times. Then a comment asks for a person. */
 async function reportFailedRepairs(
-  deps: CompareDeps,
+  deps: ReconcileDeps,
   { due, task }: AttemptContext,
   { pull, status: { checks, failed } }: PullState,
   known: readonly work.Feedback[],
@@ -101,7 +101,7 @@ async function reportFailedRepairs(
 
 /** Tells the author of a comment on closed work how it can go on, once per attempt. */
 async function answerWhileClosed(
-  deps: CompareDeps,
+  deps: ReconcileDeps,
   context: AttemptContext,
   pull: PullDocument,
 ): Promise<void> {
@@ -117,7 +117,7 @@ function hasWork(task: Task): task is AttemptContext['task'] {
 
 /** Stores the present state of a task's pull request. */
 export async function readPullRequest(
-  deps: Pick<CompareDeps, 'db' | 'gitea' | 'writer' | 'taskType' | 'tasks' | 'clock'>,
+  deps: Pick<ReconcileDeps, 'db' | 'gitea' | 'writer' | 'taskType' | 'tasks' | 'clock'>,
   giteaId: number,
   taskId: string,
 ): Promise<void> {
@@ -130,7 +130,7 @@ export async function readPullRequest(
 }
 
 async function storePullRequest(
-  { writer, taskType, clock }: Pick<CompareDeps, 'writer' | 'taskType' | 'clock'>,
+  { writer, taskType, clock }: Pick<ReconcileDeps, 'writer' | 'taskType' | 'clock'>,
   { id, attempt }: Pick<Task, 'id' | 'attempt'>,
   state: PullState,
 ): Promise<void> {
@@ -147,7 +147,7 @@ async function storePullRequest(
 }
 
 async function storeFeedback(
-  { writer, taskType, work, clock }: CompareDeps,
+  { writer, taskType, work, clock }: ReconcileDeps,
   { id, attempt }: Task,
   found: readonly NewFeedback[],
 ): Promise<void> {
@@ -158,8 +158,8 @@ async function storeFeedback(
     if (task === undefined || task.work === null || task.attempt !== attempt) return;
     let { feedback } = task.work;
     for (const each of found) {
-      const limited = { ...each, body: each.body.slice(0, FEEDBACK_CHARACTERS_MAX) };
-      if (await work.addFeedback(unit.trx, { taskId: id, attempt }, feedback + 1, limited)) feedback += 1;
+      const truncated = { ...each, body: each.body.slice(0, FEEDBACK_CHARACTERS_MAX) };
+      if (await work.addFeedback(unit.trx, { taskId: id, attempt }, feedback + 1, truncated)) feedback += 1;
     }
     if (feedback === task.work.feedback) return;
     const input = { type: 'feedback', attempt, feedback, by, at: clock.now() } as const;
@@ -168,7 +168,7 @@ async function storeFeedback(
 }
 
 /** A newer attempt has its own pull request. */
-async function closeEarlier({ gitea }: CompareDeps, due: DueAttempt): Promise<null> {
+async function closeEarlier({ gitea }: ReconcileDeps, due: DueAttempt): Promise<null> {
   const pulls = await gitea.pullRequests(due.giteaId);
   let pull: PullDocument | undefined;
   if (due.pullRequest === null) pull = await pulls.findOwn(due.baseBranch, due.branch, await gitea.ownUser());

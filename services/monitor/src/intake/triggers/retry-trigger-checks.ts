@@ -4,7 +4,7 @@ import { type Kysely } from 'kysely';
 import { isMonitored } from '../../repositories/domain/repository.ts';
 import { type GiteaClient } from '../../gitea/client.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
-import { type OrderCheckStore } from './order-check-store.ts';
+import { type TriggerCheckStore } from './trigger-check-store.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 
 interface Dependencies {
@@ -12,30 +12,30 @@ interface Dependencies {
   readonly gitea: GiteaClient;
   readonly recorder: IssueRecorder;
   readonly repositories: RepositoryStore;
-  readonly orderChecks: OrderCheckStore;
+  readonly triggerChecks: TriggerCheckStore;
   readonly clock: Clock;
 }
 
 const CHECKS_PER_ROUND = 20;
 
 /** Reads the issues again for which Gitea did not tell who has set their label. */
-export async function retryOrderChecks(deps: Dependencies): Promise<void> {
-  const { db, gitea, orderChecks, repositories, recorder, clock } = deps;
+export async function retryTriggerChecks(deps: Dependencies): Promise<void> {
+  const { db, gitea, triggerChecks, repositories, recorder, clock } = deps;
   // Each check that is taken waits longer the next time, and an outage must not delay them.
   if (gitea.state !== 'ok') return;
   for (let count = 0; count < CHECKS_PER_ROUND; count += 1) {
-    const due = await orderChecks.takeDue(db, clock.now());
+    const due = await triggerChecks.takeDue(db, clock.now());
     if (due === undefined) return;
     const { repositoryId, number } = due;
     const repository = await repositories.get(db, repositoryId);
     if (!isMonitored(repository)) {
-      await orderChecks.remove(db, repositoryId, number);
+      await triggerChecks.remove(db, repositoryId, number);
       continue;
     }
     try {
       await recorder.recordNumber(repository, number, 'poll');
       // Also when the issue does not exist any more.
-      await orderChecks.remove(db, repositoryId, number);
+      await triggerChecks.remove(db, repositoryId, number);
     } catch (error) {
       // The recorder has named the problem. The next attempt is planned already.
       if (await gitea.isUnavailableAfter(error)) return;

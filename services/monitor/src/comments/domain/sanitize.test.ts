@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { harmlessLine, harmlessMarkdown } from './harmless-text.ts';
+import { sanitizeLine, sanitizeMarkdown } from './sanitize.ts';
 
 /** What Gitea would act on. */
 const ORDERS = /(^|[^\w])(#|!)\d+\b|@\w|<[a-z/!?]|!\[/i;
@@ -18,8 +18,8 @@ describe('the text of an agent', () => {
     '```\n<b>\n```\n<b>',
     '```code``` in a line\n![x](http://a.example/1)\n```\n```',
     '- a\n  ```\n- <img src="http://a.example/1">\n  ```',
-  ])('%j gives no order, and reads the same', (text) => {
-    const safe = harmlessMarkdown(text);
+  ])('%j triggers nothing, and reads the same', (text) => {
+    const safe = sanitizeMarkdown(text);
     expect(safe).not.toMatch(ORDERS);
     expect(visible(safe)).toBe(text);
   });
@@ -33,16 +33,16 @@ describe('the text of an agent', () => {
     },
     { name: 'a color is no reference', text: 'color: #12ab34', safe: 'color: #12ab34' },
   ])('$name', ({ text, safe }) => {
-    expect(harmlessMarkdown(text)).toBe(safe);
+    expect(sanitizeMarkdown(text)).toBe(safe);
   });
 
   // Each of them would take minutes if the time grew with the square of the length.
   test.each(['`', ' ', '#', '#1', '@', '<', '!', 'fix ', 'fix: ', '~~~\n', '```\n', '1', '\n'])(
-    'a hostile text that repeats %j becomes harmless',
+    'a hostile text that repeats %j is sanitized',
     (part) => {
       const text = `a${part.repeat(300_000 / part.length)}_`;
-      expect(visible(harmlessMarkdown(text)).length).toBeGreaterThanOrEqual(text.length);
-      expect(harmlessLine(text, 20).length).toBeLessThanOrEqual(40);
+      expect(visible(sanitizeMarkdown(text)).length).toBeGreaterThanOrEqual(text.length);
+      expect(sanitizeLine(text, 20).length).toBeLessThanOrEqual(40);
     },
   );
 
@@ -54,11 +54,11 @@ describe('the text of an agent', () => {
     'fixes [it](https://gitea.example.com/a/b/issues/3)',
     'fixes /a/b/issues/3 and [it](/a/b/issues/3)',
   ])('the closing word in %j is broken', (text) => {
-    expect(harmlessMarkdown(text)).toMatch(/^fix\u200be/);
+    expect(sanitizeMarkdown(text)).toMatch(/^fix\u200be/);
   });
 
   test('a line can contain no picture and no markup', () => {
-    expect(harmlessLine('![x](http://a.example/1) <b>', 80)).not.toMatch(ORDERS);
+    expect(sanitizeLine('![x](http://a.example/1) <b>', 80)).not.toMatch(ORDERS);
   });
 
   test.each([
@@ -70,17 +70,17 @@ describe('the text of an agent', () => {
     { name: 'the text after a formula', code: '$$\n```\n$$\n@dev' },
     { name: 'the text after a quote', code: '> ```\n```\n```\n@dev' },
   ])('for an agent that must copy it, keeps code only: $name', ({ code, isKept = false }) => {
-    const safe = harmlessMarkdown(code, { keepsCode: true });
+    const safe = sanitizeMarkdown(code, { keepsCode: true });
     if (isKept) expect(safe).toBe(code);
     else expect(safe).not.toMatch(ORDERS);
   });
 
   test('a title is one line of limited length', () => {
-    expect(harmlessLine('Add\n  retry', 20)).toBe('Add retry');
-    expect(harmlessLine('x'.repeat(30), 20)).toBe(`${'x'.repeat(19)}…`);
+    expect(sanitizeLine('Add\n  retry', 20)).toBe('Add retry');
+    expect(sanitizeLine('x'.repeat(30), 20)).toBe(`${'x'.repeat(19)}…`);
   });
 
-  test('property: no text gives an order or leaves a code block open', () => {
+  test('property: no text triggers an action or leaves a code block open', () => {
     const parts = fc.constantFrom(
       'fixes ',
       '#',
@@ -98,9 +98,9 @@ describe('the text of an agent', () => {
     );
     fc.assert(
       fc.property(fc.array(parts, { maxLength: 30 }), (words) => {
-        const safe = harmlessMarkdown(words.join(''));
+        const safe = sanitizeMarkdown(words.join(''));
         expect(safe).not.toMatch(ORDERS);
-        expect(harmlessMarkdown(safe)).toBe(safe);
+        expect(sanitizeMarkdown(safe)).toBe(safe);
       }),
     );
   });

@@ -1,13 +1,13 @@
 /**
- * The comments that the monitor writes on issues. There is one comment per task, attempt and milestone. A later event of the same
- * milestone edits it. Text from users is escaped for Markdown.
+ * The comments that the monitor writes on issues. There is one comment per task, attempt and topic. A later event of the same
+ * topic edits it. Text from users is escaped for Markdown.
  */
 import { type councils, tasks } from '@whoosh/contracts';
 import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
-import { type Order, type RefusedOrder } from '../../intake/triggers/domain/orders.ts';
+import { type Trigger, type RefusedTrigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 
-export type Milestone =
+export type CommentTopic =
   | 'order_refused'
   | 'title_missing'
   | 'work_stopped'
@@ -24,8 +24,8 @@ export type Milestone =
   | `checks_${number}`
   | `round_${number}`;
 
-export interface Comment {
-  readonly milestone: Milestone;
+export interface StatusComment {
+  readonly topic: CommentTopic;
   readonly body: string;
 }
 
@@ -36,17 +36,17 @@ export const LIST_ITEMS_MAX = 12;
 export function labelComment(
   before: Task | undefined,
   task: Task,
-  order: Order | undefined,
-): Comment | undefined {
+  trigger: Trigger | undefined,
+): StatusComment | undefined {
   if (task.issueState === 'closed' || task.kind !== 'other') return undefined;
-  if (order?.refused) return { milestone: 'order_refused', body: refusal(order.refused) };
-  if (order?.otherPullRequest !== undefined) {
-    const body = `**Not started**: #${order.otherPullRequest} already closes this issue. WHOOSH starts when you close that one without a merge.`;
-    return { milestone: 'order_refused', body };
+  if (trigger?.refused) return { topic: 'order_refused', body: refusal(trigger.refused) };
+  if (trigger?.otherPullRequest !== undefined) {
+    const body = `**Not started**: #${trigger.otherPullRequest} already closes this issue. WHOOSH starts when you close that one without a merge.`;
+    return { topic: 'order_refused', body };
   }
-  if (order?.protectedBranches !== undefined) {
-    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(order.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code('whoosh/')}. Then remove the label and set it again.`;
-    return { milestone: 'order_refused', body };
+  if (trigger?.protectedBranches !== undefined) {
+    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code('whoosh/')}. Then remove the label and set it again.`;
+    return { topic: 'order_refused', body };
   }
   const hasStopped = before !== undefined && before.kind !== 'other';
   if (hasStopped && (before.status === 'completed' || before.status === 'cancelled')) return undefined;
@@ -55,16 +55,16 @@ export function labelComment(
       before.kind === 'brief' && tasks.hasLabel(task.labels, BRIEF_LABEL)
         ? 'its title does not contain "Design Brief" any more. Change the title back to start again.'
         : 'its label was removed. Set the label again to start a new attempt.';
-    return { milestone: 'work_stopped', body: `**Work stopped** on this issue: ${restart}` };
+    return { topic: 'work_stopped', body: `**Work stopped** on this issue: ${restart}` };
   }
   if (tasks.hasLabel(task.labels, BRIEF_LABEL) && !tasks.isBriefTitle(task.title)) {
     const body = `**No council yet**: the label ${code(BRIEF_LABEL)} also needs "Design Brief" in the title. Add it to the title to start.`;
-    return { milestone: 'title_missing', body };
+    return { topic: 'title_missing', body };
   }
   return undefined;
 }
 
-function refusal({ label, user, reason, isReopening }: RefusedOrder): string {
+function refusal({ label, user, reason, isReopening }: RefusedTrigger): string {
   if (reason === 'text_changed')
     return `**Not started**: ${code(user ?? '')} opened this issue, has no write access, and may have edited it after it got the label ${code(label)}. Please read the issue again. To start the work, remove the label and set it again.`;
   const who = user === null ? 'a user who is unknown' : code(user);
@@ -75,37 +75,37 @@ function refusal({ label, user, reason, isReopening }: RefusedOrder): string {
       'Only users with write access can start agents, and Gitea does not tell WHOOSH whether this user has it. Add the user of WHOOSH to each team with write access, and give its token the scope `read:organization`.',
     own_user:
       'WHOOSH uses the token of this user, so it cannot tell these labels from its own. Give WHOOSH its own user in Gitea, or set `WHOOSH_GITEA_ACCEPT_OWN_LABELS=true`.',
-    program: 'Labels that a program sets do not start agents.',
+    bot: 'Labels that a bot sets do not start agents.',
     unknown_user: 'Only labels of known users with write access start agents.',
   }[reason];
   return `**Not started**: ${what}. ${why} A maintainer can remove the label and set it again to start the work.`;
 }
 
-export function councilComment(happened: string, council: councils.CouncilView): Comment | undefined {
+export function councilComment(happened: string, council: councils.CouncilView): StatusComment | undefined {
   switch (happened) {
     case 'forming':
       return {
-        milestone: 'council_forming',
+        topic: 'council_forming',
         body: `**Council forming** for ${code(council.project_name)}.\n\n${seats(council)}`,
       };
     case 'role_claimed':
       return council.status === 'forming'
         ? {
-            milestone: 'council_forming',
+            topic: 'council_forming',
             body: `**Council forming** for ${code(council.project_name)}.\n\n${seats(council)}`,
           }
-        : { milestone: 'council_formed', body: formed(council) };
+        : { topic: 'council_formed', body: formed(council) };
     case 'active':
-      return { milestone: 'council_formed', body: formed(council) };
+      return { topic: 'council_formed', body: formed(council) };
     case 'completed':
       return {
-        milestone: 'council_finished',
+        topic: 'council_finished',
         body: `**Council completed.** Every required artifact is ratified.\n\n${artifacts(council)}`,
       };
     case 'failed':
     case 'cancelled':
       return {
-        milestone: 'council_finished',
+        topic: 'council_finished',
         body: `${ended('Council', happened, council.reason)}\n\n${artifacts(council)}`.trimEnd(),
       };
     default:
@@ -126,8 +126,8 @@ export function ended(
  * Marks a comment on an issue, so that the monitor finds it again when its row has no id of it: after a crash, or after the database was
  * restored from a backup. The id of the task would not do, because a task that is newer than the backup gets another one.
  */
-export function marker(installation: string, attempt: number, milestone: string): string {
-  return `<!-- whoosh:${installation}:${attempt}:${milestone} -->`;
+export function marker(installation: string, attempt: number, topic: string): string {
+  return `<!-- whoosh:${installation}:${attempt}:${topic} -->`;
 }
 
 /** Whether a text ends with a marker, as each of the monitor's texts does. A marker in a quote does not count. */

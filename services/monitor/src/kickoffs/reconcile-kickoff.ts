@@ -1,4 +1,4 @@
-/** Compares the kickoff of a council with Gitea: opens its pull request, and starts the steps of the plan after the merge. */
+/** Reconciles the kickoff of a council with Gitea: opens its pull request, and starts the steps of the plan after the merge. */
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { currentStep, kickoffComment, progressComment } from './domain/kickoff.ts';
@@ -12,8 +12,8 @@ import { comment } from '../comments/comment.ts';
 import { type DueKickoff, type StoredStep } from './store.ts';
 import { hasCodingAgent, type KickoffDeps, openKickoff } from './open-kickoff.ts';
 
-/** Returns when to compare again; null when nothing is left to do. */
-export async function compareKickoff(deps: KickoffDeps, due: DueKickoff): Promise<Instant | null> {
+/** Returns when to reconcile again; null when nothing is left to do. */
+export async function reconcileKickoff(deps: KickoffDeps, due: DueKickoff): Promise<Instant | null> {
   const { bus, clock, createsIssues, gitea, db } = deps;
   const task = { db, service: 'monitor', entityId: due.taskId } as const;
   if (due.mergedAt === null) {
@@ -80,7 +80,7 @@ async function startNextStep(deps: KickoffDeps, due: DueKickoff): Promise<boolea
     const issue = await gitea.issue(giteaId, current.issue);
     const key = { councilId, step: current.step };
     if (issue?.state === 'open') {
-      if (!current.isLabelled) await order(deps, due, { ...current, issue: current.issue });
+      if (!current.isLabelled) await startStep(deps, due, { ...current, issue: current.issue });
       await comment(deps, due, progressComment(await kickoffs.steps(db, councilId)));
       return false;
     }
@@ -89,8 +89,8 @@ async function startNextStep(deps: KickoffDeps, due: DueKickoff): Promise<boolea
   }
 }
 
-/** The row comes first: the check of orders accepts the label only with it. */
-async function order(
+/** The row comes first: the trigger check accepts the label only with it. */
+async function startStep(
   { db, gitea, kickoffs, clock }: KickoffDeps,
   { councilId, giteaId }: DueKickoff,
   { step, issue }: { readonly step: number; readonly issue: number },
@@ -110,7 +110,7 @@ async function createIssues(
   if (missing.length === 0) return;
   const { councilId, giteaId, issue: brief, baseBranch, defaultBranch, mergedAt } = due;
   const markers = missing.map(({ step }) => stepMarker(councilId, step));
-  // In the comparison that sees the merge, no issue can exist yet.
+  // In the reconciliation that sees the merge, no issue can exist yet.
   const known =
     mergedAt === null ? undefined : await findOwnIssues(gitea, giteaId, { since: mergedAt, markers });
   const context = { councilId, steps: steps.length, brief, planPath: due.planPath ?? '' };

@@ -1,5 +1,5 @@
 /**
- * Makes texts of agents harmless for Gitea, which acts on some words: "fixes #3" closes an issue, "@name" notifies a user, and a comment
+ * Sanitizes texts of agents for Gitea, which acts on some words: "fixes #3" closes an issue, "@name" notifies a user, and a comment
  * in HTML could look like a marker of the monitor. An invisible character breaks these words.
  */
 import { findCode } from './find-code.ts';
@@ -18,25 +18,25 @@ const PICTURE = /!(?=\[)/g;
 /**
  * Markdown from an agent. Its code blocks are closed, so that the text after it is no code.
  *
- * @param keepsCode leaves code blocks as they are, for a text whose code an agent must copy. Gitea reads no orders in them
+ * @param keepsCode leaves code blocks as they are, for a text whose code an agent must copy. Gitea acts on no keyword in them
  */
-export function harmlessMarkdown(text: string, { keepsCode = false } = {}): string {
+export function sanitizeMarkdown(text: string, { keepsCode = false } = {}): string {
   const lines = text.replaceAll(/\r\n?/g, '\n').trim().split('\n');
   const { isCertain, missingEnd } = findCode(lines);
-  const safe = lines.map((line, index) => (keepsCode && isCertain[index] ? line : withoutOrders(line)));
+  const safe = lines.map((line, index) => (keepsCode && isCertain[index] ? line : breakKeywords(line)));
   if (missingEnd !== undefined) safe.push(missingEnd);
   return safe.join('\n');
 }
 
 /** One line of plain text, such as a title. */
-export function harmlessLine(text: string, charactersMax: number): string {
-  const line = withoutOrders(text.replaceAll(/\s+/g, ' ').trim());
+export function sanitizeLine(text: string, charactersMax: number): string {
+  const line = breakKeywords(text.replaceAll(/\s+/g, ' ').trim());
   const characters = Array.from(line);
   return characters.length <= charactersMax ? line : `${characters.slice(0, charactersMax - 1).join('')}…`;
 }
 
 /** The result is the same in code and in text, because an agent can write Markdown whose code Gitea finds elsewhere. */
-function withoutOrders(text: string): string {
+function breakKeywords(text: string): string {
   return text
     .replaceAll(CLOSING_ADDRESS, `$1${BREAK}$2$3`)
     .replaceAll(REFERENCE, `$1${BREAK}`)

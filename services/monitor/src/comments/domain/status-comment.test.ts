@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type councils } from '@whoosh/contracts';
 import { normalise } from '../../tasks/domain/content.ts';
-import { councilComment, hasMarker, labelComment, marker } from './milestone.ts';
-import { type Order, type RefusedOrder } from '../../intake/triggers/domain/orders.ts';
+import { councilComment, hasMarker, labelComment, marker } from './status-comment.ts';
+import { type Trigger, type RefusedTrigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 
 const seat = {
@@ -46,11 +46,11 @@ const council = {
 } as unknown as councils.CouncilView;
 
 test('writes one comment while a council forms and one when it is formed, and none for phases', () => {
-  expect(councilComment('forming', council)?.milestone).toBe('council_forming');
-  expect(councilComment('role_claimed', council)?.milestone).toBe('council_forming');
-  expect(councilComment('active', { ...council, status: 'active' })?.milestone).toBe('council_formed');
+  expect(councilComment('forming', council)?.topic).toBe('council_forming');
+  expect(councilComment('role_claimed', council)?.topic).toBe('council_forming');
+  expect(councilComment('active', { ...council, status: 'active' })?.topic).toBe('council_formed');
   expect(councilComment('phase_changed', council)).toBeUndefined();
-  expect(councilComment('completed', council)?.milestone).toBe('council_finished');
+  expect(councilComment('completed', council)?.topic).toBe('council_finished');
 });
 
 test('names the agents of the seats, and escapes markup and mentions', () => {
@@ -61,7 +61,7 @@ test('names the agents of the seats, and escapes markup and mentions', () => {
   expect(body).not.toMatch(/@root/);
 });
 
-test('the marker names task, attempt and milestone', () => {
+test('the marker names task, attempt and topic', () => {
   expect(marker('t', 2, 'team')).toBe('<!-- whoosh:t:2:team -->');
 });
 
@@ -95,7 +95,7 @@ describe('an issue that starts no work has a comment that says why', () => {
     id: 't',
     status: 'open',
     attempt: 1,
-    orderEntry: null,
+    triggerEntry: null,
     councilId: null,
     assignedTeamId: null,
     notStarted: null,
@@ -107,7 +107,7 @@ describe('an issue that starts no work has a comment that says why', () => {
     updatedAt: 0,
     ...patch,
   });
-  const refused = (patch: Partial<RefusedOrder> = {}): Order => ({
+  const refused = (patch: Partial<RefusedTrigger> = {}): Trigger => ({
     kind: 'other',
     refused: {
       label: 'bzzz-task',
@@ -118,7 +118,7 @@ describe('an issue that starts no work has a comment that says why', () => {
     },
   });
 
-  test.each<[string, Task | undefined, Task, Order | undefined, string | undefined]>([
+  test.each<[string, Task | undefined, Task, Trigger | undefined, string | undefined]>([
     [
       'a refused label',
       undefined,
@@ -172,8 +172,8 @@ describe('an issue that starts no work has a comment that says why', () => {
       undefined,
       undefined,
     ],
-  ])('%s', (_, before, after, order, sentence) => {
-    const body = labelComment(before, after, order)?.body;
+  ])('%s', (_, before, after, trigger, sentence) => {
+    const body = labelComment(before, after, trigger)?.body;
     if (sentence === undefined) expect(body).toBeUndefined();
     else expect(body).toContain(sentence);
   });

@@ -11,7 +11,7 @@ export interface DueCheck {
 const RETRY: Backoff = { baseMs: 2_000, maxMs: 300_000 };
 
 /** The issues whose labels must be checked again, because Gitea did not tell who has set them. */
-export class OrderCheckStore {
+export class TriggerCheckStore {
   /** Plans the next check. An issue that waits already keeps its time. */
   async add(
     db: Kysely<DB>,

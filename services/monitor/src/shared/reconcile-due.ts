@@ -7,7 +7,7 @@ import { RETRY_DELAY } from './domain/planned-time.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { GITEA } from '../gitea/gitea-error.ts';
 
-export interface CompareDueDeps {
+export interface ReconcileDueDeps {
   readonly lock: AdvisoryLock;
   readonly gitea: GiteaClient;
   readonly clock: Clock;
@@ -21,13 +21,13 @@ export interface DueRow {
   readonly dueAt: Instant;
 }
 
-/** Stored rows that the monitor compares with Gitea, such as attempts with their pull requests. */
-export interface Comparison<Due extends DueRow> {
+/** Stored rows that the monitor reconciles with Gitea, such as attempts with their pull requests. */
+export interface Reconciler<Due extends DueRow> {
   due(now: Instant, limit: number): Promise<Due[]>;
-  /** Returns when to compare again; null waits for a hint. */
-  compare(due: Due): Promise<Instant | null>;
-  /** Plans the next comparison, unless a change has made the row due again meanwhile. */
-  compared(due: Due, nextAt: Instant | null): Promise<void>;
+  /** Returns when to reconcile again; null waits for a hint. */
+  reconcile(due: Due): Promise<Instant | null>;
+  /** Plans the next reconciliation, unless a change has made the row due again meanwhile. */
+  reconciled(due: Due, nextAt: Instant | null): Promise<void>;
   failed(due: Due, reason: string, retryAt: Instant): Promise<void>;
 }
 
@@ -37,29 +37,29 @@ const CONCURRENT_MAX = 4;
 const OWN_DEPENDENCIES = new Set([undefined, 'database', 'nats']);
 
 /** One round over the rows that are due. */
-export async function compareDue<Due extends DueRow>(
-  deps: CompareDueDeps,
-  comparison: Comparison<Due>,
+export async function reconcileDue<Due extends DueRow>(
+  deps: ReconcileDueDeps,
+  reconciler: Reconciler<Due>,
 ): Promise<void> {
   if (!(await deps.lock.tryAcquire())) return;
-  const waiting = await comparison.due(deps.clock.now(), ROWS_PER_ROUND);
+  const waiting = await reconciler.due(deps.clock.now(), ROWS_PER_ROUND);
   const next = async (): Promise<void> => {
     for (let due = waiting.shift(); due !== undefined; due = waiting.shift()) {
       // When Gitea is unavailable, all rows wait for the next round.
-      if (!(await compareOne(deps, comparison, due))) waiting.length = 0;
+      if (!(await reconcileOne(deps, reconciler, due))) waiting.length = 0;
     }
   };
   await Promise.all(Array.from({ length: CONCURRENT_MAX }, next));
 }
 
 /** Returns false when Gitea is unavailable. */
-async function compareOne<Due extends DueRow>(
-  { gitea, clock, log }: CompareDueDeps,
-  comparison: Comparison<Due>,
+async function reconcileOne<Due extends DueRow>(
+  { gitea, clock, log }: ReconcileDueDeps,
+  reconciler: Reconciler<Due>,
   due: Due,
 ): Promise<boolean> {
   try {
-    await comparison.compared(due, await comparison.compare(due));
+    await reconciler.reconciled(due, await reconciler.reconcile(due));
     return true;
   } catch (error) {
     const { dependency } = classifyFailure(error);
@@ -69,8 +69,8 @@ async function compareOne<Due extends DueRow>(
       return false;
     }
     const retryAt = clock.now() + backoffCeilingMs(RETRY_DELAY, due.failures + 1);
-    log.warn({ err: error, task: due.taskId }, 'pull request not compared, trying again later');
-    await comparison.failed(due, storedError(error), retryAt);
+    log.warn({ err: error, task: due.taskId }, 'pull request not reconciled, trying again later');
+    await reconciler.failed(due, storedError(error), retryAt);
     return true;
   }
 }

@@ -9,23 +9,23 @@ import { isAheadOfClock } from '../domain/cursor.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
-  checkOrder,
+  checkTrigger,
   checkText,
-  isKnownOrder,
+  isKnownTrigger,
   isRunning,
-  needsOrderCheck,
-  orderingUsers,
-  type Order,
+  needsTriggerCheck,
+  triggeringUsers,
+  type Trigger,
   type RefusalReason,
   type TimelineEvent,
-} from './domain/orders.ts';
-import { isStepOrder } from '../../kickoffs/domain/plan-steps.ts';
+} from './domain/trigger.ts';
+import { isStepTrigger } from '../../kickoffs/domain/plan-steps.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
-import { isRequestedOrder } from '../requested-issues/domain/requested-issue.ts';
+import { isRequestTrigger } from '../requested-issues/domain/requested-issue.ts';
 import { branchName } from '../../tasks/domain/work.ts';
 import { type IssueTextStore } from './issue-text-store.ts';
 import { type KickoffStore } from '../../kickoffs/store.ts';
-import { type OrderCheckStore } from './order-check-store.ts';
+import { type TriggerCheckStore } from './trigger-check-store.ts';
 import { type RequestedIssueStore } from '../requested-issues/store.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { type GiteaClient } from '../../gitea/client.ts';
@@ -37,26 +37,26 @@ import { type WriteAccess } from './write-access.ts';
 /** Results are remembered for this many issues. Older ones are checked again with their next reading. */
 const REMEMBERED_MAX = 10_000;
 
-export interface OrderCheckerDeps {
+export interface TriggerCheckerDeps {
   readonly db: Kysely<DB>;
   readonly gitea: GiteaClient;
   readonly access: WriteAccess;
-  readonly orderChecks: OrderCheckStore;
+  readonly triggerChecks: TriggerCheckStore;
   readonly issueTexts: IssueTextStore;
   readonly kickoffs: KickoffStore;
   readonly requestedIssues: RequestedIssueStore;
   readonly clock: Clock;
 }
 
-interface OrderReader {
+interface TriggerReader {
   readonly timeline: ReturnType<GiteaClient['timelines']>;
   readonly openPulls: () => Promise<PullDocument[]>;
   readonly protections: () => Promise<BranchProtection[]>;
 }
 
 interface Check {
-  /** Undefined when running work has no newer order. */
-  readonly order: Order | undefined;
+  /** Undefined when running work has no newer trigger. */
+  readonly trigger: Trigger | undefined;
   /** Of the issue. */
   readonly updatedAt: Instant | null;
   /** Gitea's clock when it returned the timeline. */
@@ -73,31 +73,33 @@ interface FailedCheck {
 
 /**
  * Finds out who has set the labels of issues, whether these users may start agents, and whether a pull request closes the issue already.
- * When Gitea does not tell, nothing starts for this issue, and the job `retryOrderChecks` checks it again. All others go on.
+ * When Gitea does not tell, nothing starts for this issue, and the job `retryTriggerChecks` checks it again. All others go on.
  */
-export class OrderChecker {
-  readonly #deps: OrderCheckerDeps;
+export class TriggerChecker {
+  readonly #deps: TriggerCheckerDeps;
   /** Saves a request for each reading of an issue that has not changed since its check. */
   readonly #checked = new Map<string, Check>();
 
-  constructor(deps: OrderCheckerDeps) {
+  constructor(deps: TriggerCheckerDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Checks the issues that ask for new work. Returns their orders by external id, and a problem for each issue without a result.
+   * Checks the issues that ask for new work. Returns their triggers by external id, and a problem for each issue without a result.
    * Throws only when Gitea or the token does not work at all.
    */
   async checkAll(
     repository: Repository,
     readings: readonly IssueReading[],
     known: ReadonlyMap<string, KnownTask>,
-  ): Promise<{ orders: ReadonlyMap<string, Order>; problems: IssueProblem[] }> {
-    const asking = readings.filter(({ content }) => needsOrderCheck(known.get(content.externalId), content));
-    const orders = new Map<string, Order>();
-    if (asking.length === 0) return { orders, problems: [] };
-    const { db, orderChecks, clock } = this.#deps;
-    const waiting = await orderChecks.waiting(db, repository.id);
+  ): Promise<{ triggers: ReadonlyMap<string, Trigger>; problems: IssueProblem[] }> {
+    const asking = readings.filter(({ content }) =>
+      needsTriggerCheck(known.get(content.externalId), content),
+    );
+    const triggers = new Map<string, Trigger>();
+    if (asking.length === 0) return { triggers, problems: [] };
+    const { db, triggerChecks, clock } = this.#deps;
+    const waiting = await triggerChecks.waiting(db, repository.id);
     const failed: FailedCheck[] = [];
     const read = this.#reader(repository);
     const check = async (reading: IssueReading): Promise<void> => {
@@ -105,8 +107,8 @@ export class OrderChecker {
       if (waiting.has(number)) return;
       const { externalId } = reading.content;
       try {
-        const order = await this.#check(repository, reading, known.get(externalId), read);
-        if (order !== undefined) orders.set(externalId, order);
+        const trigger = await this.#check(repository, reading, known.get(externalId), read);
+        if (trigger !== undefined) triggers.set(externalId, trigger);
       } catch (error) {
         if (classifyFailure(error).class === 'dependency_unavailable') throw error;
         failed.push({ number, error: storedError(error) });
@@ -114,7 +116,7 @@ export class OrderChecker {
     };
     // The client limits the number of concurrent requests.
     await Promise.all(asking.map(check));
-    await orderChecks.add(db, repository.id, failed, clock.now());
+    await triggerChecks.add(db, repository.id, failed, clock.now());
     for (const { number } of asking.map(({ content }) => content)) {
       const error = waiting.get(number ?? 0);
       if (error !== undefined) failed.push({ number: number ?? 0, error });
@@ -123,7 +125,7 @@ export class OrderChecker {
       number,
       problem: `cannot check who has set its label: ${error}`,
     }));
-    return { orders, problems };
+    return { triggers, problems };
   }
 
   /** Undefined when the issue asks for nothing, or for the work that already runs. Throws when Gitea does not tell who set the label. */
@@ -131,25 +133,25 @@ export class OrderChecker {
     repository: Repository,
     reading: IssueReading,
     known: KnownTask | undefined,
-  ): Promise<Order | undefined> {
-    const { db, orderChecks, clock } = this.#deps;
+  ): Promise<Trigger | undefined> {
+    const { db, triggerChecks, clock } = this.#deps;
     const { content } = reading;
     const number = content.number ?? 0;
     try {
-      const isAsking = needsOrderCheck(known, content);
-      const order = isAsking
+      const isAsking = needsTriggerCheck(known, content);
+      const trigger = isAsking
         ? await this.#check(repository, reading, known, this.#reader(repository))
         : undefined;
-      await orderChecks.remove(db, repository.id, number);
-      return order;
+      await triggerChecks.remove(db, repository.id, number);
+      return trigger;
     } catch (error) {
-      await orderChecks.add(db, repository.id, [{ number, error: storedError(error) }], clock.now());
+      await triggerChecks.add(db, repository.id, [{ number, error: storedError(error) }], clock.now());
       throw error;
     }
   }
 
   /** Reads the open pull requests only once, so use the result for one batch of issues. */
-  #reader({ giteaId }: Repository): OrderReader {
+  #reader({ giteaId }: Repository): TriggerReader {
     const { gitea } = this.#deps;
     let pulls: Promise<PullDocument[]> | undefined;
     let protections: Promise<BranchProtection[]> | undefined;
@@ -164,8 +166,8 @@ export class OrderChecker {
     repository: Repository,
     reading: IssueReading,
     task: KnownTask | undefined,
-    read: OrderReader,
-  ): Promise<Order | undefined> {
+    read: TriggerReader,
+  ): Promise<Trigger | undefined> {
     const { content, text } = reading;
     const { number, externalId, sourceUpdatedAt } = content;
     const last = this.#checked.get(externalId);
@@ -176,34 +178,34 @@ export class OrderChecker {
       sourceUpdatedAt === last.updatedAt &&
       (sourceUpdatedAt < last.at || isAheadOfClock(sourceUpdatedAt, last.at));
     // Work that starts needs a present check of its user's rights.
-    if (isUnchanged && (isRunning(task, content) || last.order?.refused)) return last.order;
+    if (isUnchanged && (isRunning(task, content) || last.trigger?.refused)) return last.trigger;
     const { events, newestEntry, serverTime } = await read.timeline(number ?? 0);
-    const remember = (order: Order | undefined): void => {
+    const remember = (trigger: Trigger | undefined): void => {
       if (serverTime !== undefined)
         this.#remember(externalId, {
-          order,
+          trigger,
           updatedAt: sourceUpdatedAt,
           at: serverTime,
           sha256: text.sha256,
-          // A known text keeps the entry of its first reading: a second check of the same order must not refuse it.
+          // A known text keeps the entry of its first reading: a second check of the same trigger must not refuse it.
           newestEntry: last?.sha256 === text.sha256 ? last.newestEntry : newestEntry,
         });
     };
-    if (isKnownOrder(task, content, events)) {
+    if (isKnownTrigger(task, content, events)) {
       remember(undefined);
       return undefined;
     }
     const refusals = await this.#refusals(repository, content, events);
-    const order = await this.#checkText(repository, reading, checkOrder(content, events, refusals));
-    const other = order.kind === 'work' && closingPullRequest(await read.openPulls(), number ?? 0);
+    const trigger = await this.#checkText(repository, reading, checkTrigger(content, events, refusals));
+    const other = trigger.kind === 'work' && closingPullRequest(await read.openPulls(), number ?? 0);
     if (other) return { kind: 'other', refused: null, otherPullRequest: other.number };
-    const rule = order.kind === 'work' ? await this.#preventingRule(content, read) : undefined;
+    const rule = trigger.kind === 'work' ? await this.#preventingRule(content, read) : undefined;
     if (rule !== undefined) return { kind: 'other', refused: null, protectedBranches: rule };
-    remember(order);
-    return order;
+    remember(trigger);
+    return trigger;
   }
 
-  async #preventingRule({ number, title }: Content, read: OrderReader): Promise<string | undefined> {
+  async #preventingRule({ number, title }: Content, read: TriggerReader): Promise<string | undefined> {
     const protections = await read.protections();
     if (protections.length === 0) return undefined;
     const own = await this.#deps.gitea.ownUser();
@@ -216,21 +218,21 @@ export class OrderChecker {
     events: readonly TimelineEvent[],
   ): Promise<ReadonlyMap<string, RefusalReason>> {
     const refusals = new Map<string, RefusalReason>();
-    for (const user of orderingUsers(content, events)) {
+    for (const user of triggeringUsers(content, events)) {
       const reason = await this.#deps.access.refusalOf(giteaId, user);
       if (reason === undefined) continue;
-      if (reason !== 'own_user' || !(await this.#isOwnOrder(id, content, user))) refusals.set(user, reason);
+      if (reason !== 'own_user' || !(await this.#isOwnTrigger(id, content, user))) refusals.set(user, reason);
     }
     return refusals;
   }
 
-  /** WHOOSH's own user starts the steps of a merged plan, and the issues that an administrator has ordered. */
-  async #isOwnOrder(repositoryId: string, content: Content, user: string): Promise<boolean> {
+  /** WHOOSH's own user starts the steps of a merged plan, and the issues that an administrator has requested. */
+  async #isOwnTrigger(repositoryId: string, content: Content, user: string): Promise<boolean> {
     const { db, kickoffs, requestedIssues } = this.#deps;
     const number = content.number ?? 0;
     return (
-      isStepOrder(content, user, await kickoffs.orderedStep(db, repositoryId, number)) ||
-      isRequestedOrder(content, user, await requestedIssues.ofIssue(db, repositoryId, number))
+      isStepTrigger(content, user, await kickoffs.startedStep(db, repositoryId, number)) ||
+      isRequestTrigger(content, user, await requestedIssues.ofIssue(db, repositoryId, number))
     );
   }
 
@@ -238,18 +240,18 @@ export class OrderChecker {
   async #checkText(
     { id, giteaId }: Repository,
     { content, text }: IssueReading,
-    order: Order,
-  ): Promise<Order> {
+    trigger: Trigger,
+  ): Promise<Trigger> {
     const { db, access, issueTexts } = this.#deps;
     const { author, externalId, number } = content;
-    if (order.given === undefined) return order;
+    if (trigger.given === undefined) return trigger;
     const refusal = author === null ? undefined : await access.refusalOf(giteaId, author);
-    if (author === null || refusal === undefined || refusal === 'own_user') return { ...order, text };
+    if (author === null || refusal === undefined || refusal === 'own_user') return { ...trigger, text };
     const read = await issueTexts.get(db, id, number ?? 0);
     const last = this.#checked.get(externalId);
     const entry = last?.sha256 === read?.sha256 ? (last?.newestEntry ?? 0) : 0;
     const known: KnownText | undefined = read && { ...read, entry };
-    return checkText({ ...order, text }, author, text, known);
+    return checkText({ ...trigger, text }, author, text, known);
   }
 
   #remember(externalId: string, check: Check): void {
