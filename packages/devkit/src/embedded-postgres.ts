@@ -11,7 +11,8 @@ import pg from 'pg';
 import { freePort } from './free-port.ts';
 import { OwnedProcess, type OwnedProcessOptions } from './owned-process.ts';
 import { findPostgres } from './postgres-binaries.ts';
-import { initializeData, majorOfData, postgresEnvironment, reachableDataDirectory } from './postgres-data.ts';
+import { initializeData, majorOfData, postgresEnvironment } from './postgres-data.ts';
+import { reachableDataDirectory } from './reachable-folders.ts';
 import { stopOrphanedPostgres } from './orphaned-postgres.ts';
 import { unprivilegedUser } from './unprivileged-user.ts';
 
@@ -60,7 +61,7 @@ export interface PostgresCommand extends Pick<OwnedProcessOptions, 'file' | 'arg
 export async function postgresCommand(options: EmbeddedPostgresOptions): Promise<PostgresCommand> {
   const { user: name, password, fsync = true } = options;
   const user = await unprivilegedUser();
-  const dataDir = await reachableDataDirectory(options.dataDir, user);
+  const dataDir = await reachableDataDirectory('postgres', options.dataDir, user);
   const major = await majorOfData(dataDir);
   const data = major === undefined ? undefined : { directory: dataDir, major };
   const programs = await findPostgres({ user, data });

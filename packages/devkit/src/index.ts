@@ -4,6 +4,10 @@ export type { EmbeddedPostgres, EmbeddedPostgresOptions } from './embedded-postg
 export { removeEmbeddedPostgresData } from './postgres-data.ts';
 export { withFileLock } from './file-lock.ts';
 export { freePort } from './free-port.ts';
+export { giteaBinary, GiteaMissing } from './gitea/gitea-binary.ts';
+export { type GiteaSettings } from './gitea/app-ini.ts';
+export { removeGiteaData } from './gitea/gitea-data.ts';
+export { startGitea, type GiteaOptions, type GiteaServer } from './gitea/gitea-server.ts';
 export { natsServerBinary, findNatsServer, NatsServerMissing } from './nats-server-binary.ts';
 export type { NatsServerBinaryOptions } from './nats-server-binary.ts';
 export { startNatsServer, type NatsServer, type NatsServerOptions } from './nats-server.ts';

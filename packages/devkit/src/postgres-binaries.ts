@@ -5,7 +5,7 @@
 import { glob } from 'node:fs/promises';
 import { join } from 'node:path';
 import { POSTGRES_MAJOR_MIN } from '@whoosh/config';
-import { downloadFolder, findDownloaded, installPostgres } from './downloaded-postgres.ts';
+import { findDownloaded, installPostgres } from './downloaded-postgres.ts';
 import { pathFolders } from './executables.ts';
 import { withFileLock } from './file-lock.ts';
 import { inspectPostgres } from './inspect-postgres.ts';
@@ -20,6 +20,7 @@ import {
 import { condaForge } from './postgres-sources/conda-forge.ts';
 import { npmPackage } from './postgres-sources/npm-package.ts';
 import { type PostgresSource } from './postgres-sources/postgres-source.ts';
+import { downloadFolder } from './reachable-folders.ts';
 import { SourceUnavailable } from './program-source.ts';
 import { printOnStderr, type PrintLine } from './progress.ts';
 import { type UnprivilegedUser } from './unprivileged-user.ts';

@@ -1,13 +1,13 @@
 /** Chooses and creates the data folder of the embedded PostgreSQL. */
-import { createHash } from 'node:crypto';
-import { chmod, chown, lstat, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { chown, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { OwnedProcess } from './owned-process.ts';
 import { type FoundPostgres } from './postgres-choice.ts';
 import { localeArguments } from './postgres-locale.ts';
 import { withProgress } from './progress.ts';
-import { isReachableByAll, type UnprivilegedUser } from './unprivileged-user.ts';
+import { removeDataDirectory } from './reachable-folders.ts';
+import { type UnprivilegedUser } from './unprivileged-user.ts';
 
 const outputKeptBytes = 8_000;
 
@@ -64,35 +64,7 @@ export async function initializeData(
   }
 }
 
-/**
- * The requested folder, if the server's user can read it. Otherwise a folder in the temporary directory, named after
- * the requested one. The server does not run as root, so it cannot read root's private folders.
- */
-export async function reachableDataDirectory(
-  wished: string,
-  user: UnprivilegedUser | undefined,
-): Promise<string> {
-  await mkdir(dirname(wished), { recursive: true });
-  const reachable = user === undefined || (await isReachableByAll(dirname(wished)));
-  const dataDir = reachable ? wished : elsewhereFor(wished);
-  await mkdir(dataDir, { recursive: true, mode: 0o700 });
-  if (user === undefined) return dataDir;
-  const { uid } = await lstat(dataDir);
-  if (uid !== user.uid && uid !== 0) {
-    throw new Error(`${dataDir} belongs to user ${uid}, not to the user PostgreSQL runs as`);
-  }
-  await chown(dataDir, user.uid, user.gid);
-  await chmod(dataDir, 0o700);
-  return dataDir;
-}
-
 /** Deletes the data of a stopped server. */
 export async function removeEmbeddedPostgresData(dataDir: string): Promise<void> {
-  await rm(dataDir, { recursive: true, force: true });
-  await rm(elsewhereFor(dataDir), { recursive: true, force: true });
-}
-
-function elsewhereFor(wished: string): string {
-  const name = createHash('sha256').update(wished).digest('hex').slice(0, 16);
-  return join(tmpdir(), `whoosh-postgres-${name}`);
+  await removeDataDirectory('postgres', dataDir);
 }

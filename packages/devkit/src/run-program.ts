@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { type UnprivilegedUser } from './unprivileged-user.ts';
 
 const OUTPUT_BYTES_MAX = 10_000_000;
 const ERROR_CHARS_MAX = 4_000;
@@ -12,16 +13,19 @@ export async function runProgram(
     cwd,
     env,
     timeoutMs = 0,
+    user,
   }: {
     cwd?: string;
     env?: Readonly<Record<string, string | undefined>>;
     timeoutMs?: number;
+    user?: UnprivilegedUser | undefined;
   } = {},
 ): Promise<void> {
   try {
     await promisify(execFile)(file, [...args], {
       maxBuffer: OUTPUT_BYTES_MAX,
       timeout: timeoutMs,
+      ...user,
       ...(cwd !== undefined && { cwd }),
       ...(env !== undefined && { env }),
     });

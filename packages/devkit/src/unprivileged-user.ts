@@ -1,4 +1,4 @@
-/** PostgreSQL refuses to run as root. This file decides who runs it instead, and what that user can read. */
+/** PostgreSQL and Gitea refuse to run as root. This file decides who runs them instead, and what that user can read. */
 import { execFile } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,7 +1,8 @@
 /** The archive that the authors of NATS publish with each release, checked against its pinned checksum. */
-import { chmod, copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { download } from '../download.ts';
 import { withProgress } from '../progress.ts';
 import { checkSha256, type ProgramSource, SourceUnavailable, thisPlatform } from '../program-source.ts';
 import { runProgram } from '../run-program.ts';
@@ -9,8 +10,6 @@ import { runProgram } from '../run-program.ts';
 /** Names the folder that holds the releases, for a mirror. */
 const RELEASES_VARIABLE = 'NATS_SERVER_RELEASES';
 const RELEASES_DEFAULT = 'https://github.com/nats-io/nats-server/releases/download';
-/** Behind some firewalls a request gets no answer at all. Do not let the first start wait for it. */
-const ANSWER_TIMEOUT_MS = 2_000;
 const DOWNLOAD_TIMEOUT_MS = 60_000;
 
 interface PinnedRelease {
@@ -52,7 +51,9 @@ export function releaseArchive({ version, archives }: PinnedRelease = pinnedRele
       const directory = await mkdtemp(join(tmpdir(), 'nats-server-'));
       try {
         const archive = join(directory, 'archive.tar.gz');
-        await withProgress(`downloading ${url}`, () => download(url, archive), { print });
+        await withProgress(`downloading ${url}`, () => download(url, archive, DOWNLOAD_TIMEOUT_MS), {
+          print,
+        });
         await checkSha256(archive, pinned.sha256);
         await runProgram('tar', ['-xzf', archive, '-C', directory]);
         await copyFile(join(directory, name, 'nats-server'), target);
@@ -62,26 +63,4 @@ export function releaseArchive({ version, archives }: PinnedRelease = pinnedRele
       }
     },
   };
-}
-
-async function download(url: string, file: string): Promise<void> {
-  const noAnswer = new AbortController();
-  const timer = setTimeout(
-    () => noAnswer.abort(new Error(`no answer within ${ANSWER_TIMEOUT_MS / 1_000} s`)),
-    ANSWER_TIMEOUT_MS,
-  );
-  try {
-    const signal = AbortSignal.any([noAnswer.signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
-    const response = await fetch(url, { signal });
-    clearTimeout(timer);
-    if (!response.ok) throw new Error(`the server answered ${response.status}`);
-    await writeFile(file, Buffer.from(await response.arrayBuffer()));
-  } catch (cause) {
-    const reason = cause instanceof Error && cause.cause instanceof Error ? cause.cause : cause;
-    throw new SourceUnavailable(`${url}: ${reason instanceof Error ? reason.message : String(reason)}`, {
-      cause,
-    });
-  } finally {
-    clearTimeout(timer);
-  }
 }
