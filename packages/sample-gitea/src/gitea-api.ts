@@ -1,5 +1,15 @@
 const REQUEST_TIMEOUT_MS = 60_000;
 
+export class GiteaError extends Error {
+  /** Gitea rejects the content of the request, so repeating it cannot help. */
+  readonly isRejection: boolean;
+
+  constructor(request: string, status: number, body: string) {
+    super(`Gitea answered ${request} with ${status}: ${body.trim()}`);
+    this.isRejection = [400, 404, 409, 422].includes(status);
+  }
+}
+
 /** Calls Gitea's REST API as the administrator. Every status except 2xx is an error, unless a method says otherwise. */
 export class GiteaApi {
   readonly #url: string;
@@ -14,7 +24,7 @@ export class GiteaApi {
   async send<Reply = unknown>(method: string, path: string, body?: object, as?: string): Promise<Reply> {
     const response = await this.#fetch(method, path, as === undefined ? {} : { sudo: as }, body);
     const text = await response.text();
-    if (!response.ok) throw new Error(`Gitea answered ${method} ${path} with ${response.status}: ${text}`);
+    if (!response.ok) throw new GiteaError(`${method} ${path}`, response.status, text);
     return (text === '' ? undefined : JSON.parse(text)) as Reply;
   }
 
@@ -31,7 +41,7 @@ export class GiteaApi {
     const response = await this.#fetch('GET', path, headers);
     const text = await response.text();
     if (response.ok || response.status === refusal) return response.ok;
-    throw new Error(`Gitea answered GET ${path} with ${response.status}: ${text}`);
+    throw new GiteaError(`GET ${path}`, response.status, text);
   }
 
   #fetch(method: string, path: string, headers: Record<string, string>, body?: object): Promise<Response> {

@@ -6,6 +6,9 @@ const BUSY_TIMEOUT_MS = 30_000;
 
 export type Row = Readonly<Record<string, SQLInputValue | boolean | undefined>>;
 
+const sqlValues = (row: Row): SQLInputValue[] =>
+  Object.values(row).map((value) => (typeof value === 'boolean' ? Number(value) : (value ?? null)));
+
 /** The SQLite file of a running Gitea, for the values that its API does not accept: token texts, ids and times. */
 export class GiteaDatabase implements Disposable {
   readonly #sqlite: DatabaseSync;
@@ -24,13 +27,17 @@ export class GiteaDatabase implements Disposable {
     this.#sqlite.prepare(sql).run(...values);
   }
 
-  /** A column whose value is undefined gets its default. */
   insert(table: string, row: Row): void {
-    const given = Object.entries(row).filter(([, value]) => value !== undefined);
+    const columns = Object.keys(row).map((name) => `"${name}"`);
     this.run(
-      `insert into "${table}" (${given.map(([name]) => `"${name}"`).join()}) values (${given.map(() => '?').join()})`,
-      ...given.map(([, value]) => (typeof value === 'boolean' ? Number(value) : (value ?? null))),
+      `insert into "${table}" (${columns.join()}) values (${columns.map(() => '?').join()})`,
+      ...sqlValues(row),
     );
+  }
+
+  update(table: string, id: number, row: Row): void {
+    const columns = Object.keys(row).map((name) => `"${name}" = ?`);
+    this.run(`update "${table}" set ${columns.join()} where id = ?`, ...sqlValues(row), id);
   }
 
   transaction(work: () => void): void {
@@ -43,8 +50,27 @@ export class GiteaDatabase implements Disposable {
     }
   }
 
-  userId(login: string): number | undefined {
+  has(table: string, id: number): boolean {
+    return this.all(`select 1 from "${table}" where id = ?`, id).length > 0;
+  }
+
+  /** Gitea gives the next row of the table the id after `lastId`, unless a row has a higher one. */
+  setLastId(table: string, lastId: number): void {
+    this.run(
+      'insert into sqlite_sequence select ?1, 0 where ?1 not in (select name from sqlite_sequence)',
+      table,
+    );
+    this.run('update sqlite_sequence set seq = cast(? as integer) where name = ?', lastId, table);
+  }
+
+  findUserId(login: string): number | undefined {
     return this.all<{ id: number }>('select id from user where lower_name = ?', login.toLowerCase())[0]?.id;
+  }
+
+  userId(login: string): number {
+    const id = this.findUserId(login);
+    if (id === undefined) throw new Error(`Gitea has no user ${login}`);
+    return id;
   }
 
   [Symbol.dispose](): void {

@@ -24,7 +24,7 @@ async function requireStarted(url: string, databaseFile: string): Promise<void> 
   await response.body?.cancel();
   if (!response.ok) throw new Error(`it answers with ${response.status}`);
   using database = new GiteaDatabase(databaseFile);
-  if (database.userId(ADMINISTRATOR) === undefined) throw new Error(`it has no user ${ADMINISTRATOR}`);
+  database.userId(ADMINISTRATOR);
 }
 
 async function waitForGitea(url: string, databaseFile: string): Promise<void> {
