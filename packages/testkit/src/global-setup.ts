@@ -22,6 +22,8 @@ declare module 'vitest' {
   export interface ProvidedContext {
     postgresUrl: string;
     postgresTemplate: string;
+    /** Deleted at the end of the run. */
+    temporaryDirectory: string;
   }
 }
 
@@ -31,7 +33,7 @@ const template = 'whoosh_template';
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   process.env['NATS_SERVER_BIN'] = await natsServerBinary();
   const directory = await mkdtemp(join(tmpdir(), 'whoosh-test-'));
-  // For root, PostgreSQL runs as another user, which must be able to enter this folder.
+  // For root, PostgreSQL and Gitea run as another user, which must be able to enter this folder.
   await chmod(directory, 0o711);
   const dataDir = join(directory, 'data');
   const server = await startEmbeddedPostgres({
@@ -43,7 +45,8 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   const teardown = async (): Promise<void> => {
     await server[Symbol.asyncDispose]();
     await removeEmbeddedPostgresData(dataDir);
-    await rm(directory, { recursive: true, force: true });
+    // The Gitea server of a worker that has just ended may still write its last files.
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
   };
   try {
     await withProgress('migrating the template database', () => makeTemplate(server.url));
@@ -53,6 +56,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   }
   project.provide('postgresUrl', server.url);
   project.provide('postgresTemplate', template);
+  project.provide('temporaryDirectory', directory);
   return teardown;
 }
 

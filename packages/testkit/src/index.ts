@@ -1,9 +1,14 @@
-/** A real NATS server and a real database for each test. */
+/** A real NATS server, a real database and a real Gitea for each test. */
 export { freePort } from '@whoosh/devkit';
 export { browserPath } from './browser-path.ts';
 export { cloneDatabase, type TestDatabase } from './clone-database.ts';
 export { installCodingAgent, TEST_AGENT_NAMES, type TestAgentName } from './coding-agents.ts';
 export { connectEach } from './connect-each.ts';
+export { openTestGitea, type TestGitea } from './gitea/open-test-gitea.ts';
+export { GiteaPerson, GiteaRefusal } from './gitea/person.ts';
+export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/person.ts';
+export { startGiteaProxy } from './gitea/proxy.ts';
+export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
 export { OtlpReceiver, type Span } from './otlp-receiver.ts';
 export { quietLog } from './quiet-log.ts';
 export { refusedSubjects } from './refused-subjects.ts';
