@@ -1,0 +1,50 @@
+/** What a webhook reports. Its content can be out of date, so treat it as a hint and read the object again. */
+export type ForgeEvent = { readonly repositoryId: number } & (
+  | { readonly type: 'issue'; readonly number: number }
+  | {
+      readonly type: 'comment';
+      readonly number: number;
+      readonly isOnPullRequest: boolean;
+      readonly action: string;
+      readonly commentId: number;
+      readonly author: string;
+      readonly body: string;
+    }
+  | {
+      readonly type: 'pull_request';
+      readonly number: number;
+      readonly action: string;
+      readonly title: string;
+      readonly isMerged: boolean;
+    }
+  | { readonly type: 'review'; readonly number: number }
+  | {
+      readonly type: 'push';
+      readonly ref: string;
+      readonly before: string;
+      readonly after: string;
+      readonly commits: number;
+      readonly pusher: string;
+    }
+  | { readonly type: 'checks'; readonly commit: string }
+);
+
+/** A delivery as it is stored between the gateway and the monitor. */
+export interface StoredDelivery {
+  readonly headers: Readonly<Record<string, string>>;
+  /** JSON as bytes, as text, or parsed. */
+  readonly body: unknown;
+}
+
+export interface ParsedDelivery {
+  readonly id: string | undefined;
+  /** The forge's name of the event, or `other`. The set is closed, so it can be the label of a metric. */
+  readonly name: string;
+  /** Undefined when WHOOSH has no use for the delivery, or cannot read it. */
+  readonly event: ForgeEvent | undefined;
+}
+
+/** How a forge delivers events. It needs no connection. */
+export interface WebhookFormat {
+  parse(delivery: StoredDelivery): ParsedDelivery;
+}

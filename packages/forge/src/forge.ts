@@ -1,0 +1,168 @@
+/**
+ * The server with the repositories, as WHOOSH uses it.
+ *
+ * Authentication: a forge acts as the user of one token. The connection can change between two requests.
+ * Errors: every method rejects with a `ForgeError`. A `find…` method returns undefined for a missing object, and deleting a missing
+ * object succeeds. An unreadable entry never fails its list.
+ * Retries: reads, edits and deletions are repeated after a failure. A `create…` method is not, because it may have taken effect.
+ * Concurrency: all methods may run at the same time. The adapter limits the number of requests.
+ */
+import { type Instant } from '@whoosh/stdx';
+import {
+  type ChangedFile,
+  type Checks,
+  type Comment,
+  type Commit,
+  type Issue,
+  type IssueFilter,
+  type IssuePage,
+  type Label,
+  type LineComment,
+  type PullRequest,
+  type Repository,
+  type Review,
+  type Server,
+  type Timeline,
+  type TokenCheck,
+  type User,
+  type Verdict,
+  type Webhook,
+  type WriteAccess,
+} from './model.ts';
+
+export interface Connection {
+  readonly baseUrl: string;
+  readonly token: { reveal(): string };
+}
+
+export interface Forge {
+  /** `ok`, or why the last requests show that the forge cannot be used. */
+  readonly state: string;
+  /** What the forge's clock shows now, or up to a second less. Undefined before the first response. */
+  readonly time: Instant | undefined;
+  /** The same forge for a caller that waits only seconds: without retries, and until `signal` aborts. */
+  within(signal: AbortSignal): Forge;
+  /** Always asks the server, so a result also means that it works. */
+  getServer(): Promise<Server>;
+  /** Undefined when the token may not read its user and has not written a comment yet. */
+  getOwnUser(): Promise<User | undefined>;
+  /** Changes nothing. Rejects when the server or the whole token does not work. */
+  checkToken(): Promise<{ readonly login: string | null; readonly checks: readonly TokenCheck[] }>;
+  /** Whether the forge itself acts under this login, for example in its CI. */
+  isSystemUser(login: string): boolean;
+  getRepository(idOrFullName: number | string): Promise<Repository>;
+  /** The repositories that belong to the token's user or are shared with it, not all public ones. */
+  listRepositories(limit: number): Promise<Repository[]>;
+  /** The changed issues and pull requests of every repository that the token can read. */
+  searchIssues(since: Instant): AsyncIterable<IssuePage>;
+  /**
+   * Makes no request. The result reads the repository once, with its first request, so use it for one piece of work and do not keep it:
+   * a name can pass to another repository.
+   */
+  repository(id: number): ForgeRepository;
+}
+
+export interface ForgeRepository {
+  get(): Promise<Repository>;
+  /** The result remembers its answers for as long as the caller keeps it. Logins are compared without case. */
+  getWriters(): Promise<Writers>;
+  readonly issues: Issues;
+  readonly labels: Labels;
+  readonly pulls: PullRequests;
+  readonly branches: Branches;
+  readonly webhooks: Webhooks;
+}
+
+export interface Writers {
+  check(login: string): Promise<WriteAccess>;
+}
+
+/** The methods for comments also take the number of a pull request. */
+export interface Issues {
+  /** Rejects with `forbidden` when the repository has no issues, because the issue may still exist. */
+  find(number: number): Promise<Issue | undefined>;
+  /** Newest first. Pages shift when an issue is created meanwhile, so an issue can come twice. */
+  list(filter?: IssueFilter): AsyncIterable<IssuePage>;
+  create(issue: Pick<Issue, 'title' | 'body' | 'ref'>): Promise<{ number: number; url: string }>;
+  close(number: number): Promise<void>;
+  /** Returns all labels that the issue has afterwards. A name that the repository does not have is ignored. */
+  addLabel(number: number, name: string): Promise<string[]>;
+  getTimeline(number: number): Promise<Timeline>;
+  listComments(number: number): Promise<Comment[]>;
+  /** Returns the id. */
+  createComment(number: number, body: string): Promise<number>;
+  /** Returns false when somebody has deleted the comment. */
+  updateComment(id: number, body: string): Promise<boolean>;
+}
+
+export interface Labels {
+  list(): Promise<Label[]>;
+  /** The labels of the organization, which work on issues too. Empty when a user owns the repository, or the token may not ask. */
+  listInherited(): Promise<Label[]>;
+  /** Two labels can have the same name. */
+  create(label: {
+    readonly name: string;
+    readonly color: string;
+    readonly description: string;
+  }): Promise<void>;
+  delete(id: number): Promise<void>;
+}
+
+export interface NewPullRequest {
+  readonly base: string;
+  readonly head: string;
+  readonly title: string;
+  readonly body: string;
+  readonly isDraft?: boolean;
+}
+
+/** Not every server can mark a draft: after `create` and `update`, trust `isDraft` of the result. */
+export interface PullRequests {
+  find(number: number): Promise<PullRequest | undefined>;
+  /** The pull request that the token's user has opened between these branches, also a closed one. Undefined while that user is unknown. */
+  findOwn(base: string, head: string): Promise<PullRequest | undefined>;
+  /** Empty for a repository that cannot have any: an empty one, a mirror, or one with pull requests off. */
+  listOpen(): Promise<PullRequest[]>;
+  /** Rejects with `conflict` when an open one has the same branches. */
+  create(pull: NewPullRequest): Promise<PullRequest>;
+  /** Without `body`, the body stays. */
+  update(
+    number: number,
+    change: { readonly title: string; readonly body?: string; readonly isDraft: boolean },
+  ): Promise<PullRequest>;
+  close(number: number): Promise<PullRequest>;
+  listFiles(number: number): Promise<ChangedFile[]>;
+  /** Undefined when the diff is too large to read. */
+  getDiff(number: number): Promise<string | undefined>;
+  /** Submitted reviews, oldest first. */
+  listReviews(number: number): Promise<Review[]>;
+  /** Includes the replies of other users. */
+  listLineComments(number: number, reviewId: number): Promise<LineComment[]>;
+  /** The author of a pull request can only comment on it. */
+  createReview(number: number, review: { readonly verdict: Verdict; readonly body: string }): Promise<void>;
+}
+
+export interface Branches {
+  exists(name: string): Promise<boolean>;
+  /** Starts a branch with one commit on top of the branch `from`. */
+  create(name: string, from: string, commit: Commit): Promise<void>;
+  /** In an empty repository, creates the default branch with this commit and returns true. Otherwise changes nothing. */
+  ensureDefault(commit: Commit): Promise<boolean>;
+  /** Closes the pull request of this branch too. */
+  delete(name: string): Promise<void>;
+  /** @param ref a branch or a commit */
+  findFile(path: string, ref: string): Promise<string | undefined>;
+  /** The protection rule that would reject the token's push to this branch. Undefined also when the token may not read the rules. */
+  findBlockingRule(name: string): Promise<string | undefined>;
+  getChecks(commit: string): Promise<Checks>;
+  /** The patterns of the checks that this branch requires before a merge, and that none of the reported names matches. */
+  listMissingChecks(name: string, reported: readonly string[]): Promise<string[]>;
+}
+
+/** Each method rejects with `forbidden` when the token's user does not administer the repository. That is normal for a bot. */
+export interface Webhooks {
+  list(): Promise<Webhook[]>;
+  /** Returns the id. A secret can be neither read nor changed later. */
+  create(url: string, secret: string): Promise<number>;
+  delete(id: number): Promise<void>;
+}

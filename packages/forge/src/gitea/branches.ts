@@ -1,0 +1,98 @@
+/** Branches and their files, which WHOOSH changes without a clone. */
+import * as z from 'zod';
+import { type Branches } from '../forge.ts';
+import { type Checks, type Commit, type User } from '../model.ts';
+import { encodePath } from './address.ts';
+import { readChecks } from './checks.ts';
+import { Text } from './documents.ts';
+import { type Api } from './http/api.ts';
+import { emptyWhenHidden } from './http/errors.ts';
+import {
+  blockingRule,
+  missingChecks,
+  type Protection,
+  ProtectionDocument,
+  RequiredChecksDocument,
+} from './protections.ts';
+import { type RepositoryScope } from './scope.ts';
+
+/** In base64. Larger files cannot be read. */
+const FILE_BYTES_MAX = 8 * 1_048_576;
+
+export class GiteaBranches implements Branches {
+  readonly #scope: RepositoryScope;
+  readonly #api: Api;
+  readonly #getOwnUser: () => Promise<User | undefined>;
+  #protections: Promise<Protection[]> | undefined;
+
+  constructor(scope: RepositoryScope, getOwnUser: () => Promise<User | undefined>) {
+    this.#scope = scope;
+    this.#api = scope.api;
+    this.#getOwnUser = getOwnUser;
+  }
+
+  async exists(name: string): Promise<boolean> {
+    return (await this.#api.find(await this.#path(name), z.object({ name: z.string() }))) !== undefined;
+  }
+
+  async create(name: string, from: string, commit: Commit): Promise<void> {
+    await this.#commit({ branch: from, new_branch: name }, commit);
+  }
+
+  async ensureDefault(commit: Commit): Promise<boolean> {
+    const { isEmpty, defaultBranch } = await this.#scope.reload();
+    // Gitea still calls a repository empty for a moment after its first push.
+    if (!isEmpty || (await this.exists(defaultBranch))) return false;
+    await this.#commit({ branch: defaultBranch }, commit);
+    await this.#scope.reload();
+    return true;
+  }
+
+  async delete(name: string): Promise<void> {
+    await this.#api.delete(await this.#path(name));
+  }
+
+  async findFile(path: string, ref: string): Promise<string | undefined> {
+    const address = await this.#scope.path(`contents/${encodePath(path)}?ref=${encodeURIComponent(ref)}`);
+    const file = await this.#api
+      .with({ bytesMax: FILE_BYTES_MAX })
+      .find(address, z.object({ content: Text }));
+    return file && Buffer.from(file.content, 'base64').toString();
+  }
+
+  async findBlockingRule(name: string): Promise<string | undefined> {
+    const path = await this.#scope.path('branch_protections');
+    // Only administrators of the repository may read the rules.
+    this.#protections ??= this.#api.listUnpaged(path, ProtectionDocument).catch(emptyWhenHidden);
+    const protections = await this.#protections;
+    if (protections.length === 0) return undefined;
+    return blockingRule(protections, name, (await this.#getOwnUser())?.login);
+  }
+
+  async getChecks(commit: string): Promise<Checks> {
+    return readChecks(this.#api, await this.#scope.path(`commits/${commit}/status`));
+  }
+
+  async listMissingChecks(name: string, reported: readonly string[]): Promise<string[]> {
+    return missingChecks(await this.#api.get(await this.#path(name), RequiredChecksDocument), reported);
+  }
+
+  #path(name: string): Promise<string> {
+    return this.#scope.path(`branches/${encodePath(name)}`);
+  }
+
+  async #commit(
+    branches: { branch: string; new_branch?: string },
+    { message, files }: Commit,
+  ): Promise<void> {
+    await this.#api.send('POST', await this.#scope.path('contents'), {
+      ...branches,
+      message,
+      files: files.map(({ path, content }) => ({
+        operation: 'create',
+        path,
+        content: Buffer.from(content).toString('base64'),
+      })),
+    });
+  }
+}

@@ -1,0 +1,57 @@
+/** What the protection of a branch allows and requires. */
+import * as z from 'zod';
+import { Flag, listOf } from './documents.ts';
+import { matchesBranch, matchesCheck } from './glob.ts';
+
+export const ProtectionDocument = z
+  .object({
+    rule_name: z.string(),
+    enable_push: z.boolean(),
+    enable_push_whitelist: z.boolean(),
+    push_whitelist_usernames: listOf(z.string()),
+    push_whitelist_teams: listOf(z.string()),
+  })
+  .transform((document): Protection => ({
+    rule: document.rule_name,
+    canPush: document.enable_push,
+    users: document.enable_push_whitelist ? document.push_whitelist_usernames : undefined,
+    hasTeams: document.push_whitelist_teams.length > 0,
+  }));
+
+export interface Protection {
+  readonly rule: string;
+  readonly canPush: boolean;
+  /** The logins that may push. Undefined: all users with write access. */
+  readonly users: readonly string[] | undefined;
+  /** Gitea does not tell whether the token's user belongs to a team. */
+  readonly hasTeams: boolean;
+}
+
+/**
+ * Gitea lists the rules in the order in which it tries them, and applies the first one that matches.
+ * @param login of the token's user; undefined when Gitea does not tell it
+ */
+export function blockingRule(
+  protections: readonly Protection[],
+  branch: string,
+  login: string | undefined,
+): string | undefined {
+  const found = protections.find(({ rule }) => matchesBranch(rule, branch));
+  if (found === undefined) return undefined;
+  const { rule, canPush, users, hasTeams } = found;
+  if (!canPush) return rule;
+  if (users === undefined || hasTeams || login === undefined) return undefined;
+  return users.some((user) => user.toLowerCase() === login.toLowerCase()) ? undefined : rule;
+}
+
+/** The patterns of a branch's required checks. With none listed, Gitea requires at least one check of any name. */
+export const RequiredChecksDocument = z
+  .object({ enable_status_check: Flag, status_check_contexts: listOf(z.string()) })
+  .transform(({ enable_status_check: isEnabled, status_check_contexts: patterns }) => {
+    if (!isEnabled) return [];
+    return patterns.length === 0 ? ['*'] : patterns;
+  });
+
+export function missingChecks(required: readonly string[], reported: readonly string[]): string[] {
+  return required.filter((pattern) => !reported.some((name) => matchesCheck(pattern, name)));
+}

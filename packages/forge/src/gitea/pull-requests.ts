@@ -1,0 +1,227 @@
+import * as z from 'zod';
+import { type NewPullRequest, type PullRequests } from '../forge.ts';
+import {
+  type ChangedFile,
+  type LineComment,
+  type PullRequest,
+  type Review,
+  type User,
+  type Verdict,
+} from '../model.ts';
+import { encodePath } from './address.ts';
+import { closedIssues } from './closing-words.ts';
+import { Author, Flag, OptionalTime, orElse, Text, Time } from './documents.ts';
+import { bareTitle } from './drafts.ts';
+import { type Api, parse } from './http/api.ts';
+import { recover } from './http/errors.ts';
+import { type RepositoryScope } from './scope.ts';
+
+const DIFF_BYTES_MAX = 8 * 1_048_576;
+/** Enough to try each draft prefix and then none. */
+const TITLE_EDITS_MAX = 6;
+
+/** Gitea stores a review with any other word as a pending one, which nobody sees. */
+const REVIEW_STATES: Readonly<Record<Verdict, string>> = {
+  approved: 'APPROVED',
+  changes_requested: 'REQUEST_CHANGES',
+  commented: 'COMMENT',
+};
+const VERDICTS = new Map(
+  Object.entries(REVIEW_STATES).map(([verdict, state]) => [state, verdict as Verdict]),
+);
+
+const Branch = z.object({ ref: z.string(), sha: z.string(), repo_id: z.number().nullish() });
+
+const PullDocument = z.object({
+  number: z.number(),
+  html_url: z.string(),
+  state: z.enum(['open', 'closed']),
+  user: Author,
+  title: z.string(),
+  body: Text,
+  draft: Flag,
+  merged: Flag,
+  closed_at: OptionalTime,
+  mergeable: z.boolean().nullable().default(null),
+  merge_commit_sha: z.string().nullable().default(null),
+  head: Branch,
+  base: Branch,
+});
+type PullDocument = z.infer<typeof PullDocument>;
+
+const FileDocument = z
+  .object({ filename: z.string(), previous_filename: Text })
+  .transform(({ filename, previous_filename: previous }): ChangedFile => ({
+    path: filename,
+    previousPath: previous || null,
+  }));
+
+const ReviewDocument = z.object({
+  id: z.number(),
+  user: Author,
+  state: z.string(),
+  body: z.string(),
+  dismissed: Flag,
+  comments_count: orElse(z.number(), 0),
+  submitted_at: Time,
+});
+
+const LineCommentDocument = z
+  .object({
+    id: z.number(),
+    user: Author,
+    body: z.string(),
+    path: z.string(),
+    position: z.number().nullish(),
+    original_position: z.number().nullish(),
+  })
+  .transform(({ id, user, body, path, position, original_position: removedLine }): LineComment => ({
+    id,
+    author: user,
+    body,
+    path,
+    line: (position === 0 ? removedLine : position) ?? null,
+  }));
+
+export class GiteaPullRequests implements PullRequests {
+  readonly #scope: RepositoryScope;
+  readonly #api: Api;
+  readonly #getOwnUser: () => Promise<User | undefined>;
+
+  constructor(scope: RepositoryScope, getOwnUser: () => Promise<User | undefined>) {
+    this.#scope = scope;
+    this.#api = scope.api;
+    this.#getOwnUser = getOwnUser;
+  }
+
+  find(number: number): Promise<PullRequest | undefined> {
+    return this.#find(`pulls/${number}`);
+  }
+
+  async findOwn(base: string, head: string): Promise<PullRequest | undefined> {
+    const own = await this.#getOwnUser();
+    if (own === undefined) return undefined;
+    const found = await this.#find(`pulls/${encodeURIComponent(base)}/${encodePath(head)}`);
+    if (found === undefined || found.author?.id === own.id) return found;
+    // Everybody who can read the repository can open one from a branch of the bot. Of several, Gitea returns the oldest.
+    return (await this.listOpen()).find(
+      ({ author, baseBranch, headBranch }) =>
+        author?.id === own.id && baseBranch === base && headBranch === head,
+    );
+  }
+
+  async listOpen(): Promise<PullRequest[]> {
+    const { isEmpty, isMirror, hasPullRequests } = await this.#scope.get();
+    if (isEmpty || isMirror || !hasPullRequests) return [];
+    const documents = await this.#api.list(await this.#scope.path('pulls'), PullDocument, { state: 'open' });
+    return documents.map((document) => this.#read(document));
+  }
+
+  async create({ base, head, title, body, isDraft = false }: NewPullRequest): Promise<PullRequest> {
+    const sent = this.#title(title, isDraft);
+    const response = await this.#api.send('POST', await this.#scope.path('pulls'), {
+      base,
+      head,
+      title: sent,
+      body,
+    });
+    return this.#settleDraft(this.#read(parse(PullDocument, response)), { title, isDraft }, sent);
+  }
+
+  async update(number: number, change: Parameters<PullRequests['update']>[1]): Promise<PullRequest> {
+    const sent = this.#title(change.title, change.isDraft);
+    return this.#settleDraft(await this.#edit(number, { title: sent, body: change.body }), change, sent);
+  }
+
+  close(number: number): Promise<PullRequest> {
+    return this.#edit(number, { state: 'closed' });
+  }
+
+  async listFiles(number: number): Promise<ChangedFile[]> {
+    return this.#api.list(await this.#scope.path(`pulls/${number}/files`), FileDocument);
+  }
+
+  async getDiff(number: number): Promise<string | undefined> {
+    const path = await this.#scope.path(`pulls/${number}.diff`);
+    return this.#api
+      .with({ bytesMax: DIFF_BYTES_MAX })
+      .get(path, z.string())
+      .catch(recover(undefined, 'too_large'));
+  }
+
+  async listReviews(number: number): Promise<Review[]> {
+    const documents = await this.#api.list(await this.#scope.path(`pulls/${number}/reviews`), ReviewDocument);
+    return documents.flatMap(({ id, user: author, state, body, dismissed: isDismissed, ...document }) => {
+      const verdict = VERDICTS.get(state);
+      // The list also has requests for a review, and reviews that are not submitted yet.
+      if (verdict === undefined) return [];
+      const hasLineComments = document.comments_count > 0;
+      return [
+        { id, author, verdict, body, isDismissed, hasLineComments, submittedAt: document.submitted_at },
+      ];
+    });
+  }
+
+  async listLineComments(number: number, reviewId: number): Promise<LineComment[]> {
+    const path = await this.#scope.path(`pulls/${number}/reviews/${reviewId}/comments`);
+    return this.#api.listUnpaged(path, LineCommentDocument);
+  }
+
+  async createReview(number: number, { verdict, body }: Pick<Review, 'verdict' | 'body'>): Promise<void> {
+    const path = await this.#scope.path(`pulls/${number}/reviews`);
+    parse(ReviewDocument, await this.#api.send('POST', path, { event: REVIEW_STATES[verdict], body }));
+  }
+
+  #title(title: string, isDraft: boolean): string {
+    return isDraft ? this.#scope.session.drafts.mark(title) : bareTitle(title, false);
+  }
+
+  /** Edits the title until the server agrees, or nothing is left to try. */
+  async #settleDraft(
+    first: PullRequest,
+    { title, isDraft }: Pick<PullRequest, 'title' | 'isDraft'>,
+    firstTitle: string,
+  ): Promise<PullRequest> {
+    let [pull, sent] = [first, firstTitle];
+    for (let edits = 0; pull.isDraft !== isDraft && edits < TITLE_EDITS_MAX; edits++) {
+      const next = isDraft ? this.#title(title, true) : bareTitle(sent, true);
+      if (next === sent) break;
+      sent = next;
+      pull = await this.#edit(pull.number, { title: sent });
+    }
+    return pull;
+  }
+
+  async #edit(number: number, change: object): Promise<PullRequest> {
+    const response = await this.#api.send('PATCH', await this.#scope.path(`pulls/${number}`), change);
+    return this.#read(parse(PullDocument, response));
+  }
+
+  async #find(rest: string): Promise<PullRequest | undefined> {
+    const document = await this.#api.find(await this.#scope.path(rest), PullDocument);
+    return document && this.#read(document);
+  }
+
+  #read({ number, state, title, body, draft: isDraft, head, base, ...document }: PullDocument): PullRequest {
+    this.#scope.session.drafts.observe(title, isDraft);
+    const hasBranch = head.repo_id === base.repo_id && !head.ref.startsWith('refs/pull/');
+    return {
+      number,
+      url: document.html_url,
+      state,
+      author: document.user,
+      title: bareTitle(title, isDraft),
+      body,
+      isDraft,
+      isMerged: document.merged,
+      // Gitea never calls a draft mergeable.
+      isMergeable: isDraft ? null : document.mergeable,
+      closedAt: document.closed_at,
+      mergeCommit: document.merge_commit_sha,
+      baseBranch: base.ref,
+      headBranch: hasBranch ? head.ref : null,
+      headCommit: head.sha,
+      closes: closedIssues(title, body),
+    };
+  }
+}

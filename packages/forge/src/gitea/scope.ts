@@ -1,0 +1,51 @@
+import { type Repository, type User } from '../model.ts';
+import { encodePath } from './address.ts';
+import { RepositoryDocument } from './documents.ts';
+import { DraftPrefixes } from './drafts.ts';
+import { type Api } from './http/api.ts';
+
+/** What the adapter has learned through one connection. */
+export class Session {
+  /** The last known name of each repository. */
+  readonly names = new Map<number, string>();
+  readonly drafts = new DraftPrefixes();
+  ownUser: User | undefined;
+  mayReadUser = true;
+}
+
+/** One repository for one piece of work. Most responses do not name their repository, so each scope asks for the present name once. */
+export class RepositoryScope {
+  readonly api: Api;
+  readonly session: Session;
+  readonly id: number;
+  #repository: Promise<Repository> | undefined;
+
+  constructor(api: Api, session: Session, id: number) {
+    this.api = api;
+    this.session = session;
+    this.id = id;
+  }
+
+  get(): Promise<Repository> {
+    return this.#repository ?? this.reload();
+  }
+
+  reload(): Promise<Repository> {
+    this.#repository = this.api.get(`/repositories/${this.id}`, RepositoryDocument).then(
+      (repository) => {
+        this.session.names.set(repository.id, repository.fullName);
+        return repository;
+      },
+      (error: unknown) => {
+        this.#repository = undefined;
+        throw error;
+      },
+    );
+    return this.#repository;
+  }
+
+  /** The API path of something in the repository. */
+  async path(rest: string): Promise<string> {
+    return `/repos/${encodePath((await this.get()).fullName)}/${rest}`;
+  }
+}

@@ -1,0 +1,4 @@
+export { FORGE, ForgeError, type ForgeErrorKind, isForgeError, isUnavailableAfter } from './errors.ts';
+export type * from './events.ts';
+export type * from './forge.ts';
+export type * from './model.ts';

@@ -1,0 +1,214 @@
+/** What a forge reports. All times are by the forge's clock, in whole seconds. All text is free of NUL and lone surrogates. */
+import { type Instant } from '@whoosh/stdx';
+
+export interface Server {
+  /** Such as `Gitea` or `Forgejo`. */
+  readonly product: string;
+  readonly version: string;
+  readonly capabilities: Capabilities;
+}
+
+export interface Capabilities {
+  /** Whether a webhook reports the results of checks. Otherwise only polling finds them. */
+  readonly checkEvents: boolean;
+}
+
+/** Compare users by id: after a user was renamed, somebody else can take the old login. */
+export interface User {
+  readonly id: number;
+  readonly login: string;
+}
+
+/** One permission that WHOOSH needs of its token. */
+export interface TokenCheck {
+  readonly name: string;
+  readonly isOptional: boolean;
+  /** Null when the token has the permission. */
+  readonly problem: string | null;
+  /** The problem is the token itself, not the way to the forge. */
+  readonly isTokenRejected: boolean;
+}
+
+export interface Repository {
+  /** Stays the same when the repository is renamed or transferred. */
+  readonly id: number;
+  readonly fullName: string;
+  readonly owner: string;
+  readonly name: string;
+  readonly url: string;
+  readonly description: string;
+  /** In an empty repository, this branch does not exist yet. */
+  readonly defaultBranch: string;
+  readonly isEmpty: boolean;
+  readonly isMirror: boolean;
+  readonly isArchived: boolean;
+  readonly hasIssues: boolean;
+  readonly hasPullRequests: boolean;
+  /** The rights of the token's user. */
+  readonly canPush: boolean;
+  readonly canAdminister: boolean;
+}
+
+/** `unknown`: the user belongs to an organization, and the forge does not tell the token whether the user's teams may write. */
+export type WriteAccess = 'granted' | 'denied' | 'unknown';
+
+export interface Label {
+  readonly id: number;
+  readonly name: string;
+}
+
+export interface Attachment {
+  readonly id: string;
+  readonly name: string;
+  readonly bytes: number;
+  readonly createdAt: Instant;
+}
+
+export interface Issue {
+  readonly repository: Pick<Repository, 'id' | 'fullName'>;
+  readonly number: number;
+  readonly title: string;
+  readonly body: string;
+  readonly url: string | null;
+  readonly state: 'open' | 'closed';
+  readonly labels: readonly string[];
+  /** Logins. */
+  readonly assignees: readonly string[];
+  readonly author: User | null;
+  /** Null when the forge sends no valid time. */
+  readonly updatedAt: Instant | null;
+  /** The git reference that a person has chosen for the issue: `main`, `refs/heads/main` or `refs/tags/v1`. Empty without one. */
+  readonly ref: string;
+  readonly attachments: readonly Attachment[];
+  /** Null for a real issue. Pull requests share their numbers and lists with issues. */
+  readonly pullRequest: Pick<PullRequest, 'isMerged' | 'closes'> | null;
+}
+
+/** An entry of a list of issues that has an unknown form. It is named as far as its form allows. */
+export interface InvalidIssue {
+  readonly repositoryId: number | undefined;
+  readonly number: number | undefined;
+  readonly problem: string;
+}
+
+export interface IssuePage {
+  readonly issues: readonly Issue[];
+  /** Empty unless the filter asks for pull requests. */
+  readonly pulls: readonly Issue[];
+  readonly invalid: readonly InvalidIssue[];
+  /** The number of matching entries on all pages. */
+  readonly total: number | undefined;
+  /** The forge's clock when it responded. */
+  readonly serverTime: Instant | undefined;
+}
+
+export interface IssueFilter {
+  /** Changed at or after this time. */
+  readonly since?: Instant | undefined;
+  /** A name that the repository does not have filters nothing, so check the labels again. */
+  readonly label?: string | undefined;
+  readonly withPulls?: boolean | undefined;
+  readonly onlyOpen?: boolean | undefined;
+}
+
+export type TimelineEvent = {
+  /** The forge's number of the entry. Later entries have higher ones. */
+  readonly entry: number;
+  readonly at: Instant;
+  /** The login, or null for a deleted account. */
+  readonly user: string | null;
+} & (
+  | { readonly type: 'label_set' | 'label_removed'; readonly labelId: number; readonly label: string }
+  | { readonly type: 'reopened' }
+);
+
+export interface Timeline {
+  /** Oldest first. */
+  readonly events: readonly TimelineEvent[];
+  /** The newest entry of any kind, also a comment. 0 without entries. */
+  readonly newestEntry: number;
+  /** The pull requests of this repository whose merge closes the issue, by the closing words of this server. */
+  readonly closedBy: readonly number[];
+  /** When the first page was read. A later change can be missing. */
+  readonly serverTime: Instant | undefined;
+}
+
+export interface Comment {
+  readonly id: number;
+  /** Null for an imported comment, whose author has no account here. */
+  readonly author: User | null;
+  readonly body: string;
+  readonly createdAt: Instant;
+  readonly attachments: readonly Attachment[];
+}
+
+export interface PullRequest {
+  readonly number: number;
+  readonly url: string;
+  readonly state: 'open' | 'closed';
+  readonly author: User | null;
+  /** Without the prefix that marks a draft. */
+  readonly title: string;
+  readonly body: string;
+  readonly isDraft: boolean;
+  readonly isMerged: boolean;
+  /** Null when the forge does not tell, as for a draft. Also false while the forge looks for conflicts. */
+  readonly isMergeable: boolean | null;
+  readonly closedAt: Instant | null;
+  readonly mergeCommit: string | null;
+  readonly baseBranch: string;
+  /** Null unless it is a branch of this repository. Everybody can open a pull request from a fork, or without a branch. */
+  readonly headBranch: string | null;
+  readonly headCommit: string;
+  /** The issues that title and body name after a standard closing word. {@link Timeline.closedBy} also knows other words. */
+  readonly closes: readonly number[];
+}
+
+export interface ChangedFile {
+  readonly path: string;
+  /** Null unless the file was renamed. */
+  readonly previousPath: string | null;
+}
+
+export type Verdict = 'approved' | 'changes_requested' | 'commented';
+
+export interface Review {
+  readonly id: number;
+  readonly author: User | null;
+  readonly verdict: Verdict;
+  readonly body: string;
+  /** A maintainer has dismissed it, or a later verdict of its author has replaced it. */
+  readonly isDismissed: boolean;
+  readonly hasLineComments: boolean;
+  readonly submittedAt: Instant;
+}
+
+export interface LineComment {
+  readonly id: number;
+  readonly author: User | null;
+  readonly body: string;
+  readonly path: string;
+  readonly line: number | null;
+}
+
+/** What CI reports about a commit. */
+export interface Checks {
+  /** `pending` also when a check has an unknown state or could not be read. */
+  readonly state: 'none' | 'pending' | 'success' | 'failure';
+  readonly failed: readonly { readonly name: string; readonly description: string; readonly url: string }[];
+  /** The names of all checks that have reported, in any state. */
+  readonly reported: readonly string[];
+}
+
+export interface Commit {
+  readonly message: string;
+  /** None of them may exist yet. */
+  readonly files: readonly { readonly path: string; readonly content: string }[];
+}
+
+export interface Webhook {
+  readonly id: number;
+  readonly url: string;
+  /** It is active, and subscribes to each event that WHOOSH uses and this server has. */
+  readonly isComplete: boolean;
+}
