@@ -1,21 +1,19 @@
 import { expect, test } from 'vitest';
-import { continueRequestedIssues } from '../src/intake/requested-issues/continue-requested-issues.ts';
-import { retryTriggerChecks } from '../src/intake/triggers/retry-trigger-checks.ts';
-import { assemble } from '../src/monitor.ts';
+import { openService, wireSubjects } from '../src/monitor.ts';
 import { openIntakeEnvironment, openMonitorOptions } from './running-monitor.ts';
 
 /** After 8 failures, each further one means a wait of minutes. */
 const JOBS = [
   {
     name: 'the check of an order',
-    run: retryTriggerChecks,
+    job: 'trigger checks',
     add: `insert into order_checks (repository_id, number, failures, retry_at, error)
       select id, n, 8, now() - interval '1 s', '' from repositories, generate_series(1, 3) n`,
     waiting: 'select failures from order_checks order by failures',
   },
   {
     name: 'an order of an administrator',
-    run: continueRequestedIssues,
+    job: 'requested issues',
     add: `insert into requested_issues (id, repository_id, kind, title, body, requested_by, failures, due_at, created_at)
       select gen_random_uuid(), id, 'work', 'Add a greeting', '', 'user:ada', 8, now() - interval '1 s', now()
       from repositories, generate_series(1, 3)`,
@@ -23,12 +21,17 @@ const JOBS = [
   },
 ];
 
-test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ run, add, waiting }) => {
+test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, waiting }) => {
   await using environment = await openIntakeEnvironment();
   const { nats, databaseUrl: database, gitea, sql } = environment;
   await using opened = await openMonitorOptions({ nats: nats.url, database, gitea: gitea.url });
-  const parts = assemble(opened.options, new AbortController().signal);
-  await parts.connection.reload();
+  await using resources = new AsyncDisposableStack();
+  const jobs = new Map<string, () => Promise<unknown>>();
+  const parts = await wireSubjects(opened.options, {
+    ...openService(opened.options, resources, new AbortController().signal),
+    every: (name, _intervalMs, round) => void jobs.set(name, round),
+  });
+  const run = jobs.get(job)!;
   await sql.query(
     `insert into repositories (id, gitea_id, full_name, owner, name, url, sync_status, created_at, updated_at)
      values (gen_random_uuid(), $1, 'acme/orders', 'acme', 'orders', '', 'active', now(), now())`,
@@ -40,11 +43,11 @@ test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ run, add, wai
 
   await parts.gitea.version();
   gitea.faults.set({ paths: [{ path: '/*', status: 503 }] });
-  await run(parts);
-  await run(parts);
+  await run();
+  await run();
   expect(await failures()).toEqual([8, 8, 9]);
   gitea.faults.set({});
   await parts.gitea.version();
-  await run(parts);
+  await run();
   expect(await failures()).toEqual([9]);
 });

@@ -1,6 +1,6 @@
 import { type EntityWriter } from '@whoosh/entities';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { type RepositoryType } from '../entities.ts';
+import { type RepositoryType } from '../repositories/entity.ts';
 
 export interface IssueProblem {
   /** Undefined when the response does not even name the issue. */

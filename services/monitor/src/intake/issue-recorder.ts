@@ -1,30 +1,25 @@
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { type DB } from '@whoosh/db';
+import { type EntityWriter } from '@whoosh/entities';
 import { isDependencyUnavailable } from '@whoosh/failures';
 import { type InboxMessage } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import { type DB } from '@whoosh/db';
-import { hasChorusLabel, type Content } from '../tasks/domain/content.ts';
 import { labelComment } from '../comments/domain/status-comment.ts';
-import { isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
-import { type Repository } from '../repositories/domain/repository.ts';
-import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
-import {
-  recordContents,
-  type RecordedContent,
-  type RepositoryType,
-  type SeenInput,
-  type TaskType,
-} from '../entities.ts';
-import { type MonitorMetrics } from '../metrics.ts';
-import { type CommentStore } from '../comments/store.ts';
-import { type IssueTextStore } from './triggers/issue-text-store.ts';
-import { type KnownTask, type TaskStore } from '../tasks/store.ts';
+import { type StatusComments } from '../comments/status-comments.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type IssueDocument } from '../gitea/documents.ts';
+import { type MonitorMetrics } from '../metrics.ts';
+import { type Repository } from '../repositories/domain/repository.ts';
+import { type RepositoryType } from '../repositories/entity.ts';
+import { hasChorusLabel, type Content } from '../tasks/domain/content.ts';
+import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
+import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.ts';
+import { type KnownTask, type TaskStore } from '../tasks/store.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
+import { isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
+import { type IssueTextStore } from './triggers/issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
 export interface IssueRecorderDeps {
@@ -39,11 +34,7 @@ export interface IssueRecorderDeps {
   readonly triggerChecker: TriggerChecker;
   /** A merge closes the issue, and the pull request tells whether there was one. */
   readonly readPullRequest: (giteaId: number, taskId: string) => Promise<void>;
-  readonly comments: CommentStore;
-  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
-  readonly commenting: boolean;
-  /** Starts the posting of comments at once. */
-  readonly postNow: () => void;
+  readonly comments: StatusComments;
   readonly clock: Clock;
   readonly newId: () => string;
   readonly metrics: MonitorMetrics;
@@ -251,7 +242,7 @@ export class IssueRecorder {
     source: IntakeSource,
     message?: InboxMessage,
   ): Promise<number> {
-    const { writer, taskType, repositoryType, clock, newId, metrics } = this.#deps;
+    const { writer, taskType, repositoryType, clock, newId, metrics, comments } = this.#deps;
     const { chorusLabelsOnly } = repository;
     let changed = 0;
     await writer.transaction(
@@ -270,7 +261,10 @@ export class IssueRecorder {
         const isKnown = ({ content }: SeenInput): boolean => known.has(content.externalId);
         const recorded = await recordContents(unit, taskType, inputs, isKnown, message?.eventId);
         changed = recorded.length;
-        for (const each of recorded) await this.#comment(unit, each, triggers.get(each.task.externalId), at);
+        for (const { before, task } of recorded) {
+          const comment = labelComment(before, task, triggers.get(task.externalId));
+          await comments.ensureIn(unit, { taskId: task.id, attempt: task.attempt }, comment);
+        }
         if (repository.syncStatus === 'active' || !contents.some(({ labels }) => hasChorusLabel(labels)))
           return;
         const input = { type: 'content_seen', chorusIssues: 1, issues: 1, complete: false, at } as const;
@@ -280,20 +274,6 @@ export class IssueRecorder {
     );
     metrics.issuesTaken.inc({ source }, changed);
     return changed;
-  }
-
-  /** Says on the issue why its label starts no work, or that the work has stopped. */
-  async #comment(
-    unit: UnitOfWork,
-    { before, task }: RecordedContent,
-    trigger: Trigger | undefined,
-    at: Instant,
-  ): Promise<void> {
-    const { comments, commenting, postNow } = this.#deps;
-    const comment = commenting ? labelComment(before, task, trigger) : undefined;
-    if (comment === undefined) return;
-    await comments.want(unit.trx, { taskId: task.id, attempt: task.attempt, ...comment, at });
-    unit.afterCommit(postNow);
   }
 }
 

@@ -1,18 +1,21 @@
 import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
 import { type Instant } from '@whoosh/stdx';
-import { cursorAfter, planPoll } from './domain/cursor.ts';
-import { isReadable, type Repository } from '../repositories/domain/repository.ts';
 import { type IssuePage } from '../gitea/client.ts';
 import { type IssueDocument } from '../gitea/documents.ts';
 import { GiteaError } from '../gitea/gitea-error.ts';
-import { type IssueProblem } from './issue-problems.ts';
-import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
-import { type ChangeHints } from '../pull-requests/change-hints.ts';
+import { isReadable, type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
+import { type ChangeHints } from './change-hints.ts';
+import { cursorAfter, planPoll } from './domain/cursor.ts';
+import { type IssueProblem } from './issue-problems.ts';
+import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 
-export interface PollerOptions extends IssueRecorderDeps {
+export interface PollerOptions extends Pick<
+  IssueRecorderDeps,
+  'db' | 'gitea' | 'problems' | 'clock' | 'metrics' | 'log'
+> {
   readonly lock: AdvisoryLock;
   readonly recorder: IssueRecorder;
   readonly repositories: RepositoryStore;

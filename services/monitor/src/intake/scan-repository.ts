@@ -2,11 +2,7 @@ import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
 import { type GiteaClient, type IssuePage } from '../gitea/client.ts';
 import { toGiteaRepository } from '../gitea/documents.ts';
 import { isNotFound } from '../gitea/gitea-error.ts';
-import { toReadTexts } from './issue-content.ts';
-import { type IssueProblem } from './issue-problems.ts';
-import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { readAhead } from '../gitea/paging.ts';
-import { hasChorusLabel } from '../tasks/domain/content.ts';
 import { isChorusLabel } from '../repositories/domain/labels.ts';
 import {
   hasSameNames,
@@ -14,12 +10,19 @@ import {
   REPOSITORY_MISSING,
   type Repository,
 } from '../repositories/domain/repository.ts';
-import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
-import { type ChangeHints } from '../pull-requests/change-hints.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
+import { hasChorusLabel } from '../tasks/domain/content.ts';
+import { type ChangeHints } from './change-hints.ts';
+import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
+import { toReadTexts } from './issue-content.ts';
+import { type IssueProblem } from './issue-problems.ts';
+import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 
-export interface ScanDeps extends IssueRecorderDeps {
+export interface ScanDeps extends Omit<
+  IssueRecorderDeps,
+  'taskType' | 'triggerChecker' | 'readPullRequest' | 'comments' | 'newId'
+> {
   readonly recorder: IssueRecorder;
   readonly repositories: RepositoryStore;
   readonly syncLog: SyncLog;

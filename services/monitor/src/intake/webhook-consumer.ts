@@ -9,13 +9,13 @@ import { type EntityOf, type InboxHandler, type InboxMessage, type OutboxWriter 
 import { truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import * as z from 'zod';
-import { cleanText } from '../shared/domain/clean-text.ts';
-import { isMonitored, type Repository } from '../repositories/domain/repository.ts';
-import { type IssueRecorder } from './issue-recorder.ts';
 import { type MonitorMetrics } from '../metrics.ts';
-import { type ChangeHints } from '../pull-requests/change-hints.ts';
+import { isMonitored, type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
+import { cleanText } from '../shared/domain/clean-text.ts';
+import { type ChangeHints } from './change-hints.ts';
+import { type IssueRecorder } from './issue-recorder.ts';
+import * as z from 'zod';
 
 export interface InboxDeps {
   readonly db: Kysely<DB>;

@@ -1,20 +1,25 @@
 /** Opens the pull request with the artifacts of a council. Each step looks first, so a council has one pull request. */
 import { type Bus } from '@whoosh/bus';
 import { agents, councils } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
-import { secretsIn } from '@whoosh/stdx';
+import { secretsIn, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { type Artifact, kickoffFiles, kickoffText } from './domain/kickoff.ts';
-import { stepsOf } from './domain/plan-steps.ts';
-import { type TaskType } from '../entities.ts';
+import { type Kysely } from 'kysely';
+import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type PullDocument } from '../gitea/pull-requests.ts';
-import { comment, type CommentDeps, commentOnFailure } from '../comments/comment.ts';
 import { costOf } from '../pull-requests/cost-of.ts';
 import { presentBranch } from '../pull-requests/present-branch.ts';
+import { type TaskType } from '../tasks/entity.ts';
+import { type Artifact, kickoffFiles, kickoffText } from './domain/kickoff.ts';
+import { stepsOf } from './domain/plan-steps.ts';
 import { type DueKickoff, type KickoffStore } from './store.ts';
 
-export interface KickoffDeps extends CommentDeps {
+export interface KickoffDeps {
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly comments: StatusComments;
   readonly bus: Bus;
   readonly log: Log;
   readonly gitea: GiteaClient;
@@ -45,7 +50,7 @@ async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullDocument | 
   const secrets = secretsIn(artifacts.map(({ content }) => content).join('\n'), deps.tokens());
   if (secrets.length > 0) {
     const body = `**No pull request for the plan**: its documents contain a secret (${secrets.join(', ')}). Revoke it.`;
-    await comment(deps, due, { topic: 'kickoff', body });
+    await deps.comments.ensure(due, { topic: 'kickoff', body });
     return undefined;
   }
   const { files, planPath } = kickoffFiles(due, artifacts);

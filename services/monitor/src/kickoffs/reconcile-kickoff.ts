@@ -1,16 +1,15 @@
 /** Reconciles the kickoff of a council with Gitea: opens its pull request, and starts the steps of the plan after the merge. */
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { currentStep, kickoffComment, progressComment } from './domain/kickoff.ts';
-import { WORK_LABEL } from '../repositories/domain/labels.ts';
-import { stepIssue, stepMarker, stepsOf } from './domain/plan-steps.ts';
-import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
-import { findOwnIssues } from '../intake/triggers/find-own-issues.ts';
 import { type PullDocument, type PullRequests, pullRequestView } from '../gitea/pull-requests.ts';
+import { findOwnIssues } from '../intake/triggers/find-own-issues.ts';
 import { setChorusLabel } from '../intake/triggers/set-chorus-label.ts';
-import { comment } from '../comments/comment.ts';
-import { type DueKickoff, type StoredStep } from './store.ts';
+import { WORK_LABEL } from '../repositories/domain/labels.ts';
+import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
+import { currentStep, kickoffComment, progressComment } from './domain/kickoff.ts';
+import { stepIssue, stepMarker, stepsOf } from './domain/plan-steps.ts';
 import { hasCodingAgent, type KickoffDeps, openKickoff } from './open-kickoff.ts';
+import { type DueKickoff, type StoredStep } from './store.ts';
 
 /** Returns when to reconcile again; null when nothing is left to do. */
 export async function reconcileKickoff(deps: KickoffDeps, due: DueKickoff): Promise<Instant | null> {
@@ -30,7 +29,7 @@ export async function reconcileKickoff(deps: KickoffDeps, due: DueKickoff): Prom
     if (pull === undefined) return null;
     await storePlan(deps, due, pulls, pull);
     const isMerged = pull.merged === true;
-    await comment(deps, due, kickoffComment(pull.number, isMerged));
+    await deps.comments.ensure(due, kickoffComment(pull.number, isMerged));
     // Reopening the pull request is a hint.
     if (!isMerged) return pull.state === 'open' ? clock.now() + OPEN_INTERVAL_MS : null;
     await storeMerge(deps, due, pull);
@@ -74,14 +73,14 @@ async function startNextStep(deps: KickoffDeps, due: DueKickoff): Promise<boolea
     if (steps.length === 0) return true;
     const current = currentStep(steps);
     if (current?.issue === undefined || current.issue === null) {
-      await comment(deps, due, progressComment(steps));
+      await deps.comments.ensure(due, progressComment(steps));
       return current === undefined;
     }
     const issue = await gitea.issue(giteaId, current.issue);
     const key = { councilId, step: current.step };
     if (issue?.state === 'open') {
       if (!current.isLabelled) await startStep(deps, due, { ...current, issue: current.issue });
-      await comment(deps, due, progressComment(await kickoffs.steps(db, councilId)));
+      await deps.comments.ensure(due, progressComment(await kickoffs.steps(db, councilId)));
       return false;
     }
     // A deleted issue stops no other step.

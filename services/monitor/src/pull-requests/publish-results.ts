@@ -3,27 +3,32 @@
  * has no further effect: there is one pull request per attempt.
  */
 import { type Bus } from '@whoosh/bus';
-import { sha256Hex } from '@whoosh/stdx';
+import { type DB } from '@whoosh/db';
+import { sha256Hex, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
-import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
-import { shouldBeDraft, withDraftPrefix, withoutDraftPrefix } from './domain/draft.ts';
+import { type Kysely } from 'kysely';
 import { code, marker } from '../comments/domain/status-comment.ts';
-import { pullRequestText, reviewText, roundComment } from './domain/pull-request-text.ts';
-import { missingChecks, REQUIRED_CHECKS_WAIT_MS } from './domain/required-checks.ts';
-import { type Task } from '../tasks/domain/task.ts';
-import { type Work } from '../tasks/domain/work.ts';
 import { pullRequestComment, secretComment } from '../comments/domain/work-comment.ts';
+import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
 import { type GiteaClient } from '../gitea/client.ts';
 import { type CommitStatus } from '../gitea/commit-status.ts';
 import { GiteaError } from '../gitea/gitea-error.ts';
 import { isBetween, type PullDocument, type PullRequests, type PullState } from '../gitea/pull-requests.ts';
+import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
+import { type Task } from '../tasks/domain/task.ts';
+import { type Work } from '../tasks/domain/work.ts';
 import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/work-store.ts';
-import { comment, type CommentDeps, commentOnFailure } from '../comments/comment.ts';
 import { costOf } from './cost-of.ts';
+import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
+import { shouldBeDraft, withDraftPrefix, withoutDraftPrefix } from './domain/draft.ts';
+import { pullRequestText, reviewText, roundComment } from './domain/pull-request-text.ts';
+import { missingChecks, REQUIRED_CHECKS_WAIT_MS } from './domain/required-checks.ts';
 import { presentBranch } from './present-branch.ts';
 
-export interface PublishDeps extends CommentDeps {
+export interface PublishDeps {
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly comments: StatusComments;
   readonly bus: Bus;
   readonly log: Log;
   readonly gitea: GiteaClient;
@@ -132,14 +137,14 @@ async function create(
   const other = closingPullRequest(open, task.number);
   if (other !== undefined) {
     const body = `**No pull request yet** for the branch ${code(head)}: #${other.number} already closes this issue. WHOOSH opens its own when you close that one.`;
-    await comment(deps, due, { topic: 'pull_request', body });
+    await deps.comments.ensure(due, { topic: 'pull_request', body });
     return undefined;
   }
   // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
   const sameBranch = open.find((pull) => isBetween(pull, base, head));
   if (sameBranch !== undefined) {
     const body = `**No pull request yet** for the branch ${code(head)}: ${code(sameBranch.user?.login ?? 'somebody')} has opened #${sameBranch.number} from it. WHOOSH opens its own when you close that one.`;
-    await comment(deps, due, { topic: 'pull_request', body });
+    await deps.comments.ensure(due, { topic: 'pull_request', body });
     return undefined;
   }
   const { title, body } = textOf({ task, done, problems: [], costUsd: 0 });
@@ -190,15 +195,14 @@ async function update(
   if (isOwnText) await deps.work.writingText(deps.db, key, digest(text));
   const edited = await pulls.edit(pull.number, { ...text, title: withDraftPrefix(text.title, isDraft) });
   if (isOwnText) await deps.work.textWritten(deps.db, key, digest(edited));
-  await comment(
-    deps,
+  await deps.comments.ensure(
     due,
     pullRequestComment(pull.number, { isDraft, isChecking: checks === 'pending', missing }),
   );
   if (done.length > 1 && newest !== undefined) {
     const feedback = await deps.work.feedback(deps.db, key);
     const body = roundComment(newest, feedback, found);
-    await comment(deps, due, { topic: `round_${newest.round}`, body, pullRequest: pull.number });
+    await deps.comments.ensure(due, { topic: `round_${newest.round}`, body, pullRequest: pull.number });
   }
   return edited;
 }
@@ -247,9 +251,9 @@ async function withdraw(
 ): Promise<PullDocument> {
   const { branch } = task.work;
   deps.log.warn({ task: task.id, branch, kinds: secrets }, 'secret found in a pull request, closing it');
-  await comment(deps, due, secretComment(pull.number, secrets));
+  await deps.comments.ensure(due, secretComment(pull.number, secrets));
   const isDeleted = await deleteBranch(deps, pulls, branch);
-  if (!isDeleted) await comment(deps, due, secretComment(pull.number, secrets, branch));
+  if (!isDeleted) await deps.comments.ensure(due, secretComment(pull.number, secrets, branch));
   return pulls.edit(pull.number, { state: 'closed' });
 }
 

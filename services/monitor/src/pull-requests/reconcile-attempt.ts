@@ -3,20 +3,19 @@ import { type work } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from './domain/feedback.ts';
-import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
-import { type Task } from '../tasks/domain/task.ts';
 import { closedComment, failedRepairsComment } from '../comments/domain/work-comment.ts';
-import { type TaskType } from '../entities.ts';
 import {
   pullRequestView,
   type PullDocument,
   type PullRequests,
   type PullState,
 } from '../gitea/pull-requests.ts';
+import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
+import { type Task } from '../tasks/domain/task.ts';
+import { type TaskType } from '../tasks/entity.ts';
 import { type TaskStore } from '../tasks/store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
-import { comment } from '../comments/comment.ts';
+import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from './domain/feedback.ts';
 import { AttemptEnded, publishResults, type AttemptContext, type PublishDeps } from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
 
@@ -96,7 +95,7 @@ async function reportFailedRepairs(
   if (!hasFailed || !isAfterLastRepair(pull.head.sha, known)) return;
   const names = failed.map(({ name }) => name);
   const round = task.work.result?.round ?? 0;
-  await comment(deps, due, { ...failedRepairsComment(round, names), pullRequest: pull.number });
+  await deps.comments.ensure(due, { ...failedRepairsComment(round, names), pullRequest: pull.number });
 }
 
 /** Tells the author of a comment on closed work how it can go on, once per attempt. */
@@ -108,7 +107,7 @@ async function answerWhileClosed(
   const number = await deps.feedbackReader.askedSinceClosed(context, pull);
   if (number === undefined) return;
   const where = number === pull.number ? { pullRequest: number } : {};
-  await comment(deps, context.due, { ...closedComment(pull.number, context.task.number), ...where });
+  await deps.comments.ensure(context.due, { ...closedComment(pull.number, context.task.number), ...where });
 }
 
 function hasWork(task: Task): task is AttemptContext['task'] {

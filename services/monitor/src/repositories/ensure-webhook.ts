@@ -2,11 +2,11 @@ import { type EntityWriter } from '@whoosh/entities';
 import { sha256Hex, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type MonitorSettings } from '../config.ts';
-import { type Repository, type RepositoryInput } from './domain/repository.ts';
-import { type RepositoryType } from '../entities.ts';
 import { type GiteaClient, HOOK_EVENTS } from '../gitea/client.ts';
 import { type HookDocument } from '../gitea/documents.ts';
 import { GiteaError } from '../gitea/gitea-error.ts';
+import { type Repository, type RepositoryInput } from './domain/repository.ts';
+import { type RepositoryType } from './entity.ts';
 
 export interface WebhookDeps {
   readonly gitea: GiteaClient;

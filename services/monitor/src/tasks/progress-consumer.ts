@@ -5,12 +5,10 @@ import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { councilComment } from '../comments/domain/status-comment.ts';
-import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
 import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
-import { type TaskType } from '../entities.ts';
-import { kickoffBranch } from '../kickoffs/domain/kickoff.ts';
-import { type CommentStore } from '../comments/store.ts';
-import { type KickoffStore } from '../kickoffs/store.ts';
+import { type StatusComments } from '../comments/status-comments.ts';
+import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
+import { type TaskType } from './entity.ts';
 import { type TaskStore } from './store.ts';
 
 export interface ProgressDeps {
@@ -20,15 +18,10 @@ export interface ProgressDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
-  readonly comments: CommentStore;
-  readonly kickoffs: KickoffStore;
-  /** Starts the job that opens the pull requests of councils. */
-  readonly reconcileKickoffsNow: () => void;
+  readonly comments: StatusComments;
+  /** Plans the pull request with the artifacts of a completed council. */
+  readonly addKickoff: (unit: UnitOfWork, task: Task, councilId: string) => Promise<void>;
   readonly clock: Clock;
-  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
-  readonly commenting: boolean;
-  /** Starts the posting of comments at once. */
-  readonly postNow: () => void;
 }
 
 const COUNCIL: ReadonlySet<string> = new Set<CouncilHappened>([
@@ -125,7 +118,7 @@ async function apply(
   message: InboxMessage,
   commentOn: (task: Task) => PlacedComment | undefined,
 ): Promise<void> {
-  const { writer, taskType, tasks, comments, clock, commenting, postNow } = deps;
+  const { writer, taskType, tasks, comments, clock } = deps;
   await writer.transaction(
     async (unit) => {
       const task = await taskType.lock(unit.trx, { id: taskId });
@@ -137,30 +130,14 @@ async function apply(
       // When the label was removed, the comment "Work stopped" has given the reason already.
       const isKnown = input.happened === 'cancelled' && task.kind === 'other';
       const isCurrent = input.attempt === task.attempt && task.number !== null;
-      const comment = commentOn(task);
-      if (comment !== undefined && commenting && isCurrent && !isKnown) {
-        await comments.want(unit.trx, { taskId, attempt: task.attempt, ...comment, at });
-        unit.afterCommit(postNow);
-      }
+      if (isCurrent && !isKnown)
+        await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));
       if (input.happened === 'completed' && input.type === 'council' && isCurrent)
-        await addKickoff(deps, unit, task, input.councilId);
+        await deps.addKickoff(unit, task, input.councilId);
       const by = input.type === 'council' ? 'council' : 'composer';
       const actor = { by, causationId: message.eventId };
       await unit.change(taskType, { id: taskId }, () => ({ ...input, at }), actor);
     },
     { message },
   );
-}
-
-/** A job then opens the pull request with the artifacts of the council. */
-async function addKickoff(
-  { kickoffs, reconcileKickoffsNow, clock }: ProgressDeps,
-  unit: UnitOfWork,
-  { id: taskId, attempt, number, baseBranch }: Task,
-  councilId: string,
-): Promise<void> {
-  if (number === null || baseBranch === null) return;
-  const branch = kickoffBranch(number, attempt);
-  await kickoffs.add(unit.trx, { councilId, taskId, attempt, branch, baseBranch, at: clock.now() });
-  unit.afterCommit(reconcileKickoffsNow);
 }

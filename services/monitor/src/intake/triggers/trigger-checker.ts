@@ -3,10 +3,17 @@ import { classifyFailure } from '@whoosh/failures';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { type GiteaClient } from '../../gitea/client.ts';
+import { type PullDocument } from '../../gitea/pull-requests.ts';
+import { type Repository } from '../../repositories/domain/repository.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { branchName } from '../../tasks/domain/work.ts';
+import { type KnownTask } from '../../tasks/store.ts';
+import { isAheadOfClock } from '../domain/cursor.ts';
+import { type IssueReading } from '../issue-content.ts';
+import { type IssueProblem } from '../issue-problems.ts';
 import { type BranchProtection, preventingRule } from './domain/branch-protection.ts';
 import { closingPullRequest } from './domain/closing-pull-request.ts';
-import { isAheadOfClock } from '../domain/cursor.ts';
-import { type Content } from '../../tasks/domain/content.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
   checkTrigger,
@@ -19,23 +26,15 @@ import {
   type RefusalReason,
   type TimelineEvent,
 } from './domain/trigger.ts';
-import { isStepTrigger } from '../../kickoffs/domain/plan-steps.ts';
-import { type Repository } from '../../repositories/domain/repository.ts';
-import { isRequestTrigger } from '../requested-issues/domain/requested-issue.ts';
-import { branchName } from '../../tasks/domain/work.ts';
 import { type IssueTextStore } from './issue-text-store.ts';
-import { type KickoffStore } from '../../kickoffs/store.ts';
 import { type TriggerCheckStore } from './trigger-check-store.ts';
-import { type RequestedIssueStore } from '../requested-issues/store.ts';
-import { type KnownTask } from '../../tasks/store.ts';
-import { type GiteaClient } from '../../gitea/client.ts';
-import { type IssueReading } from '../issue-content.ts';
-import { type IssueProblem } from '../issue-problems.ts';
-import { type PullDocument } from '../../gitea/pull-requests.ts';
 import { type WriteAccess } from './write-access.ts';
 
 /** Results are remembered for this many issues. Older ones are checked again with their next reading. */
 const REMEMBERED_MAX = 10_000;
+
+/** Whether a label that WHOOSH's own user has set starts work, as for the step of a merged plan. Its other labels start nothing. */
+export type OwnTrigger = (repositoryId: string, content: Content, user: string) => Promise<boolean>;
 
 export interface TriggerCheckerDeps {
   readonly db: Kysely<DB>;
@@ -43,8 +42,7 @@ export interface TriggerCheckerDeps {
   readonly access: WriteAccess;
   readonly triggerChecks: TriggerCheckStore;
   readonly issueTexts: IssueTextStore;
-  readonly kickoffs: KickoffStore;
-  readonly requestedIssues: RequestedIssueStore;
+  readonly ownTriggers: readonly OwnTrigger[];
   readonly clock: Clock;
 }
 
@@ -226,14 +224,9 @@ export class TriggerChecker {
     return refusals;
   }
 
-  /** WHOOSH's own user starts the steps of a merged plan, and the issues that an administrator has requested. */
   async #isOwnTrigger(repositoryId: string, content: Content, user: string): Promise<boolean> {
-    const { db, kickoffs, requestedIssues } = this.#deps;
-    const number = content.number ?? 0;
-    return (
-      isStepTrigger(content, user, await kickoffs.startedStep(db, repositoryId, number)) ||
-      isRequestTrigger(content, user, await requestedIssues.ofIssue(db, repositoryId, number))
-    );
+    for (const accepts of this.#deps.ownTriggers) if (await accepts(repositoryId, content, user)) return true;
+    return false;
   }
 
   /** Only users with write access and the author can edit an issue. */

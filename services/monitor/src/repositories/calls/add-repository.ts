@@ -5,9 +5,9 @@ import { type EntityWriter } from '@whoosh/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { type RepositoryType } from '../../entities.ts';
 import { type GiteaClient } from '../../gitea/client.ts';
 import { toGiteaRepository } from '../../gitea/documents.ts';
+import { type RepositoryType } from '../entity.ts';
 import { repositoryView, type RepositoryStore } from '../store.ts';
 
 interface Dependencies {

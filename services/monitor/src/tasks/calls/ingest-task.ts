@@ -5,7 +5,7 @@ import { idempotentCall } from '@whoosh/outbox';
 import { assert, type Clock } from '@whoosh/stdx';
 import { cleanText } from '../../shared/domain/clean-text.ts';
 import { normalise } from '../domain/content.ts';
-import { recordContent, type TaskType } from '../../entities.ts';
+import { recordContent, type TaskType } from '../entity.ts';
 import { taskView } from '../store.ts';
 
 interface Dependencies {

@@ -10,6 +10,8 @@ import {
 } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
+import { resultComment } from '../../comments/domain/work-comment.ts';
+import { type StatusComments } from '../../comments/status-comments.ts';
 import { cleanText } from '../../shared/domain/clean-text.ts';
 import {
   refusalOfCount,
@@ -18,9 +20,7 @@ import {
   roundResult,
   type Submission,
 } from '../domain/submission.ts';
-import { resultComment } from '../../comments/domain/work-comment.ts';
-import { type TaskType } from '../../entities.ts';
-import { type CommentStore } from '../../comments/store.ts';
+import { type TaskType } from '../entity.ts';
 import { taskView } from '../store.ts';
 import { type NewResult, type WorkStore } from '../work-store.ts';
 
@@ -29,11 +29,7 @@ export interface SubmitWorkDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly work: WorkStore;
-  readonly comments: CommentStore;
-  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
-  readonly commenting: boolean;
-  /** Starts the posting of comments at once. */
-  readonly postNow: () => void;
+  readonly comments: StatusComments;
   readonly clock: Clock;
   readonly newId: () => string;
   /** Starts the job that creates and updates pull requests. */
@@ -69,7 +65,7 @@ async function submit(
   kind: Submission['kind'],
   submitted: Submitted,
 ): Promise<contract.TaskView> {
-  const { bus, writer, taskType, work, comments, commenting, postNow, clock } = deps;
+  const { bus, writer, taskType, work, comments, clock } = deps;
   const { id: taskId, attempt, round } = submitted;
   const submission = { id: taskId, attempt, round, kind };
   const seat = await seatOf(bus, ctx);
@@ -100,13 +96,10 @@ async function submit(
       causationId: ctx.requestId,
     });
     const feedback = await work.feedback(unit.trx, { taskId, attempt });
-    const comment = commenting ? resultComment(submitted, feedback) : undefined;
-    if (comment !== undefined) {
-      const pullRequest = task.work?.pullRequest?.number;
-      const place = pullRequest === undefined ? {} : { pullRequest };
-      await comments.want(unit.trx, { taskId, attempt, ...comment, ...place, at });
-      unit.afterCommit(postNow);
-    }
+    const comment = resultComment(submitted, feedback);
+    const pullRequest = task.work?.pullRequest?.number;
+    const place = pullRequest === undefined ? {} : { pullRequest };
+    await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
     await work.dueNow(unit.trx, { taskId, attempt }, at);
     unit.afterCommit(deps.reconcileNow);
     return taskView(changed ?? task);

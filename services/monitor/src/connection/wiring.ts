@@ -1,20 +1,13 @@
-import { type DB } from '@whoosh/db';
-import { type Log } from '@whoosh/telemetry';
-import { type Kysely } from 'kysely';
+import { gitea as contract } from '@whoosh/contracts';
+import { untilAvailable } from '@whoosh/db';
 import { type MonitorSettings } from '../config.ts';
-import { type MonitorMetrics } from '../metrics.ts';
 import { GiteaClient } from '../gitea/client.ts';
 import { type GiteaAccess } from '../gitea/gitea-access.ts';
-import { GiteaConnection } from './gitea-connection.ts';
 import { GiteaRequests } from '../gitea/requests.ts';
-
-interface Options {
-  readonly db: Kysely<DB>;
-  readonly settings: MonitorSettings;
-  readonly log: Log;
-  readonly metrics: MonitorMetrics;
-  readonly stopping: AbortSignal;
-}
+import { RepositoryStore } from '../repositories/store.ts';
+import { type Service } from '../shared/service.ts';
+import { getConnection, readCredentials, setConnection } from './calls.ts';
+import { GiteaConnection } from './gitea-connection.ts';
 
 export interface GiteaClients {
   readonly connection: GiteaConnection;
@@ -25,7 +18,10 @@ export interface GiteaClients {
   readonly tokens: () => readonly string[];
 }
 
-export function openGiteaClients({ db, settings, log, metrics, stopping }: Options): GiteaClients {
+export async function wireConnection(
+  { bus, db, clock, log, metrics, stopping }: Service,
+  settings: Pick<MonitorSettings, 'gitea' | 'webhook'>,
+): Promise<GiteaClients> {
   const { access: fromEnvironment, secretKeys, reviewerToken, ...limits } = settings.gitea;
   const connection = new GiteaConnection({ db, log, fromEnvironment, secretKeys });
   const client = (access: { readonly current: GiteaAccess | undefined }): GiteaClient =>
@@ -44,6 +40,18 @@ export function openGiteaClients({ db, settings, log, metrics, stopping }: Optio
       return connection.current && { ...connection.current, token: reviewerToken };
     },
   };
+  await untilAvailable(() => connection.reload(), stopping);
+  const calls = {
+    db,
+    log,
+    clock,
+    connection,
+    repositories: new RepositoryStore(),
+    webhook: settings.webhook,
+  };
+  bus.serve(contract.getConnection, getConnection(calls));
+  bus.serve(contract.setConnection, setConnection(calls));
+  bus.serve(contract.readCredentials, readCredentials(calls));
   return {
     connection,
     gitea: client(connection),

@@ -1,11 +1,10 @@
-/** How the monitor's entities are locked, changed, stored and published: tasks and repositories. */
-import { repositories, tasks, type EventContract } from '@whoosh/contracts';
-import { type EntityType, type StepResult, type UnitOfWork } from '@whoosh/entities';
-import { stepRepository, type Repository, type RepositoryInput } from './repositories/domain/repository.ts';
-import { stepTask } from './tasks/domain/step-task.ts';
-import { type Task, type TaskInput } from './tasks/domain/task.ts';
-import { repositoryView, type RepositoryStore } from './repositories/store.ts';
-import { taskView, type TaskStore } from './tasks/store.ts';
+/** How tasks are locked, changed, stored and published. */
+import { tasks } from '@whoosh/contracts';
+import { type EntityType, type UnitOfWork } from '@whoosh/entities';
+import { byType, changed, unchanged } from '../shared/transitions.ts';
+import { stepTask } from './domain/step-task.ts';
+import { type Task, type TaskInput } from './domain/task.ts';
+import { taskView, type TaskStore } from './store.ts';
 
 export type TaskKey = { readonly id: string } | { readonly sourceType: string; readonly externalId: string };
 export type TaskType = EntityType<Task, TaskInput, TaskKey> &
@@ -32,28 +31,6 @@ export function taskType(store: TaskStore): TaskType {
     continuesTrace: true,
     toView: taskView,
     toHistory: withoutBody,
-  };
-}
-
-export type RepositoryKey = { readonly id: string } | { readonly giteaId: number };
-export type RepositoryType = EntityType<Repository, RepositoryInput, RepositoryKey>;
-
-export function repositoryType(store: RepositoryStore): RepositoryType {
-  return {
-    step: (before, input) => {
-      const step = stepRepository(before, input);
-      return step === undefined ? unchanged(before) : changed(step.repository, step);
-    },
-    lock: (trx, key) => ('id' in key ? store.lock(trx, key.id) : store.lockByGiteaId(trx, key.giteaId)),
-    insert: (trx, repository) => store.insert(trx, repository),
-    update: (trx, _before, after) => store.update(trx, after),
-    events: byType([
-      repositories.repositoryAdded,
-      repositories.repositoryChanged,
-      repositories.repositoryRemoved,
-      repositories.repositoryFailed,
-    ]),
-    toView: repositoryView,
   };
 }
 
@@ -117,24 +94,6 @@ export async function recordContents(
     if (one !== undefined) recorded.push(one);
   }
   return recorded;
-}
-
-/** The event of a transition is named by its type. */
-function byType(events: readonly EventContract[]): Readonly<Record<string, EventContract>> {
-  return Object.fromEntries(events.map((event) => [event.type, event]));
-}
-
-function changed<S>(
-  state: S,
-  { event, change }: { event: { type: string }; change: { from: string | null; to: string; reason: string } },
-): StepResult<S> {
-  const { from, to, reason } = change;
-  return { state, transitions: [{ name: event.type, state, from, to, reason }] };
-}
-
-function unchanged<S>(state: S | undefined): StepResult<S> {
-  if (state === undefined) throw new TypeError('an input that creates nothing must not reach create()');
-  return { state, transitions: [] };
 }
 
 /** The body is a column of the task; the history keeps its digest. Stored entries call the trigger `order`. */

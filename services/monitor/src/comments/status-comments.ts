@@ -1,0 +1,62 @@
+import { type DB } from '@whoosh/db';
+import { type UnitOfWork } from '@whoosh/entities';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { GiteaError } from '../gitea/gitea-error.ts';
+import { type AttemptKey } from '../tasks/work-store.ts';
+import { escape, type StatusComment } from './domain/status-comment.ts';
+import { type PlacedComment } from './domain/work-comment.ts';
+import { type CommentStore } from './store.ts';
+
+interface Options {
+  readonly db: Kysely<DB>;
+  readonly store: CommentStore;
+  readonly clock: Clock;
+  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
+  readonly isEnabled: boolean;
+  readonly postNow: () => void;
+}
+
+/** Stores the comments that other subjects want on issues and pull requests. The job `postComments` posts them. */
+export class StatusComments {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Stores the comment in the transaction of the change that it reports. */
+  async ensureIn(
+    unit: UnitOfWork,
+    { taskId, attempt }: AttemptKey,
+    comment: PlacedComment | undefined,
+  ): Promise<void> {
+    const { store, clock, isEnabled, postNow } = this.#options;
+    if (!isEnabled || comment === undefined) return;
+    await store.want(unit.trx, { taskId, attempt, ...comment, at: clock.now() });
+    unit.afterCommit(postNow);
+  }
+
+  async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {
+    const { db, store, clock, isEnabled, postNow } = this.#options;
+    if (!isEnabled) return;
+    await db
+      .transaction()
+      .execute((trx) => store.want(trx, { taskId, attempt, ...comment, at: clock.now() }));
+    postNow();
+  }
+}
+
+/** Then people learn why there is no pull request. */
+const FAILURES_UNTIL_COMMENT = 3;
+
+/** Adds the reason to a comment that there is no pull request yet. */
+export async function commentOnFailure(
+  { comments }: { readonly comments: StatusComments },
+  due: AttemptKey & { readonly failures: number },
+  error: unknown,
+  { topic, body }: StatusComment,
+): Promise<void> {
+  if (due.failures + 1 !== FAILURES_UNTIL_COMMENT || !(error instanceof GiteaError)) return;
+  await comments.ensure(due, { topic, body: `${body}: ${escape(error.message)} WHOOSH tries again.` });
+}

@@ -1,0 +1,20 @@
+import { repositories as contract } from '@whoosh/contracts';
+import { type GiteaClient } from '../../gitea/client.ts';
+import { RepositoryStore } from '../../repositories/store.ts';
+import { SCHEDULE_INTERVAL_MS, type Service } from '../../shared/service.ts';
+import { type OwnTrigger } from '../triggers/trigger-checker.ts';
+import { continueRequestedIssues } from './continue-requested-issues.ts';
+import { createRequestedIssue } from './create-issue-call.ts';
+import { isRequestTrigger } from './domain/requested-issue.ts';
+import { RequestedIssueStore } from './store.ts';
+
+/** Returns the rule that accepts the labels of the issues that it creates. */
+export function wireRequestedIssues(service: Service, gitea: GiteaClient): OwnTrigger {
+  const { bus, db, writer, clock, newId, log, every } = service;
+  const requestedIssues = new RequestedIssueStore();
+  const deps = { db, clock, gitea, requestedIssues, repositories: new RepositoryStore() };
+  bus.serve(contract.createIssue, createRequestedIssue({ ...deps, writer, newId }));
+  every('requested issues', SCHEDULE_INTERVAL_MS, () => continueRequestedIssues({ ...deps, log }));
+  return async (repositoryId, content, user) =>
+    isRequestTrigger(content, user, await requestedIssues.ofIssue(db, repositoryId, content.number ?? 0));
+}

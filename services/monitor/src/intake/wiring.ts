@@ -1,0 +1,90 @@
+import { CONSUMERS } from '@whoosh/contracts';
+import { WakeSignal } from '@whoosh/lifecycle';
+import { type Inbox, type OutboxWriter } from '@whoosh/outbox';
+import { type MonitorSettings } from '../config.ts';
+import { type Repository } from '../repositories/domain/repository.ts';
+import { repositoryType } from '../repositories/entity.ts';
+import { prepareRepository } from '../repositories/prepare-repository.ts';
+import { RepositoryStore } from '../repositories/store.ts';
+import { SyncLogStore } from '../repositories/sync-log-store.ts';
+import { SyncLog } from '../repositories/sync-log.ts';
+import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { taskType } from '../tasks/entity.ts';
+import { TaskStore } from '../tasks/store.ts';
+import { ChangeHints, type ChangeListener } from './change-hints.ts';
+import { IssueProblems } from './issue-problems.ts';
+import { IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { Poller } from './poller.ts';
+import { endTasks } from './scan-repository.ts';
+import { Scanner } from './scanner.ts';
+import { IssueTextStore } from './triggers/issue-text-store.ts';
+import { retryTriggerChecks } from './triggers/retry-trigger-checks.ts';
+import { TriggerCheckStore } from './triggers/trigger-check-store.ts';
+import { type OwnTrigger, TriggerChecker } from './triggers/trigger-checker.ts';
+import { type WriteAccess } from './triggers/write-access.ts';
+import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
+
+type Settings = 'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs';
+
+interface Needs extends Pick<IssueRecorderDeps, 'gitea' | 'comments' | 'readPullRequest'> {
+  readonly settings: Pick<MonitorSettings, Settings>;
+  readonly inbox: Inbox;
+  readonly outbox: OutboxWriter;
+  readonly access: WriteAccess;
+  /** Reads the connection again, because another replica may have changed it. */
+  readonly isConnected: () => Promise<boolean>;
+  readonly listeners: readonly ChangeListener[];
+  readonly ownTriggers: readonly OwnTrigger[];
+}
+
+export interface IntakeSubject {
+  readonly problems: IssueProblems;
+  readonly scanNow: () => void;
+  readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
+}
+
+export async function wireIntake(service: Service, needs: Needs): Promise<IntakeSubject> {
+  const { db, writer, clock, newId, log, metrics, stopping, lockFor, every, onStop } = service;
+  const { gitea, access, comments, settings, ownTriggers, listeners, outbox } = needs;
+  const [tasks, repositories] = [new TaskStore(), new RepositoryStore()];
+  const [issueTexts, triggerChecks] = [new IssueTextStore(), new TriggerCheckStore()];
+  const base = { db, writer, clock, log, metrics, gitea, repositoryType: repositoryType(repositories) };
+  const onCount = (issues: number): void => metrics.skippedIssues.set(issues);
+  const problems = new IssueProblems({ writer, clock, type: base.repositoryType, onCount });
+  const recorder = new IssueRecorder({
+    ...base,
+    newId,
+    tasks,
+    taskType: taskType(tasks),
+    issueTexts,
+    problems,
+    comments,
+    readPullRequest: needs.readPullRequest,
+    triggerChecker: new TriggerChecker({ db, clock, gitea, access, triggerChecks, issueTexts, ownTriggers }),
+  });
+  const hints = new ChangeHints({ db, clock, triggerChecks, listeners });
+  const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
+  const reading = { ...base, repositories, recorder, problems, hints, syncLog };
+
+  await needs.inbox.consume(CONSUMERS['monitor-inbox'], onDelivery({ ...reading, outbox }), {
+    entityOf: issueOfDelivery,
+  });
+
+  const poller = new Poller({ ...reading, lock: lockFor('monitor-poll') });
+  every('poll', settings.pollIntervalMs, async () => (await needs.isConnected()) && poller.tick());
+
+  const prepare = (repository: Repository) =>
+    prepareRepository({ ...base, webhook: settings.webhook }, repository);
+  const scanning = { ...reading, tasks, issueTexts, stopping, prepare };
+  const scanner = new Scanner({ ...settings, ...scanning, lock: lockFor('monitor-scans') });
+  const scanSignal = new WakeSignal();
+  onStop(() => scanner.ended());
+  every('scans', SCHEDULE_INTERVAL_MS, () => scanner.startDue(), scanSignal);
+
+  every('trigger checks', SCHEDULE_INTERVAL_MS, () => retryTriggerChecks({ ...reading, triggerChecks }));
+  return {
+    problems,
+    scanNow: () => scanSignal.wake(),
+    endTasks: (repository, reason) => endTasks(scanning, repository, reason),
+  };
+}

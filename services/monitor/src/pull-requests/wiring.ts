@@ -1,0 +1,74 @@
+import { WakeSignal } from '@whoosh/lifecycle';
+import { traceOf } from '@whoosh/outbox';
+import { linkToTrace } from '@whoosh/telemetry';
+import { type StatusComments } from '../comments/status-comments.ts';
+import { type GiteaClient } from '../gitea/client.ts';
+import { type ChangeListener } from '../intake/change-hints.ts';
+import { type WriteAccess } from '../intake/triggers/write-access.ts';
+import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
+import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { taskType } from '../tasks/entity.ts';
+import { TaskStore } from '../tasks/store.ts';
+import { type DueAttempt, WorkStore } from '../tasks/work-store.ts';
+import { FeedbackReader } from './read-feedback.ts';
+import { readPullRequest, reconcileAttempt } from './reconcile-attempt.ts';
+
+interface Needs {
+  readonly gitea: GiteaClient;
+  readonly reviewer: GiteaClient | undefined;
+  readonly access: WriteAccess;
+  readonly comments: StatusComments;
+  readonly tokens: () => readonly string[];
+  readonly installation: string;
+}
+
+export interface PullRequestsSubject extends ChangeListener {
+  readonly reconcileNow: () => void;
+  /** Stores the present state of a task's pull request. */
+  readonly read: (giteaId: number, taskId: string) => Promise<void>;
+}
+
+export function wirePullRequests(service: Service, needs: Needs): PullRequestsSubject {
+  const { bus, db, writer, clock, log, lockFor, every } = service;
+  const tasks = new TaskStore();
+  const work = new WorkStore();
+  const feedbackReader = new FeedbackReader(needs);
+  const deps = {
+    ...needs,
+    bus,
+    db,
+    writer,
+    clock,
+    log,
+    tasks,
+    work,
+    taskType: taskType(tasks),
+    feedbackReader,
+  };
+  const reconciler: Reconciler<DueAttempt> = {
+    due: (now, limit) => work.due(db, now, limit),
+    reconcile: (due) => reconcileAttempt(deps, due),
+    reconciled: (due, nextAt) => work.reconciled(db, due, nextAt),
+    failed: (due, reason, retryAt) => work.reconcileFailed(db, due, reason, retryAt),
+  };
+  const job = { gitea: needs.gitea, clock, log, lock: lockFor('monitor-pull-requests') };
+  const wake = new WakeSignal();
+  every('pull requests', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
+  return {
+    reconcileNow: () => wake.wake(),
+    read: (giteaId, taskId) => readPullRequest(deps, giteaId, taskId),
+    async changed(repositoryId, numbers) {
+      const taskIds = await work.changed(db, repositoryId, numbers, clock.now());
+      if (taskIds.length > 0) wake.wake();
+      // From the task's trace, people find the webhook of its merge.
+      for (const entityId of taskIds)
+        linkToTrace(await traceOf({ db, service: 'monitor', entityId }), 'change in Gitea');
+    },
+    async scanned(repositoryId) {
+      if ((await work.reconcileWaiting(db, repositoryId, clock.now())) > 0) wake.wake();
+    },
+    async checked(repositoryId, sha) {
+      if ((await work.commitChecked(db, repositoryId, sha, clock.now())) > 0) wake.wake();
+    },
+  };
+}

@@ -1,0 +1,28 @@
+/** How repositories are locked, changed, stored and published. */
+import { repositories } from '@whoosh/contracts';
+import { type EntityType } from '@whoosh/entities';
+import { byType, changed, unchanged } from '../shared/transitions.ts';
+import { type Repository, type RepositoryInput, stepRepository } from './domain/repository.ts';
+import { repositoryView, type RepositoryStore } from './store.ts';
+
+export type RepositoryKey = { readonly id: string } | { readonly giteaId: number };
+export type RepositoryType = EntityType<Repository, RepositoryInput, RepositoryKey>;
+
+export function repositoryType(store: RepositoryStore): RepositoryType {
+  return {
+    step: (before, input) => {
+      const step = stepRepository(before, input);
+      return step === undefined ? unchanged(before) : changed(step.repository, step);
+    },
+    lock: (trx, key) => ('id' in key ? store.lock(trx, key.id) : store.lockByGiteaId(trx, key.giteaId)),
+    insert: (trx, repository) => store.insert(trx, repository),
+    update: (trx, _before, after) => store.update(trx, after),
+    events: byType([
+      repositories.repositoryAdded,
+      repositories.repositoryChanged,
+      repositories.repositoryRemoved,
+      repositories.repositoryFailed,
+    ]),
+    toView: repositoryView,
+  };
+}

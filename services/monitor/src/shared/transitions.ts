@@ -1,0 +1,21 @@
+/** Turns the steps of the rules into what the entity writer stores. */
+import { type EventContract } from '@whoosh/contracts';
+import { type StepResult } from '@whoosh/entities';
+
+/** The event of a transition is named by its type. */
+export function byType(events: readonly EventContract[]): Readonly<Record<string, EventContract>> {
+  return Object.fromEntries(events.map((event) => [event.type, event]));
+}
+
+export function changed<S>(
+  state: S,
+  { event, change }: { event: { type: string }; change: { from: string | null; to: string; reason: string } },
+): StepResult<S> {
+  const { from, to, reason } = change;
+  return { state, transitions: [{ name: event.type, state, from, to, reason }] };
+}
+
+export function unchanged<S>(state: S | undefined): StepResult<S> {
+  if (state === undefined) throw new TypeError('an input that creates nothing must not reach create()');
+  return { state, transitions: [] };
+}

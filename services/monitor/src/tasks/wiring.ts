@@ -1,0 +1,46 @@
+import { CONSUMERS, tasks as contract, work as workContract } from '@whoosh/contracts';
+import { type Inbox } from '@whoosh/outbox';
+import { type GiteaClient } from '../gitea/client.ts';
+import { type WriteAccess } from '../intake/triggers/write-access.ts';
+import { RepositoryStore } from '../repositories/store.ts';
+import { type Service } from '../shared/service.ts';
+import { cancelTask } from './calls/cancel-task.ts';
+import { getPreferredProfile } from './calls/get-preferred-profile.ts';
+import { getTask } from './calls/get-task.ts';
+import { getWork } from './calls/get-work.ts';
+import { ingestTask } from './calls/ingest-task.ts';
+import { listTasks } from './calls/list-tasks.ts';
+import { submitResult, submitReview } from './calls/submit-work.ts';
+import { taskType } from './entity.ts';
+import { type ProgressDeps, onProgress } from './progress-consumer.ts';
+import { TaskStore } from './store.ts';
+import { WorkStore } from './work-store.ts';
+
+interface Needs extends Pick<ProgressDeps, 'comments' | 'addKickoff' | 'publicUrl'> {
+  readonly inbox: Inbox;
+  readonly gitea: GiteaClient;
+  readonly access: WriteAccess;
+  /** Starts the job that creates and updates pull requests. */
+  readonly reconcileNow: () => void;
+}
+
+export async function wireTasks(service: Service, needs: Needs): Promise<void> {
+  const { bus, db, writer, clock, newId } = service;
+  const { inbox, gitea, access, comments, reconcileNow, addKickoff, publicUrl } = needs;
+  const tasks = new TaskStore();
+  const work = new WorkStore();
+  const reading = { bus, db, tasks, work, repositories: new RepositoryStore() };
+  const writing = { bus, writer, clock, newId, taskType: taskType(tasks) };
+  bus.serve(contract.listTasks, listTasks(db, tasks));
+  bus.serve(contract.getTask, getTask(reading));
+  bus.serve(contract.cancelTask, cancelTask(reading));
+  bus.serve(contract.ingestTask, ingestTask(writing));
+  bus.serve(workContract.getWork, getWork({ ...reading, gitea, access }));
+  bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, gitea }));
+  bus.serve(workContract.submitResult, submitResult({ ...writing, work, comments, reconcileNow }));
+  bus.serve(workContract.submitReview, submitReview({ ...writing, work, comments, reconcileNow }));
+  await inbox.consume(
+    CONSUMERS['monitor-milestones'],
+    onProgress({ ...writing, tasks, comments, addKickoff, publicUrl }),
+  );
+}
