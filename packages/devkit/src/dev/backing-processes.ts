@@ -10,6 +10,7 @@ import { type PrintLine } from '../progress.ts';
 import { type ProcessSpec } from '../supervise/supervised-process.ts';
 import { type Supervisor } from '../supervise/supervisor.ts';
 import { type DevSettings } from './dev-settings.ts';
+import { moveGlobalStreams } from './move-global-streams.ts';
 import { type NatsCredentials, natsServerUsers } from './nats-credentials.ts';
 import { requireSameSample } from './require-same-sample.ts';
 import { type DevSecrets } from './secrets.ts';
@@ -43,6 +44,7 @@ export async function startBacking(
   let natsMonitoring: string | undefined;
   let nats = external.nats;
   if (nats === undefined) {
+    await moveGlobalStreams(join(settings.dataDirectory, 'nats'));
     const servers = await natsServers(settings, natsCredentials);
     nats = servers.map(({ port }) => `nats://127.0.0.1:${port}`).join(',');
     natsMonitoring = `http://127.0.0.1:${servers[0]?.monitoringPort}`;
