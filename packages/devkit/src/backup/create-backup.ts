@@ -171,6 +171,10 @@ async function describeDatabase(postgres: Installation['postgres']): Promise<[nu
   );
   if (isDirty !== 'f')
     throw new Error('A migration of this database has failed. Repair it first: see `make migrate-version`.');
+  if ((await postgres.query(`select to_regclass('gitea_connection') is null`)) === 't')
+    throw new Error(
+      `This database has the schema ${version}, which is too old for a backup. Copy the data folder instead, or migrate first with \`make run-dev\`.`,
+    );
   const [id = '', connections] = (
     await postgres.query('select id, (select count(*) from gitea_connection) from installation')
   ).split('|');

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -23,6 +23,12 @@ test('each Gitea server keeps its own data', async () => {
   expect(await open('https://gitea.example.com')).toBe(own);
   await Promise.all([ofPage, own].map((folder) => mkdir(folder, { recursive: true })));
   expect((await dataDirectories(directory)).toSorted()).toEqual([sample, ofPage, own].toSorted());
+});
+
+test('the sample data of a release that did not name its server stays with the sample', async () => {
+  await writeFile(join(directory, 'gitea.json'), '{}');
+  expect(await open('https://gitea.example.com')).not.toBe(directory);
+  expect(await open(undefined, { hasSample: true })).toBe(directory);
 });
 
 test('a backup finds the data of the last run without its settings', async () => {

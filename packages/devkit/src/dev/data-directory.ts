@@ -2,9 +2,11 @@
  * The folder with the data of a dev run. Each Gitea server has its own data, because the repositories of two servers have the same ids, so
  * their tasks would get mixed up.
  */
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { type PrintLine } from '../progress.ts';
+import { readIfExists } from '../read-if-exists.ts';
 import { type DevSettings } from './dev-settings.ts';
 
 const SAMPLE = 'the sample Gitea server';
@@ -27,7 +29,7 @@ export async function openDataDirectory(settings: Chosen, print: PrintLine): Pro
 
 /** The data folder of the last run. A backup uses it, because the settings of a run can be on its command line only. */
 export async function lastDataDirectory(directory: string): Promise<string> {
-  return join(directory, await readFile(join(directory, LAST_FILE), 'utf8').catch(() => ''));
+  return join(directory, (await readIfExists(join(directory, LAST_FILE))) ?? '');
 }
 
 async function chooseDataDirectory(settings: Chosen, print: PrintLine): Promise<string> {
@@ -56,7 +58,9 @@ async function chooseDataDirectory(settings: Chosen, print: PrintLine): Promise<
 
 /** The Gitea server that a data folder belongs to. Undefined before the first run. */
 export async function readGiteaServer(dataDirectory: string): Promise<string | undefined> {
-  return (await readFile(join(dataDirectory, SERVER_FILE), 'utf8').catch(() => '')).trim() || undefined;
+  const named = (await readIfExists(join(dataDirectory, SERVER_FILE)))?.trim();
+  // The first release did not name the server. Only its sample wrote this file.
+  return named || (existsSync(join(dataDirectory, 'gitea.json')) ? SAMPLE : undefined);
 }
 
 export async function writeGiteaServer(dataDirectory: string, server: string): Promise<void> {

@@ -4,16 +4,18 @@ const TIMEOUT_MS = 10_000;
 
 /**
  * Throws when the newest issue in the database is missing in the sample Gitea server: then this is another server. Its new issues would get
- * the numbers of the old ones, and WHOOSH would mix their work.
+ * the numbers of the old ones, and WHOOSH would mix their work. Call it after the migrations: the database can be that of an earlier release.
  */
 export async function requireSameSample(databaseUrl: string, gitea: string, token: string): Promise<void> {
   const newest = await newestIssue(databaseUrl);
   if (newest === undefined) return;
-  const { status } = await fetch(`${gitea}/api/v1/repos/${newest.repository}/issues/${newest.number}`, {
+  const { status, ok } = await fetch(`${gitea}/api/v1/repos/${newest.repository}/issues/${newest.number}`, {
     headers: { authorization: `token ${token}` },
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  if (status !== 404) return;
+  if (ok) return;
+  if (status !== 404)
+    throw new Error(`The sample Gitea server answers ${status} for ${newest.repository}#${newest.number}.`);
   throw new Error(
     `${newest.repository}#${newest.number} is in the database, but not in the sample Gitea server: delete the data of both with \`make reset\`, or restore a backup.`,
   );

@@ -3,9 +3,10 @@
  * the file names, so no secret is in an environment or a log.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '../private-file.ts';
+import { readIfExists } from '../read-if-exists.ts';
 
 const secretBytes = 32;
 /** Gitea's tokens are forty hexadecimal digits. */
@@ -50,7 +51,7 @@ export function generatedSecret(bytes: number): string {
 
 /** Reads a secret, or generates it and writes the file. */
 export async function openSecret(file: string, generate: () => string): Promise<DevSecret> {
-  const known = await readFile(file, 'utf8').catch(() => '');
+  const known = (await readIfExists(file)) ?? '';
   if (known.trim() !== '') return { file, value: known.trim() };
   const value = generate();
   await writePrivateFile(file, `${value}\n`);
