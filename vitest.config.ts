@@ -34,7 +34,10 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          include: ['{packages,services}/*/test/**/*.int.test.ts', 'test/integration/**/*.int.test.ts'],
+          include: [
+            '{packages,services}/*/test/**/*.int.test.ts',
+            'test/{integration,releases}/**/*.int.test.ts',
+          ],
           exclude,
           globalSetup: ['packages/testkit/src/global-setup.ts'],
           testTimeout: 120_000,
@@ -88,7 +91,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          include: ['test/e2e/**/*.e2e.test.ts'],
+          include: ['test/{e2e,releases}/**/*.e2e.test.ts'],
           exclude,
           testTimeout: 240_000,
           hookTimeout: 240_000,
