@@ -1,10 +1,10 @@
-import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
+import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Agent, type BeatListener } from '@whoosh/backbeat-sdk';
 import { beatMsOf } from '@whoosh/beat-rules';
 import { type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
-import { agents, CONSUMERS, deployments, history } from '@whoosh/contracts';
+import { history } from '@whoosh/contracts';
 import { AdvisoryLock, type DB } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
@@ -13,45 +13,33 @@ import { type Clock } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
+import { agentEntity } from './agents/entity.ts';
+import { startAgents } from './agents/start-agents.ts';
+import { AgentStore } from './agents/store.ts';
+import { assignmentEntity } from './assignments/entity.ts';
 import { startAssignments } from './assignments/start-assignments.ts';
-import { ClaimSubscriber } from './presence/claim-subscriber.ts';
-import { ClaimVerifier } from './presence/claim-verifier.ts';
-import { readMissedClaims } from './presence/missed-claims.ts';
-import { councilProfile } from './config.ts';
-import { onOwner } from './seats/on-owner.ts';
-import { onTask } from './assignments/on-task.ts';
+import { AssignmentStore } from './assignments/store.ts';
 import { type AgentKeys } from './credentials/agent-keys.ts';
 import { AgentTokens } from './credentials/agent-tokens.ts';
-import { type DiscoverySettings } from './discovery/agent-discovery.ts';
-import { serveDiscovery } from './discovery/start-discovery.ts';
-import { type DockerClient } from './docker/docker-client.ts';
-import { entityTypes } from './entities.ts';
-import { getDeployment } from './deployments/get-deployment.ts';
-import { getSeat } from './seats/get-seat.ts';
-import { listDeployments } from './deployments/list-deployments.ts';
-import { refuseWithoutRuntime } from './runtime/refuse-without-runtime.ts';
-import { registerAgent } from './agents/register-agent.ts';
-import { reportWork } from './seats/report-work.ts';
-import { setAgentStatus } from './agents/set-agent-status.ts';
-import { OutageWatch } from './deployments/outage-watch.ts';
-import { OwnClaims } from './own-claims/own-claims.ts';
-import { Presence } from './presence/presence.ts';
-import { Reconciler } from './deployments/reconciler.ts';
-import { systemClockOffsetMs, TimeGaps } from './time/time-gaps.ts';
-import { WorkFolderCleaner, type WorkFolders } from './runtime/process/work-folder-cleaner.ts';
-import { OrchestratorMetrics } from './metrics.ts';
-import { type AgentRuntime } from './runtime/agent-runtime.ts';
-import { saveProfiles } from './agents/save-profiles.ts';
-import { startScaling } from './scaling/start-scaling.ts';
-import { AgentStore } from './agents/store.ts';
-import { AssignmentStore } from './assignments/store.ts';
+import { deploymentEntity } from './deployments/entity.ts';
+import { startDeployments } from './deployments/start-deployments.ts';
 import { DeploymentStore } from './deployments/store.ts';
+import { type DiscoverySettings } from './discovery/agent-discovery.ts';
+import { startDiscovery } from './discovery/start-discovery.ts';
+import { type DockerClient } from './docker/docker-client.ts';
 import { findEntities } from './history/find-entities.ts';
-import { OwnerStore } from './seats/owner-store.ts';
+import { startOwnClaims } from './own-claims/start-own-claims.ts';
+import { startPresence } from './presence/start-presence.ts';
+import { type AgentRuntime } from './runtime/agent-runtime.ts';
+import { WorkFolderCleaner, type WorkFolders } from './runtime/process/work-folder-cleaner.ts';
+import { refuseWithoutRuntime } from './runtime/refuse-without-runtime.ts';
+import { scalingEntity } from './scaling/entity.ts';
+import { startScaling } from './scaling/start-scaling.ts';
 import { ScalingStore } from './scaling/store.ts';
-import { WorkingTimeStore } from './seats/working-time-store.ts';
-import { serveUsage } from './usage/start-usage.ts';
+import { startSeats } from './seats/start-seats.ts';
+import { systemClockOffsetMs } from './time/time-gaps.ts';
 import { type UsageSettings } from './usage/settings.ts';
+import { startUsage } from './usage/start-usage.ts';
 
 export interface OrchestratorOptions {
   readonly bus: Bus;
@@ -99,179 +87,89 @@ export interface RunningOrchestrator extends AsyncDisposable {
   readonly inbox: Inbox;
 }
 
-/** Starts everything the service does: its calls, its consumer and its jobs. */
+const service = 'orchestrator';
+
+/** Starts each subject of the service. They stop in the opposite order. */
 export async function startOrchestrator(options: OrchestratorOptions): Promise<RunningOrchestrator> {
-  const { bus, beat, runtime, log, signatures } = options;
+  const { bus, db, databaseUrl, beat, self, runtime, profiles, image, log, registry, retention } = options;
+  const { clock = systemClock, clockOffsetMs = systemClockOffsetMs } = options;
   await using resources = new AsyncDisposableStack();
-  const parts = createParts(options);
-  const {
-    agents: agentStore,
-    deployments: deploymentStore,
-    writer,
-    types,
-    relay,
-    inbox,
-    clock,
-    metrics,
-  } = parts;
-  const verifier = signatures && resources.use(new ClaimVerifier({ ...options, signatures, metrics }));
-  const timeGaps = new TimeGaps(parts.clockOffsetMs);
-  resources.use(supervise('time gaps', (signal) => timeGaps.run(signal), { log }));
-  const presence = new Presence({
-    ...parts,
-    timeGaps,
-    log,
-    isConnected: () => bus.isConnected(),
-    missedClaims: (agentId, since) =>
-      readMissedClaims({ bus, cluster: options.cluster, agentId, since, verifier }),
-  });
+  const { agents, deployments, assignments, scaling, types, writer, relay } = openEntities(options, clock);
   await bus.ensureStreams(['WHOOSH_EVENTS']);
   resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
-
-  await saveProfiles({ ...parts, newId }, options.profiles);
-
+  const lock = resources.use(new AdvisoryLock({ url: databaseUrl, name: 'orchestrator reconciler', log }));
+  const hasLock = () => lock.tryAcquire();
+  const beatMs = () => {
+    const tempo = beat?.tempo();
+    return tempo === undefined ? undefined : beatMsOf(tempo);
+  };
   const tokens = new AgentTokens(options.jwtSecret);
-  const track = presence.track.bind(presence);
+  const base = { bus, clock, log, registry };
+  const writing = { ...base, writer, types, newId, agents };
+
+  const { cluster, signatures, keys, docker, discovery, poolSizes, kachingUrl, workFolders } = options;
+  const presence = startPresence(
+    { ...writing, deployments, cluster, signatures, self, beat, beatMs, clockOffsetMs },
+    resources,
+  );
+  await startAgents({ ...writing, deployments, profiles, tokens, onChanged: presence.track.bind(presence) });
   const withLastClaim = presence.withLastClaim.bind(presence);
-  bus.serve(agents.registerAgent, registerAgent({ ...parts, tokens, newId, onRegistered: track }));
-  resources.use(serveDiscovery({ ...options, agents: agentStore, clock, withLastClaim }));
-  bus.serve(agents.setAgentStatus, setAgentStatus({ writer, types, clock, onChanged: track }));
-  bus.serve(agents.reportWork, reportWork(parts));
-  bus.serve(deployments.listDeployments, listDeployments(deploymentStore));
-  bus.serve(deployments.getDeployment, getDeployment(deploymentStore));
+  resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim }));
+  resources.use(startUsage({ ...base, db, retention, usage: options.usage }));
   bus.serve(
     history.listOrchestratorHistory,
-    listHistory({ ...options, service: 'orchestrator', findEntities: findEntities(options.db) }),
-  );
-  bus.serve(agents.getSeat, getSeat(parts));
-  resources.use(serveUsage({ ...options, clock }));
-
-  const reconciler = runtime && startReconciler({ ...options, ...parts, tokens, runtime }, resources);
-  if (reconciler === undefined) refuseWithoutRuntime(bus, options.runtimeReason ?? 'it has no runtime');
-  resources.use(inbox);
-  await inbox.consume(
-    CONSUMERS['orchestrator-owners'],
-    onOwner({
-      ...parts,
-      bus,
-      newId,
-      runtime: runtime?.kind ?? 'none',
-      image: options.image,
-      onChanged: () => reconciler?.wake(),
-    }),
+    listHistory({ ...options, service, findEntities: findEntities(db) }),
   );
 
-  await inbox.consume(CONSUMERS['orchestrator-tasks'], onTask(parts));
+  const jobs = { ...writing, hasLock, beatMs };
+  const reconciler = startDeployments(
+    { ...jobs, deployments, runtime, profiles, keys, clockOffsetMs },
+    resources,
+  );
+  const wake = () => reconciler?.wake();
+  if (runtime === undefined) {
+    refuseWithoutRuntime(bus, options.runtimeReason ?? 'it has no runtime');
+  } else {
+    const settings = { runtime, image, profiles, poolSizes, kachingUrl };
+    resources.use(startScaling({ ...jobs, ...settings, scaling, deployments, beat, onDeployments: wake }));
+  }
+  if (workFolders !== undefined) {
+    const cleaner = new WorkFolderCleaner({ ...base, ...workFolders });
+    resources.use(supervise('work folders', (signal) => cleaner.run(signal), { log }));
+  }
 
-  resources.use(supervise('presence', (signal) => presence.run(signal), { log }));
-  // Before the database is closed: saves the claims of the last seconds.
-  resources.defer(() =>
-    presence.saveLastSeen().catch((cause: unknown) => log.warn({ err: cause }, 'last claims not saved')),
-  );
-  resources.use(
-    new ClaimSubscriber({
-      ...options,
-      clock,
-      metrics,
-      verifier,
-      presence,
-      currentBeat: () => currentBeat(beat),
-    }),
-  );
-  if (options.self !== undefined) startOwnClaims({ ...options, self: options.self, clock }, resources);
+  const inbox = resources.use(new Inbox({ service, db, bus, log, registry }));
+  const consuming = { db, inbox, assignments };
+  await startAssignments({ ...jobs, ...consuming, tokens, hasRuntime: runtime !== undefined }, resources);
+  await startSeats({
+    ...writing,
+    ...consuming,
+    deployments,
+    image,
+    runtime: runtime?.kind ?? 'none',
+    onChanged: wake,
+  });
+  if (self !== undefined) startOwnClaims({ ...base, self, databaseUrl }, resources);
   await bus.flush();
   const running = resources.move();
   return { relay, inbox, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }
 
-function startOwnClaims(
-  options: OrchestratorOptions & { readonly self: Agent; readonly clock: Clock },
-  resources: AsyncDisposableStack,
-): void {
-  const { databaseUrl: url, log } = options;
-  const lock = resources.use(new AdvisoryLock({ url, name: 'claims of whoosh', log }));
-  const claims = new OwnClaims({ ...options, hasLock: () => lock.tryAcquire() });
-  resources.use(supervise('own claims', (signal) => claims.run(signal), { log }));
-}
-
-/** What calls, consumers and jobs share. */
-function createParts(options: OrchestratorOptions) {
-  const { db, databaseUrl, bus, beat, instance, log, registry, clock = systemClock } = options;
-  const service = 'orchestrator';
-  const metrics = new OrchestratorMetrics(registry);
-  const stores = {
-    agents: new AgentStore(db),
-    deployments: new DeploymentStore(db),
-    owners: new OwnerStore(db),
-    scaling: new ScalingStore(db),
-    workingTimes: new WorkingTimeStore(db),
-    assignments: new AssignmentStore(db),
+function openEntities(options: OrchestratorOptions, clock: Clock) {
+  const { db, databaseUrl, bus, instance, log, registry, retention } = options;
+  const agents = new AgentStore(db);
+  const deployments = new DeploymentStore(db);
+  const assignments = new AssignmentStore(db);
+  const scaling = new ScalingStore(db);
+  const types = {
+    agent: agentEntity(agents, registry),
+    deployment: deploymentEntity(deployments, registry),
+    assignment: assignmentEntity(assignments, registry),
+    scaling: scalingEntity(scaling, registry),
   };
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service, clock, hlc, newId });
-  const relay = new OutboxRelay({
-    service,
-    db,
-    databaseUrl,
-    bus,
-    log,
-    registry,
-    retention: options.retention,
-  });
-  return {
-    ...stores,
-    clock,
-    clockOffsetMs: options.clockOffsetMs ?? systemClockOffsetMs,
-    metrics,
-    relay,
-    inbox: new Inbox({ service, db, bus, log, registry }),
-    writer: new EntityWriter({ service, db, outbox, onCommit: () => relay.wake() }),
-    types: entityTypes({ ...stores, metrics }),
-    beatMs: () => {
-      const tempo = beat?.tempo();
-      return tempo === undefined ? undefined : beatMsOf(tempo);
-    },
-  };
-}
-
-/** Undefined before the first live beat: the stored one can be minutes old, and agents have counted on since. */
-function currentBeat(beat: BeatListener | undefined): { index: number; beatMs: number } | undefined {
-  const now = beat?.currentBeat();
-  return now && !now.replayed ? { index: now.index, beatMs: beatMsOf(now.tempoBpm) } : undefined;
-}
-
-function startReconciler(
-  options: OrchestratorOptions &
-    ReturnType<typeof createParts> & {
-      readonly runtime: AgentRuntime;
-      readonly tokens: AgentTokens;
-    },
-  resources: AsyncDisposableStack,
-): Reconciler {
-  const { databaseUrl: url, log, keys } = options;
-  const lock = resources.use(new AdvisoryLock({ url, name: 'orchestrator reconciler', log }));
-  const hasLock = () => lock.tryAcquire();
-  const profiles = new Map(options.profiles.map((profile) => [profileAgentId(profile), profile]));
-  const outages = new OutageWatch(options);
-  resources.use(supervise('outages', (signal) => outages.run(signal), { log }));
-  const reconciler = new Reconciler({
-    ...options,
-    outages,
-    keys,
-    profiles,
-    councilProfile: councilProfile(options.profiles),
-    hasLock,
-  });
-  resources.use(supervise('reconciler', (signal) => reconciler.run(signal), { log }));
-  const { runtime } = options;
-  resources.use(
-    supervise('runtime events', (signal) => runtime.watch(() => reconciler.wake(), signal), { log }),
-  );
-  resources.use(startScaling({ ...options, newId, hasLock, onDeployments: () => reconciler.wake() }));
-  resources.use(startAssignments({ ...options, newId, hasLock }));
-  if (options.workFolders !== undefined) {
-    const cleaner = new WorkFolderCleaner({ ...options, ...options.workFolders });
-    resources.use(supervise('work folders', (signal) => cleaner.run(signal), { log }));
-  }
-  return reconciler;
+  const relay = new OutboxRelay({ service, db, databaseUrl, bus, log, registry, retention });
+  const writer = new EntityWriter({ service, db, outbox, onCommit: () => relay.wake() });
+  return { agents, deployments, assignments, scaling, types, writer, relay };
 }

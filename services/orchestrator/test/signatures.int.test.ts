@@ -24,7 +24,7 @@ import { quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { AgentKeys } from '../src/credentials/agent-keys.ts';
 import { ClaimVerifier } from '../src/presence/claim-verifier.ts';
-import { OrchestratorMetrics } from '../src/metrics.ts';
+import { PresenceMetrics } from '../src/presence/metrics.ts';
 import { readMissedClaims } from '../src/presence/missed-claims.ts';
 import { MovableClock, startComposition } from './composition.ts';
 import { startOrchestratorProcess } from './orchestrator-process.ts';
@@ -201,7 +201,7 @@ test('claims with a wrong signature neither keep an agent online nor change its 
   await using verifier = new ClaimVerifier({
     signatures: { keys: new KeyRing(keys), isRequired: true },
     cluster: CLUSTER,
-    metrics: new OrchestratorMetrics(newRegistry('another')),
+    metrics: new PresenceMetrics(newRegistry('another')),
     log: quietLog(),
   });
   const missed = { bus: environment.bus, cluster: CLUSTER, agentId: 'victim', since: 0 };

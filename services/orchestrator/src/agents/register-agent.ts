@@ -11,7 +11,7 @@ import { agentView } from './view.ts';
 
 export interface RegisterAgentOptions {
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent'>;
   readonly deployments: DeploymentStore;
   readonly tokens: AgentTokens;
   readonly clock: Clock;

@@ -5,9 +5,9 @@ import { type Agent, type AgentInput } from './domain/agent.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type AgentStore } from './store.ts';
 
-interface SaveProfilesOptions {
+export interface SaveProfilesOptions {
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent'>;
   readonly agents: AgentStore;
   readonly clock: Clock;
   readonly newId: () => string;

@@ -3,12 +3,13 @@ import { type CallContext } from '@whoosh/bus';
 import { type EntityWriter } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type Agent, type AgentInput } from './domain/agent.ts';
-import { changeDeployment, type EntityTypes } from '../entities.ts';
+import { changeDeployment } from '../deployments/entity.ts';
+import { type EntityTypes } from '../entities.ts';
 import { agentView } from './view.ts';
 
 export interface SetAgentStatusOptions {
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'deployment'>;
   readonly clock: Clock;
   readonly onChanged: (agent: Agent) => void;
 }

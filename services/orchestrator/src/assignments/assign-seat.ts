@@ -47,7 +47,10 @@ export async function newAssignment(
 /** Ends the assignments of other rounds, and all when the team needs no running agent. */
 export async function endOtherRounds(
   unit: UnitOfWork,
-  { assignments: store, types }: { readonly assignments: AssignmentStore; readonly types: EntityTypes },
+  {
+    assignments: store,
+    types,
+  }: { readonly assignments: AssignmentStore; readonly types: EntityTypes<'assignment'> },
   { team, at, actor }: { readonly team: teams.TeamView; readonly at: Instant; readonly actor: Actor },
 ): Promise<void> {
   const wanted = runningAgentSeat(team)?.round;

@@ -13,7 +13,7 @@ export interface AssignmentBrokerOptions {
   readonly assignments: AssignmentStore;
   readonly agents: AgentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'assignment'>;
   readonly clock: Clock;
   readonly beatMs: () => number | undefined;
   readonly log: Log;

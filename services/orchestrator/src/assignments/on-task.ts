@@ -8,7 +8,7 @@ import { type AssignmentStore } from './store.ts';
 export interface TasksOptions {
   readonly assignments: AssignmentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'assignment'>;
   readonly clock: Clock;
 }
 

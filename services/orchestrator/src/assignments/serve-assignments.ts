@@ -15,7 +15,7 @@ export interface ServeAssignmentsOptions {
   readonly db: Kysely<DB>;
   readonly bus: Bus;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'assignment'>;
   readonly assignments: AssignmentStore;
   readonly tokens: AgentTokens;
   readonly clock: Clock;

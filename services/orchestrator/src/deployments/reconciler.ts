@@ -19,8 +19,9 @@ import { relevantOutage } from './domain/outage.ts';
 import { type DeploymentSteps, plan, type PlanStep } from './domain/plan.ts';
 import { isSilent } from '../agents/domain/silent-agent.ts';
 import { chooseStart, type Profiles } from './domain/start-choice.ts';
-import { changeDeployment, type EntityTypes } from '../entities.ts';
-import { type OrchestratorMetrics } from '../metrics.ts';
+import { changeDeployment } from './entity.ts';
+import { type EntityTypes } from '../entities.ts';
+import { type ReconcilerMetrics } from './metrics.ts';
 import { type AgentRuntime } from '../runtime/agent-runtime.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from './store.ts';
@@ -34,10 +35,10 @@ export interface ReconcilerOptions extends Profiles {
   readonly agents: AgentStore;
   readonly deployments: DeploymentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'deployment'>;
   readonly clock: Clock;
   readonly log: Log;
-  readonly metrics: OrchestratorMetrics;
+  readonly metrics: ReconcilerMetrics;
   /** Whether this process holds the lock of the job. Asked before each step. */
   readonly hasLock: () => Promise<boolean>;
   readonly beatMs: () => number | undefined;

@@ -13,7 +13,7 @@ import { type AgentStore } from '../agents/store.ts';
 import { AgentDiscovery, type DiscoverySettings } from './agent-discovery.ts';
 import { KnownAgents } from './known-agents.ts';
 
-export interface ServeDiscoveryOptions {
+export interface StartDiscoveryOptions {
   readonly bus: Bus;
   readonly agents: AgentStore;
   readonly docker: DockerClient;
@@ -25,7 +25,7 @@ export interface ServeDiscoveryOptions {
 }
 
 /** Serves the calls that read agents, and searches the network for those that have not registered. */
-export function serveDiscovery(options: ServeDiscoveryOptions): AsyncDisposable {
+export function startDiscovery(options: StartDiscoveryOptions): AsyncDisposable {
   const { bus, agents, discovery: settings, log, withLastClaim } = options;
   const discovery = new AgentDiscovery({ ...options, settings });
   const known = new KnownAgents(agents, discovery);

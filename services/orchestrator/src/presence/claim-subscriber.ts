@@ -4,7 +4,7 @@ import { backbeat } from '@whoosh/contracts';
 import { type Clock } from '@whoosh/stdx';
 import { claimTime, type CurrentBeat, isCurrent } from './domain/claim-age.ts';
 import { type Presence } from './presence.ts';
-import { type OrchestratorMetrics } from '../metrics.ts';
+import { type PresenceMetrics } from './metrics.ts';
 import { type ClaimVerifier, type VerificationQueue } from './claim-verifier.ts';
 import { readStatusClaim, receivedClaim } from './status-claim.ts';
 
@@ -14,7 +14,7 @@ export interface ClaimSubscriberOptions {
   /** WHOOSH as an agent. It is in no table. */
   readonly self?: { readonly agentId: string } | undefined;
   readonly clock: Clock;
-  readonly metrics: OrchestratorMetrics;
+  readonly metrics: PresenceMetrics;
   /** Undefined without a beat: then the beat of a claim is not checked. */
   readonly currentBeat: () => CurrentBeat | undefined;
   /** Undefined: claims are accepted without checking signatures. */

@@ -5,7 +5,7 @@ import { newRegistry } from '@whoosh/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type VerificationQueueOptions, type ClaimMessage, ClaimVerifier } from './claim-verifier.ts';
-import { OrchestratorMetrics } from '../metrics.ts';
+import { PresenceMetrics } from './metrics.ts';
 
 const SLOW = { timeoutMs: 60_000 };
 const UNTIL_MS = Date.UTC(2027, 0, 1);
@@ -33,7 +33,7 @@ function openVerifier(
 ) {
   const signatures = claimSignatures({ keys, required });
   if (signatures === undefined) throw new Error('a policy has settings');
-  const metrics = new OrchestratorMetrics(newRegistry('test'));
+  const metrics = new PresenceMetrics(newRegistry('test'));
   const verifier = new ClaimVerifier({ signatures, cluster: 'c', metrics, log: quietLog() });
   const accepted: string[] = [];
   const queue = verifier.openQueue({

@@ -12,7 +12,7 @@ import {
 import { type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type ReceivedClaim } from '../agents/domain/agent.ts';
-import { type OrchestratorMetrics } from '../metrics.ts';
+import { type PresenceMetrics } from './metrics.ts';
 
 /** One thread verifies about 10,000 claims a second. 10,000 agents send at most half as many that are worth verifying. */
 const THREADS = 1;
@@ -31,7 +31,7 @@ export interface ClaimMessage {
 export interface ClaimVerifierOptions {
   readonly signatures: SignatureSettings;
   readonly cluster: string;
-  readonly metrics: Pick<OrchestratorMetrics, 'claimsRefused'>;
+  readonly metrics: Pick<PresenceMetrics, 'claimsRefused'>;
   readonly log: Pick<Log, 'warn' | 'error'>;
 }
 

@@ -9,8 +9,9 @@ import { CLOCK_DIFFERENCE_MS_MAX, limitMs } from '../time/domain/limits.ts';
 import { TrackedAgents } from './domain/tracked-agents.ts';
 import { UnknownAgents } from './domain/unknown-agents.ts';
 import { isWorthVerifying } from './domain/worth-verifying.ts';
-import { changeDeployment, type EntityTypes } from '../entities.ts';
-import { type OrchestratorMetrics } from '../metrics.ts';
+import { changeDeployment } from '../deployments/entity.ts';
+import { type EntityTypes } from '../entities.ts';
+import { type PresenceMetrics } from './metrics.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 import { type TimeGaps } from '../time/time-gaps.ts';
@@ -19,10 +20,10 @@ export interface PresenceOptions {
   readonly agents: AgentStore;
   readonly deployments: DeploymentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'deployment'>;
   readonly clock: Clock;
   readonly timeGaps: Pick<TimeGaps, 'hasNew'>;
-  readonly metrics: OrchestratorMetrics;
+  readonly metrics: PresenceMetrics;
   readonly log: Log;
   /** Length of a beat. Undefined without a beat. */
   readonly beatMs: () => number | undefined;

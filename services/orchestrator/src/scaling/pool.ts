@@ -2,7 +2,8 @@ import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
 import { hasEnded, type ScalingOperation, type ScalingOrder, waveSizes } from './domain/operation.ts';
 import { isGivenUp, type PoolAgent, shortage, surplus } from './domain/pool.ts';
-import { changeDeployment, type EntityTypes } from '../entities.ts';
+import { changeDeployment } from '../deployments/entity.ts';
+import { type EntityTypes } from '../entities.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 import { type ScalingStore } from './store.ts';
 import { isScaling, type ScalingOperations } from './scaling-operations.ts';
@@ -14,7 +15,7 @@ export interface PoolOptions {
   readonly deployments: DeploymentStore;
   readonly operations: ScalingOperations;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'deployment'>;
   readonly clock: Clock;
   readonly newId: () => string;
 }

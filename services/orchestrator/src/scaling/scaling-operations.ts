@@ -8,11 +8,12 @@ import {
   type ScalingOrder,
 } from './domain/operation.ts';
 import { waveDeployments, type WaveDeploymentsOptions } from './domain/wave-deployments.ts';
-import { changeDeployment, type EntityTypes } from '../entities.ts';
+import { changeDeployment } from '../deployments/entity.ts';
+import { type EntityTypes } from '../entities.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 
 export interface ScalingOperationsOptions extends WaveDeploymentsOptions {
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'deployment' | 'scaling'>;
   readonly deployments: DeploymentStore;
   readonly clock: Clock;
 }

@@ -29,7 +29,7 @@ export interface ScalingOptions {
   readonly deployments: DeploymentStore;
   readonly scaling: ScalingStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'deployment' | 'scaling'>;
   readonly clock: Clock;
   readonly newId: () => string;
   readonly log: Log;

@@ -9,7 +9,8 @@ import { seatEnvironment } from './domain/agent-environment.ts';
 import { type AssignmentOrder } from '../assignments/domain/assignment.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';
 import { councilOwner, councilSeats, type Owner, type Seat, teamOwner, teamSeats } from './domain/seats.ts';
-import { changeDeployment, type EntityTypes } from '../entities.ts';
+import { changeDeployment } from '../deployments/entity.ts';
+import { type EntityTypes } from '../entities.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type AssignmentStore } from '../assignments/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
@@ -18,7 +19,7 @@ import { type OwnerStore } from './owner-store.ts';
 export interface OwnersOptions {
   readonly bus: Pick<Bus, 'call'>;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes;
+  readonly types: EntityTypes<'agent' | 'assignment' | 'deployment'>;
   readonly owners: OwnerStore;
   readonly agents: AgentStore;
   readonly deployments: DeploymentStore;

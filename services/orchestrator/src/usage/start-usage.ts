@@ -28,7 +28,7 @@ export interface UsageOptions {
 }
 
 /** Serves the budgets of model calls. */
-export function serveUsage({
+export function startUsage({
   bus,
   db,
   clock,

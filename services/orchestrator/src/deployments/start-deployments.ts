@@ -1,0 +1,51 @@
+import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
+import { type Bus } from '@whoosh/bus';
+import { deployments } from '@whoosh/contracts';
+import { supervise } from '@whoosh/lifecycle';
+import { type Registry } from '@whoosh/telemetry';
+import { councilProfile } from '../config.ts';
+import { type AgentRuntime } from '../runtime/agent-runtime.ts';
+import { getDeployment } from './get-deployment.ts';
+import { listDeployments } from './list-deployments.ts';
+import { ReconcilerMetrics } from './metrics.ts';
+import { OutageWatch } from './outage-watch.ts';
+import { Reconciler, type ReconcilerOptions } from './reconciler.ts';
+
+export interface DeploymentsOptions extends Omit<
+  ReconcilerOptions,
+  'runtime' | 'profiles' | 'councilProfile' | 'metrics' | 'outages'
+> {
+  readonly bus: Bus;
+  readonly runtime: AgentRuntime | undefined;
+  readonly profiles: readonly AgentProfile[];
+  readonly clockOffsetMs: () => number;
+  readonly registry: Registry;
+}
+
+/** Serves the deployments and reconciles them. Without a runtime there is no reconciler, and they wait. */
+export function startDeployments(
+  options: DeploymentsOptions,
+  resources: AsyncDisposableStack,
+): Reconciler | undefined {
+  const { bus, runtime, profiles, log } = options;
+  bus.serve(deployments.listDeployments, listDeployments(options.deployments));
+  bus.serve(deployments.getDeployment, getDeployment(options.deployments));
+  const metrics = new ReconcilerMetrics(options.registry);
+  if (runtime === undefined) return undefined;
+
+  const outages = new OutageWatch(options);
+  resources.use(supervise('outages', (signal) => outages.run(signal), { log }));
+  const reconciler = new Reconciler({
+    ...options,
+    runtime,
+    metrics,
+    outages,
+    profiles: new Map(profiles.map((profile) => [profileAgentId(profile), profile])),
+    councilProfile: councilProfile(profiles),
+  });
+  resources.use(supervise('reconciler', (signal) => reconciler.run(signal), { log }));
+  resources.use(
+    supervise('runtime events', (signal) => runtime.watch(() => reconciler.wake(), signal), { log }),
+  );
+  return reconciler;
+}

@@ -1,0 +1,27 @@
+import { type Bus } from '@whoosh/bus';
+import { agents, CONSUMERS } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Inbox } from '@whoosh/outbox';
+import { type Kysely } from 'kysely';
+import { getSeat } from './get-seat.ts';
+import { onOwner, type OwnersOptions } from './on-owner.ts';
+import { OwnerStore } from './owner-store.ts';
+import { reportWork } from './report-work.ts';
+import { WorkingTimeStore } from './working-time-store.ts';
+
+export interface SeatsOptions extends Omit<OwnersOptions, 'owners'> {
+  readonly bus: Bus;
+  readonly db: Kysely<DB>;
+  readonly inbox: Inbox;
+}
+
+/** Keeps a deployment or an assignment for each seat of a council or team. */
+export async function startSeats(options: SeatsOptions): Promise<void> {
+  const { bus, db, inbox, deployments, assignments } = options;
+  bus.serve(agents.getSeat, getSeat({ deployments, assignments }));
+  bus.serve(
+    agents.reportWork,
+    reportWork({ deployments, assignments, workingTimes: new WorkingTimeStore(db) }),
+  );
+  await inbox.consume(CONSUMERS['orchestrator-owners'], onOwner({ ...options, owners: new OwnerStore(db) }));
+}
