@@ -32,7 +32,7 @@ import { startOwnClaims } from './own-claims/start-own-claims.ts';
 import { startPresence } from './presence/start-presence.ts';
 import { type AgentRuntime } from './runtime/agent-runtime.ts';
 import { WorkFolderCleaner, type WorkFolders } from './runtime/process/work-folder-cleaner.ts';
-import { refuseWithoutRuntime } from './runtime/refuse-without-runtime.ts';
+import { rejectWithoutRuntime } from './runtime/reject-without-runtime.ts';
 import { scalingEntity } from './scaling/entity.ts';
 import { startScaling } from './scaling/start-scaling.ts';
 import { ScalingStore } from './scaling/store.ts';
@@ -128,7 +128,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   );
   const wake = () => reconciler?.wake();
   if (runtime === undefined) {
-    refuseWithoutRuntime(bus, options.runtimeReason ?? 'it has no runtime');
+    rejectWithoutRuntime(bus, options.runtimeReason ?? 'it has no runtime');
   } else {
     const settings = { runtime, image, profiles, poolSizes, kachingUrl };
     resources.use(startScaling({ ...jobs, ...settings, scaling, deployments, beat, onDeployments: wake }));

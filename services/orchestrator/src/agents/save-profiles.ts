@@ -22,7 +22,7 @@ export async function saveProfiles(
 ): Promise<void> {
   const configured = new Set(profiles.map(profileAgentId));
   for (const profile of profiles) {
-    const input = registrationOf(profile, newId(), clock.now());
+    const input = toRegistration(profile, newId(), clock.now());
     await writer.transaction(
       async (unit) =>
         (await unit.change(types.agent, input.agentId, () => input, ACTOR)) ??
@@ -39,7 +39,7 @@ export async function saveProfiles(
   }
 }
 
-function registrationOf(
+function toRegistration(
   profile: AgentProfile,
   id: string,
   at: number,

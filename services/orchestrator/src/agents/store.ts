@@ -27,7 +27,7 @@ export class AgentStore {
   }
 
   async find(agentId: string): Promise<Agent | undefined> {
-    return agentOf(
+    return agentFromRow(
       await this.#db.selectFrom('agents').selectAll().where('agent_id', '=', agentId).executeTakeFirst(),
     );
   }
@@ -41,21 +41,21 @@ export class AgentStore {
   /** Locks the row until the transaction ends. */
   async lock(trx: Transaction<Database>, agentId: string): Promise<Agent | undefined> {
     const query = trx.selectFrom('agents').selectAll().where('agent_id', '=', agentId).forUpdate();
-    return agentOf(await query.executeTakeFirst());
+    return agentFromRow(await query.executeTakeFirst());
   }
 
   /** Returns false when the agent id exists. */
   async insert(trx: Transaction<Database>, agent: Agent): Promise<boolean> {
     const { numInsertedOrUpdatedRows } = await trx
       .insertInto('agents')
-      .values(rowOf(agent))
+      .values(toRow(agent))
       .onConflict((conflict) => conflict.column('agent_id').doNothing())
       .executeTakeFirst();
     return numInsertedOrUpdatedRows === 1n;
   }
 
   async update(trx: Transaction<Database>, agent: Agent): Promise<void> {
-    await trx.updateTable('agents').set(rowOf(agent)).where('id', '=', agent.id).execute();
+    await trx.updateTable('agents').set(toRow(agent)).where('id', '=', agent.id).execute();
   }
 
   /** A page of agents and profiles. */
@@ -253,7 +253,7 @@ function claimRow({ beatIndex, taskId, beatsLeft, dueBeat, at, ...rest }: Receiv
   return { ...rest, ...numbers, task_id: taskId, at: toText(at) };
 }
 
-function claimOf(row: ClaimRow): ReceivedClaim {
+function claimFromRow(row: ClaimRow): ReceivedClaim {
   return {
     beatIndex: row.beat_index,
     state: row.state,
@@ -265,7 +265,7 @@ function claimOf(row: ClaimRow): ReceivedClaim {
   };
 }
 
-function agentOf(row: Selectable<Agents> | undefined): Agent | undefined {
+function agentFromRow(row: Selectable<Agents> | undefined): Agent | undefined {
   return row === undefined ? undefined : toAgent(row);
 }
 
@@ -289,7 +289,7 @@ function toAgent(row: Selectable<Agents>): Agent {
     hasWorked: row.has_worked,
     epoch: row.epoch,
     lastSeen: toInstant(row.last_seen),
-    lastClaim: row.last_claim === null ? null : claimOf(row.last_claim as unknown as ClaimRow),
+    lastClaim: row.last_claim === null ? null : claimFromRow(row.last_claim as unknown as ClaimRow),
     revision: row.revision,
     removedAt: toInstant(row.removed_at),
     createdAt: toInstant(row.created_at),
@@ -297,7 +297,7 @@ function toAgent(row: Selectable<Agents>): Agent {
   };
 }
 
-function rowOf(agent: Agent): Insertable<Agents> {
+function toRow(agent: Agent): Insertable<Agents> {
   return {
     id: agent.id,
     agent_id: agent.agentId,

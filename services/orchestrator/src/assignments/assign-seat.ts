@@ -2,7 +2,7 @@ import { type Bus } from '@whoosh/bus';
 import { assignments, teams } from '@whoosh/contracts';
 import { type Actor, type UnitOfWork } from '@whoosh/entities';
 import { type Instant } from '@whoosh/stdx';
-import { type AssignedSeat, type AssignmentOrder } from './domain/assignment.ts';
+import { type AssignedSeat, type AssignmentRequest } from './domain/assignment.ts';
 import { runningAgentSeat } from '../seats/domain/seats.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type AssignmentStore } from './store.ts';
@@ -13,11 +13,11 @@ export interface AssignSeatOptions {
   readonly newId: () => string;
 }
 
-/** The order for the current round of a team, when a running agent should work in it and has no assignment yet. */
+/** The assignment request for the current round of a team, when a running agent should work in it and has no assignment yet. */
 export async function newAssignment(
   { bus, assignments: store, newId }: AssignSeatOptions,
   team: teams.TeamView,
-): Promise<AssignmentOrder | undefined> {
+): Promise<AssignmentRequest | undefined> {
   const chosen = runningAgentSeat(team);
   if (chosen === undefined) return undefined;
   const { role, round, agentId } = chosen;

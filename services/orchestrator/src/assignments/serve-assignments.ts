@@ -31,8 +31,8 @@ export function serveAssignments(options: ServeAssignmentsOptions): void {
   bus.serve(assignments.createAssignment, async (request, ctx) => {
     const { task_id: taskId, role = null, capabilities } = request;
     const requestedBy = principalName(ctx);
-    const order = { id: newId(), taskId, role, capabilities, requestedBy };
-    const input = { type: 'requested', at: clock.now(), order } as const;
+    const assignmentRequest = { id: newId(), taskId, role, capabilities, requestedBy };
+    const input = { type: 'requested', at: clock.now(), order: assignmentRequest } as const;
     const actor = { by: requestedBy, causationId: ctx.requestId };
     const call = idempotentCall({ contract: assignments.createAssignment, request, ctx });
     const view = await writer
@@ -55,12 +55,12 @@ export function serveAssignments(options: ServeAssignmentsOptions): void {
   });
 
   bus.serve(assignments.listAssignments, async ({ task_id: taskId, ...filter }, { principal }) => {
-    const { items, nextCursor } = await store.list({ ...filter, taskId, agentId: agentOf(principal) });
+    const { items, nextCursor } = await store.list({ ...filter, taskId, agentId: callingAgent(principal) });
     return { items: items.map(assignmentView), next_cursor: nextCursor };
   });
   bus.serve(assignments.getAssignment, async ({ id }, { principal }) => {
     const assignment = await store.find(id);
-    const agentId = agentOf(principal);
+    const agentId = callingAgent(principal);
     if (assignment === undefined || (agentId !== undefined && assignment.agentId !== agentId))
       throw notFound(id);
     return assignmentView(assignment);
@@ -77,14 +77,14 @@ export function serveAssignments(options: ServeAssignmentsOptions): void {
   };
   bus.serve(assignments.acceptAssignment, async ({ id, epoch }, ctx) => {
     const at = clock.now();
-    const accepted = await report(id, ctx, { type: 'accepted', at, agentId: reporterOf(ctx), epoch });
+    const accepted = await report(id, ctx, { type: 'accepted', at, agentId: requireAgent(ctx), epoch });
     const view = assignmentView(accepted);
     if (accepted.seat === undefined) return view;
     const traceparent = await traceOf({ db, service: 'orchestrator', entityId: id });
-    return { ...view, ...(await tokensOf(accepted, tokens, at)), ...(traceparent && { traceparent }) };
+    return { ...view, ...(await issueTokens(accepted, tokens, at)), ...(traceparent && { traceparent }) };
   });
   bus.serve(assignments.completeAssignment, async ({ id, epoch, outcome, summary }, ctx) => {
-    const reported = { agentId: reporterOf(ctx), epoch, outcome, summary };
+    const reported = { agentId: requireAgent(ctx), epoch, outcome, summary };
     return assignmentView(await report(id, ctx, { type: 'reported', at: clock.now(), ...reported }));
   });
   bus.serve(assignments.cancelAssignment, async ({ id, reason }, ctx) => {
@@ -94,7 +94,11 @@ export function serveAssignments(options: ServeAssignmentsOptions): void {
 }
 
 /** They name the lease, so an agent that has lost it can neither push nor submit a result. */
-async function tokensOf({ id: assignmentId, agentId, epoch }: Assignment, tokens: AgentTokens, at: Instant) {
+async function issueTokens(
+  { id: assignmentId, agentId, epoch }: Assignment,
+  tokens: AgentTokens,
+  at: Instant,
+) {
   const owner = { agentId: agentId ?? '', assignmentId, generation: epoch };
   const [{ token, expiresAtMs }, model] = await Promise.all([
     tokens.issue(owner, at),
@@ -104,12 +108,12 @@ async function tokensOf({ id: assignmentId, agentId, epoch }: Assignment, tokens
 }
 
 /** Undefined for callers that are not agents: they see all assignments. */
-function agentOf(principal: Principal | undefined): string | undefined {
+function callingAgent(principal: Principal | undefined): string | undefined {
   return principal?.kind === 'agent' ? principal.id : undefined;
 }
 
-function reporterOf({ principal }: CallContext): string {
-  const agentId = agentOf(principal);
+function requireAgent({ principal }: CallContext): string {
+  const agentId = callingAgent(principal);
   if (agentId === undefined)
     throw new CallError('permission_denied', 'Only the agent of an assignment may report.');
   return agentId;

@@ -76,7 +76,7 @@ export class AssignmentStore {
   async insert(trx: Transaction<Database>, assignment: Assignment): Promise<boolean> {
     const { numInsertedOrUpdatedRows } = await trx
       .insertInto('assignments')
-      .values(rowOf(assignment))
+      .values(toRow(assignment))
       .onConflict((conflict) =>
         conflict.columns(['team_id', 'round']).where('team_id', 'is not', null).doNothing(),
       )
@@ -85,7 +85,7 @@ export class AssignmentStore {
   }
 
   async update(trx: Transaction<Database>, assignment: Assignment): Promise<void> {
-    await trx.updateTable('assignments').set(rowOf(assignment)).where('id', '=', assignment.id).execute();
+    await trx.updateTable('assignments').set(toRow(assignment)).where('id', '=', assignment.id).execute();
   }
 
   async list({ status, taskId, agentId, ...options }: AssignmentFilter): Promise<Page<Assignment>> {
@@ -105,7 +105,7 @@ function toAssignment(row: Selectable<Assignments>): Assignment {
     role: row.role,
     capabilities: row.capabilities,
     requestedBy: row.requested_by,
-    seat: seatOf(row),
+    seat: seatFromRow(row),
     status: row.status as Assignment['status'],
     agentId: row.agent_id,
     epoch: row.epoch,
@@ -119,13 +119,13 @@ function toAssignment(row: Selectable<Assignments>): Assignment {
   };
 }
 
-function seatOf(row: Selectable<Assignments>): AssignedSeat | undefined {
+function seatFromRow(row: Selectable<Assignments>): AssignedSeat | undefined {
   const { team_id: teamId, attempt, team_role: role, round, candidates } = row;
   if (teamId === null || attempt === null || role === null || round === null) return undefined;
   return { teamId, attempt, role, round, candidates };
 }
 
-function rowOf(assignment: Assignment): Insertable<Assignments> {
+function toRow(assignment: Assignment): Insertable<Assignments> {
   const { seat } = assignment;
   return {
     id: assignment.id,

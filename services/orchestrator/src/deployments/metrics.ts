@@ -8,13 +8,13 @@ export class ReconcilerMetrics {
   constructor(registry: Registry) {
     this.passes = new Counter({
       name: 'whoosh_reconciler_passes_total',
-      help: 'Comparisons of deployments with running agents, by result: ok, failed.',
+      help: 'Passes of the reconciler, by result: ok, failed.',
       labelNames: ['result'],
       registers: [registry],
     });
     this.passSeconds = new Histogram({
       name: 'whoosh_reconciler_pass_seconds',
-      help: 'Duration of such a comparison, without the steps that follow.',
+      help: 'Duration of a pass of the reconciler, without the steps that follow.',
       buckets: [0.01, 0.05, 0.1, 0.5, 1, 5, 15, 60],
       registers: [registry],
     });

@@ -123,10 +123,10 @@ export class Reconciler {
       return true;
     } catch (cause) {
       // An outage of Docker can last for hours.
-      if (messageOf(cause) !== this.#loggedFailure) {
-        log.error({ err: cause }, 'running agents not compared with deployments');
+      if (errorMessage(cause) !== this.#loggedFailure) {
+        log.error({ err: cause }, 'deployments not reconciled');
       }
-      this.#loggedFailure = messageOf(cause);
+      this.#loggedFailure = errorMessage(cause);
       metrics.passes.inc({ result: 'failed' });
       await this.#explainWait().catch((error: unknown) =>
         log.warn({ err: error }, 'reason to wait not stored'),
@@ -223,7 +223,7 @@ export class Reconciler {
     const { clock, beatMs, runtime, keys, deployments } = this.#options;
     const wanted = await deployments.find(id);
     if (wanted === undefined) return;
-    const choice = chooseStart(wanted, this.#options, await this.#roleOf(wanted));
+    const choice = chooseStart(wanted, this.#options, await this.#councilRole(wanted));
     const { profile, problem } = choice;
     const at = clock.now();
     if (problem !== undefined) {
@@ -256,7 +256,7 @@ export class Reconciler {
         environment: profile
           ? { ...environment, WHOOSH_AGENT_PROFILE: JSON.stringify(profile) }
           : environment,
-        run: runOf(begun),
+        run: runMarker(begun),
         joinToken: token,
         // Each attempt has its own key, like its own token.
         key: keys?.issue(agentId, at + AGENT_KEY_VALID_MS),
@@ -270,13 +270,13 @@ export class Reconciler {
     } catch (cause) {
       const unavailable = await runtime.unavailable();
       if (unavailable !== undefined) await this.#postpone(id, generation, unavailable);
-      else await this.#end(id, generation, `its agent could not be started: ${messageOf(cause)}`);
+      else await this.#end(id, generation, `its agent could not be started: ${errorMessage(cause)}`);
       throw cause;
     }
   }
 
   /** Read for each attempt, so that a corrected role file helps a council that waits. */
-  async #roleOf({ ownerKind, ownerId, role }: Deployment): Promise<councils.RoleAgent | undefined> {
+  async #councilRole({ ownerKind, ownerId, role }: Deployment): Promise<councils.RoleAgent | undefined> {
     if (ownerKind !== 'council') return undefined;
     return (await this.#options.bus.call(councils.getCouncil, { id: ownerId })).roles?.[role];
   }
@@ -330,13 +330,13 @@ export class Reconciler {
 }
 
 /** The value of `WHOOSH_RUN` in all processes of the agent. The agent of a pool gets one task after another. */
-function runOf({ ownerKind, agentId, taskId, role, environment }: Deployment): string | undefined {
+function runMarker({ ownerKind, agentId, taskId, role, environment }: Deployment): string | undefined {
   if (ownerKind === 'pool') return agentId;
   const attempt = environment['CHORUS_TASK_ATTEMPT'];
   return attempt === undefined ? undefined : `${taskId}.${attempt}.${role}`;
 }
 
-function messageOf(cause: unknown): string {
+function errorMessage(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause);
 }
 

@@ -110,14 +110,14 @@ export class DeploymentStore {
   async insert(trx: Transaction<Database>, deployment: Deployment): Promise<boolean> {
     const { numInsertedOrUpdatedRows } = await trx
       .insertInto('deployments')
-      .values(rowOf(deployment))
+      .values(toRow(deployment))
       .onConflict((conflict) => conflict.constraint('deployments_seat_key').doNothing())
       .executeTakeFirst();
     return numInsertedOrUpdatedRows === 1n;
   }
 
   async update(trx: Transaction<Database>, deployment: Deployment): Promise<void> {
-    await trx.updateTable('deployments').set(rowOf(deployment)).where('id', '=', deployment.id).execute();
+    await trx.updateTable('deployments').set(toRow(deployment)).where('id', '=', deployment.id).execute();
   }
 
   async list({ ownerId, status, ...options }: DeploymentFilter): Promise<Page<Deployment>> {
@@ -185,7 +185,7 @@ function toDeployment(row: Selectable<Deployments>): Deployment {
   };
 }
 
-function rowOf(deployment: Deployment): Insertable<Deployments> {
+function toRow(deployment: Deployment): Insertable<Deployments> {
   return {
     id: deployment.id,
     owner_kind: deployment.ownerKind,

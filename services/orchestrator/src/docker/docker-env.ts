@@ -25,7 +25,7 @@ export const dockerEnv = {
     'Where agents run, such as node.labels.agents==true. Default: on workers, if the swarm has any',
   ),
   WHOOSH_DOCKER_MOUNT_SOCKET: flag(false).describe(
-    'Gives agents the Docker socket. Any program in an agent then has root on its node',
+    'Gives agents the Docker socket. Any process in an agent then has root on its node',
   ),
   WHOOSH_REGISTRY_ADDRESS: z.string().min(1).optional().describe('The registry that needs a login'),
   WHOOSH_REGISTRY_USERNAME: z.string().min(1).optional(),

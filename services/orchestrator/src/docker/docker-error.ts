@@ -22,10 +22,10 @@ export function toDockerError(cause: unknown, address: string): DockerError {
   };
   const text = (json?.message ?? message).trim();
   const problem = problemOfRequest({ statusCode, code, message: text });
-  return new DockerError(problem, messageOf(problem, text, address), { cause });
+  return new DockerError(problem, describeProblem(problem, text, address), { cause });
 }
 
-function messageOf(problem: DockerProblem, text: string, address: string): string {
+function describeProblem(problem: DockerProblem, text: string, address: string): string {
   switch (problem) {
     case 'unreachable':
       return `no Docker Engine answers at ${address}`;

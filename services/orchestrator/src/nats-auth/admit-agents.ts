@@ -14,7 +14,7 @@ export interface AdmitAgentsOptions {
   readonly db: Kysely<Database>;
   /** Two while the secret changes. */
   readonly jwtSecrets: readonly Secret[];
-  /** The seeds of the account keys that nats-server can trust. Empty for a server without users, which accepts every program. */
+  /** The seeds of the account keys that nats-server can trust. Empty for a server without users, which accepts every client. */
   readonly seeds: readonly Secret[];
   readonly log: Log;
 }

@@ -30,7 +30,7 @@ export class WantedAgents {
   /** @param password the join token of the deployment, or the token from the registration */
   async mayConnect(agentId: string, password: string): Promise<boolean> {
     if (await this.#isWanted(agentId, { joinTokenSha256: sha256Hex(password) })) return true;
-    const token = await this.#tokenOf(password);
+    const token = await this.#verifyToken(password);
     if (token?.user_id !== agentId) return false;
     const { generation } = token;
     return generation === undefined || (await this.#isWanted(agentId, { generation }));
@@ -59,7 +59,7 @@ export class WantedAgents {
     return (await query.executeTakeFirst()) !== undefined;
   }
 
-  async #tokenOf(password: string): Promise<z.infer<typeof AgentToken> | undefined> {
+  async #verifyToken(password: string): Promise<z.infer<typeof AgentToken> | undefined> {
     const verified = await Promise.any(
       this.#jwtKeys.map((key) => jwtVerify(password, key, { algorithms: ['HS256'] })),
     ).catch(() => undefined);

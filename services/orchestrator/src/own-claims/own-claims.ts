@@ -4,7 +4,7 @@ import { type Bus } from '@whoosh/bus';
 import { backbeat, readEvent, STREAMS } from '@whoosh/contracts';
 import { type Clock, LogThrottle, truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { type Operation, operationOf, OwnOperations } from './domain/own-operations.ts';
+import { type Operation, toOperation, OwnOperations } from './domain/own-operations.ts';
 
 export interface OwnClaimsOptions {
   readonly bus: Pick<Bus, 'js'>;
@@ -76,7 +76,7 @@ export class OwnClaims {
       for await (const message of messages) {
         this.#sequence = message.seq;
         const read = readEvent(message.data);
-        const operation = read.kind === 'event' ? operationOf(read.event) : undefined;
+        const operation = read.kind === 'event' ? toOperation(read.event) : undefined;
         if (operation)
           this.#operations.apply(operation, { isPast: message.time.getTime() < this.#startedAt });
       }
@@ -90,7 +90,7 @@ export class OwnClaims {
     const { self, hasLock, log } = this.#options;
     const operations = this.#operations.next();
     if (!(await hasLock())) return;
-    const claims = operations.length === 0 ? [{ state: 'idle' } as const] : operations.map(claimOf);
+    const claims = operations.length === 0 ? [{ state: 'idle' } as const] : operations.map(toClaim);
     const results = await Promise.allSettled(claims.map((claim) => self.emitStatusClaim(claim)));
     const failed = results.find((result) => result.status === 'rejected');
     const suppressed = failed && this.#throttle.pass('failed', performance.now());
@@ -100,7 +100,7 @@ export class OwnClaims {
   }
 }
 
-function claimOf({ id, state, phase, notes }: Operation) {
+function toClaim({ id, state, phase, notes }: Operation) {
   return { task_id: id, state, notes: shortened(notes), metadata: { phase } };
 }
 

@@ -45,7 +45,7 @@ function openVerifier(
     queue,
     accepted,
     refused: async () => {
-      const { values } = await metrics.claimsRefused.get();
+      const { values } = await metrics.claimsRejected.get();
       return Object.fromEntries(values.map(({ labels, value }) => [labels.reason, value]));
     },
     async [Symbol.asyncDispose]() {

@@ -31,7 +31,7 @@ export interface ClaimMessage {
 export interface ClaimVerifierOptions {
   readonly signatures: SignatureSettings;
   readonly cluster: string;
-  readonly metrics: Pick<PresenceMetrics, 'claimsRefused'>;
+  readonly metrics: Pick<PresenceMetrics, 'claimsRejected'>;
   readonly log: Pick<Log, 'warn' | 'error'>;
 }
 
@@ -68,7 +68,7 @@ export class ClaimVerifier implements AsyncDisposable {
         log,
         deliver: ({ agentId, claim }, isGenuine) => {
           if (isGenuine) onAccepted(agentId, claim);
-          else metrics.claimsRefused.inc({ reason: 'signature' });
+          else metrics.claimsRejected.inc({ reason: 'signature' });
         },
         onFailure: (cause) => {
           log.error({ err: cause }, 'claims lost, the verifier thread ended');
@@ -83,7 +83,7 @@ export class ClaimVerifier implements AsyncDisposable {
         const { agentId, claim, payload } = message;
         if (question !== undefined && !isWorthVerifying(agentId, claim)) return;
         if (queue.hasRoomFor(payload.byteLength)) queue.put(message, payload, question);
-        else metrics.claimsRefused.inc({ reason: 'overrun' });
+        else metrics.claimsRejected.inc({ reason: 'overrun' });
       },
       [Symbol.dispose]: () => queue.close(),
     };
@@ -105,7 +105,7 @@ export class ClaimVerifier implements AsyncDisposable {
       const verdicts = await this.#verify(batch);
       for (const { claim, question } of batch) {
         if (question === undefined || verdicts.next().value === 1) accepted.push(claim);
-        else this.#options.metrics.claimsRefused.inc({ reason: 'signature' });
+        else this.#options.metrics.claimsRejected.inc({ reason: 'signature' });
       }
     }
     return accepted;
@@ -121,7 +121,7 @@ export class ClaimVerifier implements AsyncDisposable {
     const asked = askSignature(signatures, { owner: agentId, atMs: receivedAt }, headers);
     if (asked === 'none') return undefined;
     if (typeof asked !== 'string') return asked;
-    metrics.claimsRefused.inc({ reason: asked });
+    metrics.claimsRejected.inc({ reason: asked });
     return 'rejected';
   }
 

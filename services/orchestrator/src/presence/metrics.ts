@@ -3,7 +3,7 @@ import { Counter, Gauge, type Registry } from '@whoosh/telemetry';
 export class PresenceMetrics {
   readonly agentsTracked: Gauge;
   readonly claims: Counter<'verdict'>;
-  readonly claimsRefused: Counter<'reason'>;
+  readonly claimsRejected: Counter<'reason'>;
 
   constructor(registry: Registry) {
     this.agentsTracked = new Gauge({
@@ -17,7 +17,7 @@ export class PresenceMetrics {
       labelNames: ['verdict'],
       registers: [registry],
     });
-    this.claimsRefused = new Counter({
+    this.claimsRejected = new Counter({
       name: 'whoosh_status_claims_refused_total',
       help: 'Rejected StatusClaims by reason: unsigned, signature (wrong), overrun (the verifier was too slow).',
       labelNames: ['reason'],

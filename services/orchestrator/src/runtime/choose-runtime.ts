@@ -92,7 +92,7 @@ function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime>
 function openSwarm(env: Env, { docker, installation, metrics, log }: RuntimeParts): SwarmRuntime {
   const settings = swarmSettings(env);
   if (settings.mountsDockerSocket) {
-    log.warn('WHOOSH_DOCKER_MOUNT_SOCKET gives every program in an agent root on its node');
+    log.warn('WHOOSH_DOCKER_MOUNT_SOCKET gives every process in an agent root on its node');
   }
   return new SwarmRuntime({
     ...settings,

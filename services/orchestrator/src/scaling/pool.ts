@@ -1,6 +1,6 @@
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
-import { hasEnded, type ScalingOperation, type ScalingOrder, waveSizes } from './domain/operation.ts';
+import { hasEnded, type ScalingOperation, type ScalingRequest, waveSizes } from './domain/operation.ts';
 import { isGivenUp, type PoolAgent, shortage, surplus } from './domain/pool.ts';
 import { changeDeployment } from '../deployments/entity.ts';
 import { type EntityTypes } from '../entities.ts';
@@ -47,7 +47,7 @@ export class Pool {
   /** Removes agents of the role, those without work first. */
   async scaleDown(
     unit: UnitOfWork,
-    { role, agents: count }: Pick<ScalingOrder, 'role' | 'agents'>,
+    { role, agents: count }: Pick<ScalingRequest, 'role' | 'agents'>,
     requestedBy: string,
   ): Promise<ScalingOperation> {
     const { scaling, deployments, operations, types, clock, newId } = this.#options;
@@ -59,7 +59,7 @@ export class Pool {
     for (const { deployment } of chosen)
       await changeDeployment(unit, types, { id: deployment.id, input, actor });
     const waves = { waveSizes: [], staggerBeats: 0, minHealthyBeats: 0 };
-    const order = {
+    const request = {
       id: newId(),
       direction: 'down',
       role,
@@ -67,12 +67,12 @@ export class Pool {
       requestedBy,
       ...waves,
     } as const;
-    return await operations.create(unit, order, actor);
+    return await operations.create(unit, request, actor);
   }
 
   async #start(role: string, agents: number): Promise<void> {
     const { writer, operations, newId } = this.#options;
-    const order = {
+    const request = {
       id: newId(),
       direction: 'up',
       role,
@@ -82,7 +82,7 @@ export class Pool {
       minHealthyBeats: 2,
       requestedBy: ACTOR.by,
     } as const;
-    await writer.transaction((unit) => operations.create(unit, order, ACTOR));
+    await writer.transaction((unit) => operations.create(unit, request, ACTOR));
   }
 
   async #removeGivenUp(agents: readonly PoolAgent[]): Promise<void> {

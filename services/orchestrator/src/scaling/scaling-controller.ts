@@ -66,7 +66,7 @@ export class ScalingController {
     const { writer, operations, log, onChanged } = this.#options;
     const { id, revision, role } = operation;
     try {
-      const input = await this.#inputOf(operation);
+      const input = await this.#decideInput(operation);
       if (input === undefined) return;
       const decide = (current: ScalingOperation) => (current.revision === revision ? input : undefined);
       const after = await writer.transaction((unit) => operations.change(unit, id, decide, ACTOR));
@@ -80,7 +80,7 @@ export class ScalingController {
     }
   }
 
-  async #inputOf(operation: ScalingOperation): Promise<ScalingInput | undefined> {
+  async #decideInput(operation: ScalingOperation): Promise<ScalingInput | undefined> {
     const { deployments, gates, clock, beatMs } = this.#options;
     const wave = openWave(operation);
     const view = {

@@ -5,7 +5,7 @@ import {
   deploymentChange,
   type ScalingInput,
   type ScalingOperation,
-  type ScalingOrder,
+  type ScalingRequest,
 } from './domain/operation.ts';
 import { waveDeployments, type WaveDeploymentsOptions } from './domain/wave-deployments.ts';
 import { changeDeployment } from '../deployments/entity.ts';
@@ -27,10 +27,14 @@ export class ScalingOperations {
   }
 
   /** Throws `conflict` when another operation of this role has not ended. */
-  async create(unit: UnitOfWork, order: ScalingOrder, actor: Actor): Promise<ScalingOperation> {
+  async create(unit: UnitOfWork, request: ScalingRequest, actor: Actor): Promise<ScalingOperation> {
     const { types, clock } = this.#options;
-    const operation = await unit.create(types.scaling, { type: 'requested', at: clock.now(), order }, actor);
-    if (operation === undefined) throw isScaling(order.role);
+    const operation = await unit.create(
+      types.scaling,
+      { type: 'requested', at: clock.now(), order: request },
+      actor,
+    );
+    if (operation === undefined) throw isScaling(request.role);
     return operation;
   }
 

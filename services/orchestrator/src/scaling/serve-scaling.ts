@@ -53,7 +53,7 @@ export function serveScaling(options: ServeScalingOptions): void {
     const problem = await runtime.unavailable();
     if (problem !== undefined) throw new CallError('unavailable', `No agent can start now: ${problem}`);
     const requestedBy = principalName(ctx);
-    const order = {
+    const scalingRequest = {
       id: newId(),
       direction: 'up',
       role,
@@ -66,7 +66,7 @@ export function serveScaling(options: ServeScalingOptions): void {
     const actor = { by: requestedBy, causationId: ctx.requestId };
     const call = idempotentCall({ contract: scaling.scaleUp, request, ctx });
     const view = await writer.transaction(
-      async (unit) => scalingView(await operations.create(unit, order, actor)),
+      async (unit) => scalingView(await operations.create(unit, scalingRequest, actor)),
       {
         call,
       },

@@ -50,7 +50,7 @@ export class ScalingStore {
   async insert(trx: Transaction<Database>, operation: ScalingOperation): Promise<boolean> {
     const { numInsertedOrUpdatedRows } = await trx
       .insertInto('scaling_operations')
-      .values(rowOf(operation))
+      .values(toRow(operation))
       .onConflict((conflict) => conflict.doNothing())
       .executeTakeFirst();
     return numInsertedOrUpdatedRows === 1n;
@@ -58,7 +58,7 @@ export class ScalingStore {
 
   async update(trx: Transaction<Database>, operation: ScalingOperation): Promise<void> {
     const { id, waves } = operation;
-    await trx.updateTable('scaling_operations').set(rowOf(operation)).where('id', '=', id).execute();
+    await trx.updateTable('scaling_operations').set(toRow(operation)).where('id', '=', id).execute();
     // Only the last wave can have changed.
     const last = waves.at(-1);
     if (last === undefined) return;
@@ -148,7 +148,7 @@ function toWave(row: Selectable<ScalingWaves>): Wave {
   };
 }
 
-function rowOf(operation: ScalingOperation): Insertable<ScalingOperations> {
+function toRow(operation: ScalingOperation): Insertable<ScalingOperations> {
   return {
     id: operation.id,
     direction: operation.direction,

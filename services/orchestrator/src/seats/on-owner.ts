@@ -6,7 +6,7 @@ import { type Clock } from '@whoosh/stdx';
 import { traceHeaders } from '@whoosh/telemetry';
 import { endOtherRounds, newAssignment } from '../assignments/assign-seat.ts';
 import { seatEnvironment } from './domain/agent-environment.ts';
-import { type AssignmentOrder } from '../assignments/domain/assignment.ts';
+import { type AssignmentRequest } from '../assignments/domain/assignment.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';
 import { councilOwner, councilSeats, type Owner, type Seat, teamOwner, teamSeats } from './domain/seats.ts';
 import { changeDeployment } from '../deployments/entity.ts';
@@ -39,11 +39,11 @@ export interface OwnersOptions {
 export function onOwner(options: OwnersOptions): InboxHandler {
   return async (message) => {
     const event = inboxEvent(message);
-    const state = ownerStateOf(event);
+    const state = readOwnerState(event);
     if (state === undefined || (await options.owners.isKnown(state.owner))) return;
     const wants = await newWants(options, state);
-    const order = state.team && (await newAssignment(options, state.team));
-    await storeAgents(options, state, { wants, order }, message);
+    const request = state.team && (await newAssignment(options, state.team));
+    await storeAgents(options, state, { wants, request }, message);
     options.onChanged();
   };
 }
@@ -54,7 +54,7 @@ interface OwnerState {
   readonly team?: teams.TeamView;
 }
 
-function ownerStateOf({ type, data }: CloudEvent): OwnerState | undefined {
+function readOwnerState({ type, data }: CloudEvent): OwnerState | undefined {
   if (type.startsWith('whoosh.council.')) {
     const view = data as councils.CouncilView;
     return { owner: councilOwner(view), seats: councilSeats(view) };
@@ -100,7 +100,7 @@ async function newWants(options: OwnersOptions, { owner, seats }: OwnerState): P
 async function storeAgents(
   { writer, types, owners, deployments, assignments, clock }: OwnersOptions,
   { owner, seats, team }: OwnerState,
-  { wants, order }: { readonly wants: readonly Want[]; readonly order: AssignmentOrder | undefined },
+  { wants, request }: { readonly wants: readonly Want[]; readonly request: AssignmentRequest | undefined },
   message: InboxMessage,
 ): Promise<void> {
   const at = clock.now();
@@ -120,7 +120,8 @@ async function storeAgents(
       }
       if (team === undefined) return;
       await endOtherRounds(unit, { assignments, types }, { team, at, actor });
-      if (order !== undefined) await unit.create(types.assignment, { type: 'requested', at, order }, actor);
+      if (request !== undefined)
+        await unit.create(types.assignment, { type: 'requested', at, order: request }, actor);
     },
     { message },
   );

@@ -18,7 +18,7 @@ export interface AssignedSeat {
   readonly candidates: readonly string[];
 }
 
-export interface AssignmentOrder {
+export interface AssignmentRequest {
   readonly id: string;
   readonly taskId: string;
   readonly role: string | null;
@@ -28,7 +28,7 @@ export interface AssignmentOrder {
   readonly seat?: AssignedSeat | undefined;
 }
 
-export interface Assignment extends AssignmentOrder {
+export interface Assignment extends AssignmentRequest {
   readonly status: AssignmentStatus;
   /** The agent with the present or the last lease. */
   readonly agentId: string | null;
@@ -51,7 +51,8 @@ interface Report {
 
 /** Stored in the history as they are: a replay reads the values of `type`. */
 export type AssignmentInput =
-  | { readonly type: 'requested'; readonly at: Instant; readonly order: AssignmentOrder }
+  // The history stores inputs as they are, so the field keeps its name.
+  | { readonly type: 'requested'; readonly at: Instant; readonly order: AssignmentRequest }
   | {
       readonly type: 'offered';
       readonly at: Instant;
@@ -106,9 +107,9 @@ export function stepAssignment(assignment: Assignment | undefined, input: Assign
     case 'unwanted':
       return release(assignment, input);
     case 'accepted':
-      return refusalOf(assignment, input) ?? accept(assignment, input.at);
+      return checkLease(assignment, input) ?? accept(assignment, input.at);
     case 'reported':
-      return refusalOf(assignment, input) ?? complete(assignment, input);
+      return checkLease(assignment, input) ?? complete(assignment, input);
   }
 }
 
@@ -122,10 +123,10 @@ function isOpen({ status }: Pick<Assignment, 'status'>): boolean {
   return status === 'waiting' || isLeased({ status });
 }
 
-function create({ at, order }: Extract<AssignmentInput, { type: 'requested' }>): AssignmentStep {
-  const reason = `requested by ${order.requestedBy}`;
+function create({ at, order: request }: Extract<AssignmentInput, { type: 'requested' }>): AssignmentStep {
+  const reason = `requested by ${request.requestedBy}`;
   const state: Assignment = {
-    ...order,
+    ...request,
     status: 'waiting',
     agentId: null,
     epoch: 0,
@@ -175,7 +176,7 @@ function release(
 }
 
 /** Why the agent may not report, or undefined when it has the lease or has reported with it. */
-function refusalOf(
+function checkLease(
   { epoch, agentId, status, outcome }: Assignment,
   report: Report,
 ): { readonly rejected: CallError } | undefined {

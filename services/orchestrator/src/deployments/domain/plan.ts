@@ -78,7 +78,7 @@ export function plan({
     ...orphans.map(([deploymentId, agents]) => ({ deploymentId, steps: removals(agents, 'unaccounted') })),
     ...deployments.map((deployment) => ({
       deploymentId: deployment.id,
-      steps: stepsOf(deployment, byDeployment.get(deployment.id) ?? [], {
+      steps: planDeployment(deployment, byDeployment.get(deployment.id) ?? [], {
         isSilent: silent.has(deployment.id),
         capacity,
         outage,
@@ -95,7 +95,11 @@ interface Situation {
   readonly now: Instant;
 }
 
-function stepsOf(deployment: Deployment, observed: readonly Observed[], situation: Situation): PlanStep[] {
+function planDeployment(
+  deployment: Deployment,
+  observed: readonly Observed[],
+  situation: Situation,
+): PlanStep[] {
   if (deployment.status === 'removed') return removals(observed, 'unaccounted');
   if (deployment.status === 'draining') return [...removals(observed, 'unwanted'), { type: 'gone' }];
   if (!isUnderWay(deployment)) {

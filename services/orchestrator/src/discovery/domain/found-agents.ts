@@ -88,7 +88,7 @@ export function matchRegistered(
   found: readonly FoundAgent[],
   endpoints: readonly RegisteredEndpoint[],
 ): MatchedAgents {
-  const byEndpoint = new Map(endpoints.map(({ agentId, endpoint }) => [hostOf(endpoint), agentId]));
+  const byEndpoint = new Map(endpoints.map(({ agentId, endpoint }) => [endpointHost(endpoint), agentId]));
   const byId = new Map(endpoints.map(({ agentId }) => [agentId, agentId]));
   const registered = new Map<string, FoundAgent>();
   const unregistered = found.filter((agent) => {
@@ -100,7 +100,7 @@ export function matchRegistered(
   return { registered, unregistered };
 }
 
-function hostOf(endpoint: string | null): string | undefined {
+function endpointHost(endpoint: string | null): string | undefined {
   return /^https?:\/\/(?:\[(?<ipv6>[^\]]+)\]|(?<name>[^/:]+))/i
     .exec(endpoint ?? '')
     ?.slice(1)

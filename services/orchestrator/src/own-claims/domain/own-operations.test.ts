@@ -3,7 +3,7 @@ import { councilView, deploymentView, taskWithBody, teamView } from '@whoosh/con
 import {
   CLAIMS_PER_BEAT_MAX,
   type Operation,
-  operationOf,
+  toOperation,
   OPERATIONS_MAX,
   OwnOperations,
 } from './own-operations.ts';
@@ -55,7 +55,7 @@ describe('an event tells what WHOOSH is doing', () => {
       'completed',
     ],
   ] as const)('%s', ([name, data, kind, state, phase]) => {
-    expect(operationOf({ type: `whoosh.${name}.v1`, data })).toMatchObject({
+    expect(toOperation({ type: `whoosh.${name}.v1`, data })).toMatchObject({
       id: `${kind}:${ID}`,
       state,
       phase,
@@ -64,9 +64,9 @@ describe('an event tells what WHOOSH is doing', () => {
 
   test('a brief, and an event of another kind, are no operation', () => {
     expect(
-      operationOf({ type: 'whoosh.task.opened.v1', data: taskWithBody({ kind: 'brief' }) }),
+      toOperation({ type: 'whoosh.task.opened.v1', data: taskWithBody({ kind: 'brief' }) }),
     ).toBeUndefined();
-    expect(operationOf({ type: 'whoosh.agent.online.v1', data: {} })).toBeUndefined();
+    expect(toOperation({ type: 'whoosh.agent.online.v1', data: {} })).toBeUndefined();
   });
 });
 

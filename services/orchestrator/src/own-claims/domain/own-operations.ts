@@ -43,26 +43,26 @@ const ROUND_PHASES = {
 const executing = (phase: OperationPhase) => ({ state: 'executing', phase }) as const;
 
 /** The operation that an event is about. Undefined: the event says nothing about one. */
-export function operationOf({ type, data }: Pick<CloudEvent, 'type' | 'data'>): Operation | undefined {
+export function toOperation({ type, data }: Pick<CloudEvent, 'type' | 'data'>): Operation | undefined {
   switch (type.split('.')[1]) {
     case 'repository':
-      return scanOf(data as repositories.RepositoryView);
+      return scanOperation(data as repositories.RepositoryView);
     case 'task':
       return analysisOfTask(data as tasks.TaskView);
     case 'team':
       return analysisOfTeam(data as teams.TeamView);
     case 'council':
-      return roundOf(data as councils.CouncilView);
+      return roundOperation(data as councils.CouncilView);
     case 'deployment':
-      return deploymentOf(data as deployments.DeploymentView);
+      return deploymentOperation(data as deployments.DeploymentView);
     case 'scaling':
-      return waveOf(data as scaling.ScalingOperationView);
+      return waveOperation(data as scaling.ScalingOperationView);
     default:
       return undefined;
   }
 }
 
-function scanOf({
+function scanOperation({
   id,
   full_name: name,
   sync_status: status,
@@ -73,7 +73,7 @@ function scanOf({
   return { id: `scan:${id}`, ...step, notes: `reads the issues of ${name}` };
 }
 
-/** From the order to the team. */
+/** The analysis lasts from the trigger of a task until its team is complete. */
 function analysisOfTask({ id, kind, status, title }: tasks.TaskView): Operation | undefined {
   if (kind !== 'work') return undefined;
   const isOver = status === 'completed' || status === 'cancelled';
@@ -98,7 +98,7 @@ function analysisOfTeam({ task_id: id, status, name }: teams.TeamView): Operatio
   return { ...operation, ...(status === 'cancelled' || status === 'failed' ? OVER.failed : OVER.completed) };
 }
 
-function roundOf({ id, status, project_name: project, round }: councils.CouncilView): Operation {
+function roundOperation({ id, status, project_name: project, round }: councils.CouncilView): Operation {
   const notes = `council of ${project}`;
   if (status === 'forming')
     return { id: `round:${id}`, state: 'planning', phase: 'started', notes: `${notes}: forming` };
@@ -111,7 +111,7 @@ function roundOf({ id, status, project_name: project, round }: councils.CouncilV
   };
 }
 
-function deploymentOf({ id, status, role, project }: deployments.DeploymentView): Operation {
+function deploymentOperation({ id, status, role, project }: deployments.DeploymentView): Operation {
   const steps = {
     wanted: executing('started'),
     creating: executing('started'),
@@ -128,7 +128,7 @@ function deploymentOf({ id, status, role, project }: deployments.DeploymentView)
   };
 }
 
-function waveOf({
+function waveOperation({
   id,
   status,
   direction,

@@ -16,7 +16,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true, force: true }));
 
 test('a log that is too long is cut while its agent goes on writing', async () => {
-  const path = files.logPathOf(REF);
+  const path = files.logPath(REF);
   await using log = await open(path, 'a');
   await log.write(`${'x'.repeat(100)}\n`);
   await files.clean();
@@ -29,11 +29,11 @@ test('a log that is too long is cut while its agent goes on writing', async () =
 
 test('a log is deleted when its time is over, a newer one stays', async () => {
   const old = new Date(Date.now() - LIMITS.keptMs - 1_000);
-  await appendFile(files.logPathOf(REF), 'old');
-  await writeFile(`${files.logPathOf(REF)}.1`, 'older');
-  for (const path of [files.logPathOf(REF), `${files.logPathOf(REF)}.1`]) await utimes(path, old, old);
+  await appendFile(files.logPath(REF), 'old');
+  await writeFile(`${files.logPath(REF)}.1`, 'older');
+  for (const path of [files.logPath(REF), `${files.logPath(REF)}.1`]) await utimes(path, old, old);
   const other = REF.replace(/1$/, '2');
-  await appendFile(files.logPathOf(other), 'new');
+  await appendFile(files.logPath(other), 'new');
   await files.clean();
   expect(await readdir(files.directory)).toEqual([`${other}.log`]);
 });

@@ -38,11 +38,11 @@ const LOG = /\.log(?:\.1)?$/;
 const SECRET = /\.(?:token|key)$/;
 
 /** `<deployment>.<generation>`: the reference of an agent in this runtime, and the name of its files. */
-export function refOf({ deploymentId, generation }: AgentName): string {
+export function formatRef({ deploymentId, generation }: AgentName): string {
   return `${deploymentId}.${generation}`;
 }
 
-export function nameOf(ref: string): AgentName | undefined {
+export function parseRef(ref: string): AgentName | undefined {
   const [, deploymentId, generation] = NAME.exec(ref) ?? [];
   return deploymentId === undefined ? undefined : { deploymentId, generation: Number(generation) };
 }
@@ -97,16 +97,16 @@ export class AgentFiles {
     }
   }
 
-  pathOf(ref: string): string {
+  leasePath(ref: string): string {
     return join(this.directory, `${ref}.json`);
   }
-  tokenPathOf(ref: string): string {
+  tokenPath(ref: string): string {
     return join(this.directory, `${ref}.token`);
   }
-  keyPathOf(ref: string): string {
+  keyPath(ref: string): string {
     return join(this.directory, `${ref}.key`);
   }
-  logPathOf(ref: string): string {
+  logPath(ref: string): string {
     return join(this.directory, `${ref}.log`);
   }
 
@@ -116,13 +116,13 @@ export class AgentFiles {
     return names
       .filter((name) => name.endsWith('.json'))
       .map((name) => name.slice(0, -'.json'.length))
-      .filter((ref) => nameOf(ref) !== undefined);
+      .filter((ref) => parseRef(ref) !== undefined);
   }
 
   /** Undefined when there is no lease. */
   async read(ref: string): Promise<AgentFile | 'invalid' | undefined> {
     try {
-      return AgentFile.safeParse(JSON.parse(await readFile(this.pathOf(ref), 'utf8'))).data ?? 'invalid';
+      return AgentFile.safeParse(JSON.parse(await readFile(this.leasePath(ref), 'utf8'))).data ?? 'invalid';
     } catch (cause) {
       if (cause instanceof SyntaxError) return 'invalid';
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
@@ -135,20 +135,20 @@ export class AgentFiles {
     // Renamed, so that no other process reads half a file.
     const next = join(this.directory, `.${ref}.${randomBytes(4).toString('hex')}${TEMPORARY}`);
     await writeFile(next, JSON.stringify(file), { mode: 0o600 });
-    await rename(next, this.pathOf(ref));
-    await writeFile(this.tokenPathOf(ref), joinToken, { mode: 0o600 });
-    if (privateKey !== undefined) await writeFile(this.keyPathOf(ref), privateKey, { mode: 0o600 });
+    await rename(next, this.leasePath(ref));
+    await writeFile(this.tokenPath(ref), joinToken, { mode: 0o600 });
+    if (privateKey !== undefined) await writeFile(this.keyPath(ref), privateKey, { mode: 0o600 });
   }
 
   /** Deletes the lease last: after a crash, the next pass continues with the rest. The log stays until its time is over. */
   async remove(ref: string): Promise<void> {
-    await rm(this.keyPathOf(ref), { force: true });
-    await rm(this.tokenPathOf(ref), { force: true });
-    await rm(this.pathOf(ref), { force: true });
+    await rm(this.keyPath(ref), { force: true });
+    await rm(this.tokenPath(ref), { force: true });
+    await rm(this.leasePath(ref), { force: true });
   }
 
   async logTail(ref: string, linesMax: number): Promise<string[]> {
-    const handle = await open(this.logPathOf(ref)).catch(() => undefined);
+    const handle = await open(this.logPath(ref)).catch(() => undefined);
     if (handle === undefined) return [];
     try {
       const { size } = await handle.stat();

@@ -6,12 +6,12 @@ const PROBE_TIMEOUT_MS = 2_000;
 
 export type ProbeResult =
   | { readonly result: 'agent' }
-  /** The port is closed, or another program has it now. */
+  /** The port is closed, or another process has it now. */
   | { readonly result: 'gone' }
   /** The port is open and does not answer in time. */
   | { readonly result: 'timeout' };
 
-/** Asks the program at this address for its nonce. Only the nonce proves that it is the agent: another process can get the same pid. */
+/** Asks the process at this address for its nonce. Only the nonce proves that it is the agent: another process can get the same pid. */
 export async function probeAgent(adminUrl: string, nonce: string): Promise<ProbeResult> {
   try {
     const response = await fetch(new URL('/agent', adminUrl), {

@@ -7,7 +7,7 @@ import { killProcessesWith, processesWith } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/telemetry';
 import { type Observed } from '../../deployments/domain/plan.ts';
 import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
-import { type AgentFile, AgentFiles, type LogLimits, nameOf, refOf } from './agent-files.ts';
+import { type AgentFile, AgentFiles, type LogLimits, parseRef, formatRef } from './agent-files.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { probeAgent, requestStop } from './probe-agent.ts';
 
@@ -31,7 +31,7 @@ const START_WITHIN_MS = 30_000;
 const VISIBLE_WITHIN_MS = 2_000;
 /** An agent whose port does not answer for this long has ended. Should it continue, it stops because its lease is gone. */
 const UNRESPONSIVE_MAX_MS = 30_000;
-/** An agent ends its programs within 3 s. */
+/** An agent ends its child processes within 3 s. */
 const STOP_WITHIN_MS = 6_000;
 const EXIT_REPORTED_MS = 500;
 const POLL_INTERVAL_MS = 50;
@@ -40,7 +40,7 @@ const CLEAN_INTERVAL_MS = 60_000;
 /**
  * Runs agents as processes of this machine. Each has its own process group and keeps running when the orchestrator stops. Its file is its
  * lease: written before the process starts, completed by the process with its address. An agent stops when its lease is gone or has
- * another nonce. So no process is ever killed by a pid that another program may have now.
+ * another nonce. So no process is ever killed by a pid that another process may have now.
  */
 export class ProcessRuntime implements AgentRuntime {
   readonly kind = 'process';
@@ -70,7 +70,7 @@ export class ProcessRuntime implements AgentRuntime {
   }
 
   async deploy(spec: AgentSpec): Promise<void> {
-    const ref = refOf(spec);
+    const ref = formatRef(spec);
     this.#starting.add(ref);
     try {
       await this.#start(ref, spec);
@@ -85,7 +85,7 @@ export class ProcessRuntime implements AgentRuntime {
     const { joinToken, key, run = null } = spec;
     const file = { nonce, started_at: new Date().toISOString(), pid: null, admin_url: null, run };
     await this.#files.write(ref, file, { joinToken, privateKey: key?.privateKey });
-    const log = await open(this.#files.logPathOf(ref), 'a', 0o600);
+    const log = await open(this.#files.logPath(ref), 'a', 0o600);
     try {
       const child = spawn(process.execPath, [this.#options.programs[isHost ? 'team' : 'council']], {
         cwd: isHost ? this.#options.workDirectory : this.#files.directory,
@@ -94,12 +94,12 @@ export class ProcessRuntime implements AgentRuntime {
           ...this.#options.environment,
           ...spec.environment,
           ...(isHost && { WHOOSH_WORK_DIR: this.#options.workDirectory }),
-          ...(key && { BACKBEAT_SIGNING_KEY_FILE: this.#files.keyPathOf(ref) }),
+          ...(key && { BACKBEAT_SIGNING_KEY_FILE: this.#files.keyPath(ref) }),
           ...(key && { BACKBEAT_SIGNING_KEY_NAME: key.name }),
-          WHOOSH_AGENT_TOKEN_FILE: this.#files.tokenPathOf(ref),
+          WHOOSH_AGENT_TOKEN_FILE: this.#files.tokenPath(ref),
           NATS_USER: spec.agentId,
-          NATS_PASSWORD_FILE: this.#files.tokenPathOf(ref),
-          WHOOSH_AGENT_RECORD: this.#files.pathOf(ref),
+          NATS_PASSWORD_FILE: this.#files.tokenPath(ref),
+          WHOOSH_AGENT_RECORD: this.#files.leasePath(ref),
           // The reason of a failure is read from the log, which must be JSON.
           WHOOSH_LOGGING_ENVIRONMENT: 'production',
           [NONCE]: nonce,
@@ -129,7 +129,7 @@ export class ProcessRuntime implements AgentRuntime {
   }
 
   async inspect(ref: string): Promise<Observed | undefined> {
-    const name = nameOf(ref);
+    const name = parseRef(ref);
     const file = name && (await this.#files.read(ref));
     if (name === undefined || file === undefined) return undefined;
     if (file !== 'invalid' && (await this.#hasNoProcess(ref, file))) {
@@ -161,7 +161,7 @@ export class ProcessRuntime implements AgentRuntime {
   }
 
   async logs(ref: string, linesMax: number): Promise<string[]> {
-    return nameOf(ref) === undefined ? [] : await this.#files.logTail(ref, linesMax);
+    return parseRef(ref) === undefined ? [] : await this.#files.logTail(ref, linesMax);
   }
 
   async watch(onChange: () => void, signal: AbortSignal): Promise<void> {
@@ -202,7 +202,7 @@ export class ProcessRuntime implements AgentRuntime {
   /** Asks the agent to stop and waits. Then kills it. */
   async #stop(ref: string, { admin_url: adminUrl, nonce }: AgentFile): Promise<void> {
     const child = this.#children.get(ref);
-    // Only the agent has the nonce in its environment. Its pid alone could belong to another program now.
+    // Only the agent has the nonce in its environment. Its pid alone could belong to another process now.
     const isGone = async () =>
       child === undefined ? (await processesWith(NONCE, nonce)).length === 0 : hasExited(child);
     // Not awaited: an agent that hangs does not answer, and its time runs already.

@@ -6,7 +6,7 @@ import { deleteFolder, pause } from '@whoosh/lifecycle';
 import { cleanPauseMs } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { attemptOf, isExpired } from './domain/expired-folder.ts';
+import { parseFolderName, isExpired } from './domain/expired-folder.ts';
 
 /** Where agent processes have their checkouts. */
 export interface WorkFolders {
@@ -49,7 +49,7 @@ export class WorkFolderCleaner {
 
   async #isExpired(name: string): Promise<boolean> {
     const { directory, keptMs, bus, clock } = this.#options;
-    const folder = attemptOf(name);
+    const folder = parseFolderName(name);
     if (folder === undefined) return false;
     const keptSince = clock.now() - keptMs;
     if ((await stat(join(directory, name))).mtimeMs >= keptSince) return false;

@@ -25,7 +25,7 @@ export class AgentSecrets {
     const stored: StoredSecret[] = [];
     for (const [file, value] of Object.entries(values) as [SecretFile, string | undefined][]) {
       if (value === undefined) continue;
-      const name = nameOf(serviceName, file);
+      const name = secretName(serviceName, file);
       const options = { Name: name, Labels: { ...labels }, Data: Buffer.from(value).toString('base64') };
       const { id } = (await this.#docker.request((engine) => engine.createSecret(options))) as { id: string };
       stored.push({ id, name, file });
@@ -36,7 +36,9 @@ export class AgentSecrets {
   /** Docker deletes no secret that a service uses, so the service must be removed before. */
   async remove(serviceName: string): Promise<void> {
     for (const file of ['agent_token', 'agent_key'] as const) {
-      await this.#docker.requestIfExists((engine) => engine.getSecret(nameOf(serviceName, file)).remove());
+      await this.#docker.requestIfExists((engine) =>
+        engine.getSecret(secretName(serviceName, file)).remove(),
+      );
     }
   }
 
@@ -64,6 +66,6 @@ export class AgentSecrets {
   }
 }
 
-function nameOf(serviceName: string, file: SecretFile): string {
+function secretName(serviceName: string, file: SecretFile): string {
   return `${serviceName}-${file === 'agent_token' ? 'token' : 'key'}`;
 }

@@ -37,7 +37,7 @@ const USER_ID = '1000';
 const SECRETS = '/run/secrets';
 const DOCKER_SOCKET = '/var/run/docker.sock';
 const ADMIN_PORT = '8080';
-/** An agent ends its programs within 3 s. */
+/** An agent ends its child processes within 3 s. */
 const STOP_GRACE_NS = 6_000_000_000;
 const CPU_NS = 1_000_000_000;
 const TMP_BYTES = 256 * 1024 * 1024;
@@ -82,8 +82,10 @@ export function agentService(spec: AgentSpec, options: AgentServiceOptions): Ser
       },
       ContainerSpec: {
         Image: spec.image,
-        Args: [programOf(spec)],
-        Env: Object.entries(environmentOf(spec, options)).map(([name, value]) => `${name}=${literal(value)}`),
+        Args: [containerCommand(spec)],
+        Env: Object.entries(containerEnvironment(spec, options)).map(
+          ([name, value]) => `${name}=${literal(value)}`,
+        ),
         // Tasks and events of containers show these, not those of the service.
         Labels: { ...labels },
         Init: true,
@@ -116,12 +118,12 @@ function literal(text: string): string {
   return text.replaceAll('{{', '{{"{{"}}');
 }
 
-function programOf({ ownerKind, environment }: AgentSpec): 'agent-host' | 'agent-sim' {
+function containerCommand({ ownerKind, environment }: AgentSpec): 'agent-host' | 'agent-sim' {
   const hasProfile = environment['WHOOSH_AGENT_PROFILE'] !== undefined;
   return ownerKind !== 'council' || hasProfile ? 'agent-host' : 'agent-sim';
 }
 
-function environmentOf(
+function containerEnvironment(
   { environment, agentId, key }: AgentSpec,
   options: AgentServiceOptions,
 ): Record<string, string> {

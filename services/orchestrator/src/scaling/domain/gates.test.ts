@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { begun, newDeployment, wantedSeat } from '../../../test/domain-fixtures.ts';
 import { type DeploymentInput } from '../../deployments/domain/deployment.ts';
-import { agentsGate, backbeatGate, chorusGate, kachingGate, verdictOf } from './gates.ts';
+import { agentsGate, backbeatGate, chorusGate, kachingGate, combineGates } from './gates.ts';
 
 const BEGUN = begun(1_000);
 const RUNNING: DeploymentInput = { type: 'seen_running', at: 2_000, generation: 1, runtimeRef: 'r' };
@@ -87,5 +87,5 @@ test.each([
   [['pass', 'inconclusive'], 'inconclusive'],
   [['inconclusive', 'fail'], 'fail'],
 ] as const)('the gates %j give %s', (results, verdict) => {
-  expect(verdictOf(results.map((result) => ({ gate: 'chorus', result, reason: '' })))).toBe(verdict);
+  expect(combineGates(results.map((result) => ({ gate: 'chorus', result, reason: '' })))).toBe(verdict);
 });

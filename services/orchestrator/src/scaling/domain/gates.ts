@@ -17,7 +17,7 @@ export interface Gate {
 const PROGRESS_WITHIN: Limit = { msMin: 300_000, beats: 20 };
 /** A beat that is later than this did not arrive. */
 const BEAT_WITHIN: Limit = { msMin: 5_000, beats: 3 };
-/** How much too late beats may arrive: this share of a beat, and at least a second, because starting agents delays other programs. */
+/** How much too late beats may arrive: this share of a beat, and at least a second, because starting agents delays other processes. */
 const DRIFT_SHARE_MAX = 0.1;
 const DRIFT_MS_MIN = 1_000;
 const ERROR_CHARACTERS_MAX = 150;
@@ -125,7 +125,7 @@ export function kachingGate(response: { readonly status: number } | { readonly e
 }
 
 /** One failed gate fails the wave. */
-export function verdictOf(gates: readonly Gate[]): Gate['result'] {
+export function combineGates(gates: readonly Gate[]): Gate['result'] {
   if (gates.some(({ result }) => result === 'fail')) return 'fail';
   return gates.some(({ result }) => result === 'inconclusive') ? 'inconclusive' : 'pass';
 }

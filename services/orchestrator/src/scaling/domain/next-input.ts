@@ -2,7 +2,7 @@
 import { type Instant } from '@whoosh/stdx';
 import { type Deployment } from '../../deployments/domain/deployment.ts';
 import { type Limit, limitMs } from '../../time/domain/limits.ts';
-import { agentsGate, type Gate, healthySince, verdictOf } from './gates.ts';
+import { agentsGate, type Gate, healthySince, combineGates } from './gates.ts';
 import { hasEnded, openWave, type ScalingInput, type ScalingOperation } from './operation.ts';
 
 /** An inconclusive gate is checked again for this long before the operation is held. */
@@ -51,7 +51,7 @@ export function inputOfGates(
 ): ScalingInput | undefined {
   const wave = openWave(operation);
   if (wave === undefined) return undefined;
-  const result = verdictOf(gates);
+  const result = combineGates(gates);
   if (result !== 'inconclusive') return { type: 'wave_checked', at: now, result, gates };
   if (wave.isAccepted) return { type: 'wave_checked', at: now, result: 'pass', gates };
   const checkedForMs =

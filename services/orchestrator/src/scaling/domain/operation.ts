@@ -21,7 +21,7 @@ export interface Wave {
 }
 
 /** What somebody asked for. */
-export interface ScalingOrder {
+export interface ScalingRequest {
   readonly id: string;
   readonly direction: 'up' | 'down';
   readonly role: string;
@@ -33,7 +33,7 @@ export interface ScalingOrder {
   readonly requestedBy: string;
 }
 
-export interface ScalingOperation extends ScalingOrder {
+export interface ScalingOperation extends ScalingRequest {
   readonly status: ScalingStatus;
   readonly reason: string;
   /** Those that have started, in order. */
@@ -45,7 +45,8 @@ export interface ScalingOperation extends ScalingOrder {
 
 /** Stored in the history as they are: a replay reads the values of `type`. */
 export type ScalingInput =
-  | { readonly type: 'requested'; readonly at: Instant; readonly order: ScalingOrder }
+  // The history stores inputs as they are, so the field keeps its name.
+  | { readonly type: 'requested'; readonly at: Instant; readonly order: ScalingRequest }
   | { readonly type: 'wave_started'; readonly at: Instant }
   | {
       readonly type: 'wave_checked';
@@ -127,15 +128,15 @@ export function waveSizes(agents: number, { size, canary }: { size: number; cana
   return [...first, ...full, ...(rest % size > 0 ? [rest % size] : [])];
 }
 
-function create({ at, order }: Extract<ScalingInput, { type: 'requested' }>): ScalingStep {
-  const { direction, agents, role } = order;
+function create({ at, order: request }: Extract<ScalingInput, { type: 'requested' }>): ScalingStep {
+  const { direction, agents, role } = request;
   const isUp = direction === 'up';
   const status = isUp ? 'running' : 'completed';
   const reason = isUp
-    ? `${agents} more ${role} requested by ${order.requestedBy}`
-    : `${agents} ${role} removed by ${order.requestedBy}`;
+    ? `${agents} more ${role} requested by ${request.requestedBy}`
+    : `${agents} ${role} removed by ${request.requestedBy}`;
   const state: ScalingOperation = {
-    ...order,
+    ...request,
     status,
     reason,
     waves: [],
@@ -178,13 +179,13 @@ function endWave(
   const name = `wave ${wave.number} of ${before.waveSizes.length}`;
   if (result === 'fail') {
     const waves = replaceLast(before, { ...wave, status: 'rolled_back', gates, endedAt: at });
-    const reason = `${name} was rolled back: ${reasonsOf(gates, 'fail')}`;
+    const reason = `${name} was rolled back: ${joinReasons(gates, 'fail')}`;
     return change(before, { status: 'failed', waves }, at, 'failed', reason);
   }
   // Only an administrator continues an operation that is held.
   if (before.status === 'held') return unchanged(before);
   if (result === 'inconclusive') {
-    const reason = `${name} waits for a decision: ${reasonsOf(gates, 'inconclusive')}`;
+    const reason = `${name} waits for a decision: ${joinReasons(gates, 'inconclusive')}`;
     return change(
       before,
       { status: 'held', waves: replaceLast(before, { ...wave, gates }) },
@@ -230,7 +231,7 @@ function replaceLast({ waves }: ScalingOperation, wave: Wave): readonly Wave[] {
   return [...waves.slice(0, -1), wave];
 }
 
-function reasonsOf(gates: readonly Gate[], which: Gate['result']): string {
+function joinReasons(gates: readonly Gate[], which: Gate['result']): string {
   return gates
     .filter(({ result }) => result === which)
     .map(({ gate, reason }) => `${gate}: ${reason}`)

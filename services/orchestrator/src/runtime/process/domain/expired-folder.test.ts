@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attemptOf, isExpired } from './expired-folder.ts';
+import { parseFolderName, isExpired } from './expired-folder.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
 const NOW = Date.UTC(2026, 0, 1);
@@ -20,7 +20,7 @@ test('the folder of an unknown task is expired', () => {
 
 test('only folders of attempts have a task', () => {
   const taskId = '01a28a90-1c19-7003-a677-350ae74e423c';
-  expect(attemptOf(`${taskId}.2`)).toEqual({ taskId, attempt: 2 });
-  expect(attemptOf('documents')).toBeUndefined();
-  expect(attemptOf(`${taskId}.2.old`)).toBeUndefined();
+  expect(parseFolderName(`${taskId}.2`)).toEqual({ taskId, attempt: 2 });
+  expect(parseFolderName('documents')).toBeUndefined();
+  expect(parseFolderName(`${taskId}.2.old`)).toBeUndefined();
 });

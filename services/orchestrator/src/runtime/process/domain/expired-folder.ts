@@ -3,8 +3,10 @@ import { type Instant } from '@whoosh/stdx';
 
 const FOLDER = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\.(\d+)$/;
 
-/** Task and attempt in the name of a folder. Undefined for folders of other programs. */
-export function attemptOf(name: string): { readonly taskId: string; readonly attempt: number } | undefined {
+/** Task and attempt in the name of a folder. Undefined for other folders. */
+export function parseFolderName(
+  name: string,
+): { readonly taskId: string; readonly attempt: number } | undefined {
   const [, taskId, attempt] = FOLDER.exec(name) ?? [];
   return taskId === undefined ? undefined : { taskId, attempt: Number(attempt) };
 }

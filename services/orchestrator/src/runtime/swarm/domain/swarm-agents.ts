@@ -98,13 +98,19 @@ function agentOf(
     const problem = problemOfTask(error ?? '');
     // Most agents end because of an error of their own.
     const reason = reasonOfEnd(task);
-    return { ...agent, state: 'ended', reason, ...(problem !== 'other' && { problem }), ...lackOf(problem) };
+    return {
+      ...agent,
+      state: 'ended',
+      reason,
+      ...(problem !== 'other' && { problem }),
+      ...blockedBy(problem),
+    };
   }
   if (!WANTED.has(desiredState)) return { ...agent, state: 'ended', reason: 'its node is down or drained' };
   if (state === 'running') return { ...agent, state: 'running' };
   if (error === undefined) return { ...agent, state: 'starting' };
   const problem = problemOfTask(error);
-  return { ...agent, state: 'starting', reason: error, problem, ...lackOf(problem) };
+  return { ...agent, state: 'starting', reason: error, problem, ...blockedBy(problem) };
 }
 
 /** What only an operator can add. The agent is not to blame. */
@@ -115,7 +121,7 @@ const MISSING = new Set<DockerProblem>([
   'network_missing',
 ]);
 
-function lackOf(problem: DockerProblem): Pick<Observed, 'isBlocked'> {
+function blockedBy(problem: DockerProblem): Pick<Observed, 'isBlocked'> {
   return MISSING.has(problem) ? { isBlocked: true } : {};
 }
 

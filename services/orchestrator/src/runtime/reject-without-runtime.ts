@@ -6,8 +6,8 @@ const CALLS = [scaling, assignments]
   .filter((value): value is CallContract => (value as { kind?: unknown } | null)?.kind === 'call');
 
 /** Rejects all calls about scaling and assignments, because this installation can start no agents. */
-export function refuseWithoutRuntime(bus: Bus, reason: string): void {
-  const refuse = () =>
+export function rejectWithoutRuntime(bus: Bus, reason: string): void {
+  const reject = () =>
     Promise.reject(new CallError('disabled', `This installation starts no agents: ${reason}.`));
-  for (const call of CALLS) bus.serve(call, refuse);
+  for (const call of CALLS) bus.serve(call, reject);
 }
