@@ -67,9 +67,7 @@ WORKDIR /work
 ENTRYPOINT ["/app/deploy/agent.sh"]
 HEALTHCHECK --interval=5s --timeout=10s --start-period=120s --retries=6 CMD /app/deploy/healthy.sh $ADMIN_PORT
 
-FROM with-git AS fake-gitea
+FROM with-git AS sample
 USER node
-ENV FAKE_GITEA_HOST=0.0.0.0 FAKE_GITEA_PORT=3000 FAKE_GITEA_STATE_FILE=/data/gitea.json FAKE_GITEA_SAMPLE=true
-WORKDIR /app/packages/fake-gitea
+WORKDIR /app/packages/sample-gitea
 ENTRYPOINT ["node", "src/main.ts"]
-HEALTHCHECK --interval=5s --timeout=10s --start-period=120s --retries=6 CMD /app/deploy/healthy.sh 3000 /api/v1/version

@@ -4,10 +4,14 @@
  * nothing of them is left at the end. `DOCKER_HOST` names an engine that builds the images and accepts registries without TLS; otherwise
  * one starts for this. `REGISTRY_DATA` names a folder that keeps the images for the next run.
  */
+import { once } from 'node:events';
 import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dockerProgram, OwnedProcess, repositoryRoot, secretsDirectory, sourceVersion } from '@whoosh/devkit';
+import { pipeline } from 'node:stream';
+import { dockerProgram, secretsDirectory, sourceVersion, startGitea } from '@whoosh/devkit';
+import { prepareSample } from '@whoosh/sample-gitea';
 import { until } from '@whoosh/testkit';
 import { addRepository } from '../main-workflow/main-workflow.ts';
 import { engineProblems, NoEngine } from '../swarm/engine.ts';
@@ -35,7 +39,7 @@ const STACK = 'whoosh-machines';
 const GATEWAY_PORT = 8080;
 const NATS_PORT = 4222;
 const CONNECT_TIMEOUT_MS = 180_000;
-const GITEA = { host: addressOf(1), port: '3000' };
+const GITEA = { host: addressOf(1), port: 3000 };
 const GITEA_URL = `http://${GITEA.host}:${GITEA.port}`;
 
 /** The file `.env` of the operator. */
@@ -70,9 +74,9 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   await make('stack-secrets', {});
   // It describes a stack that is gone at the end.
   resources.defer(async () => await rm(join(secretsDirectory, 'deployed', `${STACK}.json`), { force: true }));
-  const password = (await readFile(join(secretsDirectory, 'database_password'), 'utf8')).trim();
+  const password = await secret('database_password');
   const databases = resources.use(await startDatabases(network, directory, password));
-  resources.use(await startGitea());
+  await startSample(resources);
   const { machines } = resources.use(await startSwarm(network, directory, docker));
   const [first] = machines as [SwarmMachine];
   await make('stack-deploy', { ...SETTINGS, ...images }, first);
@@ -107,20 +111,21 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   return 0;
 }
 
-async function startGitea(): Promise<AsyncDisposable> {
-  const gitea = await OwnedProcess.start({
-    file: process.execPath,
-    args: [join(repositoryRoot, 'packages/fake-gitea/src/main.ts'), '--sample'],
-    env: {
-      ...process.env,
-      FAKE_GITEA_HOST: GITEA.host,
-      FAKE_GITEA_PORT: GITEA.port,
-      FAKE_GITEA_TOKEN_FILE: join(secretsDirectory, 'gitea_token'),
-      FAKE_GITEA_DEV_TOKEN_FILE: join(secretsDirectory, 'gitea_dev_token'),
-    },
-  });
-  await until(async () => (await fetch(GITEA_URL)).ok, { everyMs: 100, describe: GITEA_URL });
-  return { [Symbol.asyncDispose]: async () => void (await gitea.stop()) };
+/** The machines reach it over their network. It accepts the tokens in `deploy/secrets`. */
+async function startSample(resources: AsyncDisposableStack): Promise<void> {
+  const gitea = resources.use(await startGitea({ settings: { server: { ROOT_URL: `${GITEA_URL}/` } } }));
+  const forwarder = createServer((client) => {
+    const server = connect(gitea.port, '127.0.0.1');
+    pipeline(client, server, client, () => undefined);
+  }).listen(GITEA.port, GITEA.host);
+  await once(forwarder, 'listening');
+  resources.defer(() => void forwarder.close());
+  const tokens = { operator: await secret('gitea_token'), dev: await secret('gitea_dev_token') };
+  await prepareSample({ ...gitea, password: gitea.admin.password, tokens, print });
+}
+
+async function secret(name: string): Promise<string> {
+  return (await readFile(join(secretsDirectory, name), 'utf8')).trim();
 }
 
 /** The stack publishes no port of NATS, but the tests read the streams. */

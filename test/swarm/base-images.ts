@@ -5,7 +5,7 @@ import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { dockerCommand, natsServerBinary, type PrintLine, withProgress } from '@whoosh/devkit';
+import { dockerCommand, giteaBinary, natsServerBinary, type PrintLine, withProgress } from '@whoosh/devkit';
 import { missingPrograms, PACKAGES } from './engine.ts';
 
 const run = promisify(execFile);
@@ -21,8 +21,14 @@ const OFFICIAL = {
   node: 'node:26-bookworm-slim',
   nats: 'nats:2.15-alpine',
   postgres: 'postgres:18-bookworm',
+  gitea: 'gitea/gitea:1.25.5-rootless',
 };
-const BUILT_HERE = { node: 'local/node:26', nats: 'local/nats:2', postgres: 'local/postgres:15' };
+const BUILT_HERE = {
+  node: 'local/node:26',
+  nats: 'local/nats:2',
+  postgres: 'local/postgres:15',
+  gitea: 'local/gitea:1',
+};
 export type BaseImages = typeof OFFICIAL;
 
 /** Names of images that the engine has. */
@@ -38,9 +44,13 @@ export async function baseImages(docker: string, print: PrintLine): Promise<Base
     print(`No registry can be reached, so the base images are built here. ${String(cause).slice(0, 200)}`);
   }
   await withProgress('building the base image', async () => await buildNodeImage(docker), { print });
-  await withProgress('building the images of NATS and PostgreSQL', async () => await buildServers(docker), {
-    print,
-  });
+  await withProgress(
+    'building the images of NATS, PostgreSQL and Gitea',
+    async () => await buildServers(docker),
+    {
+      print,
+    },
+  );
   return BUILT_HERE;
 }
 
@@ -84,7 +94,7 @@ async function importImage(docker: string, root: string): Promise<void> {
 async function buildServers(docker: string): Promise<void> {
   const context = await mkdtemp(join(tmpdir(), 'whoosh-servers-'));
   const sources = join(import.meta.dirname, 'images');
-  const build = async (name: 'nats' | 'postgres') => {
+  const build = async (name: 'nats' | 'postgres' | 'gitea') => {
     const file = join(sources, `${name}.Dockerfile`);
     const args = ['build', '--network', 'host', '--file', file, '--tag', BUILT_HERE[name], context];
     await dockerCommand(docker, [...args, '--build-arg', `NODE_IMAGE=${BUILT_HERE.node}`], {
@@ -95,8 +105,10 @@ async function buildServers(docker: string): Promise<void> {
   try {
     await copyFile(await natsServerBinary(), join(context, 'nats-server'));
     await copyFile(join(sources, 'postgres.sh'), join(context, 'postgres.sh'));
+    await copyFile(await giteaBinary(), join(context, 'gitea'));
     await build('nats');
     await build('postgres');
+    await build('gitea');
   } finally {
     await rm(context, { recursive: true, force: true });
   }

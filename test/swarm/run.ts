@@ -45,6 +45,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     ...options.variables,
     NATS_IMAGE: base.nats,
     POSTGRES_IMAGE: base.postgres,
+    GITEA_IMAGE: base.gitea,
     STACK_PORT: String(await freePort()),
     GITEA_PORT: String(await freePort()),
     // The test of the main workflow receives the traces. The other tests run without a collector.

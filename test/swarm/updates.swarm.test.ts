@@ -77,13 +77,12 @@ test('a new version of every service replaces the old one', { timeout: CHANGE_TI
     const [from, to] = [VERSION, next].map((version) => imageReference(image, readImageOptions({}, version)));
     await dockerCommand(stack.docker, ['tag', from ?? '', to ?? '']);
   }
-  const [nats, postgres] = [process.env['NATS_IMAGE'] ?? '', process.env['POSTGRES_IMAGE'] ?? ''];
-  const servers = {
-    NATS_IMAGE: `${nats.split(':')[0]}:${next}`,
-    POSTGRES_IMAGE: `${postgres.split(':')[0]}:${next}`,
-  };
-  await dockerCommand(stack.docker, ['tag', nats, servers.NATS_IMAGE]);
-  await dockerCommand(stack.docker, ['tag', postgres, servers.POSTGRES_IMAGE]);
+  const servers: Record<string, string> = {};
+  for (const variable of ['NATS_IMAGE', 'POSTGRES_IMAGE', 'GITEA_IMAGE']) {
+    const image = process.env[variable] ?? '';
+    servers[variable] = `${image.split(':')[0]}:${next}`;
+    await dockerCommand(stack.docker, ['tag', image, servers[variable]]);
+  }
   await changeUnderLoad(() => deploy(next, servers));
   const versions = (await runningImages()).map((image) => image.split(':')[1]);
   expect(new Set(versions)).toEqual(new Set([next]));

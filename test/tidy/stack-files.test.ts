@@ -31,7 +31,8 @@ const read = (name: string) => parse(readFileSync(join(ROOT, name), 'utf8'), { m
 /** These files only add to another one. */
 const ADDITIONS = /(?:settings|trial|observability|grafana|compose)\.yml$/;
 /** Variables of the programs that are not ours, and those that every process has. */
-const OTHER_VARIABLES = /^(?:POSTGRES_|PGDATA$|GF_|FAKE_GITEA_|DOCKER_|DISCOVERY_METHOD$|ADMIN_PORT$)/;
+const OTHER_VARIABLES =
+  /^(?:POSTGRES_|PGDATA$|GF_|GITEA_|SAMPLE_GITEA_|DOCKER_|DISCOVERY_METHOD$|ADMIN_PORT$)/;
 const OWN_IMAGE = /^\$\{REGISTRY:-\}([a-z-]+):\$\{VERSION/;
 const FILE_SUFFIX = /_FILE$/;
 

@@ -45,6 +45,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     NODE_IMAGE: base.node,
     NATS_IMAGE: base.nats,
     POSTGRES_IMAGE: base.postgres,
+    GITEA_IMAGE: base.gitea,
     BACKBEAT_TEMPO_BPM: '120',
     WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000',
   });

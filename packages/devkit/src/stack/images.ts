@@ -3,7 +3,7 @@
 export interface Image {
   readonly name: string;
   /** The stage of the Dockerfile. */
-  readonly target: 'service' | 'job' | 'agent' | 'fake-gitea';
+  readonly target: 'service' | 'job' | 'agent' | 'sample';
   readonly buildArguments: Readonly<Record<string, string>>;
 }
 
@@ -36,7 +36,7 @@ export const IMAGES: readonly Image[] = [
   service('backbeat-agent-sim', 'services/agent-sim', 8095),
   { name: 'whoosh-setup', target: 'job', buildArguments: { PROGRAM: 'packages/setup' } },
   { name: 'whoosh-agent', target: 'agent', buildArguments: {} },
-  { name: 'whoosh-fake-gitea', target: 'fake-gitea', buildArguments: {} },
+  { name: 'whoosh-sample', target: 'sample', buildArguments: {} },
 ];
 
 /** The whole name of an image, such as `registry.example.com/team/whoosh-gateway:0.1.0`. */

@@ -16,6 +16,8 @@ export interface StackSecret {
 export const KEY_BYTES = 32;
 /** Gitea's tokens are forty hexadecimal digits. */
 const GITEA_TOKEN_BYTES = 20;
+/** People type the password of the sample's users. */
+const GITEA_PASSWORD_BYTES = 12;
 
 /** Content of an optional secret without a value. Docker accepts no empty secret, and no service reads this one. */
 export const UNSET = 'unset';
@@ -39,6 +41,7 @@ export const STACK_SECRETS: readonly StackSecret[] = [
   replaceable('webhook_token', 'WHOOSH_GITEA_WEBHOOK_TOKEN'),
   { name: 'gitea_token', variable: 'WHOOSH_GITEA_TOKEN', bytes: GITEA_TOKEN_BYTES },
   { name: 'gitea_dev_token', bytes: GITEA_TOKEN_BYTES },
+  { name: 'gitea_password', bytes: GITEA_PASSWORD_BYTES },
   replaceable('secret_key', 'WHOOSH_SECRET_KEY'),
   replaceable('metrics_token', 'WHOOSH_METRICS_TOKEN'),
   replaceable('raft_secret', 'BACKBEAT_RAFT_SECRET'),

@@ -10,7 +10,7 @@ import { rollOut } from './roll-out.ts';
 import { sourceVersion } from './source-version.ts';
 import { swarmNodes } from './swarm-nodes.ts';
 import { readStackFile } from './stack-file.ts';
-import { natsServerNames, stackOptions } from './stack-options.ts';
+import { natsServerNames, stackName, stackOptions } from './stack-options.ts';
 import { unusedSettings } from './unused-settings.ts';
 
 const print = (line: string) => console.log(line);
@@ -21,7 +21,7 @@ try {
   if (isManager !== 'true')
     throw new Error('This Docker Engine is no manager of a swarm. For a new swarm, run: docker swarm init');
   const images = readImageOptions(env, await sourceVersion(env));
-  const nodes = await swarmNodes(docker);
+  const nodes = await swarmNodes(docker, stackName(env));
   const options = stackOptions(env, images, nodes);
   const natsServers = nodes.withData.length > 0 ? natsServerNames(nodes) : undefined;
   print(`deploying ${options.name} ${options.variables['VERSION']}: ${options.files.join(', ')}`);
@@ -39,6 +39,10 @@ try {
   };
   await rollOut({ ...options, variables, env, ...(natsServers && { natsServers }), docker, print });
   print(`${options.name} runs: http://localhost:${env['STACK_PORT'] || 8080}`);
+  if (options.hasSample) {
+    const gitea = `http://${env['STACK_HOST'] || 'localhost'}:${env['GITEA_PORT'] || 3000}`;
+    print(`the sample Gitea: ${gitea}. Sign in as dev, with the password in deploy/secrets/gitea_password`);
+  }
 } catch (cause) {
   console.error(messageOf(cause));
   process.exit(1);

@@ -5,7 +5,7 @@ import { stackOptions } from './stack-options.ts';
 const images = readImageOptions({ REGISTRY: 'registry.example.com/team' }, '1.2');
 const single = { count: 1, withData: [] };
 
-test('without a Gitea, the stack gets a fake one', () => {
+test('without a Gitea, the stack gets a sample one', () => {
   const options = stackOptions({}, images, single);
   expect(options).toMatchObject({
     name: 'whoosh',
@@ -61,4 +61,11 @@ test('STACK_STEP_TIMEOUT is a duration', () => {
 
 test.each([{ STACK: 'Whoosh' }, { STACK: 'a b' }])('%o is no name of a stack', (env) => {
   expect(() => stackOptions(env, images, single)).toThrow(/^STACK/);
+});
+
+test('on several machines, the sample stays on the machine that has its volume', () => {
+  const several = { count: 4, withData: ['b', 'a', 'c'] };
+  const placement = (withSample?: string) =>
+    stackOptions({}, images, { ...several, withSample }).variables['GITEA_PLACEMENT'];
+  expect([placement(), placement('d')]).toEqual(['node.hostname==a', 'node.hostname==d']);
 });

@@ -13,12 +13,15 @@ export interface StackOptions {
   readonly variables: Readonly<Record<string, string>>;
   /** How long Docker may need to accept the services, and then to start them. */
   readonly stepTimeoutMs: number;
+  readonly hasSample: boolean;
 }
 
 export interface SwarmNodes {
   readonly count: number;
   /** The host names of the machines with the label `whoosh.data=true`. */
   readonly withData: readonly string[];
+  /** The machine on which the sample Gitea server has run last. It has the volume. */
+  readonly withSample?: string | undefined;
 }
 
 /** A majority of them must run. More would only make each write slower. */
@@ -27,7 +30,7 @@ const RAFT_PORT = 7420;
 const STEP_TIMEOUT = '5m';
 const NAME_FORM = /^[a-z0-9][a-z0-9-]{0,30}$/;
 
-/** Chooses the stack file by the number of machines, and adds a fake Gitea server when the operator has named none and wants to try WHOOSH. */
+/** Chooses the stack file by the number of machines, and adds the sample Gitea server when the operator has named none and wants to try WHOOSH. */
 export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes): StackOptions {
   const name = stackName(env);
   const stepTimeoutMs = parseDurationMs(env['STACK_STEP_TIMEOUT'] || STEP_TIMEOUT);
@@ -44,10 +47,12 @@ export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes):
   const isTrial = !hasGitea && env['STACK_SAMPLE'] !== 'false';
   const isObserved = env['OBSERVABILITY'] === 'true';
   const engine = env['WHOOSH_DOCKER_HOST'] || env['DOCKER_HOST'];
+  const sampleNode = nodes.withSample ?? nodes.withData.toSorted()[0];
   const agent = IMAGES.find(({ target }) => target === 'agent');
   return {
     name,
     stepTimeoutMs,
+    hasSample: isTrial,
     files: [
       file,
       'deploy/stack.settings.yml',
@@ -67,6 +72,7 @@ export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes):
       }),
       // Without an address of Gitea, the monitor refuses a token.
       WHOOSH_GITEA_TOKEN_FILE: hasGitea ? '/run/secrets/gitea_token' : '',
+      ...(!isSingle && { GITEA_PLACEMENT: `node.hostname==${sampleNode}` }),
       POSTGRES_REPLICAS: env['WHOOSH_DATABASE_HOST'] ? '0' : '1',
       // The engine's socket on this machine, if it has another place.
       ...(engine?.startsWith('unix://') && { DOCKER_SOCKET: engine.slice('unix://'.length) }),

@@ -1,7 +1,7 @@
 /** In which order the services of a stack get a new version. */
 
 /** Others need them, or wait for them. */
-const FIRST = ['nats', 'postgres', 'gitea', 'setup'];
+const FIRST = ['nats', 'postgres', 'gitea', 'sample', 'setup'];
 /** On one machine, they are away for some seconds during their update. */
 const LAST = ['pulse', 'gateway'];
 
