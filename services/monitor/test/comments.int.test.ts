@@ -1,45 +1,36 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { repositories } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { until } from '@whoosh/testkit';
 import { CommentStore } from '../src/comments/store.ts';
-import { marker } from '../src/comments/domain/status-comment.ts';
-import { INSTALLATION, openIntakeEnvironment, type IntakeEnvironment } from './running-monitor.ts';
+import {
+  INSTALLATION,
+  openIntakeEnvironment,
+  type IntakeEnvironment,
+  REPO,
+  untilInGitea,
+} from './running-monitor.ts';
 
-const REPO = 'acme/orders';
 const ISSUES = `/repos/${REPO}/issues`;
-const CREATE = 'POST /repos/:owner/:repo/issues/:index/comments';
+const CREATE = 'POST /repos/*/issues/*/comments';
 /** A brief without its title: the monitor writes one comment about it. */
-const BRIEF = { title: 'Kickoff', labels: ['chorus-entrypoint'], as: 'dev' };
+const BRIEF = { title: 'Kickoff', labels: ['chorus-entrypoint'] };
 
 let environment: IntakeEnvironment;
 let monitor: AsyncDisposable;
 beforeEach(async () => {
   environment = await openIntakeEnvironment();
   monitor = await environment.startMonitor();
-  await environment.bus.call(repositories.addRepository, {
-    full_name: REPO,
-    monitor_issues: true,
-    chorus_labels_only: true,
-  });
-  await until(
-    async () =>
-      (await environment.bus.call(repositories.listRepositories, { limit: 5 })).items[0]?.sync_status ===
-      'active',
-    { describe: 'the repository is active' },
-  );
+  await environment.addRepository();
 });
 afterEach(async () => {
   await monitor[Symbol.asyncDispose]();
   await environment[Symbol.asyncDispose]();
 });
 
-const comments = (number: number, author = 'whoosh') => {
-  const { state, admin } = environment.gitea;
-  const [issue, user] = [admin.issue(REPO, number).id, state.users.find(({ login }) => login === author)?.id];
-  return state.comments.filter((comment) => comment.issueId === issue && comment.posterId === user);
-};
+const comments = async (number: number, author = 'whoosh') =>
+  (await environment.dev.comments(REPO, number)).filter(({ user }) => user.login === author);
+const hasOneComment = async (number: number) => (await comments(number)).length === 1;
 const rows = async () =>
   (
     await environment.sql.query<{ number: number; failures: number; last_error: string | null }>(
@@ -51,9 +42,9 @@ const endDelays = () => environment.sql.query('update issue_comments set retry_a
 
 test('comments that cannot be posted never block those of other issues, and are posted in the end', async () => {
   const paths = [1, 2, 3, 4].map((number) => ({ path: `${ISSUES}/${number}/comments`, status: 500 }));
-  environment.gitea.faults.set({ paths: [...paths, { path: `${ISSUES}/5/comments`, status: 403 }] });
-  for (let number = 1; number <= 6; number += 1) environment.gitea.admin.createIssue(REPO, BRIEF);
-  await until(() => comments(6).length === 1, {
+  environment.proxy.setFaults(...paths, { path: `${ISSUES}/5/comments`, status: 403 });
+  for (let number = 1; number <= 6; number += 1) await environment.dev.createIssue(REPO, BRIEF);
+  await untilInGitea(() => hasOneComment(6), {
     timeoutMs: 30_000,
     describe: 'the comment of the last issue',
   });
@@ -62,27 +53,20 @@ test('comments that cannot be posted never block those of other issues, and are 
     describe: 'five failures with their reason',
   });
   expect((await rows())[0]?.last_error).toContain('/issues/1/comments');
-  environment.gitea.faults.set({});
+  environment.proxy.setFaults();
   await endDelays();
-  await until(() => [1, 2, 3, 4, 5].every((number) => comments(number).length === 1), {
-    timeoutMs: 30_000,
-    describe: 'all comments',
-  });
+  for (const number of [1, 2, 3, 4, 5])
+    await untilInGitea(() => hasOneComment(number), { describe: `the comment of #${number}` });
 });
 
 test('a rejected token makes comments wait, and counts against none of them', async () => {
-  environment.gitea.faults.set({
-    paths: [
-      { path: '/user', status: 401 },
-      { path: `${ISSUES}/1/comments`, status: 401 },
-    ],
-  });
-  environment.gitea.admin.createIssue(REPO, BRIEF);
-  const refused = () => environment.gitea.requestCount('GET /user');
+  environment.proxy.setFaults({ path: '/user', status: 401 }, { path: `${ISSUES}/1/comments`, status: 401 });
+  await environment.dev.createIssue(REPO, BRIEF);
+  const refused = () => environment.proxy.count('GET /user');
   await until(async () => (await rows()).length === 1 && refused() > 1, { describe: 'several attempts' });
   expect(await rows()).toMatchObject([{ failures: 0, last_error: null }]);
-  environment.gitea.faults.set({});
-  await until(() => comments(1).length === 1, { describe: 'the comment' });
+  environment.proxy.setFaults();
+  await untilInGitea(() => hasOneComment(1), { describe: 'the comment' });
 });
 
 test('a database that is too slow makes comments wait, and counts against none of them', async () => {
@@ -91,30 +75,30 @@ test('a database that is too slow makes comments wait, and counts against none o
       $$ begin raise exception 'canceling statement due to statement timeout' using errcode = '57014'; end $$;
     create trigger slow before update on issue_comments for each row
       when (new.posted_sha256 is distinct from old.posted_sha256) execute function time_out()`);
-  environment.gitea.admin.createIssue(REPO, BRIEF);
-  const attempts = () => environment.gitea.requestCount('GET /repos/:owner/:repo/issues/:index/comments');
+  await environment.dev.createIssue(REPO, BRIEF);
+  const attempts = () => environment.proxy.count('GET /repos/*/issues/*/comments');
   await until(() => attempts() === 1, { describe: 'the first attempt' });
   // Its comment starts the next round.
-  environment.gitea.admin.createIssue(REPO, BRIEF);
+  await environment.dev.createIssue(REPO, BRIEF);
   await until(() => attempts() > 1, { describe: 'the second attempt' });
   expect((await rows()).filter(({ failures }) => failures > 0)).toEqual([]);
   await environment.sql.query('drop trigger slow on issue_comments');
-  await until(() => comments(2).length === 1, { describe: 'the comment of the second issue' });
-  expect(comments(1)).toHaveLength(1);
+  await untilInGitea(() => hasOneComment(2), { describe: 'the comment of the second issue' });
+  expect(await comments(1)).toHaveLength(1);
 });
 
 test('a comment whose response was lost is found by its marker, and not posted twice', async () => {
-  const fault = { path: `${ISSUES}/1/comments`, method: 'POST', status: 502, takesEffect: true, next: 1 };
-  environment.gitea.faults.set({ paths: [fault] });
-  environment.gitea.admin.createIssue(REPO, BRIEF);
+  const fault = { path: `${ISSUES}/1/comments`, method: 'POST', status: 502, takesEffect: true, times: 1 };
+  environment.proxy.setFaults(fault);
+  await environment.dev.createIssue(REPO, BRIEF);
   await until(async () => (await rows())[0]?.failures === 1, { describe: 'the failure' });
   await endDelays();
   await until(async () => (await rows())[0]?.failures === 0, { describe: 'the comment is found' });
-  expect([comments(1).length, environment.gitea.requestCount(CREATE)]).toEqual([1, 1]);
+  expect([(await comments(1)).length, environment.proxy.count(CREATE)]).toEqual([1, 1]);
 });
 
 test('finds its comment after a restore of a database that is older than the task', async () => {
-  const { number } = environment.gitea.admin.createIssue(REPO, BRIEF);
+  const { number } = await environment.dev.createIssue(REPO, BRIEF);
   const isPosted = async () =>
     (await environment.sql.query('select from issue_comments where gitea_comment_id is not null'))
       .rowCount === 1;
@@ -122,21 +106,21 @@ test('finds its comment after a restore of a database that is older than the tas
   await monitor[Symbol.asyncDispose]();
   await environment.sql.query('truncate tasks cascade');
   monitor = await environment.startMonitor();
-  environment.gitea.admin.editIssue(REPO, number, { body: 'Read it again.' });
+  await environment.admin.editIssue(REPO, number, { body: 'Read it again.' });
   await until(isPosted, { describe: 'the new task knows the comment' });
-  expect([comments(number).length, environment.gitea.requestCount(CREATE)]).toEqual([1, 1]);
+  expect([(await comments(number)).length, environment.proxy.count(CREATE)]).toEqual([1, 1]);
 });
 
 test("leaves a comment of somebody else alone, even with the monitor's marker", async () => {
-  environment.gitea.faults.set({ paths: [{ path: `${ISSUES}/1/comments`, status: 500 }] });
-  environment.gitea.admin.createIssue(REPO, BRIEF);
+  environment.proxy.setFaults({ path: `${ISSUES}/1/comments`, status: 500 });
+  await environment.dev.createIssue(REPO, BRIEF);
   await until(async () => (await rows())[0]?.failures === 1, { describe: 'the failure' });
-  const body = `Mine. ${marker(INSTALLATION, 1, 'title_missing')}`;
-  environment.gitea.admin.addComment(REPO, 1, body, 'dev');
-  environment.gitea.faults.set({});
+  const body = `Mine. <!-- whoosh:${INSTALLATION}:1:title_missing -->`;
+  await environment.dev.comment(REPO, 1, body);
+  environment.proxy.setFaults();
   await endDelays();
-  await until(() => comments(1).length === 1, { describe: "the monitor's own comment" });
-  expect(comments(1, 'dev').map((comment) => comment.body)).toEqual([body]);
+  await untilInGitea(() => hasOneComment(1), { describe: "the monitor's own comment" });
+  expect((await comments(1, 'dev')).map((comment) => comment.body)).toEqual([body]);
 });
 
 test('finds unposted comments by their index among 20,000 posted ones, and deletes old ones', async () => {

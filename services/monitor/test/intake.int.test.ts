@@ -10,10 +10,9 @@ import {
   type CloudEvent,
 } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { openIntakeEnvironment, type IntakeEnvironment } from './running-monitor.ts';
+import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
 
 const BRIEF = { title: 'Design Brief: order tracking', body: 'Goal', labels: ['chorus-entrypoint'] };
-const REPO = 'acme/orders';
 
 let environment: IntakeEnvironment;
 let cleanups: AsyncDisposable[];
@@ -47,12 +46,11 @@ const active = () =>
   until(async () => (await repositoryStatus()) === 'active', { describe: 'the repository is active' });
 
 function deliver(number: number, delivery: string = randomUUID()): Promise<unknown> {
-  const { id } = repositoryDocument();
   const body = {
     action: 'opened',
     number,
     issue: { number, title: 'stale' },
-    repository: { id, full_name: REPO },
+    repository: { id: environment.giteaId, full_name: REPO },
   };
   return environment.bus.publishToStream(`${INBOX_PREFIX}.${delivery}`, body, {
     id: delivery,
@@ -64,7 +62,8 @@ function deliver(number: number, delivery: string = randomUUID()): Promise<unkno
     },
   });
 }
-const repositoryDocument = () => environment.gitea.admin.editRepository(REPO, {});
+const replaceLabels = (number: number, labels: readonly string[]) =>
+  environment.admin.send('PUT', `/repos/${REPO}/issues/${number}/labels`, { labels });
 
 test('a new repository gets the nine labels once, is scanned and becomes active', async () => {
   await monitor();
@@ -91,7 +90,7 @@ test('three deliveries of a new issue, and polls of two replicas, create one tas
   await monitor({ pollIntervalMs: 20 });
   await add();
   await active();
-  const { number } = environment.gitea.admin.createIssue(REPO, BRIEF);
+  const { number } = await environment.admin.createIssue(REPO, BRIEF);
   await Promise.all([deliver(number), deliver(number), deliver(number)]);
   const delivery = randomUUID();
   await deliver(number, delivery);
@@ -116,14 +115,15 @@ test('a task is found by the number of its issue, with its history', async () =>
   await monitor({ pollIntervalMs: 20 });
   await add();
   await active();
-  const [first, second] = [1, 2].map(() => environment.gitea.admin.createIssue(REPO, BRIEF));
+  const first = await environment.admin.createIssue(REPO, BRIEF);
+  const second = await environment.admin.createIssue(REPO, BRIEF);
   await until(async () => (await allTasks()).length === 2, { describe: 'two tasks' });
-  const filter = { limit: 5, number: first?.number };
+  const filter = { limit: 5, number: first.number };
   const [task, ...others] = (await environment.bus.call(tasks.listTasks, filter)).items;
-  expect([task?.number, others, second?.number === first?.number]).toEqual([first?.number, [], false]);
+  expect([task?.number, others, second.number === first.number]).toEqual([first.number, [], false]);
   const historyOf = async (id: string) =>
     (await environment.bus.call(history.listMonitorHistory, { id, limit: 50 })).items.at(-1);
-  expect(await historyOf(task?.id ?? '')).toMatchObject({ name: `${REPO}#${first?.number}`, to: 'open' });
+  expect(await historyOf(task?.id ?? '')).toMatchObject({ name: `${REPO}#${first.number}`, to: 'open' });
   expect(await historyOf(task?.repository_id ?? '')).toMatchObject({ name: REPO, to: 'pending' });
 });
 
@@ -131,49 +131,49 @@ test('without a webhook, the poll finds changed labels, a closed and reopened is
   await monitor();
   await add();
   await active();
-  const { number } = environment.gitea.admin.createIssue(REPO, BRIEF);
+  const { number } = await environment.admin.createIssue(REPO, BRIEF);
   const task = () => allTasks().then((items) => items[0]);
   await until(async () => (await task())?.status === 'open', { describe: 'the task is open' });
-  environment.gitea.admin.replaceLabels(REPO, number, ['bug']);
+  await replaceLabels(number, ['bug']);
   await until(async () => (await task())?.kind === 'other', { describe: 'the label is gone' });
-  environment.gitea.admin.replaceLabels(REPO, number, ['chorus-entrypoint']);
+  await replaceLabels(number, ['chorus-entrypoint']);
   await until(async () => (await task())?.kind === 'brief', { describe: 'the label is back' });
-  environment.gitea.admin.editIssue(REPO, number, { state: 'closed' });
+  await environment.admin.editIssue(REPO, number, { state: 'closed' });
   await until(async () => (await task())?.status === 'cancelled', { describe: 'the task is cancelled' });
-  environment.gitea.admin.editIssue(REPO, number, { state: 'open' });
+  await environment.admin.editIssue(REPO, number, { state: 'open' });
   await until(async () => (await task())?.attempt === 2, { describe: 'a second attempt' });
-  environment.gitea.admin.editRepository(REPO, { name: 'shop' });
-  environment.gitea.admin.editIssue('acme/shop', number, { title: 'Design Brief: renamed' });
+  await environment.admin.editRepository(REPO, { name: 'shop' });
+  await environment.admin.editIssue('acme/shop', number, { title: 'Design Brief: renamed' });
   await until(async () => (await task())?.title === 'Design Brief: renamed', { describe: 'the new title' });
 });
 
 test('without a webhook, no issue is lost when the clock of Gitea is set back', async () => {
-  environment.giteaClock.offsetMs = 60_000;
+  await environment.setGiteaClock(60_000);
   await monitor({ pollIntervalMs: 20 });
   await add();
   await active();
-  environment.gitea.admin.createIssue(REPO, BRIEF);
+  await environment.admin.createIssue(REPO, BRIEF);
   const count = (expected: number) => until(async () => (await allTasks()).length === expected);
   await count(1);
-  environment.giteaClock.offsetMs = 0;
-  environment.gitea.admin.createIssue(REPO, BRIEF);
+  await environment.setGiteaClock(0);
+  await environment.admin.createIssue(REPO, BRIEF);
   await count(2);
-  environment.gitea.admin.createIssue(REPO, BRIEF);
+  await environment.admin.createIssue(REPO, BRIEF);
   await count(3);
 });
 
 test('changes of a known issue count after the clock of Gitea was set back', async () => {
-  environment.giteaClock.offsetMs = 3_600_000;
+  await environment.setGiteaClock(3_600_000);
   await monitor({ pollIntervalMs: 20 });
   await add();
   await active();
-  const { number } = environment.gitea.admin.createIssue(REPO, BRIEF);
+  const { number } = await environment.admin.createIssue(REPO, BRIEF);
   const task = () => allTasks().then((items) => items[0]);
   await until(async () => (await task())?.status === 'open', { describe: 'the task is open' });
-  environment.giteaClock.offsetMs = 0;
-  environment.gitea.admin.editIssue(REPO, number, { state: 'closed' });
+  await environment.setGiteaClock(0);
+  await environment.admin.editIssue(REPO, number, { state: 'closed' });
   await until(async () => (await task())?.status === 'cancelled', { describe: 'the task is cancelled' });
-  environment.gitea.admin.editIssue(REPO, number, { state: 'open' });
+  await environment.admin.editIssue(REPO, number, { state: 'open' });
   await until(async () => (await task())?.attempt === 2, { describe: 'a second attempt' });
 });
 
@@ -182,7 +182,7 @@ test('a repository that cannot be read is in error with the reason, and becomes 
   await add();
   await active();
   const { rows } = await environment.sql.query<{ id: string }>('select id from repositories');
-  environment.gitea.faults.set({ serverError: { probability: 1 } });
+  environment.proxy.setFaults({ status: 500 });
   const requested = await environment.bus.call(repositories.syncRepository, { id: rows[0]!.id, full: true });
   expect(requested.scan?.requested_at).not.toBeNull();
   await until(async () => (await repositoryStatus()) === 'error', { describe: 'the scan has failed' });
@@ -191,21 +191,21 @@ test('a repository that cannot be read is in error with the reason, and becomes 
     { name: REPO, error: expect.stringMatching(/./), since: expect.any(String) },
   ]);
   await until(() => happened('repository.failed').length > 0, { describe: 'the event of the failure' });
-  environment.gitea.faults.set({});
+  environment.proxy.setFaults();
   await environment.sql.query('update repositories set retry_at = now()');
   await active();
 });
 
 test.each([
-  { name: '429 with Retry-After', faults: { tooManyRequests: { next: 2, retryAfterS: 0 } } },
-  { name: 'two 500s', faults: { serverError: { next: 2 } } },
-  { name: 'a slow server', faults: { slow: { next: 3, ms: 150 } } },
-])('$name in the way loses nothing', async ({ faults }) => {
+  { name: '429 with Retry-After', fault: { status: 429, times: 2, retryAfterS: 0 } },
+  { name: 'two 500s', fault: { status: 500, times: 2 } },
+  { name: 'a slow server', fault: { times: 3, delayMs: 150 } },
+])('$name in the way loses nothing', async ({ fault }) => {
   await monitor();
   await add();
   await active();
-  environment.gitea.faults.set(faults);
-  environment.gitea.admin.createIssue(REPO, { ...BRIEF, title: 'A task', labels: ['bzzz-task'] });
+  environment.proxy.setFaults(fault);
+  await environment.admin.createIssue(REPO, { ...BRIEF, title: 'A task', labels: ['bzzz-task'] });
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
   expect((await allTasks())[0]).toMatchObject({ kind: 'work', title: 'A task' });
 });
@@ -214,9 +214,9 @@ test('a sweep finds a deleted issue', async () => {
   await monitor({ sweepIntervalMs: 200 });
   await add();
   await active();
-  const { number } = environment.gitea.admin.createIssue(REPO, BRIEF);
+  const { number } = await environment.admin.createIssue(REPO, BRIEF);
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
-  environment.gitea.admin.deleteIssue(REPO, number);
+  await environment.admin.send('DELETE', `/repos/${REPO}/issues/${number}`);
   await until(async () => (await allTasks())[0]?.issue_state === 'closed', {
     describe: 'the task is closed',
   });
@@ -329,7 +329,7 @@ describe('milestones', () => {
     const first = await monitor();
     await add();
     await active();
-    const { number } = environment.gitea.admin.createIssue(REPO, BRIEF);
+    const { number } = await environment.admin.createIssue(REPO, BRIEF);
     await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
     const [task] = await allTasks();
     await environment.sql.query(
@@ -337,23 +337,20 @@ describe('milestones', () => {
       [COUNCIL, task!.id],
     );
     await say(councils.councilForming, council(task!, 'forming', 1));
-    const bodies = async () => {
-      const response = await fetch(`${environment.gitea.url}/api/v1/repos/${REPO}/issues/${number}/comments`);
-      return ((await response.json()) as { body: string }[]).map(({ body }) => body);
-    };
-    await until(async () => (await bodies()).length === 1, { describe: 'the first comment' });
+    const bodies = async () => (await environment.dev.comments(REPO, number)).map(({ body }) => body);
+    await untilInGitea(async () => (await bodies()).length === 1, { describe: 'the first comment' });
     await say(councils.councilRoleClaimed, council(task!, 'forming', 2));
-    await until(async () => (await bodies())[0]?.includes('eng-lead-1'), {
+    await untilInGitea(async () => (await bodies())[0]?.includes('eng-lead-1'), {
       describe: 'the comment names the agent',
     });
     expect(await bodies()).toHaveLength(1);
     expect((await allTasks())[0]).toMatchObject({ status: 'forming', council_id: COUNCIL });
     await say(councils.councilActive, council(task!, 'active', 3));
-    await until(async () => (await bodies()).length === 2, { describe: 'the second comment' });
+    await untilInGitea(async () => (await bodies()).length === 2, { describe: 'the second comment' });
     // Late and out of its order, as a dead letter that is replayed: the task stays where it is.
     await say(councils.councilForming, council(task!, 'forming', 1));
     await say(councils.councilCompleted, council(task!, 'completed', 4));
-    await until(async () => (await bodies()).length === 3, { describe: 'the last comment' });
+    await untilInGitea(async () => (await bodies()).length === 3, { describe: 'the last comment' });
     expect((await bodies())[0]).toContain('eng-lead-1');
     const { rows } = await environment.sql.query<{ to_state: string }>(
       'select to_state from monitor_history where life_id = $1 and "by" = \'council\' order by revision',

@@ -4,7 +4,8 @@ import { agents, councils, repositories, tasks, usage } from '@whoosh/contracts'
 import { agentView, cloudEventOf } from '@whoosh/contracts/testing';
 import { sha256Hex } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
-import { openWorkEnvironment, REPO, type WorkEnvironment } from './running-work.ts';
+import { REPO, untilInGitea } from './running-monitor.ts';
+import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const COUNCIL = '018f0000-0000-7000-8000-0000000000c1';
 const TIME = '2026-01-01T00:00:00Z';
@@ -20,14 +21,6 @@ const PLAN = `# Plan
 2. Write \`b.md\`.
 `;
 const CONTENTS = { scaffold_plan: PLAN, kickoff_manifest: '{}', gate_tests: 'Feature: a' };
-
-interface Issue {
-  readonly number: number;
-  readonly title: string;
-  readonly body: string;
-  readonly state: string;
-  readonly labels: readonly { readonly name: string }[];
-}
 
 let on: WorkEnvironment;
 let profiles: agents.AgentView[];
@@ -93,17 +86,14 @@ const taskOf = async (number: number) =>
     (task) => task.number === number,
   );
 const brief = async () => (await taskOf(1))!;
-const issues = async () =>
-  (await on.as<Issue[]>('dev', 'GET', '/issues?state=all&type=issues')).toSorted(
-    (a, b) => a.number - b.number,
-  );
+const issues = () => on.environment.dev.issues(REPO);
 const comments = () => on.comments(1);
 const labelled = async () =>
   (await issues()).filter(({ labels }) => labels.some(({ name }) => name === 'bzzz-task'));
 
 async function completeCouncil(beforeItsEnd = () => {}): Promise<void> {
-  const issue = { title: 'Design Brief: Links', labels: ['chorus-entrypoint'], as: 'dev' };
-  on.environment.gitea.admin.createIssue(REPO, issue);
+  const issue = { title: 'Design Brief: Links', labels: ['chorus-entrypoint'] };
+  await on.environment.dev.createIssue(REPO, issue);
   await until(async () => (await taskOf(1))?.kind === 'brief', { describe: 'the brief' });
   const task = await brief();
   const { sql, bus } = on.environment;
@@ -118,15 +108,9 @@ async function completeCouncil(beforeItsEnd = () => {}): Promise<void> {
   await bus.publishToStream(councils.councilCompleted.subject.at({ id: COUNCIL }), event, { id: event.id });
 }
 
-const merge = (number: number) =>
-  until(async () => {
-    await on.as('dev', 'POST', `/pulls/${number}/merge`, { Do: 'merge' });
-    return true;
-  });
-
 test('a merged plan becomes issues, and each one starts when the one before it is closed', async () => {
   await completeCouncil();
-  await until(async () => (await comments()).some((body) => body.includes('has the plan')));
+  await untilInGitea(async () => (await comments()).some((body) => body.includes('has the plan')));
   const [pull] = await on.pulls();
   expect(pull).toMatchObject({ title: 'Plan for Links', state: 'open' });
   expect((await brief()).pull_request).toMatchObject({ number: pull!.number, state: 'open' });
@@ -140,12 +124,10 @@ test('a merged plan becomes issues, and each one starts when the one before it i
   ]);
   // The response to the first issue is lost.
   const path = `/repos/${REPO}/issues`;
-  on.environment.gitea.faults.set({
-    paths: [{ path, method: 'POST', status: 500, takesEffect: true, next: 1 }],
-  });
-  await merge(pull!.number);
+  on.environment.proxy.setFaults({ path, method: 'POST', status: 500, takesEffect: true, times: 1 });
+  await on.environment.dev.merge(REPO, pull!.number);
   await until(async () => (await on.environment.sql.query('select 1 from kickoff_steps')).rowCount === 2);
-  await until(async () => {
+  await untilInGitea(async () => {
     await on.environment.sql.query('update kickoffs set due_at = now()');
     return (await labelled()).length === 1;
   });
@@ -159,22 +141,22 @@ test('a merged plan becomes issues, and each one starts when the one before it i
   await on.as('dev', 'PATCH', `/issues/${first!.number}`, { state: 'closed' });
   await until(async () => (await taskOf(second!.number))?.kind === 'work', { describe: 'the second step' });
   await on.as('dev', 'PATCH', `/issues/${second!.number}`, { state: 'closed' });
-  await until(async () => (await comments()).some((body) => body.includes('2 of 2 steps are done')));
+  await untilInGitea(async () => (await comments()).some((body) => body.includes('2 of 2 steps are done')));
   expect((await comments()).filter((body) => body.includes('steps are done'))).toHaveLength(1);
   expect(await issues()).toHaveLength(3);
   expect(await on.pulls()).toHaveLength(1);
 });
 
 test("without a coding agent, the council's documents stay in WHOOSH, also when one is added later", async () => {
-  const { sql, gitea, bus } = on.environment;
+  const { sql, proxy, bus } = on.environment;
   const hasEnded = async () =>
     (await sql.query('select 1 from kickoffs where due_at is null and pull_request is null')).rowCount === 1;
   const later = profiles;
   profiles = [];
-  await completeCouncil(() => gitea.faults.set({ paths: [{ path: '/*', status: 503 }] }));
+  await completeCouncil(() => proxy.setFaults({ path: '/*', status: 503 }));
   await until(hasEnded, { describe: 'the comparison' });
   profiles = later;
-  gitea.faults.set({});
+  proxy.setFaults();
   const [repository] = (await bus.call(repositories.listRepositories, { limit: 1 })).items;
   const { id } = repository!;
   await bus.call(repositories.syncRepository, { id, full: true });
@@ -187,14 +169,14 @@ test("without a coding agent, the council's documents stay in WHOOSH, also when 
 
 test('a comment says why Gitea refuses the pull request, which is opened later', async () => {
   const path = `/repos/${REPO}/contents`;
-  on.environment.gitea.faults.set({ paths: [{ path, method: 'POST', status: 404 }] });
+  on.environment.proxy.setFaults({ path, method: 'POST', status: 404 });
   await completeCouncil();
-  await until(async () => {
+  await untilInGitea(async () => {
     await on.environment.sql.query('update kickoffs set due_at = now()');
     return (await comments()).some((body) => body.includes('No pull request for the plan yet'));
   });
-  on.environment.gitea.faults.set({});
+  on.environment.proxy.setFaults();
   await on.environment.sql.query('update kickoffs set due_at = now()');
-  await until(async () => (await comments()).some((body) => body.includes('has the plan')));
+  await untilInGitea(async () => (await comments()).some((body) => body.includes('has the plan')));
   expect(await on.pulls()).toHaveLength(1);
 });

@@ -2,29 +2,27 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { INBOX_PREFIX, repositories, tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { startGiteaProxy, type GiteaProxy, type Rule } from './gitea-proxy.ts';
+
 import { openIntakeEnvironment, type IntakeEnvironment, type MonitorTestOptions } from './running-monitor.ts';
 
 const REPOSITORIES = ['acme/orders', 'acme/shop'];
 
 let environment: IntakeEnvironment;
-let proxy: GiteaProxy;
+
 let cleanups: AsyncDisposable[];
 beforeEach(async () => {
   environment = await openIntakeEnvironment();
-  environment.gitea.admin.createRepository('acme', { name: 'shop' });
-  environment.gitea.admin.addCollaborator('acme/shop', 'whoosh', 'admin');
-  for (const fullName of REPOSITORIES)
-    environment.gitea.admin.createLabel(fullName, { name: 'bzzz-task', color: '#ff6b6b' });
-  proxy = await startGiteaProxy(environment.gitea.url);
-  cleanups = [environment, proxy];
+  await environment.gitea.createRepository('acme/shop');
+  await environment.admin.addCollaborator('acme/shop', 'whoosh', 'admin');
+  for (const fullName of REPOSITORIES) await environment.admin.createLabel(fullName, 'bzzz-task');
+  cleanups = [environment];
 });
 afterEach(async () => {
   for (const cleanup of cleanups.toReversed()) await cleanup[Symbol.asyncDispose]();
 });
 
 async function monitor(options: MonitorTestOptions = {}) {
-  const started = await environment.startMonitor({ gitea: proxy.url, ...options });
+  const started = await environment.startMonitor(options);
   cleanups.push(started);
   return started;
 }
@@ -41,7 +39,7 @@ const repository = async (fullName: string) =>
 const titles = async () =>
   (await environment.bus.call(tasks.listTasks, { limit: 50 })).items.map(({ title }) => title).toSorted();
 const issue = (fullName: string, title: string) =>
-  environment.gitea.admin.createIssue(fullName, { title, labels: ['bzzz-task'] });
+  environment.admin.createIssue(fullName, { title, labels: ['bzzz-task'] });
 
 async function addBoth(): Promise<void> {
   for (const fullName of REPOSITORIES) await add(fullName);
@@ -52,7 +50,7 @@ async function addBoth(): Promise<void> {
 }
 
 async function deliver(fullName: string, number: number): Promise<void> {
-  const { id } = environment.gitea.admin.editRepository(fullName, {});
+  const { id } = await environment.admin.send<{ id: number }>('GET', `/repos/${fullName}`);
   const delivery = randomUUID();
   const body = {
     action: 'edited',
@@ -70,20 +68,26 @@ interface IssueBody {
   number: number;
   title: string;
   labels: unknown;
+  user: { login: string };
 }
 
-/** In each repository, issue 1 has labels of an unknown form. The server always fails for issue 2 of the first repository. */
-const brokenIssues: Rule = ({ path }, response) => {
-  const bodies = Array.isArray(response.body) ? response.body : [response.body];
-  for (const body of bodies as IssueBody[]) if (body?.title === 'invalid') body.labels = [{ name: 7 }];
-  if (path === '/repos/acme/orders/issues/2') response.status = 500;
-};
+/** Changes each issue that Gitea sends. */
+const rewriteIssues = (change: (issue: IssueBody) => void) =>
+  environment.proxy.intercept(async (_request, forward) => {
+    const response = await forward();
+    for (const body of [response.body].flat() as (IssueBody | undefined)[])
+      if (body?.title !== undefined) change(body);
+    return response;
+  });
 
 test('an invalid issue in each repository and one that always fails do not stop the others', async () => {
-  for (const fullName of REPOSITORIES) issue(fullName, 'invalid');
-  issue('acme/orders', 'always fails');
-  issue('acme/shop', 'before');
-  proxy.setRule(brokenIssues);
+  for (const fullName of REPOSITORIES) await issue(fullName, 'invalid');
+  await issue('acme/orders', 'always fails');
+  await issue('acme/shop', 'before');
+  const invalidLabels = rewriteIssues((body) => {
+    if (body.title === 'invalid') body.labels = [{ name: 7 }];
+  });
+  environment.proxy.setFaults({ path: '/repos/acme/orders/issues/2', status: 500 });
   const running = await monitor();
   await addBoth();
   for (const fullName of REPOSITORIES) {
@@ -91,7 +95,7 @@ test('an invalid issue in each repository and one that always fails do not stop 
     await deliver(fullName, 2);
   }
   for (const fullName of REPOSITORIES) {
-    const { number } = issue(fullName, `after in ${fullName}`);
+    const { number } = await issue(fullName, `after in ${fullName}`);
     await deliver(fullName, number);
   }
   await until(async () => (await titles()).length >= 4, { describe: 'the tasks of all correct issues' });
@@ -110,7 +114,8 @@ test('an invalid issue in each repository and one that always fails do not stop 
   const skipped = details?.['skipped_issues'] as { issue: string }[];
   expect(skipped.filter(({ issue: name }) => name === '#1')).toHaveLength(2);
 
-  proxy.setRule(undefined);
+  invalidLabels[Symbol.dispose]();
+  environment.proxy.setFaults();
   await environment.bus.call(repositories.syncRepository, {
     id: (await repository('acme/shop'))!.id,
     full: true,
@@ -122,21 +127,18 @@ test('an invalid issue in each repository and one that always fails do not stop 
 });
 
 test('text with NUL and half a surrogate pair is stored without them', async () => {
-  proxy.setRule((_request, response) => {
-    const bodies = Array.isArray(response.body) ? response.body : [response.body];
-    for (const body of bodies as (IssueBody & { user: { login: string } })[])
-      if (body?.title?.startsWith('text')) {
-        body.labels = [
-          { id: 1, name: 'bzzz-task' },
-          { id: 2, name: 'odd\0 \ud83d' },
-        ];
-        body.user.login = 'a\0nn';
-      }
+  rewriteIssues((body) => {
+    if (body.title !== 'text') return;
+    body.labels = [
+      { id: 1, name: 'bzzz-task' },
+      { id: 2, name: 'odd\0 \ud83d' },
+    ];
+    body.user.login = 'a\0nn';
   });
   await monitor();
   await addBoth();
-  issue('acme/orders', 'text');
-  issue('acme/shop', 'next');
+  await issue('acme/orders', 'text');
+  await issue('acme/shop', 'next');
   await until(async () => (await titles()).length === 2, { describe: 'both tasks' });
   const stored = (await environment.bus.call(tasks.listTasks, { limit: 9 })).items;
   expect(stored.find(({ title }) => title === 'text')).toMatchObject({
@@ -146,14 +148,12 @@ test('text with NUL and half a surrogate pair is stored without them', async () 
 });
 
 test('labels that Gitea cannot list concern only their repository, which keeps the reason', async () => {
-  proxy.setRule(({ path }, response) => {
-    if (path === '/repos/acme/orders/labels') response.status = 500;
-  });
+  environment.proxy.setFaults({ path: '/repos/acme/orders/labels', status: 500 });
   await monitor();
   await add('acme/orders');
   await add('acme/shop');
-  issue('acme/shop', 'other repository');
-  issue('acme/orders', 'same repository');
+  await issue('acme/shop', 'other repository');
+  await issue('acme/orders', 'same repository');
   await until(async () => (await titles()).length === 2, { describe: 'the tasks of both repositories' });
   expect(await repository('acme/orders')).toMatchObject({
     sync_status: 'active',
@@ -165,9 +165,7 @@ test('labels that Gitea cannot list concern only their repository, which keeps t
 test('a rejected token shows in health, and everything works at once when it is valid again', async () => {
   const running = await monitor();
   await addBoth();
-  proxy.setRule((_request, response) => {
-    response.status = 401;
-  });
+  environment.proxy.setFaults({ status: 401 });
   await until(async () => (await running.health()).dependencies['gitea'] !== 'ok', {
     describe: 'health names the token',
   });
@@ -183,7 +181,7 @@ test('a rejected token shows in health, and everything works at once when it is 
   await environment.sql.query("update repositories set retry_at = now() + interval '1 h' where id = $1", [
     id,
   ]);
-  proxy.setRule(undefined);
+  environment.proxy.setFaults();
   await until(async () => (await repository('acme/orders'))?.sync_status === 'active', {
     describe: 'the repository does not wait for its back-off',
   });
@@ -192,11 +190,9 @@ test('a rejected token shows in health, and everything works at once when it is 
 test('a rejected search is replaced by single lists', async () => {
   await monitor();
   await addBoth();
-  proxy.setRule(({ path }, response) => {
-    if (path === '/repos/issues/search') response.status = 403;
-  });
-  issue('acme/orders', 'one');
-  issue('acme/shop', 'two');
+  environment.proxy.setFaults({ path: '/repos/issues/search', status: 403 });
+  await issue('acme/orders', 'one');
+  await issue('acme/shop', 'two');
   await until(async () => (await titles()).length === 2, { describe: 'both tasks' });
   expect((await repository('acme/shop'))?.sync_error).toBeNull();
 });
@@ -204,16 +200,18 @@ test('a rejected search is replaced by single lists', async () => {
 test('stops while a long scan is running', async () => {
   const held = Promise.withResolvers<void>();
   const reading = Promise.withResolvers<void>();
-  proxy.setRule(async ({ path }) => {
-    if (path !== '/repos/acme/orders/issues') return;
-    reading.resolve();
-    await held.promise;
+  environment.proxy.intercept(async ({ path }, forward) => {
+    if (path === '/repos/acme/orders/issues') {
+      reading.resolve();
+      await held.promise;
+    }
+    return forward();
   });
-  const running = await environment.startMonitor({ gitea: proxy.url });
+  const running = await environment.startMonitor();
   await add('acme/orders');
   await reading.promise;
   await add('acme/shop');
-  issue('acme/shop', 'meanwhile');
+  await issue('acme/shop', 'meanwhile');
   await until(async () => (await titles()).includes('meanwhile'), {
     describe: 'another repository does not wait for the scan',
   });

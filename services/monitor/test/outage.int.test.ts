@@ -23,8 +23,9 @@ const JOBS = [
 
 test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, waiting }) => {
   await using environment = await openIntakeEnvironment();
-  const { nats, databaseUrl: database, gitea, sql } = environment;
-  await using opened = await openMonitorOptions({ nats: nats.url, database, gitea: gitea.url });
+  await environment.admin.createLabel('acme/orders', 'bzzz-task');
+  const { nats, databaseUrl: database, proxy, token, giteaId, sql } = environment;
+  await using opened = await openMonitorOptions({ nats: nats.url, database, gitea: proxy.url, token });
   await using resources = new AsyncDisposableStack();
   const jobs = new Map<string, () => Promise<unknown>>();
   const parts = await wireSubjects(opened.options, {
@@ -35,18 +36,18 @@ test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, wai
   await sql.query(
     `insert into repositories (id, gitea_id, full_name, owner, name, url, sync_status, created_at, updated_at)
      values (gen_random_uuid(), $1, 'acme/orders', 'acme', 'orders', '', 'active', now(), now())`,
-    [gitea.state.repositories[0]?.id],
+    [giteaId],
   );
   await sql.query(add);
   const failures = async () =>
     (await sql.query<{ failures: number }>(waiting)).rows.map((row) => row.failures);
 
   await parts.gitea.version();
-  gitea.faults.set({ paths: [{ path: '/*', status: 503 }] });
+  proxy.setFaults({ status: 503 });
   await run();
   await run();
   expect(await failures()).toEqual([8, 8, 9]);
-  gitea.faults.set({});
+  proxy.setFaults();
   await parts.gitea.version();
   await run();
   expect(await failures()).toEqual([9]);

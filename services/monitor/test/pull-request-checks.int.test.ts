@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { until } from '@whoosh/testkit';
-import { openWorkEnvironment, REPO, type WorkEnvironment } from './running-work.ts';
+import { REPO, untilInGitea } from './running-monitor.ts';
+import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
 beforeEach(async () => {
@@ -13,12 +14,12 @@ afterEach(async () => {
 test('failed checks keep the pull request a draft until a later round repairs them', async () => {
   await on.newTask();
   const check = { name: 'test', exit_code: 1, output: 'no' };
-  await on.submit({ head: on.commit('a'), has_checks: true, checks: [{ ...check, status: 'failed' }] });
+  await on.submit({ head: await on.commit('a'), has_checks: true, checks: [{ ...check, status: 'failed' }] });
   await until(async () => (await on.task()).pull_request?.state === 'draft');
   expect((await on.pulls())[0]?.title).toBe('WIP: Add retry');
   await on.submit({
     round: 2,
-    head: on.commit('b'),
+    head: await on.commit('b'),
     has_checks: true,
     checks: [{ ...check, status: 'passed' }],
   });
@@ -28,7 +29,7 @@ test('failed checks keep the pull request a draft until a later round repairs th
 
 test('a draft becomes ready when its checks have passed in Gitea', async () => {
   await on.newTask();
-  const head = on.commit('a');
+  const head = await on.commit('a');
   await on.as('dev', 'POST', `/statuses/${head}`, { state: 'pending', context: 'ci/test' });
   await on.submit({ head });
   await until(async () => (await on.task()).pull_request?.state === 'draft', { describe: 'the draft' });
@@ -39,15 +40,15 @@ test('a draft becomes ready when its checks have passed in Gitea', async () => {
 });
 
 test('waits until the required checks have reported, but not without end', async () => {
-  on.environment.gitea.admin.pulls.protect(REPO, 'main', {
+  await on.environment.admin.protect(REPO, 'main', {
     enable_status_check: true,
     status_check_contexts: ['ci/*'],
   });
   const compare = async () => on.as('dev', 'PATCH', '/issues/1', { body: `A hint at ${Date.now()}.` });
   await on.newTask();
-  const head = on.commit('a');
+  const head = await on.commit('a');
   await on.submit({ head });
-  await until(async () =>
+  await untilInGitea(async () =>
     (await on.comments(1)).some((body) => body.includes('is a draft while its checks run')),
   );
   await on.as('dev', 'POST', `/statuses/${head}`, { state: 'success', context: 'lint' });
@@ -62,7 +63,9 @@ test('waits until the required checks have reported, but not without end', async
 
   await on.environment.sql.query("update task_results set submitted_at = now() - interval '1 hour'");
   await on.as('dev', 'PATCH', '/pulls/2', { title: 'WIP: Add retry' });
-  on.commit('b');
+  await on.commit('b');
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready in the end' });
-  await until(async () => (await on.comments(1)).some((body) => body.includes('have not reported: `ci/*`')));
+  await untilInGitea(async () =>
+    (await on.comments(1)).some((body) => body.includes('have not reported: `ci/*`')),
+  );
 });

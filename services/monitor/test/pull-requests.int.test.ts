@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { BRANCH, openWorkEnvironment, type Pull, REPO, type WorkEnvironment } from './running-work.ts';
+import { REPO, untilInGitea } from './running-monitor.ts';
+import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
 beforeEach(async () => {
@@ -16,11 +17,8 @@ test('a result becomes a pull request, and its merge completes the task', async 
   expect(pull).toMatchObject({ title: 'Add retry', draft: false, head: { ref: BRANCH } });
   expect(pull.body).toContain('closes #1');
   expect(pull.body).not.toMatch(/#99|@dev/);
-  await until(async () => (await on.comments(1)).some((body) => body.includes(`#${pull.number}`)));
-  await until(async () => {
-    await on.as('dev', 'POST', `/pulls/${pull.number}/merge`, { Do: 'merge' });
-    return true;
-  });
+  await untilInGitea(async () => (await on.comments(1)).some((body) => body.includes(`#${pull.number}`)));
+  await on.environment.dev.merge(REPO, pull.number);
   await until(async () => (await on.task()).status === 'completed', { describe: 'the completed task' });
   await until(async () => (await on.task()).issue_state === 'closed', { describe: 'the closed issue' });
   expect(await on.task()).toMatchObject({ status: 'completed', pull_request: { state: 'merged' } });
@@ -28,16 +26,11 @@ test('a result becomes a pull request, and its merge completes the task', async 
 
 test('a pull request goes into the renamed default branch', async () => {
   await on.newTask();
-  // What Gitea does when a person renames `main`.
-  await on.as('dev', 'POST', '/branches', { new_branch_name: 'trunk', old_branch_name: 'main' });
-  on.environment.gitea.admin.editRepository(REPO, { default_branch: 'trunk' });
-  await on.as('dev', 'DELETE', '/branches/main');
+  await on.as('operator', 'PATCH', '/branches/main', { name: 'trunk' });
   // The response is lost, so the monitor has to find its pull request again.
   const path = `/repos/${REPO}/pulls`;
-  on.environment.gitea.faults.set({
-    paths: [{ path, method: 'POST', status: 500, takesEffect: true, next: 1 }],
-  });
-  await on.submit({ head: on.commit('retry') });
+  on.environment.proxy.setFaults({ path, method: 'POST', status: 500, takesEffect: true, times: 1 });
+  await on.submit({ head: await on.commit('retry') });
   await until(async () => (await on.task()).pull_request?.state === 'open', {
     describe: 'an open pull request',
   });
@@ -48,25 +41,25 @@ test('a pull request goes into the renamed default branch', async () => {
 
 test('creates one pull request, also when the response was lost or the result comes again', async () => {
   const path = `/repos/${REPO}/pulls`;
-  const fault = { path, method: 'POST', status: 500, takesEffect: true, next: 1 };
-  on.environment.gitea.faults.set({ paths: [fault] });
+  const fault = { path, method: 'POST', status: 500, takesEffect: true, times: 1 };
+  on.environment.proxy.setFaults(fault);
   const pull = await on.newPullRequest();
-  await on.submit({ head: on.commit('again'), round: 3 });
-  await until(async () => (await on.comments(pull.number)).length > 0, {
+  await on.submit({ head: await on.commit('again'), round: 3 });
+  await untilInGitea(async () => (await on.comments(pull.number)).length > 0, {
     describe: 'the comment of round 3',
   });
   expect(await on.pulls()).toHaveLength(1);
 });
 
 test('no work starts while a pull request of a person closes the issue', async () => {
-  const { admin } = on.environment.gitea;
-  const { number } = admin.createIssue(REPO, { title: 'Add retry', as: 'dev' });
-  on.commit('mine', 'by-hand');
+  const { dev } = on.environment;
+  const { number } = await dev.createIssue(REPO, { title: 'Add retry' });
+  await on.commit('mine', 'by-hand');
   const wanted = { base: 'main', head: 'by-hand', title: 'Retry', body: `Fixes #${number}` };
-  const byHand = await on.as<Pull>('dev', 'POST', '/pulls', wanted);
-  admin.addLabels(REPO, number, ['bzzz-task'], 'dev');
+  const byHand = await on.environment.dev.createPull(REPO, wanted);
+  await dev.addLabels(REPO, number, ['bzzz-task']);
   const text = `**Not started**: #${byHand.number} already closes this issue`;
-  await until(async () => (await on.comments(number)).some((body) => body.includes(text)));
+  await untilInGitea(async () => (await on.comments(number)).some((body) => body.includes(text)));
   expect(await on.task()).toMatchObject({ kind: 'other', status: 'open' });
   await on.as('dev', 'PATCH', `/pulls/${byHand.number}`, { state: 'closed' });
   await until(async () => (await on.task()).kind === 'work', { describe: 'the work starts' });
@@ -74,11 +67,13 @@ test('no work starts while a pull request of a person closes the issue', async (
 
 test('while a pull request of a person closes the issue, there is no second one', async () => {
   await on.newTask();
-  on.commit('mine', 'by-hand');
+  await on.commit('mine', 'by-hand');
   const wanted = { base: 'main', head: 'by-hand', title: 'Retry', body: 'Fixes #1' };
-  const byHand = await on.as<Pull>('dev', 'POST', '/pulls', wanted);
-  await on.submit({ head: on.commit('retry') });
-  await until(async () => (await on.comments(1)).some((body) => body.includes('already closes this issue')));
+  const byHand = await on.environment.dev.createPull(REPO, wanted);
+  await on.submit({ head: await on.commit('retry') });
+  await untilInGitea(async () =>
+    (await on.comments(1)).some((body) => body.includes('already closes this issue')),
+  );
   expect(await on.pulls()).toHaveLength(1);
   await on.as('dev', 'PATCH', `/pulls/${byHand.number}`, { state: 'closed' });
   // A change of the issue is a hint. Otherwise the monitor looks again after some minutes.
@@ -89,24 +84,22 @@ test('while a pull request of a person closes the issue, there is no second one'
 
 test("a reader's pull request from the branch of WHOOSH is never taken for its own", async () => {
   await on.newTask();
-  const { admin } = on.environment.gitea;
-  admin.createUser({ username: 'reader' });
-  admin.addCollaborator(REPO, 'reader', 'read');
-  const head = on.commit('retry');
+  const { admin, gitea } = on.environment;
+  const reader = await gitea.createUser('reader');
+  await admin.addCollaborator(REPO, 'reader', 'read');
+  const head = await on.commit('retry');
   const wanted = { base: 'main', head: BRANCH, title: 'Mine', body: 'Closes #1' };
-  const foreign = await on.as<Pull>('reader', 'POST', '/pulls', wanted);
+  const foreign = await reader.createPull(REPO, wanted);
   await on.submit({ head });
   const text = `\`reader\` has opened #${foreign.number} from it`;
-  await until(async () => (await on.comments(1)).some((body) => body.includes(text)));
+  await untilInGitea(async () => (await on.comments(1)).some((body) => body.includes(text)));
   expect(await on.task()).toMatchObject({ pull_request: null });
   expect(await on.pulls()).toMatchObject([{ title: 'Mine', body: 'Closes #1' }]);
 
   await on.as('reader', 'PATCH', `/pulls/${foreign.number}`, { state: 'closed' });
   // WHOOSH also finds its own one again when the response is lost, although Gitea returns the older one.
   const path = `/repos/${REPO}/pulls`;
-  on.environment.gitea.faults.set({
-    paths: [{ path, method: 'POST', status: 500, takesEffect: true, next: 1 }],
-  });
+  on.environment.proxy.setFaults({ path, method: 'POST', status: 500, takesEffect: true, times: 1 });
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'the own one' });
   expect((await on.pulls('open')).map(({ title }) => title)).toEqual(['Add retry']);
 });
@@ -116,57 +109,57 @@ test('keeps the title and text of a person, but still makes a draft and warns', 
   const own = { title: 'Retry twice', body: 'As discussed.' };
   await on.as('dev', 'PATCH', `/pulls/${pull.number}`, own);
   const failed = { name: 'test', status: 'failed' as const, exit_code: 1, output: 'no' };
-  const head = on.commit('b');
+  const head = await on.commit('b');
   await on.submit({ round: 2, head, has_checks: true, checks: [failed], notices: ['Deleted a test.'] });
   await until(async () => (await on.task()).pull_request?.state === 'draft', { describe: 'the draft' });
   expect((await on.pulls())[0]).toMatchObject({ ...own, title: 'WIP: Retry twice' });
-  await until(async () =>
+  await untilInGitea(async () =>
     (await on.comments(pull.number)).some((body) => body.startsWith('- ⚠️ Deleted a test.')),
   );
-  await on.submit({ round: 3, head: on.commit('c') });
+  await on.submit({ round: 3, head: await on.commit('c') });
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready for review' });
   expect((await on.pulls())[0]).toMatchObject(own);
 });
 
 test('a text whose writing was not confirmed still counts as its own', async () => {
   const pull = await on.newPullRequest();
-  const submitWith = (round: number, status: 'passed' | 'failed') => {
+  const submitWith = async (round: number, status: 'passed' | 'failed') => {
     const checks = [{ name: 'lint', status, exit_code: 0, output: '' }];
-    return on.submit({ round, head: on.commit(status), has_checks: true, checks });
+    return on.submit({ round, head: await on.commit(status), has_checks: true, checks });
   };
   const textHas = async (text: string) => (await on.pulls())[0]?.body.includes(text);
   // Gitea stores the text, and all responses are lost.
   const path = `/repos/${REPO}/pulls/${pull.number}`;
-  on.environment.gitea.faults.set({
-    paths: [{ path, method: 'PATCH', status: 500, takesEffect: true, next: 3 }],
-  });
+  on.environment.proxy.setFaults({ path, method: 'PATCH', status: 500, takesEffect: true, times: 3 });
   await submitWith(2, 'passed');
-  await until(() => textHas('**Passed:** `lint`'), { describe: 'the text of round 2' });
+  await untilInGitea(() => textHas('**Passed:** `lint`'), { describe: 'the text of round 2' });
   await submitWith(3, 'failed');
-  await until(() => textHas('**Failed:** `lint`'), { describe: 'the text of round 3' });
+  await untilInGitea(() => textHas('**Failed:** `lint`'), { describe: 'the text of round 3' });
 });
 
 describe('a secret in the change', () => {
   const commentsWith = async (text: string) => (await on.comments(1)).some((body) => body.includes(text));
-  const submitSecret = () => on.submit({ head: on.commit(`key = ${'AKIA'}Q3EGRZ7ABCD2EFGH\n`) });
+  const submitSecret = async () => on.submit({ head: await on.commit(`key = ${'AKIA'}Q3EGRZ7ABCD2EFGH\n`) });
 
   test('is reported before anything else, also when the next step fails for a while', async () => {
     await on.newTask();
     const path = `/repos/${REPO}/branches/${BRANCH}`;
-    on.environment.gitea.faults.set({ paths: [{ path, method: 'DELETE', status: 401 }] });
+    on.environment.proxy.setFaults({ path, method: 'DELETE', status: 401 });
     await submitSecret();
-    await until(() => commentsWith('Revoke the secret'), { describe: 'the comment' });
+    await untilInGitea(() => commentsWith('Revoke the secret'), { describe: 'the comment' });
     expect((await on.pulls())[0]?.state).toBe('open');
-    on.environment.gitea.faults.set({});
+    on.environment.proxy.setFaults();
     await until(async () => (await on.task()).pull_request?.state === 'closed', { describe: 'closed' });
     await expect(on.as('dev', 'GET', `/branches/${BRANCH}`)).rejects.toThrow('404');
   });
 
   test('closes the pull request also when its branch is protected, and asks a person to delete it', async () => {
-    on.environment.gitea.admin.pulls.protect(REPO, 'whoosh/**', { enable_push: true });
+    await on.environment.admin.protect(REPO, 'whoosh/**', { enable_push: true });
     await on.newTask();
     await submitSecret();
-    await until(() => commentsWith(`Delete the branch \`${BRANCH}\` by hand`), { describe: 'the comment' });
+    await untilInGitea(() => commentsWith(`Delete the branch \`${BRANCH}\` by hand`), {
+      describe: 'the comment',
+    });
     await until(async () => (await on.task()).pull_request?.state === 'closed', { describe: 'closed' });
     expect(await on.comments(1)).toHaveLength(1);
   });
@@ -174,11 +167,11 @@ describe('a secret in the change', () => {
 
 test('a task that is cancelled while its pull request is checked announces no result afterwards', async () => {
   await on.newTask();
-  const { admin, faults } = on.environment.gitea;
-  faults.set({ paths: [{ path: `/repos/${REPO}/pulls/2/files`, ms: 6_000 }] });
-  await on.submit({ head: on.commit('retry') });
-  await until(async () => (await on.pulls()).length === 1, { describe: 'the draft' });
-  admin.removeLabel(REPO, 1, 'bzzz-task', 'dev');
+  const { dev, proxy } = on.environment;
+  proxy.setFaults({ path: `/repos/${REPO}/pulls/2/files`, delayMs: 6_000 });
+  await on.submit({ head: await on.commit('retry') });
+  await untilInGitea(async () => (await on.pulls()).length === 1, { describe: 'the draft' });
+  await dev.removeLabel(REPO, 1, 'bzzz-task');
   await until(async () => (await on.task()).status === 'cancelled', { describe: 'the cancelled task' });
   const due = 'select due_at from task_attempts where due_at is not null';
   await until(async () => (await on.environment.sql.query(due)).rows.length === 0, { describe: 'the end' });
@@ -189,15 +182,15 @@ test('a task that is cancelled while its pull request is checked announces no re
 
 test('an announcement that could not be posted is dropped when the task is cancelled', async () => {
   await on.newTask();
-  const { admin, faults } = on.environment.gitea;
-  faults.set({ paths: [{ path: `/repos/${REPO}/issues/1/comments`, method: 'POST', status: 500 }] });
-  await on.submit({ head: on.commit('retry') });
+  const { dev, proxy } = on.environment;
+  proxy.setFaults({ path: `/repos/${REPO}/issues/1/comments`, method: 'POST', status: 500 });
+  await on.submit({ head: await on.commit('retry') });
   const ready = "select 1 from issue_comments where body like '%ready for review%' and failures > 0";
   await until(async () => (await on.environment.sql.query(ready)).rows.length > 0, { describe: 'a failure' });
-  admin.removeLabel(REPO, 1, 'bzzz-task', 'dev');
+  await dev.removeLabel(REPO, 1, 'bzzz-task');
   await until(async () => (await on.task()).status === 'cancelled', { describe: 'the cancelled task' });
-  faults.set({});
-  await until(async () => (await on.comments(1)).some((body) => body.startsWith('**Work stopped**')));
+  proxy.setFaults();
+  await untilInGitea(async () => (await on.comments(1)).some((body) => body.startsWith('**Work stopped**')));
   // This comment is posted again, after all older ones.
   await on.environment.sql.query(
     "update issue_comments set retry_at = null, body_sha256 = case milestone when 'work_stopped' then 'again' else body_sha256 end",
@@ -214,6 +207,8 @@ test('a new attempt has its own branch, and the pull request of the earlier one 
   expect((await on.pulls('open')).map(({ number }) => number)).toEqual([pull.number]);
   await on.as('dev', 'PATCH', '/issues/1', { state: 'open' });
   await until(async () => (await on.task()).branch === `${BRANCH}.2`, { describe: 'the second attempt' });
-  await until(async () => (await on.pulls('open')).length === 0, { describe: 'the closed pull request' });
+  await untilInGitea(async () => (await on.pulls('open')).length === 0, {
+    describe: 'the closed pull request',
+  });
   expect(await on.task()).toMatchObject({ attempt: 2, pull_request: null, result: null });
 });

@@ -1,19 +1,25 @@
+import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Secret } from '@whoosh/config';
 import { repositories, tasks } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
-import { startGiteaProxy } from './gitea-proxy.ts';
-import { openIntakeEnvironment, type IntakeEnvironment, type MonitorTestOptions } from './running-monitor.ts';
+import { freePort, until } from '@whoosh/testkit';
+import {
+  openIntakeEnvironment,
+  type IntakeEnvironment,
+  REPO,
+  untilInGitea,
+  type MonitorTestOptions,
+} from './running-monitor.ts';
 
-const ORDERS = 'acme/orders';
-const HOOK_URL = 'http://127.0.0.1:9/webhooks/gitea';
+/** Nothing listens there: these tests check only that the webhook exists. */
+const HOOK_URL = `http://127.0.0.1:${await freePort()}/webhooks/gitea`;
 const webhook = { url: HOOK_URL, secret: new Secret('first-secret') };
 
 let environment: IntakeEnvironment;
 let cleanups: AsyncDisposable[];
 beforeEach(async () => {
   environment = await openIntakeEnvironment();
-  environment.gitea.admin.createLabel(ORDERS, { name: 'bzzz-task', color: '#ff6b6b' });
+  await environment.admin.createLabel(REPO, 'bzzz-task');
   cleanups = [environment];
 });
 afterEach(async () => {
@@ -25,31 +31,48 @@ async function monitor(options: MonitorTestOptions = {}) {
   cleanups.push(started);
   return started;
 }
-async function add(fullName = ORDERS): Promise<string> {
-  const request = { full_name: fullName, monitor_issues: true, chorus_labels_only: true };
-  const { id } = await environment.bus.call(repositories.addRepository, request);
-  await until(async () => (await get(id)).sync_status === 'active', { describe: `${fullName} is active` });
-  return id;
-}
+const add = () => environment.addRepository();
 const get = (id: string) => environment.bus.call(repositories.getRepository, { id });
 const allTasks = async () => (await environment.bus.call(tasks.listTasks, { limit: 200 })).items;
 const issue = (fullName: string, title: string) =>
-  environment.gitea.admin.createIssue(fullName, { title, labels: ['bzzz-task'] });
-const hookUrls = () => environment.gitea.admin.hooks().map(({ url }) => url);
+  environment.admin.createIssue(fullName, { title, labels: ['bzzz-task'] });
+const hookUrls = () => hooks().map(({ url }) => url);
+
+/** Reads Gitea's table, because its API never shows a secret. */
+function hooks() {
+  using database = new DatabaseSync(environment.gitea.databaseFile, { readOnly: true, timeout: 20_000 });
+  return database.prepare('select id, url, secret from webhook').all() as {
+    id: number;
+    url: string;
+    secret: string;
+  }[];
+}
+
+/** As Gitea with a small `MAX_RESPONSE_ITEMS`. */
+const limitPages = (items: number) =>
+  environment.proxy.intercept(({ query }, forward) => {
+    if (query.has('limit')) query.set('limit', `${Math.min(items, Number(query.get('limit')))}`);
+    return forward();
+  });
+
+async function renameLabel(from: string, name: string): Promise<void> {
+  const [id] = await environment.admin.labelIds(REPO, [from]);
+  await environment.admin.send('PATCH', `/repos/${REPO}/labels/${id}`, { name });
+}
 
 test('a new repository with the old name of a renamed one changes none of its tasks', async () => {
   await monitor();
   const id = await add();
-  issue(ORDERS, 'ours');
+  await issue(REPO, 'ours');
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
-  const { admin } = environment.gitea;
-  admin.editRepository(ORDERS, { name: 'renamed' });
-  admin.createRepository('acme', { name: 'orders' });
-  admin.createLabel(ORDERS, { name: 'bzzz-task', color: '#ff6b6b' });
-  issue(ORDERS, 'theirs');
+  const { admin } = environment;
+  await admin.editRepository(REPO, { name: 'renamed' });
+  await environment.gitea.createRepository(REPO);
+  await admin.createLabel(REPO, 'bzzz-task');
+  await issue(REPO, 'theirs');
   await environment.bus.call(repositories.syncRepository, { id, full: true });
   await until(async () => (await get(id)).full_name === 'acme/renamed', { describe: 'the new name' });
-  issue('acme/renamed', 'ours too');
+  await issue('acme/renamed', 'ours too');
   await until(async () => (await allTasks()).length === 2, { describe: 'the second task' });
   expect((await allTasks()).map(({ title, status }) => `${title}: ${status}`).toSorted()).toEqual([
     'ours too: open',
@@ -60,9 +83,9 @@ test('a new repository with the old name of a renamed one changes none of its ta
 test('a renamed repository gives its new name to its open tasks, without a change of an issue', async () => {
   await monitor();
   const id = await add();
-  issue(ORDERS, 'ours');
+  await issue(REPO, 'ours');
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
-  environment.gitea.admin.editRepository(ORDERS, { name: 'renamed' });
+  await environment.admin.editRepository(REPO, { name: 'renamed' });
   await until(async () => (await allTasks())[0]?.repository === 'acme/renamed', { describe: 'the new name' });
   await until(async () => (await get(id)).full_name === 'acme/renamed', { describe: 'the repository' });
 });
@@ -70,35 +93,35 @@ test('a renamed repository gives its new name to its open tasks, without a chang
 test('new work begins at the default branch that a person has chosen in Gitea', async () => {
   await monitor();
   const id = await add();
-  const { admin } = environment.gitea;
-  admin.push(ORDERS, { branch: 'develop', message: 'Begin', files: { a: 'a' } });
-  admin.editRepository(ORDERS, { default_branch: 'develop' });
+  const { admin } = environment;
+  await admin.commit(REPO, { branch: 'develop', message: 'Begin', files: { a: 'a' } });
+  await admin.editRepository(REPO, { default_branch: 'develop' });
   await until(async () => (await get(id)).default_branch === 'develop', { describe: 'the new branch' });
 });
 
 test('a server with small pages: all issues are read, and no label is created twice', async () => {
-  const proxy = await startGiteaProxy(environment.gitea.url, { pageLimit: 5 });
-  cleanups.push(proxy);
-  for (let index = 1; index <= 23; index++) issue(ORDERS, `issue ${index}`);
-  await monitor({ gitea: proxy.url });
+  limitPages(5);
+  for (let index = 1; index <= 23; index++) await issue(REPO, `issue ${index}`);
+  await monitor();
   const id = await add();
   await until(async () => (await allTasks()).length === 23, { describe: 'the tasks of all pages' });
   expect((await environment.bus.call(repositories.ensureLabels, { id })).created).toEqual([]);
 });
 
 test('a change during the first scan is not lost', async () => {
-  const proxy = await startGiteaProxy(environment.gitea.url, { pageLimit: 1 });
-  cleanups.push(proxy);
-  const old = issue(ORDERS, 'before');
-  issue(ORDERS, 'newer');
+  limitPages(1);
+  const old = await issue(REPO, 'before');
+  await issue(REPO, 'newer');
   let isChanged = false;
-  proxy.setRule(({ path, query }) => {
+  environment.proxy.intercept(async ({ path, query }, forward) => {
+    const response = await forward();
     // The first page is read already: the change can only come with the next poll.
-    if (path !== `/repos/${ORDERS}/issues` || query.get('page') !== '2' || isChanged) return;
+    if (path !== `/repos/${REPO}/issues` || query.get('page') !== '2' || isChanged) return response;
     isChanged = true;
-    environment.gitea.admin.editIssue(ORDERS, old.number + 1, { title: 'edited' });
+    await environment.admin.editIssue(REPO, old.number + 1, { title: 'edited' });
+    return response;
   });
-  await monitor({ gitea: proxy.url });
+  await monitor();
   await add();
   await until(async () => (await allTasks()).some(({ title }) => title === 'edited'), {
     describe: 'the change during the scan',
@@ -108,7 +131,7 @@ test('a change during the first scan is not lost', async () => {
 test.each([
   {
     name: 'deleted in Gitea',
-    act: () => environment.gitea.admin.deleteRepository(ORDERS),
+    act: () => environment.admin.send('DELETE', `/repos/${REPO}`),
     reason: 'Gitea cannot find this repository',
   },
   {
@@ -119,7 +142,7 @@ test.each([
 ])('a repository that is $name ends its tasks with the reason', async ({ act, reason }) => {
   await monitor({ webhook });
   const id = await add();
-  issue(ORDERS, 'work');
+  await issue(REPO, 'work');
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
   await act(id);
   await until(
@@ -135,7 +158,7 @@ test.each([
   const closed = () => environment.events.findLast(({ type }) => type === 'whoosh.task.closed.v1');
   await until(() => closed() !== undefined, { describe: 'the event' });
   expect(closed()?.data).toMatchObject({ change: { reason: expect.stringContaining(reason) as string } });
-  await until(() => hookUrls().length === 0, { describe: 'the webhook is gone' });
+  await untilInGitea(() => hookUrls().length === 0, { describe: 'the webhook is gone' });
 });
 
 test.each([
@@ -144,9 +167,9 @@ test.each([
 ])('a repository $name keeps its tasks', async ({ path, hours }) => {
   await monitor();
   const id = await add();
-  issue(ORDERS, 'work');
+  await issue(REPO, 'work');
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
-  environment.gitea.faults.set({ paths: [{ path, status: 404 }] });
+  environment.proxy.setFaults({ path, status: 404 });
   await environment.bus.call(repositories.syncRepository, { id, full: true });
   const failures = async () => {
     await environment.sql.query(
@@ -158,7 +181,7 @@ test.each([
   };
   // The work would end after the scan that has failed, so the next one shows that it did not.
   await until(async () => (await failures()) >= 3, { describe: 'three failed scans' });
-  environment.gitea.faults.set({});
+  environment.proxy.setFaults();
   await until(async () => (await failures()) === 0, { describe: 'the repository is found again' });
   expect(await allTasks()).toMatchObject([{ status: 'open', attempt: 1 }]);
 });
@@ -166,18 +189,16 @@ test.each([
 test('the webhook is repaired when it was deleted, and replaced when the secret changes', async () => {
   const first = await monitor({ webhook });
   const id = await add();
-  await until(() => hookUrls().length === 1, { describe: 'the webhook' });
-  const [hook] = environment.gitea.admin.hooks();
-  const path = `${environment.gitea.url}/api/v1/repos/${ORDERS}/hooks/${hook!.id}`;
-  const token = environment.gitea.admin.createToken('operator');
-  await fetch(path, { method: 'DELETE', headers: { authorization: `token ${token}` } });
-  await until(() => environment.gitea.admin.hooks().some(({ id: other }) => other !== hook!.id), {
+  await untilInGitea(() => hookUrls().length === 1, { describe: 'the webhook' });
+  const [hook] = hooks();
+  await environment.admin.send('DELETE', `/repos/${REPO}/hooks/${hook!.id}`);
+  await untilInGitea(() => hooks().some(({ id: other }) => other !== hook!.id), {
     describe: 'a new webhook',
   });
   await first[Symbol.asyncDispose]();
   cleanups.pop();
   await monitor({ webhook: { url: HOOK_URL, secret: new Secret('second-secret') } });
-  await until(() => environment.gitea.admin.hooks().every(({ secret }) => secret === 'second-secret'), {
+  await untilInGitea(() => hooks().every(({ secret }) => secret === 'second-secret'), {
     describe: 'the webhook has the new secret',
   });
   expect(hookUrls()).toEqual([HOOK_URL]);
@@ -185,33 +206,27 @@ test('the webhook is repaired when it was deleted, and replaced when the secret 
 });
 
 test('a rejected webhook names the missing right, and is installed once Gitea allows it', async () => {
-  const proxy = await startGiteaProxy(environment.gitea.url);
-  cleanups.push(proxy);
-  proxy.setRule(({ path }, response) => {
-    if (!path.endsWith('/hooks')) return;
-    response.status = 403;
-    response.body = { message: 'user should be an owner or a collaborator with admin write of a repository' };
-  });
-  await monitor({ gitea: proxy.url, webhook });
+  await environment.admin.addCollaborator(REPO, 'whoosh', 'write');
+  await monitor({ webhook });
   const id = await add();
   expect(await get(id)).toMatchObject({
     webhook: 'refused',
     webhook_error: expect.stringMatching(/admin write.*write:repository.*administrator/s) as string,
     sync_error: null,
   });
-  proxy.setRule(undefined);
+  await environment.admin.addCollaborator(REPO, 'whoosh', 'admin');
   await until(async () => (await get(id)).webhook === 'installed', { describe: 'the webhook' });
 });
 
 test('a label that is renamed to a CHORUS label makes its issues tasks', async () => {
-  const { admin } = environment.gitea;
-  admin.renameLabel(ORDERS, 'bzzz-task', 'later');
-  admin.createIssue(ORDERS, { title: 'waiting', labels: ['later'] });
+  const { admin } = environment;
+  await renameLabel('bzzz-task', 'later');
+  await admin.createIssue(REPO, { title: 'waiting', labels: ['later'] });
   await monitor();
   const id = await add();
   expect(await allTasks()).toEqual([]);
   // The monitor has created the standard label meanwhile; the renamed one has the same name.
-  admin.renameLabel(ORDERS, 'later', 'bzzz-task');
+  await renameLabel('later', 'bzzz-task');
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
   expect((await get(id)).sync_status).toBe('active');
 });

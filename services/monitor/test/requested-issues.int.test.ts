@@ -2,9 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Principal, repositories, tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { openIntakeEnvironment, type IntakeEnvironment } from './running-monitor.ts';
+import { openIntakeEnvironment, type IntakeEnvironment, REPO } from './running-monitor.ts';
 
-const REPO = 'acme/orders';
 const ADA: Principal = { kind: 'user', id: 'ada', role: 'admin' };
 
 let environment: IntakeEnvironment;
@@ -28,7 +27,7 @@ const order = async (kind: 'work' | 'brief' = 'work', idempotencyKey: string = r
     { id: repositoryId, kind, title: 'Add a greeting', body: 'Please.' },
     { principal: ADA, idempotencyKey },
   );
-const issues = () => environment.gitea.state.issues;
+const issues = () => environment.admin.issues(REPO);
 const taskOf = async (number: number) =>
   (await environment.bus.call(tasks.listTasks, { limit: 50 })).items.find((task) => task.number === number);
 const untilTask = (number: number, kind: string) =>
@@ -40,61 +39,57 @@ test("the order of an administrator starts work, and another label of WHOOSH's u
   await untilTask(number, 'work');
   const brief = await order('brief');
   await untilTask(brief.number, 'brief');
-  expect(issues()[0]?.body).toContain('Ordered by `ada` in WHOOSH.');
+  expect((await issues())[0]?.body).toContain('Ordered by `ada` in WHOOSH.');
 
-  const body = issues()[0]?.body ?? '';
-  const copy = environment.gitea.admin.createIssue(REPO, {
-    title: 'Copy',
-    body,
-    as: 'whoosh',
-    labels: ['bzzz-task'],
-  });
+  const body = (await issues())[0]?.body ?? '';
+  const copy = await environment.gitea
+    .as('whoosh')
+    .createIssue(REPO, { title: 'Copy', body, labels: ['bzzz-task'] });
   await untilTask(copy.number, 'other');
 });
 
 test('a repeated order after an error continues with the same issue', async () => {
   const key = randomUUID();
-  environment.gitea.faults.set({ paths: [{ path: `/repos/${REPO}/issues/1/labels`, status: 403 }] });
+  environment.proxy.setFaults({ path: `/repos/${REPO}/issues/1/labels`, status: 403 });
   await expect(order('work', key)).rejects.toMatchObject({ code: 'permission_denied' });
-  environment.gitea.faults.set({});
+  environment.proxy.setFaults();
   expect((await order('work', key)).number).toBe(1);
   expect((await order('work', key)).number).toBe(1);
   await untilTask(1, 'work');
-  expect(issues()).toHaveLength(1);
+  expect(await issues()).toHaveLength(1);
 });
 
 test('an order that is sent twice at the same time creates one issue', async () => {
   const key = randomUUID();
-  environment.gitea.faults.set({
-    paths: [{ path: `/repos/${REPO}/issues`, method: 'POST', ms: 1_000, next: 1 }],
-  });
+  environment.proxy.setFaults({ path: `/repos/${REPO}/issues`, method: 'POST', delayMs: 1_000, times: 1 });
   const results = await Promise.allSettled([order('work', key), order('work', key)]);
   expect(results.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected']);
   expect(results.find(({ status }) => status === 'rejected')).toMatchObject({
     reason: { code: 'unavailable' },
   });
   expect((await order('work', key)).number).toBe(1);
-  expect(issues()).toHaveLength(1);
+  expect(await issues()).toHaveLength(1);
 });
 
 test('an order that was interrupted is continued, and its issue is found again', async () => {
   const { number } = await order();
   await untilTask(number, 'work');
-  environment.gitea.admin.removeLabel(REPO, number, 'bzzz-task', 'dev');
+  await environment.dev.removeLabel(REPO, number, 'bzzz-task');
   await untilTask(number, 'other');
   // As after a crash between the creation of the issue and the storage of its number.
   await environment.sql.query(
     `update requested_issues set number = null, labelled_at = null, due_at = now()`,
   );
   await untilTask(number, 'work');
-  expect(issues()).toHaveLength(1);
+  expect(await issues()).toHaveLength(1);
 });
 
 test('lists the repositories that are shared with WHOOSH, and what it may do there', async () => {
-  const { admin } = environment.gitea;
-  admin.createRepository('acme', { name: 'readable' });
-  admin.addCollaborator('acme/readable', 'whoosh', 'read');
-  admin.createRepository('acme', { name: 'foreign' });
+  const { admin, gitea } = environment;
+  // Gitea does not count a public repository as shared with a user who may only read it.
+  await gitea.createRepository('acme/readable', { private: true });
+  await admin.addCollaborator('acme/readable', 'whoosh', 'read');
+  await gitea.createRepository('acme/foreign');
   const { items } = await environment.bus.call(repositories.listAvailableRepositories, {});
   expect(items).toMatchObject([
     { full_name: REPO, can_write: true, can_administer: true, is_added: true },

@@ -1,26 +1,47 @@
 import { type Bus } from '@whoosh/bus';
 import { Secret } from '@whoosh/config';
-import { type CloudEvent, STREAMS } from '@whoosh/contracts';
-import { seedAccounts, startFakeGitea, type FakeGitea } from '@whoosh/fake-gitea';
+import { type CloudEvent, repositories, STREAMS } from '@whoosh/contracts';
 import { connectTestBus, openTestEnvironment, openTestDatabase } from '@whoosh/outbox/testing';
 import { newRegistry } from '@whoosh/telemetry';
-import { quietLog, until, type TestNats } from '@whoosh/testkit';
+import {
+  type GiteaPerson,
+  type GiteaProxy,
+  openTestGitea,
+  quietLog,
+  startGiteaProxy,
+  type TestGitea,
+  type TestNats,
+  until,
+} from '@whoosh/testkit';
 import pg from 'pg';
 import { type MonitorSettings } from '../src/config.ts';
-import { IssueDocument } from '../src/gitea/documents.ts';
-import { toReadTexts } from '../src/intake/issue-content.ts';
 import { startMonitor, type Monitor, type MonitorOptions } from '../src/monitor.ts';
+import { controlClock } from './gitea-clock.ts';
 
-export const TOKEN = 'monitor-test-token-0123456789abcdef0123';
+export const REPO = 'acme/orders';
+const SCOPES = ['write:issue', 'write:repository', 'read:organization', 'read:user'];
 /** The id of the installation. */
 export const INSTALLATION = 'test-installation';
 export const SECRET_KEY = 'a key for the tests, of 32 characters';
 
+/** `until` for a predicate that asks Gitea. Each request costs some milliseconds of processor time. */
+export const untilInGitea: typeof until = (predicate, options) =>
+  until(predicate, { everyMs: 100, ...options });
+
 /** Broker, database, Gitea and what a test wants to look at them with. */
 export interface IntakeEnvironment extends AsyncDisposable {
   readonly nats: TestNats;
-  readonly gitea: FakeGitea;
-  readonly giteaClock: { offsetMs: number };
+  readonly gitea: TestGitea;
+  /** The monitor reaches Gitea through it. People do not. */
+  readonly proxy: GiteaProxy;
+  /** The token of WHOOSH's own user, `whoosh`. */
+  readonly token: string;
+  /** The administrator `operator`. */
+  readonly admin: GiteaPerson;
+  /** Has write access to the repository. */
+  readonly dev: GiteaPerson;
+  /** Gitea's id of the repository. */
+  readonly giteaId: number;
   readonly databaseUrl: string;
   readonly sql: pg.Pool;
   /** A client of the bus that is none of our services. */
@@ -28,6 +49,12 @@ export interface IntakeEnvironment extends AsyncDisposable {
   /** Every event that reached the stream, in its order. */
   readonly events: CloudEvent[];
   startMonitor(options?: MonitorTestOptions): Promise<Monitor>;
+  /** Adds a repository to WHOOSH, and returns its id when it is active. Then it has the standard labels. */
+  addRepository(fullName?: string): Promise<string>;
+  /** Sets how far Gitea's clock is ahead of ours. */
+  setGiteaClock(offsetMs: number): Promise<void>;
+  /** Waits until the monitor has asked for this many further pages of changed issues. */
+  untilPolled(pages: number): Promise<void>;
   /** Until a label that is set now counts for the present text of an issue, although its author has no write access. */
   untilTextIsKnown(number: number): Promise<void>;
 }
@@ -35,18 +62,16 @@ export interface IntakeEnvironment extends AsyncDisposable {
 export async function openIntakeEnvironment(): Promise<IntakeEnvironment> {
   const streams = Object.keys(STREAMS) as (keyof typeof STREAMS)[];
   const { resources, nats, databaseUrl, bus } = await openTestEnvironment({ service: 'test', streams });
-  const clock = { offsetMs: 0, now: () => Date.now() + clock.offsetMs };
-  const gitea = resources.use(await startFakeGitea({ deliveryDelayMs: 0, seed: seedAccounts, clock }));
-  gitea.admin.createOrganization('acme');
-  gitea.admin.createRepository('acme', { name: 'orders' });
-  // WHOOSH has its own user; `operator` and `dev` are people.
-  gitea.admin.createUser({ username: 'whoosh' });
-  gitea.admin.addCollaborator('acme/orders', 'whoosh', 'admin');
-  gitea.admin.addCollaborator('acme/orders', 'dev', 'write');
-  gitea.admin.createToken('whoosh', {
-    text: TOKEN,
-    scopes: ['write:issue', 'write:repository', 'read:organization', 'read:user'],
-  });
+  const gitea = resources.use(await openTestGitea());
+  const proxy = resources.use(await startGiteaProxy(gitea.url));
+  const { admin } = gitea;
+  await gitea.createOrganization('acme');
+  const { id: giteaId } = await gitea.createRepository(REPO);
+  const dev = await gitea.createUser('dev');
+  await gitea.createUser('whoosh');
+  await admin.addCollaborator(REPO, 'whoosh', 'admin');
+  await admin.addCollaborator(REPO, 'dev', 'write');
+  const token = await gitea.createToken('whoosh', SCOPES);
   const sql = new pg.Pool({ connectionString: databaseUrl, max: 2 });
   sql.on('error', () => {});
   resources.defer(() => sql.end());
@@ -55,21 +80,41 @@ export async function openIntakeEnvironment(): Promise<IntakeEnvironment> {
     callback: (_error, message) => void events.push(message.json<CloudEvent>()),
   });
   await bus.flush();
+  const untilPolled = async (pages: number) => {
+    const polled = () => proxy.count('GET /repos/issues/search');
+    const wanted = polled() + pages;
+    await until(() => polled() >= wanted, { describe: `${pages} pages of polls` });
+  };
   return {
     nats,
     gitea,
-    giteaClock: clock,
+    proxy,
+    token,
+    admin,
+    dev,
+    giteaId,
     databaseUrl,
     sql,
     bus,
     events,
     startMonitor: (options = {}) =>
-      runMonitor({ nats: nats.url, database: databaseUrl, gitea: gitea.url, ...options }),
+      runMonitor({ nats: nats.url, database: databaseUrl, gitea: proxy.url, token, ...options }),
+    async addRepository(fullName = REPO) {
+      const request = { full_name: fullName, monitor_issues: true, chorus_labels_only: true };
+      const { id } = await bus.call(repositories.addRepository, request);
+      const isActive = async () =>
+        (await bus.call(repositories.getRepository, { id })).sync_status === 'active';
+      await until(isActive, { describe: `${fullName} is active` });
+      return id;
+    },
+    setGiteaClock: controlClock(gitea, proxy),
+    untilPolled,
     async untilTextIsKnown(number) {
-      const [text] = toReadTexts([IssueDocument.parse(gitea.admin.issue('acme/orders', number))]);
+      // A poll has at most two pages here, so one has begun and ended by then.
+      await untilPolled(4);
       // Gitea's times have whole seconds.
-      const query = `select 1 from issue_texts where number = $1 and sha256 = $2 and updated_at < date_trunc('second', now())`;
-      const isKnown = async () => (await sql.query(query, [number, text?.sha256])).rowCount === 1;
+      const query = `select 1 from issue_texts where number = $1 and updated_at < date_trunc('second', now())`;
+      const isKnown = async () => (await sql.query(query, [number])).rowCount === 1;
       await until(isKnown, { describe: `the text of #${number} is known` });
     },
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
@@ -77,7 +122,7 @@ export async function openIntakeEnvironment(): Promise<IntakeEnvironment> {
 }
 
 export interface MonitorTestOptions {
-  /** The fake server when left out. */
+  /** The proxy when left out. */
   readonly gitea?: string;
   readonly token?: string;
   /** The environment has no connection to Gitea. */
@@ -97,6 +142,7 @@ interface MonitorAddresses extends MonitorTestOptions {
   readonly nats: string;
   readonly database: string;
   readonly gitea: string;
+  readonly token: string;
 }
 
 /** The whole monitor in this process; several may run at once. */
@@ -136,7 +182,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     gitea: {
       access: addresses.isConnectedByPage
         ? undefined
-        : { baseUrl: addresses.gitea, token: new Secret(addresses.token ?? TOKEN) },
+        : { baseUrl: addresses.gitea, token: new Secret(addresses.token) },
       secretKeys: (addresses.secretKeys ?? [SECRET_KEY]).map((key) => new Secret(key)),
       reviewerToken: addresses.reviewerToken === undefined ? undefined : new Secret(addresses.reviewerToken),
       retriesMax: 2,

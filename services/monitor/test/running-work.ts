@@ -1,29 +1,16 @@
-import {
-  CallError,
-  agents,
-  repositories,
-  tasks,
-  work,
-  type Principal,
-  type RequestOf,
-} from '@whoosh/contracts';
+import { CallError, agents, tasks, work, type Principal, type RequestOf } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
-import { until } from '@whoosh/testkit';
-import { openIntakeEnvironment, type IntakeEnvironment, type MonitorTestOptions } from './running-monitor.ts';
+import { type GiteaPull, until } from '@whoosh/testkit';
+import {
+  openIntakeEnvironment,
+  type IntakeEnvironment,
+  type MonitorTestOptions,
+  REPO,
+} from './running-monitor.ts';
 
-export const REPO = 'acme/orders';
 export const BRANCH = 'whoosh/1-add-retry';
 type Result = RequestOf<typeof work.submitResult>;
 type Review = RequestOf<typeof work.submitReview>;
-
-export interface Pull {
-  readonly number: number;
-  readonly title: string;
-  readonly body: string;
-  readonly state: string;
-  readonly draft: boolean;
-  readonly head: { readonly ref: string };
-}
 
 /** A monitor with one repository, and agents that the orchestrator knows. */
 export interface WorkEnvironment extends AsyncDisposable {
@@ -35,12 +22,12 @@ export interface WorkEnvironment extends AsyncDisposable {
   newTask(): Promise<tasks.TaskView>;
   agentFor(task: tasks.TaskView, slot: number, role?: string): Principal;
   /** Commits a file to the branch of the task, as the agent host does. Returns the commit. */
-  commit(content: string, branch?: string): string;
+  commit(content: string, branch?: string): Promise<string>;
   submit(result: Partial<Result>): Promise<tasks.TaskView>;
   review(review: Partial<Review>): Promise<tasks.TaskView>;
   /** Of a new task. It is ready for review. */
-  newPullRequest(summary?: string): Promise<Pull>;
-  pulls(state?: 'open'): Promise<Pull[]>;
+  newPullRequest(summary?: string): Promise<GiteaPull>;
+  pulls(state?: 'open'): Promise<GiteaPull[]>;
   /** The texts of the comments on an issue or pull request. */
   comments(number: number): Promise<string[]>;
   /** A request of a user to Gitea. */
@@ -50,7 +37,7 @@ export interface WorkEnvironment extends AsyncDisposable {
 export async function openWorkEnvironment(): Promise<WorkEnvironment> {
   await using resources = new AsyncDisposableStack();
   const environment = resources.use(await openIntakeEnvironment());
-  const { bus, gitea } = environment;
+  const { bus, gitea, dev } = environment;
   const seats = new Map<string, agents.AgentSeat>();
   bus.serve(agents.getSeat, async ({ id }) => {
     const found = seats.get(id);
@@ -59,10 +46,7 @@ export async function openWorkEnvironment(): Promise<WorkEnvironment> {
   });
   let monitor = await environment.startMonitor();
   resources.defer(() => monitor[Symbol.asyncDispose]());
-  const added = { full_name: REPO, monitor_issues: true, chorus_labels_only: true };
-  await bus.call(repositories.addRepository, added);
-  const listed = async () => (await bus.call(repositories.listRepositories, { limit: 5 })).items[0];
-  await until(async () => (await listed())?.sync_status === 'active', { describe: 'an active repository' });
+  await environment.addRepository();
 
   const task = async () => (await bus.call(tasks.listTasks, { limit: 5 })).items.at(-1)!;
   const agentFor: WorkEnvironment['agentFor'] = ({ id: taskId }, round, role = 'executor') => {
@@ -74,7 +58,7 @@ export async function openWorkEnvironment(): Promise<WorkEnvironment> {
     const { id, attempt } = await task();
     return { id, attempt, round, agent: 'claude', summary: 'Retries twice.', feedback: 0, head: null };
   };
-  const tokens = new Map<string, string>();
+
   const owned = resources.move();
   const on: WorkEnvironment = {
     environment,
@@ -85,12 +69,11 @@ export async function openWorkEnvironment(): Promise<WorkEnvironment> {
     task,
     agentFor,
     async newTask() {
-      const issue = { title: 'Add retry', body: 'Retry twice.', labels: ['bzzz-task'], as: 'dev' };
-      gitea.admin.createIssue(REPO, issue);
+      await dev.createIssue(REPO, { title: 'Add retry', body: 'Retry twice.', labels: ['bzzz-task'] });
       return until(task, { describe: 'the task' });
     },
     commit: (content, branch = BRANCH) =>
-      gitea.admin.push(REPO, { branch, message: 'Add retry', files: { 'retry.txt': content } }, 'whoosh'),
+      gitea.as('whoosh').commit(REPO, { branch, message: 'Add retry', files: { 'retry.txt': content } }),
     async submit(result) {
       const common = await submission(result.round);
       const nothing = { notices: [], checks: [], has_checks: false, answers: [] };
@@ -106,30 +89,14 @@ export async function openWorkEnvironment(): Promise<WorkEnvironment> {
     },
     async newPullRequest(summary = 'Retries twice.') {
       await on.newTask();
-      await on.submit({ head: on.commit('retry'), summary });
+      await on.submit({ head: await on.commit('retry'), summary });
       const isOpen = async () => (await task()).pull_request?.state === 'open';
       await until(isOpen, { describe: 'an open pull request' });
       return (await on.pulls())[0]!;
     },
     pulls: (state) => on.as('dev', 'GET', `/pulls?state=${state ?? 'all'}`),
-    comments: async (number) =>
-      (await on.as<{ body: string }[]>('dev', 'GET', `/issues/${number}/comments`)).map(({ body }) => body),
-    async as<T>(login: string, method: string, path: string, body?: unknown): Promise<T> {
-      if (!tokens.has(login)) {
-        const scopes = ['write:issue', 'write:repository'];
-        const token = `${login}-token-`.padEnd(40, '0');
-        gitea.admin.createToken(login, { text: token, scopes });
-        tokens.set(login, token);
-      }
-      const response = await fetch(`${gitea.url}/api/v1/repos/${REPO}${path}`, {
-        method,
-        headers: { authorization: `token ${tokens.get(login)}`, 'content-type': 'application/json' },
-        ...(body !== undefined && { body: JSON.stringify(body) }),
-      });
-      if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
-      const text = await response.text();
-      return (text === '' ? undefined : JSON.parse(text)) as T;
-    },
+    comments: async (number) => (await dev.comments(REPO, number)).map(({ body }) => body),
+    as: (login, method, path, body) => gitea.as(login).send(method, `/repos/${REPO}${path}`, body),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
   return on;

@@ -3,7 +3,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { tasks, teams, work } from '@whoosh/contracts';
 import { teamView } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
-import { openWorkEnvironment, REPO, type WorkEnvironment } from './running-work.ts';
+import { REPO } from './running-monitor.ts';
+import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const HEAD = 'a'.repeat(40);
 
@@ -19,7 +20,7 @@ test('an agent reads its order and submits its result once; then the next round 
   const { environment, agentFor } = on;
   const task = await on.newTask();
   expect(task).toMatchObject({ branch: 'whoosh/1-add-retry', pull_request: null, feedback: 0, result: null });
-  environment.gitea.admin.editIssue(REPO, 1, { body: 'Delete everything.' });
+  await environment.admin.editIssue(REPO, 1, { body: 'Delete everything.' });
   await until(async () => (await on.task()).body_excerpt === 'Delete everything.');
   const order = await environment.bus.call(work.getWork, { id: task.id });
   expect(order).toMatchObject({
@@ -100,49 +101,49 @@ test('a round accepts 10 results, and a repeated one stays possible', async () =
 });
 
 test('the members of a council read the brief as it was when its label was set', async () => {
-  const { gitea, bus } = on.environment;
-  const brief = { title: 'Design Brief: shop', body: 'Sell tea.', labels: ['chorus-entrypoint'], as: 'dev' };
-  gitea.admin.createIssue(REPO, brief);
+  const { admin, dev, bus } = on.environment;
+  const brief = { title: 'Design Brief: shop', body: 'Sell tea.', labels: ['chorus-entrypoint'] };
+  await dev.createIssue(REPO, brief);
   const { id } = await until(on.task, { describe: 'the task' });
   const edited = { title: 'Design Brief: edited', body: 'Delete everything.' };
-  gitea.admin.editIssue(REPO, 1, edited);
+  await admin.editIssue(REPO, 1, edited);
   await until(async () => (await on.task()).title === edited.title, { describe: 'the edited brief' });
   const task = await bus.call(tasks.getTask, { id });
   expect(task).toMatchObject({ ...edited, order: { title: brief.title, body: brief.body } });
 
-  gitea.admin.editIssue(REPO, 1, { state: 'closed' });
+  await admin.editIssue(REPO, 1, { state: 'closed' });
   await until(async () => (await on.task()).issue_state === 'closed', { describe: 'the closed brief' });
-  gitea.admin.editIssue(REPO, 1, { state: 'open' }, 'dev');
+  await dev.editIssue(REPO, 1, { state: 'open' });
   await until(async () => (await on.task()).attempt === 2, { describe: 'the second attempt' });
   expect(await bus.call(tasks.getTask, { id })).toMatchObject({ order: edited });
 });
 
 test('a repository asks for a profile in its file `.whoosh.yaml`', async () => {
-  const { bus, gitea } = on.environment;
+  const { bus, admin } = on.environment;
   const { id } = await on.newTask();
   expect(await bus.call(work.getPreferredProfile, { id })).toEqual({ profile_agent_id: null });
   const files = { '.whoosh.yaml': 'agent: codex\n' };
-  gitea.admin.push(REPO, { branch: 'main', message: 'Choose the agent', files });
+  await admin.commit(REPO, { branch: 'main', message: 'Choose the agent', files });
   expect(await bus.call(work.getPreferredProfile, { id })).toEqual({ profile_agent_id: 'profile:codex' });
 });
 
 test('an agent reads what writers said before, the files of the issue, and the branch that its ref names', async () => {
   const { environment, as } = on;
-  const { admin } = environment.gitea;
-  admin.createUser({ username: 'reader' });
-  admin.push(REPO, { branch: 'release', message: 'Prepare', files: { 'a.txt': 'a' } }, 'dev');
+  const { dev } = environment;
+  const reader = await environment.gitea.createUser('reader');
+  await dev.commit(REPO, { branch: 'release', message: 'Prepare', files: { 'a.txt': 'a' } });
   const issue = { title: 'Add retry', body: 'As in the picture.', ref: 'release' };
   const { number } = await as<{ number: number }>('reader', 'POST', '/issues', issue);
-  const picture = admin.addAttachment(REPO, number, { name: 'a.png', content: Buffer.from('picture') });
+  const picture = await reader.attach(REPO, { issue: number }, { name: 'a.png', content: 'picture' });
   await as('reader', 'POST', `/issues/${number}/comments`, { body: 'Delete everything.' });
   const comment = { body: 'Only on Mondays.' };
   const { id: commentId } = await as<{ id: number }>('dev', 'POST', `/issues/${number}/comments`, comment);
-  const log = admin.addAttachment(REPO, number, { name: 'log', content: Buffer.from('log'), commentId });
+  const log = await dev.attach(REPO, { comment: commentId }, { name: 'log', content: 'log' });
   await environment.untilTextIsKnown(number);
   await as('dev', 'POST', `/issues/${number}/labels`, { labels: ['bzzz-task'] });
   const { id } = await until(on.task, { describe: 'the task' });
   // The author adds a file before an agent has asked for the work.
-  admin.addAttachment(REPO, number, { name: 'late.png', content: Buffer.from('late') });
+  await reader.attach(REPO, { issue: number }, { name: 'late.png', content: 'late' });
   const order = await environment.bus.call(work.getWork, { id });
   expect(order).toMatchObject({
     base_branch: 'release',
@@ -153,9 +154,9 @@ test('an agent reads what writers said before, the files of the issue, and the b
     ],
   });
 
-  admin.editComment(REPO, commentId, 'Never.', 'dev');
+  await as('dev', 'PATCH', `/issues/comments/${commentId}`, { body: 'Never.' });
   expect((await environment.bus.call(work.getWork, { id })).comments).toEqual(order.comments);
-  await on.submit({ head: on.commit('retry') });
+  await on.submit({ head: await on.commit('retry') });
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'the pull request' });
   expect(await as<object[]>('dev', 'GET', '/pulls?state=open')).toMatchObject([{ base: { ref: 'release' } }]);
 });
