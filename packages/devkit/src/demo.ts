@@ -1,14 +1,19 @@
 /**
- * `make demo`: the main workflow without a terminal, from a Design Brief to the first BarReport of its council, and from a task to its
- * merged pull request. The last line of standard output is one JSON object; everything else is for people.
+ * `make demo`: the main workflow without a terminal, from a Design Brief in an empty repository to its merged plan, and from a task to
+ * its merged pull request. The last line of standard output is one JSON object; everything else is for people.
  */
 import { join } from 'node:path';
+import { type tasks } from '@whoosh/contracts';
+import { giteaSignIn } from './dev/dev-file.ts';
 import { readDevSettings } from './dev/dev-settings.ts';
 import { printError } from './dev/print-error.ts';
 import { startDevRun, type DevRun } from './dev/start-dev-run.ts';
 import { deployedCouncilAgents, type BriefProgress } from './dev/brief-progress.ts';
+import { createEmptyRepository, sampleRepository } from './dev/sample-issues.ts';
+import { mergePlan } from './dev/sample-plan.ts';
 import { runSampleTask, type FinishedTask } from './dev/sample-task.ts';
 import { runMainWorkflow, type Finished } from './dev/watch-main-workflow.ts';
+import { giteaBinary } from './gitea/gitea-binary.ts';
 import { loadEnvironment } from './load-environment.ts';
 import { stateDirectory } from './paths.ts';
 import { type PrintLine } from './progress.ts';
@@ -24,6 +29,8 @@ const deadlineSeconds = Number(env['DEMO_DEADLINE_SECONDS'] || deadlineSecondsDe
 let run: DevRun | undefined;
 let finished: Finished | undefined;
 let task: FinishedTask | undefined;
+let plan: tasks.PullRequestView | undefined;
+let needsPlan = true;
 let failure: unknown;
 let directory = stateDirectory;
 const interrupted = stopSignals(() => run?.supervisor.kill());
@@ -31,22 +38,40 @@ try {
   if (!(deadlineSeconds > 0)) throw new Error('DEMO_DEADLINE_SECONDS is a number of seconds greater than 0');
   const settings = readDevSettings(env);
   directory = settings.directory;
+  // The deadline begins after a download.
+  if (settings.hasSample) await giteaBinary();
   const stopping = AbortSignal.any([interrupted, AbortSignal.timeout(deadlineSeconds * 1_000)]);
   run = await startDevRun(settings, print, stopping);
-  finished = await runMainWorkflow(run.file(), print, stopping);
-  if (finished.report !== undefined) task = await runSampleTask(run.file(), print, stopping);
+  const file = run.file();
+  // On the user's own Gitea, the demo creates no repository and merges no plan, because a merged plan starts more work.
+  needsPlan = run.operatorToken !== undefined;
+  if (needsPlan) print(`Gitea: ${giteaSignIn(file)}`);
+  const repository =
+    run.operatorToken === undefined
+      ? sampleRepository
+      : await createEmptyRepository(file.gitea, run.operatorToken);
+  if (needsPlan) print(`created the empty repository ${repository}`);
+  finished = await runMainWorkflow(file, repository, print, stopping);
+  if (finished.report !== undefined) task = await runSampleTask(file, print, stopping);
+  if (needsPlan && task?.status === 'completed')
+    plan = await mergePlan(file, { repository, number: finished.issue.number }, print, stopping);
 } catch (cause) {
   failure = cause;
 }
 const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
 await run?.[Symbol.asyncDispose]();
 
-const isDone = finished?.report !== undefined && task?.status === 'completed';
+const isDone = task?.status === 'completed' && (!needsPlan || plan?.state === 'merged');
 if (finished === undefined || !isDone) {
   if (failure !== undefined) printError(failure, join(directory, 'logs'), print);
   const why = interrupted.aborted ? 'interrupted' : `not done within ${deadlineSeconds} s`;
   for (const sentence of finished?.missing ?? []) print(`missing (${why}): ${sentence}`);
-  if (task !== undefined) print(`missing (${why}): the task is ${task.status ?? 'unknown'}, not completed`);
+  if (task?.status === 'completed')
+    print(
+      `missing (${why}): ${plan === undefined ? 'the plan has no pull request' : `the plan is ${plan.state}, not merged`}`,
+    );
+  else if (task !== undefined)
+    print(`missing (${why}): the task is ${task.status ?? 'unknown'}, not completed`);
 } else {
   process.stdout.write(`${JSON.stringify(summary(finished, task))}\n`);
 }
@@ -59,7 +84,8 @@ function summary({ issue, job, report }: Finished, done: FinishedTask | undefine
     roles: rolesOf(job),
     agents: deployedCouncilAgents(job),
     report,
-    task: `${job.repository}#${done?.issue.number}`,
+    plan: plan?.url,
+    task: `${sampleRepository}#${done?.issue.number}`,
     pull_request: done?.pullRequest?.url,
     seconds,
   };

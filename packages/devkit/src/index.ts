@@ -22,7 +22,7 @@ export {
   type SupervisorOptions,
 } from './supervise/supervisor.ts';
 export { type ProcessSpec, type ProcessState } from './supervise/supervised-process.ts';
-export { openDataDirectory } from './dev/data-directory.ts';
+export { openDataDirectory, removeServerData } from './dev/data-directory.ts';
 export { readDevSettings, DevSettingsError, type DevSettings } from './dev/dev-settings.ts';
 export { type DevFile } from './dev/dev-file.ts';
 export { giteaProblems } from './dev/gitea-problems.ts';

@@ -1,13 +1,12 @@
 /** `make reset`: deletes the data of the dev run. Downloaded and built programs stay. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dataDirectories } from './dev/data-directory.ts';
+import { dataDirectories, removeServerData } from './dev/data-directory.ts';
 import { readDevSettings } from './dev/dev-settings.ts';
 import { workDirectory } from './dev/work-directory.ts';
 import { loadEnvironment } from './load-environment.ts';
 import { runStateFile } from './dev/start-dev-run.ts';
 import { stopOrphanedPostgres } from './orphaned-postgres.ts';
-import { removeEmbeddedPostgresData } from './postgres-data.ts';
 import { stopOrphanedAgents } from './supervise/orphaned-agents.ts';
 import { stopOrphanedProcesses, runningSupervisor } from './supervise/run-state.ts';
 
@@ -21,10 +20,9 @@ if (running !== undefined) {
 }
 await stopOrphanedProcesses(runStateFile(directory));
 await stopOrphanedAgents(join(directory, 'agents'));
-for (const data of await dataDirectories(directory)) {
+for (const data of await dataDirectories(directory))
   await stopOrphanedPostgres(join(data, 'postgres'), { allowed: true });
-  await removeEmbeddedPostgresData(join(data, 'postgres'));
-}
+await removeServerData(directory);
 const names = await readdir(directory).catch(() => []);
 for (const name of names)
   if (!kept.has(name)) await rm(join(directory, name), { recursive: true, force: true });

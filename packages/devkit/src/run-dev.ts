@@ -2,10 +2,12 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { readDevSettings } from './dev/dev-settings.ts';
-import { type DevFile } from './dev/dev-file.ts';
+import { type DevFile, giteaSignIn } from './dev/dev-file.ts';
 import { printError } from './dev/print-error.ts';
 import { startDevRun, type DevRun } from './dev/start-dev-run.ts';
-import { waitForPlan } from './dev/gitea-brief.ts';
+import { withoutSampleIfNoGitea } from './dev/sample-fallback.ts';
+import { sampleRepository } from './dev/sample-issues.ts';
+import { waitForPlan } from './dev/sample-plan.ts';
 import { giteaProblems } from './dev/gitea-problems.ts';
 import { setupProblems } from './dev/setup-problems.ts';
 import { runSampleTask } from './dev/sample-task.ts';
@@ -15,6 +17,8 @@ import { stateDirectory } from './paths.ts';
 import { type PrintLine } from './progress.ts';
 import { stopSignals } from './stop-signals.ts';
 
+const PLAN_TIMEOUT_MS = 60_000;
+
 const print: PrintLine = (line) => void process.stdout.write(`${line}\n`);
 
 let run: DevRun | undefined;
@@ -22,7 +26,7 @@ let directory = stateDirectory;
 const stopping = stopSignals(() => run?.supervisor.kill());
 let exitCode = 0;
 try {
-  const settings = readDevSettings(loadEnvironment());
+  const settings = await withoutSampleIfNoGitea(readDevSettings(loadEnvironment()), print);
   directory = settings.directory;
   const startedMs = performance.now();
   run = await startDevRun(settings, print, stopping);
@@ -51,15 +55,20 @@ process.exit(exitCode);
 
 async function followMainJob(devRun: DevRun): Promise<void> {
   try {
-    const { issue, report } = await runMainWorkflow(devRun.file(), print, stopping);
+    const { issue, report } = await runMainWorkflow(devRun.file(), sampleRepository, print, stopping);
     if (report === undefined) return;
     print(
       `  • first BarReport of the council: window ${report.window_id}, beats ${report.from_beat}–${report.to_beat}, ${report.agents_reporting} agents reporting`,
     );
     await runSampleTask(devRun.file(), print, stopping);
-    const { gitea, tokens } = devRun.file();
-    const plan = await waitForPlan(gitea, tokens.gitea, issue.number, stopping);
-    if (plan !== undefined) print(`  • the council's plan: ${plan}. Merge it, and agents work on its steps`);
+    const brief = { repository: sampleRepository, number: issue.number };
+    const plan = await waitForPlan(
+      devRun.file(),
+      brief,
+      AbortSignal.any([stopping, AbortSignal.timeout(PLAN_TIMEOUT_MS)]),
+    );
+    if (plan !== undefined)
+      print(`  • the council's plan: ${plan.url}. Merge it, and agents work on its steps`);
   } catch (cause) {
     // The system itself runs. Keep it running, so that the user can find the cause.
     printError(cause, join(directory, 'logs'), print);
@@ -72,7 +81,8 @@ function sayAddresses(file: DevFile, where: string): void {
     ['REST', `${file.gateway}/api/v1 (API page: ${file.gateway}/docs)`],
     [
       'Gitea',
-      file.gitea ||
+      giteaSignIn(file) ||
+        file.gitea ||
         'connect yours on the page, under "repositories", or with `npx whoosh gitea connect ADDRESS`',
     ],
     ['pulse', `${file.pulse}/api/v1/status`],

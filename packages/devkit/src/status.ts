@@ -1,7 +1,7 @@
 /** `make status`: lists the processes, whether they are ready, and their addresses. Exit code 1 when one is not ready. */
 import { readDevSettings } from './dev/dev-settings.ts';
 import { loadEnvironment } from './load-environment.ts';
-import { readDevFile } from './dev/dev-file.ts';
+import { giteaSignIn, readDevFile } from './dev/dev-file.ts';
 import { runStateFile } from './dev/start-dev-run.ts';
 import { isRunning } from './process-identity.ts';
 import { readRunState, runningSupervisor } from './supervise/run-state.ts';
@@ -27,6 +27,8 @@ for (const entry of state?.processes ?? []) {
   );
 }
 if (file !== undefined) console.log(`\npage ${file.page_url}`);
+const signIn = file && giteaSignIn(file);
+if (signIn !== undefined) console.log(`Gitea ${signIn}`);
 process.exit(allReady ? 0 : 1);
 
 async function probe(admin: string | undefined): Promise<string> {

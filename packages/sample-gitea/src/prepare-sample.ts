@@ -24,6 +24,12 @@ export interface SampleOptions {
 /** The row in Gitea's table `app_state` that says that the sample is complete. Its content is the hash of the imported file, if any. */
 const MARKER = 'whoosh-sample';
 
+/** False until `prepareSample` has created or imported the whole sample in this Gitea. */
+export function isSampleComplete(databaseFile: string): boolean {
+  using database = new GiteaDatabase(databaseFile);
+  return database.all('select 1 from app_state where id = ?', MARKER).length > 0;
+}
+
 /** Sets the password and the tokens at every call. Creates the content only once, so what people delete stays deleted. */
 export async function prepareSample(options: SampleOptions): Promise<void> {
   const { password, tokens, oldStateFile, print } = options;

@@ -46,7 +46,7 @@ export async function createBackup(
   const [schema, id, hasConnection] = await describeDatabase(postgres);
   const createdAt = new Date().toISOString();
   const saved = await saveWithAllDeadLetters(installation, folder, print);
-  // Newer than the database too, like a real Gitea.
+  // Gitea is saved after the database, because the monitor catches up with a newer Gitea.
   if (dataDirectory !== undefined && hasSampleGitea(dataDirectory)) {
     await withProgress(
       'saving the sample Gitea server',

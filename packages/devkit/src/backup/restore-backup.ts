@@ -105,7 +105,7 @@ async function restoreOtherData(
   if (dataDirectory !== undefined && manifest.files[SAMPLE_GITEA_FILE] !== undefined) {
     await withProgress(
       'restoring the sample Gitea server',
-      () => restoreSampleGitea(dataDirectory, join(path, SAMPLE_GITEA_FILE)),
+      () => restoreSampleGitea(dataDirectory, join(path, SAMPLE_GITEA_FILE), print),
       { print },
     );
   }

@@ -2,8 +2,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeServerData } from '../dev/data-directory.ts';
 import { type Env } from '../dev/dev-settings.ts';
-import { removeEmbeddedPostgresData } from '../postgres-data.ts';
 
 const NAMES_SERVERS_OR_DATA = /^(STACK|DEV_|BACKBEAT_|WHOOSH_(?!SECRET_KEY)|NATS_(?!SERVER_BIN))/;
 
@@ -17,7 +17,7 @@ export async function startTrial(env: Env): Promise<Trial> {
   return {
     env: { ...withoutServers(env), DEV_DIRECTORY: directory },
     async [Symbol.asyncDispose]() {
-      await removeEmbeddedPostgresData(join(directory, 'postgres'));
+      await removeServerData(directory);
       await rm(directory, { recursive: true, force: true });
     },
   };

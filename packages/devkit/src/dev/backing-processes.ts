@@ -1,27 +1,22 @@
-/** Starts the programs that the services need: nats-server, PostgreSQL and the fake Gitea server. */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+/** Starts the programs that the services need: nats-server, PostgreSQL and Gitea. */
 import { join } from 'node:path';
 import pg from 'pg';
-import { freePort, freePortNear } from '../free-port.ts';
+import { freePort } from '../free-port.ts';
 import { natsServerCommand, type NatsServerOptions } from '../nats-server.ts';
 import { acceptsSessions, postgresCommand } from '../embedded-postgres.ts';
-import { repositoryRoot } from '../paths.ts';
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine, withProgress } from '../progress.ts';
 import { type ProcessSpec } from '../supervise/supervised-process.ts';
 import { type Supervisor } from '../supervise/supervisor.ts';
 import { type DevSettings } from './dev-settings.ts';
 import { moveGlobalStreams } from './move-global-streams.ts';
 import { type NatsCredentials, natsServerUsers } from './nats-credentials.ts';
 import { requireSameSample } from './require-same-sample.ts';
+import { sampleServer } from './sample-server.ts';
 import { type DevSecrets } from './secrets.ts';
 
 const probeTimeoutMs = 1_000;
 const databaseName = 'whoosh';
 const databaseUser = 'whoosh';
-
-/** In the data folder. The server keeps its repositories in a folder beside its state. */
-export const SAMPLE_STATE_FILE = 'gitea.json';
-export const SAMPLE_PORT_FILE = 'gitea.port';
 
 export interface Backing {
   readonly nats: string;
@@ -63,13 +58,11 @@ export async function startBacking(
     databaseUrl = databaseAddress(command.url, databaseName);
     specs.push({ ...command, name: 'postgres', ready: () => acceptsSessions(command.url) });
   }
-  let gitea = external.gitea;
-  if (settings.hasSample) {
-    const port = await giteaPort(settings);
-    gitea = `http://127.0.0.1:${port}`;
-    specs.push(giteaSpec(settings, secrets, port));
-  }
+  const sample = settings.hasSample ? await sampleServer(settings.dataDirectory, secrets, print) : undefined;
+  const gitea = sample?.url ?? external.gitea;
+  if (sample !== undefined) specs.push(sample.spec);
   await supervisor.start(...specs);
+  if (sample !== undefined) await withProgress('preparing the sample', () => sample.prepare(), { print });
   if (databaseUrl !== undefined) await createDatabase(databaseUrl);
   if (databaseUrl !== undefined && gitea !== undefined && settings.hasSample)
     await requireSameSample(databaseUrl, gitea, secrets.gitea_token.value);
@@ -112,43 +105,6 @@ async function natsSpec({ name, ...options }: NatsServerPlan, isCluster: boolean
   const { file, args } = await natsServerCommand(options);
   const env = { ...process.env, ...options.env };
   return { name, file, args, env, ready: () => isHealthy(options.monitoringPort, isCluster) };
-}
-
-/** The port of the run before, if it is free: tasks and comments link to it. */
-async function giteaPort({ dataDirectory }: DevSettings): Promise<number> {
-  const path = join(dataDirectory, SAMPLE_PORT_FILE);
-  const known = Number(await readFile(path, 'utf8').catch(() => ''));
-  const port = known > 0 ? await freePortNear(known) : await freePort();
-  await mkdir(dataDirectory, { recursive: true, mode: 0o700 });
-  await writeFile(path, String(port));
-  return port;
-}
-
-function giteaSpec(settings: DevSettings, secrets: DevSecrets, port: number): ProcessSpec {
-  return {
-    name: 'gitea',
-    file: join(repositoryRoot, 'packages', 'fake-gitea', 'src', 'main.ts'),
-    args: [
-      '--port',
-      String(port),
-      '--state-file',
-      join(settings.dataDirectory, SAMPLE_STATE_FILE),
-      '--sample',
-    ],
-    cwd: repositoryRoot,
-    env: {
-      ...settings.env,
-      // In the environment, not in an argument: every user of the machine can read command lines.
-      FAKE_GITEA_TOKEN: secrets.gitea_token.value,
-      FAKE_GITEA_DEV_TOKEN: secrets.gitea_dev_token.value,
-    },
-    ready: async () => {
-      const reply = await fetch(`http://127.0.0.1:${port}/api/v1/version`, {
-        signal: AbortSignal.timeout(probeTimeoutMs),
-      });
-      return reply.ok ? true : `answers ${reply.status}`;
-    },
-  };
 }
 
 /**

@@ -5,6 +5,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { removeGiteaData } from '../gitea/gitea-data.ts';
+import { removeEmbeddedPostgresData } from '../postgres-data.ts';
 import { type PrintLine } from '../progress.ts';
 import { readIfExists } from '../read-if-exists.ts';
 import { type DevSettings } from './dev-settings.ts';
@@ -17,6 +19,11 @@ const OTHER_SERVERS = 'servers';
 const LAST_FILE = 'last-data';
 /** In each data folder. Names its Gitea server. */
 const SERVER_FILE = 'gitea.server';
+/** In the sample's data folder: the files of Gitea, and its port. */
+export const SAMPLE_FOLDER = 'gitea';
+export const SAMPLE_PORT_FILE = 'gitea.port';
+/** The sample of earlier releases, which had no real Gitea. It is imported once and never changed. */
+export const OLD_SAMPLE_FILE = 'gitea.json';
 
 type Chosen = Pick<DevSettings, 'directory' | 'external' | 'hasSample'>;
 
@@ -60,7 +67,7 @@ async function chooseDataDirectory(settings: Chosen, print: PrintLine): Promise<
 export async function readGiteaServer(dataDirectory: string): Promise<string | undefined> {
   const named = (await readIfExists(join(dataDirectory, SERVER_FILE)))?.trim();
   // The first release did not name the server. Only its sample wrote this file.
-  return named || (existsSync(join(dataDirectory, 'gitea.json')) ? SAMPLE : undefined);
+  return named || (existsSync(join(dataDirectory, OLD_SAMPLE_FILE)) ? SAMPLE : undefined);
 }
 
 export async function writeGiteaServer(dataDirectory: string, server: string): Promise<void> {
@@ -72,4 +79,12 @@ export async function writeGiteaServer(dataDirectory: string, server: string): P
 export async function dataDirectories(directory: string): Promise<readonly string[]> {
   const others = await readdir(join(directory, OTHER_SERVERS)).catch(() => []);
   return [directory, ...others.map((name) => join(directory, OTHER_SERVERS, name))];
+}
+
+/** Deletes the data of the stopped PostgreSQL and Gitea servers. For root, it can be outside of the state directory. */
+export async function removeServerData(directory: string): Promise<void> {
+  for (const data of await dataDirectories(directory)) {
+    await removeEmbeddedPostgresData(join(data, 'postgres'));
+    await removeGiteaData(join(data, SAMPLE_FOLDER));
+  }
 }

@@ -12,10 +12,12 @@ export interface DevFile {
   readonly database_url: string | null;
   /** Empty when an administrator connects Gitea on the page. */
   readonly gitea: string;
+  /** The password of the users `dev` and `operator` of the sample Gitea server. Missing without the sample. */
+  readonly gitea_password?: string;
   readonly cluster: string;
   /** Opens the page and signs in, while the run works. */
   readonly page_url: string;
-  /** `admin`, `user`: JWTs for a day, renewed in time; `gitea`: may open issues on the fake Gitea server. */
+  /** `admin`, `user`: JWTs for a day, renewed in time; `gitea`: the token of the sample's user `dev`. */
   readonly tokens: {
     readonly admin: string;
     readonly user: string;
@@ -44,4 +46,12 @@ export async function readDevFile(directory: string): Promise<DevFile | undefine
 
 export async function writeDevFile(directory: string, content: DevFile): Promise<void> {
   await writePrivateFile(devFilePath(directory), `${JSON.stringify(content, undefined, 2)}\n`);
+}
+
+/** The address of the sample Gitea server and how to sign in. Undefined without the sample. */
+export function giteaSignIn({ gitea, gitea_password: password }: DevFile): string | undefined {
+  return (
+    password &&
+    `${gitea}/user/login (user dev, password ${password}; the administrator operator has the same one)`
+  );
 }

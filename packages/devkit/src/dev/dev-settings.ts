@@ -24,8 +24,10 @@ export interface DevSettings {
     readonly database: boolean;
     readonly gitea: string | undefined;
   };
-  /** Starts the fake Gitea server with sample repositories. Otherwise the environment or an administrator connects a Gitea server. */
+  /** Starts a Gitea server with sample repositories. Otherwise the environment or an administrator connects a Gitea server. */
   readonly hasSample: boolean;
+  /** Returns the address that the services use in place of Gitea's own. Tests put a proxy there. */
+  readonly reachGitea?: (url: string) => Promise<string>;
   /** The user's environment. Its values have priority over the defaults of the run. */
   readonly env: Env;
 }

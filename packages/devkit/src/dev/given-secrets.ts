@@ -2,7 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '../private-file.ts';
-import { type Env } from './dev-settings.ts';
+import { type PrintLine } from '../progress.ts';
+import { type DevSettings, type Env } from './dev-settings.ts';
 import { type DevSecrets } from './secrets.ts';
 
 /** The value of a variable, or the trimmed content of the file that its `_FILE` form names. */
@@ -36,4 +37,12 @@ export async function withGivenSecrets(
     all.service_token = { file, value: serviceToken };
   }
   return all;
+}
+
+/** The sample server adopts the user's token, but Gitea accepts only tokens of its own form. */
+export async function sampleEnvironment({ env, hasSample }: DevSettings, print: PrintLine): Promise<Env> {
+  const token = hasSample ? await givenValue(env, 'WHOOSH_GITEA_TOKEN') : undefined;
+  if (token === undefined || /^[0-9a-f]{40}$/.test(token)) return env;
+  print('  ! WHOOSH_GITEA_TOKEN does not have 40 hexadecimal digits, so the sample uses a generated token');
+  return { ...env, WHOOSH_GITEA_TOKEN: undefined, WHOOSH_GITEA_TOKEN_FILE: undefined };
 }

@@ -5,8 +5,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type tasks, type teams } from '@whoosh/contracts';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from './dev-file.ts';
-import { mergePullRequest, openSampleTask, sampleRepository, type Issue } from './gitea-brief.ts';
+import {
+  mergePullRequest,
+  openSampleTask,
+  sampleRepository,
+  type Issue,
+  type IssueReference,
+} from './sample-issues.ts';
 import { Rest } from './rest.ts';
+import { addRepository } from './watch-main-workflow.ts';
 
 /** Stays well below the gateway's rate limit. */
 const pollMs = 700;
@@ -24,6 +31,7 @@ export async function runSampleTask(
   signal: AbortSignal,
 ): Promise<FinishedTask> {
   const rest = new Rest(file.gateway, file.tokens.admin);
+  await addRepository(rest, sampleRepository);
   const issue = await openSampleTask(file.gitea, file.tokens.gitea);
   print(`opened ${sampleRepository}#${issue.number} "${issue.title}"`);
   const printed = new Set<string>();
@@ -34,7 +42,7 @@ export async function runSampleTask(
   let isMerged = false;
   let task: tasks.TaskView | undefined;
   while (!signal.aborted) {
-    task = await readTask(rest, issue.number).catch(() => task);
+    task = await readTask(rest, { repository: sampleRepository, number: issue.number }).catch(() => task);
     const team = task && (await readTeam(rest, task.id).catch(() => undefined));
     for (const line of progressLines(task, team)) printOnce(line);
     const pull = task?.pull_request;
@@ -60,9 +68,12 @@ function isEnded(status: tasks.TaskView['status']): boolean {
   return status === 'completed' || status === 'cancelled';
 }
 
-async function readTask(rest: Rest, number: number): Promise<tasks.TaskView | undefined> {
-  const { items } = await rest.get<{ items: tasks.TaskView[] }>('/api/v1/tasks?limit=50&kind=work');
-  return items.find((task) => task.repository === sampleRepository && task.number === number);
+export async function readTask(
+  rest: Rest,
+  { repository, number }: IssueReference,
+): Promise<tasks.TaskView | undefined> {
+  const { items } = await rest.get<{ items: tasks.TaskView[] }>(`/api/v1/tasks?limit=200&number=${number}`);
+  return items.find((task) => task.repository === repository);
 }
 
 async function readTeam(rest: Rest, taskId: string): Promise<teams.TeamView | undefined> {

@@ -11,6 +11,8 @@ import { readIfExists } from '../read-if-exists.ts';
 const secretBytes = 32;
 /** Gitea's tokens are forty hexadecimal digits. */
 const giteaTokenBytes = 20;
+/** People copy it from the terminal. */
+const passwordBytes = 12;
 
 const lengths = {
   jwt_secret: secretBytes,
@@ -23,6 +25,7 @@ const lengths = {
   secret_key: secretBytes,
   gitea_token: giteaTokenBytes,
   gitea_dev_token: giteaTokenBytes,
+  gitea_password: passwordBytes,
 } as const;
 
 export type SecretName = keyof typeof lengths;

@@ -11,7 +11,7 @@ import { buildPage } from './build-page.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { devFilePath, writeDevFile, type DevFile } from './dev-file.ts';
 import { type DevSettings } from './dev-settings.ts';
-import { givenValue, withGivenSecrets } from './given-secrets.ts';
+import { givenValue, sampleEnvironment, withGivenSecrets } from './given-secrets.ts';
 import {
   adminAddress,
   adminFile,
@@ -32,6 +32,8 @@ const tokenRenewalMs = 6 * 60 * 60 * 1_000;
 
 export interface DevRun extends AsyncDisposable {
   readonly supervisor: Supervisor;
+  /** The token of the administrator of the sample Gitea server. Undefined without the sample. */
+  readonly operatorToken: string | undefined;
   /** Addresses and tokens; the same as in `dev.json`. */
   file(): DevFile;
 }
@@ -74,13 +76,14 @@ async function startEverything(
   print: PrintLine,
 ): Promise<DevRun> {
   const startedAt = new Date();
-  const settings = { ...chosen, dataDirectory: await openDataDirectory(chosen, print) };
+  const env = await sampleEnvironment(chosen, print);
+  const settings = { ...chosen, env, dataDirectory: await openDataDirectory(chosen, print) };
   const secretsDirectory = join(settings.directory, 'secrets');
   const own = await openSecrets(secretsDirectory);
   const secrets = await withGivenSecrets(own, settings.env, secretsDirectory);
   await clearAdminFiles(settings);
   if (settings.external.nats === undefined) await natsServerBinary();
-  print('Starting broker, database and Gitea');
+  print(settings.hasSample ? 'Starting broker, database and Gitea' : 'Starting broker and database');
   const credentials = await openNatsCredentials(secretsDirectory);
   const backing = await startBacking(supervisor, settings, secrets, credentials, print);
   const gatewayPort = await freePortNear(settings.gatewayPort);
@@ -89,13 +92,20 @@ async function startEverything(
   }
   const raftPorts = await Promise.all(Array.from({ length: settings.pulses }, () => freePort()));
   const natsCredentials = settings.external.nats === undefined ? credentials : undefined;
-  const stages = serviceStages(settings, secrets, { ...backing, natsCredentials, gatewayPort, raftPorts });
+  const gitea = backing.gitea && ((await settings.reachGitea?.(backing.gitea)) ?? backing.gitea);
+  const stages = serviceStages(settings, secrets, {
+    ...backing,
+    gitea,
+    natsCredentials,
+    gatewayPort,
+    raftPorts,
+  });
   await setUp(stages, natsCredentials, print);
   // The system also works without its page.
   await buildPage(print).catch((cause: unknown) => print(`  ! ${messageOf(cause)}`));
   await startStages(supervisor, stages, print);
 
-  const link = await startSignInLink(() => signInUrl(current, settings, secrets));
+  const link = await startSignInLink(() => `${current.gateway}/#token=${current.tokens.admin}`);
   const describe = async (): Promise<DevFile> => {
     const admin = await adminAddresses(supervisor, settings);
     return devFile({
@@ -129,6 +139,7 @@ async function startEverything(
   const renewal = setInterval(() => void renew().catch(() => {}), tokenRenewalMs);
   return {
     supervisor,
+    operatorToken: settings.hasSample ? secrets.gitea_token.value : undefined,
     file: () => current,
     async [Symbol.asyncDispose]() {
       clearInterval(renewal);
@@ -226,6 +237,7 @@ function devFile({
     nats_monitoring: backing.natsMonitoring ?? null,
     database_url: backing.databaseUrl ?? null,
     gitea: backing.gitea ?? '',
+    ...(settings.hasSample && { gitea_password: secrets.gitea_password.value }),
     cluster: settings.cluster,
     page_url: pageUrl,
     tokens: {
@@ -240,16 +252,4 @@ function devFile({
     pids: { supervisor: process.pid, ...Object.fromEntries(pids) },
     started_at: startedAt.toISOString(),
   };
-}
-
-/** Signs in to the page. With the sample, also to the fake Gitea server: links lead there, to review and merge. */
-function signInUrl(
-  { gateway, gitea, tokens }: DevFile,
-  { hasSample }: DevSettings,
-  secrets: DevSecrets,
-): string {
-  const page = `${gateway}/#token=${tokens.admin}`;
-  if (!hasSample) return page;
-  const query = new URLSearchParams({ token: secrets.gitea_dev_token.value, redirect_to: page });
-  return `${gitea}/user/login?${query}`;
 }

@@ -1,11 +1,11 @@
 /**
- * Starts the main workflow in a dev run and prints its progress. It adds the sample repository over REST, opens a
+ * Starts the main workflow in a dev run and prints its progress. It adds a repository over REST, opens a
  * brief in Gitea, and follows the events to the council's first BarReport.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from './dev-file.ts';
-import { openSampleBrief, sampleRepository, type Issue } from './gitea-brief.ts';
+import { openSampleBrief, type Issue } from './sample-issues.ts';
 import { reportWithAgents, type BarReport } from './first-report.ts';
 import {
   deployedCouncilAgents,
@@ -36,8 +36,8 @@ interface TaskSummary {
   readonly issue_state: string;
 }
 
-/** Adds the sample repository, if it is missing. Resolves when the monitor has read its issues. */
-async function addSampleRepository(rest: Rest, repository: string = sampleRepository): Promise<void> {
+/** Adds the repository, if it is missing. Resolves when the monitor has read its issues. */
+export async function addRepository(rest: Rest, repository: string): Promise<void> {
   try {
     await rest.post('/api/v1/repositories', { full_name: repository });
   } catch (cause) {
@@ -60,12 +60,14 @@ async function addSampleRepository(rest: Rest, repository: string = sampleReposi
 }
 
 /** A brief of an earlier run whose work is not finished, or undefined. */
-async function unfinishedBrief(rest: Rest): Promise<Issue | undefined> {
+async function unfinishedBrief(rest: Rest, repository: string): Promise<Issue | undefined> {
   const { items } = await rest.get<{ items: TaskSummary[] }>('/api/v1/tasks?limit=200');
-  const open = items.find(
-    ({ kind, status, issue_state }) =>
-      kind === 'brief' && issue_state === 'open' && ['open', 'forming', 'in_progress'].includes(status),
-  );
+  const open = items
+    .filter((task) => task.repository === repository)
+    .find(
+      ({ kind, status, issue_state }) =>
+        kind === 'brief' && issue_state === 'open' && ['open', 'forming', 'in_progress'].includes(status),
+    );
   if (open?.number === undefined || open.number === null) return undefined;
   return { number: open.number, title: open.title, html_url: open.url ?? '' };
 }
@@ -81,27 +83,28 @@ export interface Finished {
 /** Opens the brief and follows it until its first report, or until the signal aborts. */
 export async function runMainWorkflow(
   file: DevFile,
+  repository: string,
   print: PrintLine,
   signal: AbortSignal,
 ): Promise<Finished> {
   const rest = new Rest(file.gateway, file.tokens.admin);
-  await addSampleRepository(rest);
-  const known = await unfinishedBrief(rest);
-  const watcher = new MainWorkflowWatcher(file, rest, print);
+  await addRepository(rest, repository);
+  const known = await unfinishedBrief(rest, repository);
+  const watcher = new MainWorkflowWatcher(file, repository, rest, print);
   const listening = watcher.listen(signal);
   const openBrief = async (): Promise<Issue> => {
-    const opened = await openSampleBrief(file.gitea, file.tokens.gitea);
-    print(`opened ${sampleRepository}#${opened.number} "${opened.title}"`);
+    const opened = await openSampleBrief(file.gitea, file.tokens.gitea, repository);
+    print(`opened ${repository}#${opened.number} "${opened.title}"`);
     return opened;
   };
-  if (known !== undefined) print(`${sampleRepository}#${known.number} is still open: following it`);
+  if (known !== undefined) print(`${repository}#${known.number} is still open: following it`);
   let issue = known ?? (await openBrief());
   watcher.follow(issue);
   await watcher.catchUp(signal);
   let report = await watcher.firstReport(signal);
   if (report === undefined && known !== undefined && !signal.aborted) {
     // Its deadlines passed while nothing ran, so it can end without its agents. Open a new brief instead.
-    print(`the council of ${sampleRepository}#${known.number} ended before its agents were back`);
+    print(`the council of ${repository}#${known.number} ended before its agents were back`);
     issue = await openBrief();
     watcher.follow(issue);
     await watcher.catchUp(signal);
@@ -114,19 +117,21 @@ export async function runMainWorkflow(
 /** Applies events to the progress. Events that arrive before the issue's number is known are applied later. */
 class MainWorkflowWatcher {
   readonly #file: DevFile;
+  readonly #repository: string;
   readonly #rest: Rest;
   readonly #print: PrintLine;
   #job: BriefProgress | undefined;
   readonly #early: ReceivedEvent[] = [];
 
-  constructor(file: DevFile, rest: Rest, print: PrintLine) {
+  constructor(file: DevFile, repository: string, rest: Rest, print: PrintLine) {
+    this.#repository = repository;
     this.#file = file;
     this.#rest = rest;
     this.#print = print;
   }
 
   get job(): BriefProgress {
-    return this.#job ?? followBrief(sampleRepository, 0);
+    return this.#job ?? followBrief(this.#repository, 0);
   }
 
   missing(): readonly string[] {
@@ -144,7 +149,7 @@ class MainWorkflowWatcher {
   }
 
   follow({ number }: Issue): void {
-    this.#job = followBrief(sampleRepository, number);
+    this.#job = followBrief(this.#repository, number);
     for (const event of this.#early.splice(0)) this.#take(event);
   }
 

@@ -1,14 +1,14 @@
 /** The data folder of a Gitea on this machine, and how the program is run in it. */
 import { createHash, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { chown, copyFile, mkdtemp, realpath, rename, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { withFileLock } from '../file-lock.ts';
 import { cacheDirectory } from '../paths.ts';
 import { withProgress } from '../progress.ts';
-import { reachableDataDirectory, removeDataDirectory } from '../reachable-folders.ts';
+import { reachableDataDirectory, removeDataDirectory, substituteDirectory } from '../reachable-folders.ts';
 import { runProgram } from '../run-program.ts';
 import { unprivilegedUser } from '../unprivileged-user.ts';
 import { appIni, type GiteaFiles, type GiteaSettings } from './app-ini.ts';
@@ -23,6 +23,13 @@ const DATABASE_BUSY_TIMEOUT_MS = 20_000;
 /** Creates the folder. It is another one than `wished` when the server's user cannot reach that. */
 export async function openGiteaData(wished: string): Promise<GiteaFiles> {
   return giteaFiles(await reachableDataDirectory('gitea', wished, await unprivilegedUser()));
+}
+
+/** Undefined when no server has stored data for this folder. */
+export function findGiteaData(wished: string): GiteaFiles | undefined {
+  return [wished, substituteDirectory('gitea', wished)]
+    .map(giteaFiles)
+    .find(({ databaseFile }) => existsSync(databaseFile));
 }
 
 export function giteaFiles(directory: string): GiteaFiles {
@@ -122,7 +129,8 @@ export function copyDatabase(from: string, to: string): void {
   database.prepare('vacuum into ?').run(to);
 }
 
-async function giveToServer(path: string): Promise<void> {
+/** Includes everything in a folder. */
+export async function giveToServer(path: string): Promise<void> {
   const user = await unprivilegedUser();
-  if (user !== undefined) await chown(path, user.uid, user.gid);
+  if (user !== undefined) await runProgram('chown', ['-hR', `${user.uid}:${user.gid}`, path]);
 }

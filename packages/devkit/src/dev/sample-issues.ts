@@ -1,15 +1,20 @@
-/** Opens the sample issues and merges pull requests the way a developer would: over Gitea's API. */
+/** Creates a repository, opens the sample issues and merges pull requests the way a developer would: over Gitea's API. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { RestFailure } from './rest.ts';
 
-const timeoutMs = 10_000;
-const mergeTimeoutMs = 30_000;
+/** A merge runs several git commands and hooks before Gitea answers. */
+const timeoutMs = 60_000;
+const mergeTimeoutMs = 60_000;
 const mergeRetryMs = 250;
-const planTimeoutMs = 60_000;
-const planPollMs = 1_000;
 const briefLabel = 'chorus-entrypoint';
 const workLabel = 'bzzz-task';
 export const sampleRepository = 'acme/orders';
+
+export interface IssueReference {
+  readonly repository: string;
+  readonly number: number;
+}
 
 export interface Issue {
   readonly number: number;
@@ -52,6 +57,17 @@ function sampleTask(now: Date): { title: string; body: string } {
 \`\`\`
 `;
   return { title: `Add the notes of the meeting of ${day}, ${time}`, body };
+}
+
+/** Creates a repository without a commit, in which `dev` may write. Its name has the time, so each call gets a new one. */
+export async function createEmptyRepository(gitea: string, operatorToken: string): Promise<string> {
+  const name = `order-history-${new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-')}`;
+  const send = (method: string, path: string, body: object) =>
+    request(gitea, operatorToken, method, path, body);
+  await send('POST', '/orgs/acme/repos', { name, default_branch: 'main' });
+  await send('PUT', `/repos/acme/${name}/collaborators/dev`, { permission: 'write' });
+  await send('POST', `/repos/acme/${name}/labels`, { name: briefLabel, color: '#00aabb' });
+  return `acme/${name}`;
 }
 
 /** Creates an issue with one label; `token` is that of the developer. */
@@ -102,46 +118,21 @@ export async function openSampleTask(
 export async function mergePullRequest(
   gitea: string,
   token: string,
-  { repository, number }: { repository: string; number: number },
+  { repository, number }: IssueReference,
   signal: AbortSignal,
 ): Promise<void> {
+  const path = `/repos/${repository}/pulls/${number}`;
   const deadlineMs = performance.now() + mergeTimeoutMs;
   for (;;) {
-    const pull = await request<{ mergeable: boolean; head: { sha: string } }>(
-      gitea,
-      token,
-      'GET',
-      `/repos/${repository}/pulls/${number}`,
-    );
-    if (pull.mergeable) {
-      const body = { Do: 'merge', head_commit_id: pull.head.sha };
-      return await request(gitea, token, 'POST', `/repos/${repository}/pulls/${number}/merge`, body);
+    const { head } = await request<{ head: { sha: string } }>(gitea, token, 'GET', path);
+    try {
+      return await request(gitea, token, 'POST', `${path}/merge`, { Do: 'merge', head_commit_id: head.sha });
+    } catch (cause) {
+      const isChecking = cause instanceof RestFailure && cause.status === 405;
+      if (!isChecking || performance.now() > deadlineMs) throw cause;
     }
-    if (performance.now() > deadlineMs) throw new Error(`${repository}#${number} cannot be merged`);
     await delay(mergeRetryMs, undefined, { signal });
   }
-}
-
-/** Waits until the council's plan is a pull request, and returns its address. Undefined when there is none in time. */
-export async function waitForPlan(
-  gitea: string,
-  token: string,
-  brief: number,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const deadlineMs = performance.now() + planTimeoutMs;
-  while (!signal.aborted && performance.now() < deadlineMs) {
-    const pulls = await request<{ html_url: string; head: { ref: string } }[]>(
-      gitea,
-      token,
-      'GET',
-      `/repos/${sampleRepository}/pulls?state=open&limit=50`,
-    );
-    const plan = pulls.find(({ head }) => head.ref.startsWith(`whoosh/${brief}-kickoff`));
-    if (plan !== undefined) return plan.html_url;
-    await delay(planPollMs, undefined, { signal }).catch(() => {});
-  }
-  return undefined;
 }
 
 async function request<T>(
@@ -157,10 +148,8 @@ async function request<T>(
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(timeoutMs),
   });
-  if (!reply.ok)
-    throw new Error(
-      `${method} ${path} at ${gitea} answered ${reply.status}: ${(await reply.text()).slice(0, 200)}`,
-    );
   const text = await reply.text();
+  if (!reply.ok)
+    throw new RestFailure(`${method} ${path} at ${gitea}`, reply.status, undefined, text.slice(0, 200));
   return (text === '' ? undefined : JSON.parse(text)) as T;
 }
