@@ -14,7 +14,7 @@ const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const KILLS_EACH = Number(process.env['KILLS'] ?? 10);
 
 async function play(disturb: (whoosh: RunningWhoosh) => void = () => {}): Promise<Snapshot> {
-  await using whoosh = await startWhoosh({ env: QUIET });
+  await using whoosh = await startWhoosh({ env: QUIET, hasGiteaProxy: true });
   await runBothJobs(whoosh, disturb);
   // Await it here, because the snapshot needs the running system.
   return await snapshot(whoosh);

@@ -3,13 +3,13 @@
  * does for users. Nothing may be missing or exist twice there.
  */
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type tasks } from '@whoosh/contracts';
-import { removeEmbeddedPostgresData, repositoryRoot } from '@whoosh/devkit';
+import { findGiteaData, removeEmbeddedPostgresData, removeGiteaData, repositoryRoot } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
 import { QUIET } from '../main-workflow/brief-and-task.ts';
 import { withWarnings } from '../main-workflow/event-history.ts';
@@ -26,19 +26,22 @@ import {
   taskOf,
   teamBecomes,
 } from '../main-workflow/main-workflow.ts';
-import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
+import { removeRun, startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 
 const COMMANDS = join(repositoryRoot, 'packages', 'devkit', 'src', 'backup');
 
 let directory: string;
 let backup: string;
+/** Holds the sample Gitea server during the restore. It stands for the user's server, which survives with its newer data. */
+let survivor: string;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'whoosh run-'));
   backup = join(directory, 'saved', 'backup');
+  survivor = `${directory}-gitea`;
 });
 afterAll(async () => {
-  await removeEmbeddedPostgresData(join(directory, 'postgres'));
-  await rm(directory, { recursive: true, force: true });
+  await removeGiteaData(survivor);
+  await removeRun(directory);
 });
 
 /** As `make backup` and `make restore`. */
@@ -117,15 +120,6 @@ async function settled({ database }: RunningWhoosh): Promise<void> {
   await until(isSettled, { timeoutMs: 60_000, describe: 'all comments are posted' });
 }
 
-/** The state of the sample Gitea server. It stands for a real one, which survives with its newer data. */
-async function moveGitea(from: string, to: string): Promise<void> {
-  await mkdir(to, { recursive: true });
-  for (const name of ['gitea.json', 'gitea.json.repositories']) {
-    await rm(join(to, name), { recursive: true, force: true });
-    await rename(join(from, name), join(to, name));
-  }
-}
-
 /** Everything but Gitea and the secrets. */
 async function loseData(): Promise<void> {
   await removeEmbeddedPostgresData(join(directory, 'postgres'));
@@ -136,8 +130,8 @@ async function loseData(): Promise<void> {
 test('after a restore, the work continues, and Gitea has nothing twice', async () => {
   const before = await workAndSave();
   await loseData();
-  const survivor = join(directory, 'survivor');
-  await moveGitea(directory, survivor);
+  const giteaData = findGiteaData(join(directory, 'gitea'))!.directory;
+  await rename(giteaData, survivor);
   // The trial must not use the servers that the environment names.
   const elsewhere = { STACK: 'whoosh', WHOOSH_DATABASE_HOST: 'elsewhere', NATS_URL: 'elsewhere' };
   expect(await run('restore', { FROM: backup, TRIAL: 'yes', ...elsewhere })).toContain(
@@ -148,9 +142,10 @@ test('after a restore, the work continues, and Gitea has nothing twice', async (
   );
   expect(await run('restore', { FROM: backup })).toContain('is restored');
   await expect(run('restore', { FROM: backup })).rejects.toThrow('FORCE=true');
-  await rm(join(directory, 'gitea.json'));
+  await rm(giteaData, { recursive: true });
   await expect(startWhoosh({ env: QUIET, directory })).rejects.toThrow('make reset');
-  await moveGitea(survivor, directory);
+  await rm(giteaData, { recursive: true });
+  await rename(survivor, giteaData);
 
   await using whoosh = await startWhoosh({ env: QUIET, directory });
   await withWarnings(directory, async () => {

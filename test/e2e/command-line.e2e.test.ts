@@ -2,11 +2,11 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type FakeGitea, seedAccounts, seedSample, startFakeGitea } from '@whoosh/fake-gitea';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { giteaProblems, repositoryRoot } from '@whoosh/devkit';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
+import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 
 interface Result {
@@ -15,12 +15,11 @@ interface Result {
   readonly errors: string;
 }
 
-let gitea: FakeGitea;
+let gitea: OwnGitea;
 let suite: RunningWhoosh;
 
 beforeAll(async () => {
-  gitea = await startFakeGitea({ seed: seedAccounts });
-  seedSample(gitea);
+  gitea = await startOwnGitea();
   const run = {
     BACKBEAT_TEMPO_BPM: '60',
     DEV_AGENTS: '1',
@@ -65,7 +64,7 @@ test('connects, and rejects a wrong token without saving it', async () => {
 
 test('connects Gitea, and keeps the connection when a new token is wrong', async () => {
   expect((await whoosh(['gitea'])).out).toContain('whoosh gitea connect ADDRESS');
-  const connected = await whoosh(['gitea', 'connect', gitea.url], gitea.admin.createToken('operator'));
+  const connected = await whoosh(['gitea', 'connect', gitea.url], await gitea.createToken());
   expect(connected).toMatchObject({ code: 0, out: expect.stringMatching(/^user +operator$/m) });
   expect(await whoosh(['gitea', 'connect', gitea.url], 'wrong')).toMatchObject({
     code: 4,
@@ -75,8 +74,8 @@ test('connects Gitea, and keeps the connection when a new token is wrong', async
 });
 
 test('names a right that the Gitea token lacks before an agent needs it', async () => {
-  const connect = (...scopes: string[]) =>
-    whoosh(['gitea', 'connect', gitea.url], gitea.admin.createToken('operator', { scopes }));
+  const connect = async (...scopes: string[]) =>
+    whoosh(['gitea', 'connect', gitea.url], await gitea.createToken(scopes));
   await connect('read:user', 'write:issue');
   const text = 'The token lacks the scope write:repository.';
   expect(await giteaProblems(suite.run.file())).toEqual([expect.stringContaining(text)]);

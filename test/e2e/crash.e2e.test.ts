@@ -13,14 +13,14 @@ const SEED = Number(process.env['SEED'] ?? 1);
 
 let undisturbed: Snapshot;
 beforeAll(async () => {
-  await using whoosh = await startWhoosh({ env: QUIET });
+  await using whoosh = await startWhoosh({ env: QUIET, hasGiteaProxy: true });
   await runBothJobs(whoosh);
   undisturbed = await snapshot(whoosh);
 }, 400_000);
 
 describe('killed at one seeded point each', () => {
   test(`${VICTIMS.join(', ')} (SEED=${SEED})`, async () => {
-    await using whoosh = await startWhoosh({ env: QUIET });
+    await using whoosh = await startWhoosh({ env: QUIET, hasGiteaProxy: true });
     const kills = VICTIMS.map((victim, index) => killAt(whoosh, victim, SEED + index));
     await runBothJobs(whoosh, () => kills.forEach((kill) => kill.arm()));
     expect(kills.map((kill) => kill.done())).toEqual(VICTIMS.map(() => true));
@@ -29,7 +29,7 @@ describe('killed at one seeded point each', () => {
 });
 
 test(`the broker stands still for ${BROKER_AWAY_MS / 1_000} s in the middle: said, then completed, nothing doubled`, async () => {
-  await using whoosh = await startWhoosh({ env: QUIET });
+  await using whoosh = await startWhoosh({ env: QUIET, hasGiteaProxy: true });
   let frozen: ReturnType<typeof freezeBroker> | undefined;
   await runBothJobs(whoosh, () => {
     frozen = freezeBroker(whoosh);

@@ -32,7 +32,7 @@ export interface BothJobs {
 
 /**
  * From the start, each repository has an issue that WHOOSH cannot read. `disturb` starts when the repository and the agents are ready,
- * before the other issues are opened.
+ * before the other issues are opened. The run needs `hasGiteaProxy`.
  */
 export async function runBothJobs(
   whoosh: RunningWhoosh,

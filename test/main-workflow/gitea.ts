@@ -1,5 +1,8 @@
 /** The actions of a developer in Gitea, over its API. */
-const TIMEOUT_MS = 15_000;
+import { GiteaRefusal } from '@whoosh/testkit';
+
+/** A merge runs several git commands and hooks before Gitea answers. */
+const TIMEOUT_MS = 60_000;
 
 export interface Issue {
   readonly number: number;
@@ -96,7 +99,7 @@ export class Gitea {
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     const text = await response.text();
-    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text.slice(0, 200)}`);
+    if (!response.ok) throw new GiteaRefusal(`${method} ${path}`, response.status, text);
     return text === '' ? undefined : (JSON.parse(text) as unknown);
   }
 }

@@ -1,9 +1,8 @@
 /** Helpers for tests of the main workflow: add a repository, open issues, wait for states. */
-import { INVALID_ISSUE_TITLE } from '@whoosh/fake-gitea';
-import { until } from '@whoosh/testkit';
+import { GiteaRefusal, until } from '@whoosh/testkit';
 import { type backbeat, type councils, type deployments, type tasks, type teams } from '@whoosh/contracts';
 import { BRIEF, TASK, TASK_FILE } from './gitea.ts';
-import { type WhooshClients } from './running-whoosh.ts';
+import { type RunningWhoosh, type WhooshClients } from './running-whoosh.ts';
 
 export const REPOSITORY = 'acme/orders';
 /** The agents of the dev run. Wait for all of them, so that each run composes its team from the same candidates. */
@@ -74,8 +73,21 @@ function fleetIs(whoosh: WhooshClients, what: string, is: (agent: FleetAgent) =>
   });
 }
 
-/** Opens an issue in each repository that the fake Gitea server sends in a form which nobody can read. */
-export async function openInvalidIssues(whoosh: WhooshClients): Promise<void> {
+const INVALID_ISSUE_TITLE = 'Invalid issue';
+
+/** Gives the issues with that title labels of an unknown form, in a list or alone. */
+function breakInvalidIssues(json: unknown): unknown {
+  if (Array.isArray(json)) return json.map(breakInvalidIssues);
+  const { title } = (json ?? {}) as { title?: unknown };
+  return title === INVALID_ISSUE_TITLE ? { ...(json as object), labels: [{ id: 'none', name: null }] } : json;
+}
+
+/** Opens an issue in each repository that WHOOSH cannot read. Needs `hasGiteaProxy`. */
+export async function openInvalidIssues(whoosh: RunningWhoosh): Promise<void> {
+  whoosh.giteaProxy().intercept(async (_request, forward) => {
+    const response = await forward();
+    return { ...response, body: breakInvalidIssues(response.body) };
+  });
   for (const repository of [REPOSITORY, 'acme/storefront'])
     await whoosh.gitea.open(repository, { ...TASK, title: INVALID_ISSUE_TITLE });
 }
@@ -200,14 +212,24 @@ export async function pullRequestReady(
   return last as tasks.TaskView & { pull_request: tasks.PullRequestView };
 }
 
-/** Merges as a developer does: when Gitea has checked that there is no conflict. */
+/** Merges as a developer does. Gitea answers 405 while it checks for a conflict, which it does again after each other merge. */
 export async function merge(whoosh: WhooshClients, pullRequest: number): Promise<void> {
-  const path = `/repos/${REPOSITORY}/pulls/${pullRequest}`;
-  await until(async () => (await whoosh.gitea.send<{ mergeable: boolean }>('GET', path)).mergeable, {
-    timeoutMs: 30_000,
-    describe: `pull request #${pullRequest} can be merged`,
+  let refusal = '';
+  const isMerged = async () => {
+    try {
+      await whoosh.gitea.send('POST', `/repos/${REPOSITORY}/pulls/${pullRequest}/merge`, { Do: 'merge' });
+      return true;
+    } catch (cause) {
+      if (!(cause instanceof GiteaRefusal) || cause.status !== 405) throw cause;
+      refusal = cause.message;
+      return false;
+    }
+  };
+  await until(isMerged, {
+    timeoutMs: 60_000,
+    everyMs: 250,
+    describe: () => `pull request #${pullRequest} is merged (${refusal})`,
   });
-  await whoosh.gitea.send('POST', `${path}/merge`, { Do: 'merge' });
 }
 
 /** The gateway can answer 503 while a process restarts. Then the test waits instead of failing. */

@@ -10,9 +10,10 @@ import {
   type DevRun,
   freePort,
   readDevSettings,
-  removeEmbeddedPostgresData,
+  removeServerData,
   startDevRun,
 } from '@whoosh/devkit';
+import { type GiteaProxy, startGiteaProxy } from '@whoosh/testkit';
 import { Gitea } from './gitea.ts';
 import { Rest } from './rest.ts';
 
@@ -32,6 +33,8 @@ export interface WhooshClients {
 export interface RunningWhoosh extends WhooshClients, AsyncDisposable {
   readonly run: DevRun;
   readonly directory: string;
+  /** Lies between the services and Gitea. Throws unless the run was started with `hasGiteaProxy`. */
+  readonly giteaProxy: () => GiteaProxy;
   /** Kills one process with SIGKILL. The supervisor starts it again. */
   kill(name: string): void;
   /** Stops (SIGSTOP) and continues (SIGCONT) one process. */
@@ -41,6 +44,8 @@ export interface RunningWhoosh extends WhooshClients, AsyncDisposable {
 export interface WhooshOptions {
   /** Environment variables of the run. Others have the defaults of `make run-dev`. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The services reach Gitea through a proxy. The developer's client and webhooks do not pass it. */
+  readonly hasGiteaProxy?: boolean;
   readonly say?: (line: string) => void;
   /** Prepares the folder of the run before the start. */
   readonly prepare?: (directory: string) => Promise<void>;
@@ -69,12 +74,15 @@ export async function connectAs(
 /** Uses free ports of 127.0.0.1. Disposing stops all processes and deletes the folder. */
 export async function startWhoosh({
   env = {},
+  hasGiteaProxy = false,
   say = () => {},
   prepare,
   directory: existing,
 }: WhooshOptions = {}): Promise<RunningWhoosh> {
   // The space in the path makes the run fail if a command line is split at spaces.
   const directory = existing ?? (await mkdtemp(join(tmpdir(), 'whoosh run-')));
+  await using resources = new AsyncDisposableStack();
+  if (existing === undefined) resources.defer(() => removeRun(directory));
   await prepare?.(directory);
   const settings = readDevSettings({
     ...process.env,
@@ -84,7 +92,13 @@ export async function startWhoosh({
     WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000',
     ...env,
   });
-  const run = await startDevRun(settings, say);
+  const proxies = resources.use(new AsyncDisposableStack());
+  let proxy: GiteaProxy | undefined;
+  const reachGitea = async (url: string) => {
+    if (hasGiteaProxy) proxy = proxies.use(await startGiteaProxy(url));
+    return proxy?.url ?? url;
+  };
+  const run = resources.use(await startDevRun({ ...settings, reachGitea }, say));
   const file = run.file();
   const database = new pg.Pool({
     connectionString: file.database_url ?? settings.env['WHOOSH_DATABASE_URL'] ?? '',
@@ -93,12 +107,15 @@ export async function startWhoosh({
   });
   // Without this listener, an error of an idle connection would end the test process.
   database.on('error', () => {});
+  resources.defer(() => database.end());
   const nats = await connectAs('operator', file);
+  resources.defer(() => nats.close());
   const identityOf = (name: string) => {
     const identity = run.supervisor.processes.find(({ spec }) => spec.name === name)?.identity;
     if (identity === undefined) throw new Error(`${name} does not run`);
     return identity;
   };
+  const owned = resources.move();
   return {
     run,
     directory,
@@ -107,15 +124,18 @@ export async function startWhoosh({
     nats,
     database,
     cluster: file.cluster,
+    giteaProxy() {
+      if (proxy === undefined) throw new Error('Start WHOOSH with `hasGiteaProxy: true`');
+      return proxy;
+    },
     kill: (name) => void process.kill(identityOf(name).pid, 'SIGKILL'),
     signal: (name, signal) => void process.kill(identityOf(name).pid, signal),
-    async [Symbol.asyncDispose]() {
-      await nats.close();
-      await database.end();
-      await run[Symbol.asyncDispose]();
-      if (existing !== undefined) return;
-      await removeEmbeddedPostgresData(join(directory, 'postgres'));
-      await rm(directory, { recursive: true, force: true });
-    },
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
+}
+
+/** Deletes the folder of a stopped run, and the data that its servers keep elsewhere. */
+export async function removeRun(directory: string): Promise<void> {
+  await removeServerData(directory);
+  await rm(directory, { recursive: true, force: true });
 }

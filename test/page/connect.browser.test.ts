@@ -1,20 +1,19 @@
 /** A new user connects an own Gitea server on the page. WHOOSH and its agents use it without a restart. */
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type FakeGitea, seedAccounts, seedSample, startFakeGitea } from '@whoosh/fake-gitea';
 import { browserPath } from '@whoosh/testkit';
+import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import { openView } from './page-checks.ts';
 
 const STEP_MS_MAX = 120_000;
 
 let whoosh: RunningWhoosh;
-let gitea: FakeGitea;
+let gitea: OwnGitea;
 let browser: Browser;
 
 beforeAll(async () => {
-  gitea = await startFakeGitea({ seed: seedAccounts });
-  seedSample(gitea);
+  gitea = await startOwnGitea();
   const env = { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '0', DEV_SAMPLE: 'false', WHOOSH_AGENT: 'builtin' };
   whoosh = await startWhoosh({ env });
   browser = await chromium.launch({ executablePath: browserPath() ?? '' });
@@ -36,7 +35,7 @@ test('address and token are enough for the first pull request', async () => {
   await page.getByLabel('Access token').fill('wrong');
   await page.getByRole('button', { name: 'Connect Gitea' }).click();
   await page.getByText('Gitea rejected the token').waitFor();
-  await page.getByLabel('Access token').fill(gitea.admin.createToken('operator'));
+  await page.getByLabel('Access token').fill(await gitea.createToken());
   await page.getByRole('button', { name: 'Connect Gitea' }).click();
   await page.getByText('Signed in to Gitea as operator').waitFor();
   expect(await page.locator('.checks .problem').count()).toBe(0);

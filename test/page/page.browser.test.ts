@@ -74,6 +74,16 @@ async function takePicture(name: string, height: number): Promise<void> {
   await page.setViewportSize(DESKTOP);
 }
 
+/** Uses the user and the password that the start prints. */
+async function signInToGitea(tab: Page): Promise<void> {
+  const { gitea, gitea_password: password = '' } = whoosh.run.file();
+  await tab.goto(`${gitea}/user/login`);
+  await tab.locator('#user_name').fill('dev');
+  await tab.locator('#password').fill(password);
+  await tab.getByRole('button', { name: 'Sign In', exact: true }).click();
+  await tab.waitForURL(`${gitea}/`);
+}
+
 describe('a new user', () => {
   test('signs in with the printed address, and sees an empty system that says how to begin', async () => {
     await page.goto(whoosh.run.file().page_url);
@@ -104,17 +114,30 @@ describe('a new user', () => {
     await page.getByRole('button', { name: 'Start agents' }).click();
     const link = page.getByRole('link', { name: /review pull request/ });
     const [gitea] = await Promise.all([page.context().waitForEvent('page'), link.click()]);
-    await gitea.getByText('+Hello!').waitFor();
-    await gitea.getByLabel('Review').fill('Please be friendlier:\n```\nHello, world!\n```');
+    const pull = gitea.url();
+    await signInToGitea(gitea);
+    await gitea.goto(`${pull}/files`);
+    await gitea.locator('.add-code', { hasText: 'Hello!' }).waitFor();
+    await gitea.locator('.js-btn-review').click();
+    await gitea.getByPlaceholder('Review comment').fill('Please be friendlier:\n```\nHello, world!\n```');
     await gitea.getByRole('button', { name: 'Request changes' }).click();
-    await gitea.getByText('dev requested changes').waitFor();
+    await gitea
+      .locator('.timeline-item', { hasText: /dev\s+requested changes/ })
+      .first()
+      .waitFor();
 
     await page.getByText('Waits for').waitFor();
     await link.waitFor();
-    await gitea.reload();
-    await gitea.getByText('+Hello, world!').waitFor();
-    await gitea.getByRole('button', { name: 'Merge pull request' }).click();
-    await gitea.getByText('dev merged this').waitFor();
+    await gitea.goto(`${pull}/files`);
+    await gitea.locator('.add-code', { hasText: 'Hello, world!' }).waitFor();
+    await gitea.goto(pull);
+    // The first click opens the form, and the second one submits it.
+    await gitea.getByRole('button', { name: 'Create merge commit' }).click();
+    await gitea.locator('form').getByRole('button', { name: 'Create merge commit' }).click();
+    await gitea
+      .locator('.timeline-item', { hasText: /dev\s+merged commit/ })
+      .first()
+      .waitFor();
     await page.getByText('Done.').waitFor();
     expect(await page.locator('.follow-work .steps .now').count()).toBe(0);
     await gitea.close();

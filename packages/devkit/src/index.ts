@@ -6,7 +6,7 @@ export { withFileLock } from './file-lock.ts';
 export { freePort } from './free-port.ts';
 export { giteaBinary, GiteaMissing } from './gitea/gitea-binary.ts';
 export { type GiteaSettings } from './gitea/app-ini.ts';
-export { removeGiteaData } from './gitea/gitea-data.ts';
+export { findGiteaData, removeGiteaData } from './gitea/gitea-data.ts';
 export { startGitea, type GiteaOptions, type GiteaServer } from './gitea/gitea-server.ts';
 export { natsServerBinary, findNatsServer, NatsServerMissing } from './nats-server-binary.ts';
 export type { NatsServerBinaryOptions } from './nats-server-binary.ts';
