@@ -97,8 +97,15 @@ describe('with an old sample', () => {
     await expect(prepare({ oldStateFile: directory })).rejects.toThrow('EISDIR');
   });
 
-  test('after an import that stops halfway, the tokens do not work yet', async () => {
+  test('a repository that somebody has created meanwhile stops the import and stays', async () => {
     await unpackFixture('old-sample', directory);
+    const person = basic('operator', gitea.admin.password);
+    await request('POST', '/user/repos', { name: 'own' }, person);
+    await expect(prepare()).rejects.toThrow('Gitea has the repository operator/own already');
+    expect((await request('DELETE', '/repos/operator/own', undefined, person)).status).toBe(204);
+  });
+
+  test('after an import that stops halfway, the tokens do not work yet', async () => {
     const fork = join(directory, 'gitea.json.repositories', '6.git');
     await rename(fork, `${fork}.away`);
     await expect(prepare()).rejects.toThrow('6.git is missing');

@@ -101,7 +101,8 @@ async function checkOpenPulls(context: ImportContext): Promise<void> {
       'select repo_id, issue."index" from pull_request join issue on issue.id = issue_id where status = 1 and not is_closed',
     );
   for (const { repo_id, index } of unchecked())
-    await api.exists(`/repos/${context.fullName(repo_id)}/pulls/${index}`);
+    // A pull request that cannot be read stays unchecked, which is reported below.
+    await api.exists(`/repos/${context.fullName(repo_id)}/pulls/${index}`).catch(() => false);
   while (unchecked().length > 0 && !deadline.aborted) await sleep(MERGE_CHECK_INTERVAL_MS);
   if (unchecked().length > 0)
     context.target.print('  ! Gitea has not yet checked whether all imported pull requests can be merged.');

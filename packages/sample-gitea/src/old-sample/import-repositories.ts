@@ -10,6 +10,12 @@ const READY = 0;
 
 export async function importRepositories(context: ImportContext, oldDirectory: string): Promise<void> {
   const { old, target } = context;
+  const present = target.database.all<{ id: number; name: string }>(
+    `select id, owner_name || '/' || name as name from repository`,
+  );
+  const other = present.find(({ id, name }) => name !== context.fullName(id));
+  if (other !== undefined)
+    throw new Error(`Gitea has the repository ${other.name} already, so the old ones cannot keep their ids`);
   // Gitea counts ids upwards, so only this order lets each repository get its old id.
   for (const repository of old.repositories.toSorted((a, b) => a.id - b.id)) {
     const fullName = context.fullName(repository.id);
@@ -39,14 +45,9 @@ async function ensureRepository(
   const { api, database } = context.target;
   const { id, name, description, isEmpty, defaultBranch } = repository;
   const fullName = context.fullName(id);
-  const [first] = database.all<{ id: number; fullName: string; status: number }>(
-    `select id, owner_name || '/' || name as fullName, status from repository where id >= ? order by id`,
-    id,
-  );
-  if (first !== undefined && (first.id !== id || first.fullName !== fullName))
-    throw new Error(`${fullName} needs the id ${id}, but Gitea has the repository ${first.fullName} already`);
-  if (first?.status === READY) return;
-  if (first !== undefined) await api.send('DELETE', `/repos/${fullName}`);
+  const [known] = database.all<{ status: number }>('select status from repository where id = ?', id);
+  if (known?.status === READY) return;
+  if (known !== undefined) await api.send('DELETE', `/repos/${fullName}`);
   database.setLastId('repository', id - 1);
   if (context.old.version === 1 || isEmpty) {
     // Version 1 stored no files. Its repositories get a first commit, so that they are not empty here either.
