@@ -155,26 +155,21 @@ describe('with an old sample', () => {
     expect(await statusFor(`token ${'0'.repeat(40)}`)).toBe(401);
   });
 
-  test("Gitea's pages show the imported objects", async () => {
-    const pages = {
-      '': 'README.md',
-      '/issues': 'Add the notes',
-      '/issues/2': 'Edited',
-      '/milestones': 'First',
-      '/pulls/3': 'Merged',
-    };
-    const ofPulls = {
-      '/pulls/4': 'A reply',
-      '/pulls/4/files': 'On a line',
-      '/pulls/6': 'From a fork',
-      '/branches': 'notes',
-    };
-    for (const [path, text] of Object.entries({ ...pages, ...ofPulls })) {
-      const page = await (await fetch(`${gitea.url}/acme/orders${path}`)).text();
-      expect(page, path).toContain(text);
-      // Gitea has sent the status 200 already when a template fails.
-      expect(page, path).not.toMatch(/status-page-500|Render failed/);
-    }
+  test.each([
+    ['', 'README.md'],
+    ['/issues', 'Add the notes'],
+    ['/issues/2', 'Edited'],
+    ['/milestones', 'First'],
+    ['/pulls/3', 'Merged'],
+    ['/pulls/4', 'A reply'],
+    ['/pulls/4/files', 'On a line'],
+    ['/pulls/6', 'From a fork'],
+    ['/branches', 'notes'],
+  ])('the page acme/orders%s shows "%s"', async (path, text) => {
+    const page = await (await fetch(`${gitea.url}/acme/orders${path}`)).text();
+    expect(page).toContain(text);
+    // Gitea has sent the status 200 already when a template fails.
+    expect(page).not.toMatch(/status-page-500|Render failed/);
   });
 
   test('new objects get no id or number of a deleted one', async () => {
