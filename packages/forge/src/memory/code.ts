@@ -1,0 +1,166 @@
+import { sha256Hex } from '@whoosh/stdx';
+import { type Branches, type PullRequests } from '../forge.ts';
+import { summarizeChecks } from '../gitea/checks.ts';
+import { closedIssues } from '../gitea/closing-words.ts';
+import { matchesBranch } from '../gitea/glob.ts';
+import { blockingRule, missingChecks } from '../gitea/protections.ts';
+import { type Commit, type PullRequest } from '../model.ts';
+import { addIssue } from './issues.ts';
+import {
+  type Context,
+  refuse,
+  remote,
+  type StoredIssue,
+  storedIssue,
+  type StoredRepository,
+} from './state.ts';
+
+type StoredPull = Required<StoredIssue>;
+
+export function commit(
+  repository: StoredRepository,
+  name: string,
+  { message, files }: Commit,
+  from?: string,
+): void {
+  const parent = from === undefined ? undefined : branch(repository, from);
+  if (repository.branches.has(name) || files.some(({ path }) => parent?.files.has(path)))
+    refuse('rejected', 'The branch or one of the files exists.');
+  repository.branches.set(name, {
+    commit: sha256Hex(JSON.stringify([parent?.commit, message, files])).slice(0, 40),
+    files: new Map([...(parent?.files ?? []), ...files.map(({ path, content }) => [path, content] as const)]),
+  });
+}
+
+function branch({ branches }: StoredRepository, name: string) {
+  return branches.get(name) ?? refuse('not_found', `The branch ${name} does not exist.`);
+}
+
+function storedPulls({ issues }: StoredRepository): StoredPull[] {
+  return issues.filter((stored): stored is StoredPull => stored.pull !== undefined);
+}
+
+export function memoryBranches(context: Context): Branches {
+  const findBlockingRule = (name: string) =>
+    blockingRule(context.open().protections, name, context.user.login);
+  return remote<Branches>({
+    exists: (name) => context.open().branches.has(name),
+    create(name, from, wanted) {
+      if (findBlockingRule(name) !== undefined) refuse('forbidden', `The branch ${name} is protected.`);
+      commit(context.open('write'), name, wanted, from);
+    },
+    ensureDefault(wanted) {
+      const { branches, facts } = context.open();
+      if (branches.size > 0) return false;
+      commit(context.open('write'), facts.defaultBranch, wanted);
+      return true;
+    },
+    delete(name) {
+      const repository = context.open('write');
+      if (name === repository.facts.defaultBranch)
+        refuse('forbidden', 'The default branch cannot be deleted.');
+      repository.branches.delete(name);
+      for (const { issue, pull } of storedPulls(repository)) if (pull.head === name) issue.state = 'closed';
+    },
+    findFile(path, ref) {
+      const { branches } = context.open();
+      return (branches.get(ref) ?? branches.values().find((each) => each.commit === ref))?.files.get(path);
+    },
+    findBlockingRule: (name) =>
+      context.open().roles.get(context.user.login) === 'admin' ? findBlockingRule(name) : undefined,
+    getChecks: (hash) =>
+      summarizeChecks(
+        [...(context.open().checks.get(hash) ?? [])].map(([name, state]) => ({
+          name,
+          state,
+          description: '',
+          url: '',
+        })),
+      ),
+    listMissingChecks(name, reported) {
+      const protection = context.open().protections.find(({ rule }) => matchesBranch(rule, name));
+      return missingChecks(protection?.requiredChecks ?? [], reported);
+    },
+  });
+}
+
+function pullView({ branches }: StoredRepository, { issue, pull }: StoredPull): PullRequest {
+  const { number, url, state, author, title, body, updatedAt } = issue;
+  const head = branches.get(pull.head);
+  return {
+    number,
+    url: url ?? '',
+    state,
+    author,
+    title,
+    body,
+    isDraft: pull.isDraft,
+    isMerged: false,
+    isMergeable: pull.isDraft ? null : true,
+    closedAt: state === 'closed' ? updatedAt : null,
+    mergeCommit: null,
+    baseBranch: pull.base,
+    headBranch: head === undefined ? null : pull.head,
+    headCommit: head?.commit ?? '',
+    closes: closedIssues(title, body),
+  };
+}
+
+export function memoryPulls(context: Context): PullRequests {
+  const { user } = context;
+  const all = () => storedPulls(context.open()).map((stored) => pullView(context.open(), stored));
+  const get = (number: number): StoredPull => {
+    const { pull, ...stored } = storedIssue(context.open(), number);
+    return { ...stored, pull: pull ?? refuse('not_found', `#${number} is no pull request.`) };
+  };
+  const change = (number: number, fields: Partial<StoredIssue['issue']>, isDraft?: boolean): PullRequest => {
+    const stored = get(number);
+    const repository = context.open(stored.issue.author?.id === user.id ? 'comment' : 'write');
+    Object.assign(stored.issue, fields, { updatedAt: context.now() });
+    stored.pull.isDraft = isDraft ?? stored.pull.isDraft;
+    return pullView(repository, stored);
+  };
+  const added = (number: number): [string, string][] => {
+    const { base, head } = get(number).pull;
+    return [...branch(context.open(), head).files].filter(
+      ([path]) => !branch(context.open(), base).files.has(path),
+    );
+  };
+  return remote<PullRequests>({
+    find: (number) => all().find((pull) => pull.number === number),
+    findOwn: (base, head) =>
+      all().find(
+        (pull) => pull.author?.id === user.id && pull.baseBranch === base && pull.headBranch === head,
+      ),
+    listOpen: () => all().filter(({ state }) => state === 'open' && context.open().facts.hasPullRequests),
+    create({ base, head, title, body, isDraft = false }) {
+      const repository = context.open('comment');
+      if (!repository.facts.hasPullRequests) refuse('not_found', 'Pull requests are disabled.');
+      for (const name of [base, head]) branch(repository, name);
+      if (all().some((pull) => pull.state === 'open' && pull.baseBranch === base && pull.headBranch === head))
+        refuse('conflict', 'An open pull request has these branches.');
+      const pull = { base, head, isDraft, reviews: [] };
+      return pullView(repository, Object.assign(addIssue(context, { title, body, ref: '' }), { pull }));
+    },
+    update: (number, { title, body, isDraft }) =>
+      change(number, { title, ...(body !== undefined && { body }) }, isDraft),
+    close: (number) => change(number, { state: 'closed' }),
+    listFiles: (number) => added(number).map(([path]) => ({ path, previousPath: null })),
+    getDiff: (number) =>
+      added(number)
+        .map(([path, text]) => `+++ b/${path}\n@@ @@\n${text.replaceAll(/^/gm, '+')}\n`)
+        .join(''),
+    listReviews: (number) => get(number).pull.reviews,
+    listLineComments: () => [],
+    createReview(number, { verdict, body }) {
+      const { issue, pull } = get(number);
+      if (verdict !== 'commented') {
+        if (issue.author?.id === user.id) refuse('rejected', 'The author can only comment.');
+        for (const earlier of pull.reviews)
+          earlier.isDismissed ||= earlier.author?.id === user.id && earlier.verdict !== 'commented';
+      }
+      const review = { id: context.nextId(), author: user, verdict, body, submittedAt: context.now() };
+      pull.reviews.push({ ...review, isDismissed: false, hasLineComments: false });
+    },
+  });
+}

@@ -1,0 +1,1 @@
+export { MemoryForge } from './memory-forge.ts';

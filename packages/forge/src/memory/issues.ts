@@ -1,0 +1,147 @@
+import { type Issues, type Labels } from '../forge.ts';
+import { closedIssues } from '../gitea/closing-words.ts';
+import { type Issue, type IssueFilter, type IssuePage } from '../model.ts';
+import {
+  type Context,
+  refuse,
+  remote,
+  type StoredIssue,
+  storedIssue,
+  type StoredRepository,
+} from './state.ts';
+
+export function addIssue(
+  context: Context,
+  { title, body, ref }: Pick<Issue, 'title' | 'body' | 'ref'>,
+): StoredIssue {
+  const { facts, issues } = context.open('comment');
+  if (title === '') refuse('rejected', 'The title is empty.');
+  const number = issues.length + 1;
+  const url = `http://forge.invalid/${facts.fullName}/issues/${number}`;
+  const empty = { labels: [], assignees: [], attachments: [], pullRequest: null };
+  const given = {
+    repository: facts,
+    number,
+    url,
+    title,
+    body,
+    ref,
+    author: context.user,
+    updatedAt: context.now(),
+  };
+  const stored: StoredIssue = { issue: { ...empty, ...given, state: 'open' }, events: [], comments: [] };
+  issues.push(stored);
+  return stored;
+}
+
+export function issuePage(
+  repositories: readonly StoredRepository[],
+  filter: IssueFilter,
+  serverTime: number,
+): IssuePage {
+  const { since = 0, label, withPulls = false, onlyOpen = false } = filter;
+  const all = repositories.flatMap((repository) => {
+    const wanted = repository.labels.values().find(({ name }) => name === label)?.name;
+    return repository.issues
+      .map((stored) => issueView(repository, stored))
+      .filter(({ updatedAt, state }) => (updatedAt ?? 0) >= since && (!onlyOpen || state === 'open'))
+      .filter(({ labels }) => wanted === undefined || labels.includes(wanted))
+      .toReversed();
+  });
+  const issues = all.filter(({ pullRequest }) => pullRequest === null);
+  const pulls = all.filter(({ pullRequest }) => withPulls && pullRequest !== null);
+  return structuredClone({ issues, pulls, invalid: [], total: issues.length + pulls.length, serverTime });
+}
+
+function issueView({ facts: { id, fullName } }: StoredRepository, { issue, pull }: StoredIssue): Issue {
+  const pullRequest = pull ? { isMerged: false, closes: closedIssues(issue.title, issue.body) } : null;
+  return { ...issue, repository: { id, fullName }, pullRequest };
+}
+
+export function memoryIssues(context: Context): Issues {
+  const { user } = context;
+  const methods = remote<Omit<Issues, 'list'>>({
+    find(number) {
+      const repository = context.open();
+      if (!repository.facts.hasIssues) refuse('forbidden', 'Issues are disabled.');
+      const stored = repository.issues[number - 1];
+      return stored && issueView(repository, stored);
+    },
+    create(wanted) {
+      const { number, url } = addIssue(context, wanted).issue;
+      return { number, url: url ?? '' };
+    },
+    close(number) {
+      Object.assign(storedIssue(context.open('write'), number).issue, {
+        state: 'closed',
+        updatedAt: context.now(),
+      });
+    },
+    addLabel(number, name) {
+      const repository = context.open('write');
+      const { issue, events } = storedIssue(repository, number);
+      const label = repository.labels.values().find((each) => each.name === name);
+      if (label !== undefined && !issue.labels.includes(name)) {
+        const at = context.now();
+        Object.assign(issue, { labels: [...issue.labels, name], updatedAt: at });
+        events.push({
+          type: 'label_set',
+          entry: context.nextId(),
+          at,
+          user: user.login,
+          labelId: label.id,
+          label: name,
+        });
+      }
+      return [...issue.labels];
+    },
+    getTimeline(number) {
+      const repository = context.open();
+      const { events, comments } = storedIssue(repository, number);
+      const closing = repository.issues.filter((each) =>
+        issueView(repository, each).pullRequest?.closes.includes(number),
+      );
+      const newestEntry = Math.max(events.at(-1)?.entry ?? 0, comments.at(-1)?.id ?? 0);
+      return {
+        events,
+        newestEntry,
+        closedBy: closing.map(({ issue }) => issue.number),
+        serverTime: context.now(),
+      };
+    },
+    listComments: (number) => storedIssue(context.open(), number).comments,
+    createComment(number, body) {
+      const { issue, comments } = storedIssue(context.open('comment'), number);
+      const id = context.nextId();
+      issue.updatedAt = context.now();
+      comments.push({ id, author: user, body, createdAt: context.now(), attachments: [] });
+      return id;
+    },
+    updateComment(id, body) {
+      const all = context.open('comment').issues.flatMap(({ comments }) => comments);
+      const comment = all.find((each) => each.id === id);
+      if (comment === undefined) return false;
+      if (comment.author?.id !== user.id) context.open('admin');
+      comment.body = body;
+      return true;
+    },
+  });
+  return {
+    ...methods,
+    async *list(filter = {}) {
+      yield issuePage([context.open()], filter, context.now());
+    },
+  };
+}
+
+export function memoryLabels(context: Context): Labels {
+  return remote<Labels>({
+    list: () => [...context.open().labels.values()],
+    listInherited: () => [],
+    create({ name }) {
+      const id = context.nextId();
+      context.open('write').labels.set(id, { id, name });
+    },
+    delete: (id) => void context.open('write').labels.delete(id),
+  });
+}

@@ -1,0 +1,168 @@
+import { type Clock, type Instant } from '@whoosh/stdx';
+import { type ForgeErrorKind } from '../errors.ts';
+import { type Forge, type ForgeRepository, type Webhooks, type Writers } from '../forge.ts';
+import { type Repository, type User } from '../model.ts';
+import { commit, memoryBranches, memoryPulls } from './code.ts';
+import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
+import { type Context, refuse, remote, type StoredRepository } from './state.ts';
+
+type Facts = Partial<Pick<Repository, 'fullName' | 'isArchived' | 'hasIssues' | 'hasPullRequests'>>;
+
+/**
+ * A forge for tests that need speed or a manual clock. People act through {@link as}; the other methods do what the interface does not
+ * offer. All repositories are public. It has no organizations, merges, comments on lines, attachments or deliveries.
+ */
+export class MemoryForge {
+  /** While it is set, every call fails with this kind. */
+  failure: ForgeErrorKind | undefined;
+  readonly #clock: Clock;
+  readonly #users = new Map<string, User>();
+  readonly #repositories = new Map<number, StoredRepository>();
+  #lastId = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The owner administers it. Unless it is empty, `main` has a README. Returns the id. */
+  createRepository(fullName: string, { isEmpty = false } = {}): number {
+    const id = ++this.#lastId;
+    const features = { isMirror: false, isArchived: false, hasIssues: true, hasPullRequests: true };
+    const repository: StoredRepository = {
+      facts: { id, fullName, description: '', defaultBranch: 'main', ...features },
+      roles: new Map([[fullName.replace(/\/.*/, ''), 'admin']]),
+      issues: [],
+      labels: new Map(),
+      webhooks: new Map(),
+      branches: new Map(),
+      checks: new Map(),
+      protections: [],
+    };
+    if (!isEmpty)
+      commit(repository, 'main', { message: 'Begin', files: [{ path: 'README.md', content: '' }] });
+    this.#repositories.set(id, repository);
+    return id;
+  }
+
+  editRepository(id: number, facts: Facts): void {
+    Object.assign(this.#stored(id).facts, facts);
+  }
+
+  /** @param login in lower case */
+  setRole(id: number, login: string, role: 'read' | 'write' | 'admin'): void {
+    if (role === 'read') this.#stored(id).roles.delete(login);
+    else this.#stored(id).roles.set(login, role);
+  }
+
+  setCheck(id: number, hash: string, name: string, state: string): void {
+    this.#stored(id).checks.getOrInsert(hash, new Map()).set(name, state);
+  }
+
+  protect(id: number, rule: string, settings: { canPush: boolean; requiredChecks: readonly string[] }): void {
+    this.#stored(id).protections.push({ rule, ...settings, users: undefined, hasTeams: false });
+  }
+
+  /** The forge as this user sees it. The first call creates the user. */
+  as(login: string): Forge {
+    const user = this.#users.getOrInsertComputed(login, () => ({ id: ++this.#lastId, login }));
+    const now = (): Instant => Math.floor(this.#clock.now() / 1_000) * 1_000;
+    const state = (): string => this.failure ?? 'ok';
+    const all = (): StoredRepository[] => this.#answer([...this.#repositories.values()]);
+    const forge: Forge = {
+      get state() {
+        return state();
+      },
+      get time() {
+        return now();
+      },
+      within: () => forge,
+      isSystemUser: () => false,
+      repository: (id) =>
+        openRepository({
+          user,
+          now,
+          nextId: () => ++this.#lastId,
+          open: (need) => this.#open(id, user, need),
+        }),
+      async *searchIssues(since) {
+        yield issuePage(all(), { since, withPulls: true }, now());
+      },
+      ...remote<
+        Pick<Forge, 'getServer' | 'getOwnUser' | 'checkToken' | 'getRepository' | 'listRepositories'>
+      >({
+        getServer: () =>
+          this.#answer({ product: 'Memory', version: '1', capabilities: { checkEvents: false } }),
+        getOwnUser: () => this.#answer(user),
+        checkToken: () => this.#answer({ login, checks: [] }),
+        getRepository: (key) => {
+          const found = all().find(({ facts }) => facts.id === key || facts.fullName === key);
+          return repositoryView(found ?? refuse('not_found', `The repository ${key} does not exist.`), user);
+        },
+        listRepositories: (limit) =>
+          all()
+            .filter(({ roles }) => roles.has(login))
+            .slice(0, limit)
+            .map((each) => repositoryView(each, user)),
+      }),
+    };
+    return forge;
+  }
+
+  #answer<T>(value: T): T {
+    return this.failure === undefined ? value : refuse(this.failure, 'The test lets the forge fail.');
+  }
+
+  #stored(id: number): StoredRepository {
+    return this.#repositories.get(id) ?? refuse('not_found', `The repository ${id} does not exist.`);
+  }
+
+  #open(id: number, { login }: User, need: Parameters<Context['open']>[0]): StoredRepository {
+    const repository = this.#stored(this.#answer(id));
+    const role = repository.roles.get(login);
+    if ((need === 'write' && role === undefined) || (need === 'admin' && role !== 'admin'))
+      refuse('forbidden', `${login} lacks the role ${need}.`);
+    if (repository.facts.isArchived && (need === 'comment' || need === 'write'))
+      refuse('archived', 'The repository is archived.');
+    return repository;
+  }
+}
+
+function repositoryView({ facts, roles, branches }: StoredRepository, { login }: User): Repository {
+  const [owner = '', name = ''] = facts.fullName.split('/');
+  const rights = { canPush: roles.has(login), canAdminister: roles.get(login) === 'admin' };
+  return {
+    ...facts,
+    ...rights,
+    owner,
+    name,
+    url: `http://forge.invalid/${facts.fullName}`,
+    isEmpty: branches.size === 0,
+  };
+}
+
+function openRepository(context: Context): ForgeRepository {
+  const readWriters = (): Writers => {
+    const logins = new Set(context.open().roles.keys());
+    const answers = new Map<string, boolean>();
+    const canWrite = (login: string): boolean =>
+      logins.has(login) || answers.getOrInsertComputed(login, () => context.open().roles.has(login));
+    return remote<Writers>({ check: (login) => (canWrite(login.toLowerCase()) ? 'granted' : 'denied') });
+  };
+  return {
+    get: () => Promise.try(() => repositoryView(context.open(), context.user)),
+    getWriters: () => Promise.try(readWriters),
+    issues: memoryIssues(context),
+    labels: memoryLabels(context),
+    pulls: memoryPulls(context),
+    branches: memoryBranches(context),
+    webhooks: remote<Webhooks>({
+      list: () => [...context.open('admin').webhooks.values()],
+      create(url) {
+        const id = context.nextId();
+        context.open('admin').webhooks.set(id, { id, url, isComplete: true });
+        return id;
+      },
+      delete: (id) => void context.open('admin').webhooks.delete(id),
+    }),
+  };
+}
