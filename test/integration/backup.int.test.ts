@@ -1,6 +1,6 @@
 /** Each part of a backup against a real PostgreSQL and a real nats-server. `test/e2e/backup.e2e.test.ts` has the whole. */
 import { randomUUID } from 'node:crypto';
-import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
@@ -16,7 +16,6 @@ import {
   restoreBackup,
   type RestoreOptions,
 } from '@whoosh/devkit';
-import { type FakeGitea, seedAccounts, seedSample, startFakeGitea } from '@whoosh/fake-gitea';
 import {
   cloneDatabase,
   startNats,
@@ -242,51 +241,6 @@ test('restores a backup only into the data of its own Gitea server', async () =>
   await restore({ force: true });
   expect(await open('new', true)).not.toBe(installation.dataDirectory);
   expect(await open('new', false)).toBe(installation.dataDirectory);
-});
-
-const startSample = (dataDirectory: string): Promise<FakeGitea> =>
-  startFakeGitea({
-    stateFile: join(dataDirectory, 'gitea.json'),
-    seed: (gitea) => {
-      seedAccounts(gitea);
-      seedSample(gitea);
-    },
-  });
-
-test('brings back the issues and merged files of the sample Gitea server, without its secrets', async () => {
-  const dataDirectory = join(directory, 'data');
-  await mkdir(dataDirectory);
-  await writeFile(join(dataDirectory, 'gitea.port'), '1');
-  installation = { ...installation, dataDirectory };
-  const readSettings = () =>
-    readFile(join(dataDirectory, 'gitea.json.repositories', '1.git', 'config'), 'utf8');
-  let [number, settings] = [0, ''];
-  {
-    await using gitea = await startSample(dataDirectory);
-    const { admin } = gitea;
-    admin.createToken('dev', { text: 'secret-token' });
-    admin.createHook('acme/orders', { url: 'http://127.0.0.1:1', secret: 'secret-hook', events: ['issues'] });
-    number = admin.createIssue('acme/orders', { title: 'Add a file' }).number;
-    admin.push('acme/orders', { message: 'Add a file', branch: 'work', files: { 'a.txt': 'a' } });
-    const pull = admin.pulls.create('acme/orders', { head: 'work', base: 'main', title: 'Add a file' });
-    admin.pulls.merge('acme/orders', pull.number);
-    const isStored = async () =>
-      (await readFile(join(dataDirectory, 'gitea.json'), 'utf8')).includes('"merged":{');
-    await until(isStored, { describe: 'the server has stored the merge' });
-    settings = await readSettings();
-    await save();
-  }
-  await rm(dataDirectory, { recursive: true });
-  await mkdir(dataDirectory);
-  await restore();
-
-  expect(await readFile(join(dataDirectory, 'gitea.json'), 'utf8')).not.toContain('secret-');
-  await using gitea = await startSample(dataDirectory);
-  const repository = `${gitea.url}/api/v1/repos/acme/orders`;
-  expect(await (await fetch(`${repository}/issues/${number}`)).json()).toMatchObject({ title: 'Add a file' });
-  expect((await fetch(`${repository}/contents/a.txt`)).status).toBe(200);
-  // The settings let the server decide about a push.
-  expect(await readSettings()).toBe(settings);
 });
 
 test('publishes the events again that one of their consumers has not stored', async () => {

@@ -45,3 +45,4 @@ export { localPostgresClient } from './backup/local-postgres-client.ts';
 export { newestMigration } from './backup/newest-migration.ts';
 export { openBackup, restoreBackup, type RestoreOptions } from './backup/restore-backup.ts';
 export { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';
+export { hasSampleGitea, restoreSampleGitea, saveSampleGitea } from './backup/sample-gitea.ts';
