@@ -10,7 +10,6 @@ import { type Supervisor } from '../supervise/supervisor.ts';
 import { type DevSettings } from './dev-settings.ts';
 import { moveGlobalStreams } from './move-global-streams.ts';
 import { type NatsCredentials, natsServerUsers } from './nats-credentials.ts';
-import { requireSameSample } from './require-same-sample.ts';
 import { sampleServer } from './sample-server.ts';
 import { type DevSecrets } from './secrets.ts';
 
@@ -64,8 +63,6 @@ export async function startBacking(
   await supervisor.start(...specs);
   if (sample !== undefined) await withProgress('preparing the sample', () => sample.prepare(), { print });
   if (databaseUrl !== undefined) await createDatabase(databaseUrl);
-  if (databaseUrl !== undefined && gitea !== undefined && settings.hasSample)
-    await requireSameSample(databaseUrl, gitea, secrets.gitea_token.value);
   return { nats, natsMonitoring, databaseUrl, gitea };
 }
 

@@ -1,4 +1,5 @@
 import pg from 'pg';
+import { type Backing } from './backing-processes.ts';
 
 const TIMEOUT_MS = 10_000;
 
@@ -6,7 +7,8 @@ const TIMEOUT_MS = 10_000;
  * Throws when the newest issue in the database is missing in the sample Gitea server: then this is another server. Its new issues would get
  * the numbers of the old ones, and WHOOSH would mix their work. Call it after the migrations: the database can be that of an earlier release.
  */
-export async function requireSameSample(databaseUrl: string, gitea: string, token: string): Promise<void> {
+export async function requireSameSample({ databaseUrl, gitea }: Backing, token: string): Promise<void> {
+  if (databaseUrl === undefined || gitea === undefined) return;
   const newest = await newestIssue(databaseUrl);
   if (newest === undefined) return;
   const { status, ok } = await fetch(`${gitea}/api/v1/repos/${newest.repository}/issues/${newest.number}`, {
@@ -27,8 +29,6 @@ async function newestIssue(
   const client = new pg.Client({ connectionString: databaseUrl });
   await client.connect();
   try {
-    const { rows: tables } = await client.query(`select where to_regclass('tasks') is not null`);
-    if (tables.length === 0) return undefined;
     const { rows } = await client.query<{ repository: string; number: number }>(
       `select full_name as repository, number from tasks join repositories on repositories.id = repository_id
        where number is not null and tasks.removed_at is null and repositories.removed_at is null and missing_since is null

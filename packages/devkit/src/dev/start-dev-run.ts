@@ -23,6 +23,7 @@ import { runToEnd } from './run-to-end.ts';
 import { messageOf } from './print-error.ts';
 import { type NatsCredentials, natsVariables, openNatsCredentials } from './nats-credentials.ts';
 import { prometheusTargetsPath, writePrometheusConfig, writePrometheusTargets } from './prometheus-files.ts';
+import { requireSameSample } from './require-same-sample.ts';
 import { openSecrets, type DevSecrets } from './secrets.ts';
 import { signJwt } from './sign-jwt.ts';
 import { startSignInLink } from './sign-in-link.ts';
@@ -101,6 +102,7 @@ async function startEverything(
     raftPorts,
   });
   await setUp(stages, natsCredentials, print);
+  if (settings.hasSample) await requireSameSample(backing, secrets.gitea_token.value);
   // The system also works without its page.
   await buildPage(print).catch((cause: unknown) => print(`  ! ${messageOf(cause)}`));
   await startStages(supervisor, stages, print);
