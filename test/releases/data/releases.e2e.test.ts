@@ -1,0 +1,123 @@
+/** Starts a dev run on the data that `make demo` has left at each release. */
+import { readdirSync } from 'node:fs';
+import { chmod, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { startEmbeddedPostgres } from '@whoosh/devkit';
+import { until } from '@whoosh/testkit';
+import pg from 'pg';
+import { expect, test } from 'vitest';
+import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { FIXTURES, hashOldSample, unpackFixture } from './unpack-fixture.ts';
+
+const RELEASES = readdirSync(FIXTURES).flatMap((name) => /^([0-9a-f]+)\.tar\.gz$/.exec(name)?.[1] ?? []);
+const WAIT = { timeoutMs: 90_000, everyMs: 250 };
+
+interface Entity {
+  readonly id: string;
+  readonly status: string;
+}
+
+type Stored = Awaited<ReturnType<typeof readStored>>;
+
+/** Reads only columns that every release has. */
+async function readStored(database: pg.Client | pg.Pool) {
+  const rows = async <Row extends object>(sql: string) => (await database.query<Row>(sql)).rows;
+  return {
+    tasks: await rows<Entity & { number: number }>(
+      'select id, number, title, kind, attempt, status from tasks order by id',
+    ),
+    councils: await rows<Entity>('select id, task_id, status from councils order by id'),
+    teams: await rows('select id from teams order by id'),
+    reports: await rows<{ window_id: string }>('select window_id from bar_reports'),
+    repositories: await rows<{ id: string }>('select id, gitea_id, full_name from repositories order by id'),
+    comments: await rows<{ number: number; id: number }>(
+      'select number, gitea_comment_id::int as id from issue_comments join tasks on tasks.id = task_id where gitea_comment_id is not null',
+    ),
+  };
+}
+
+async function restore(release: string, directory: string): Promise<Stored> {
+  await unpackFixture(release, directory);
+  await chmod(directory, 0o755);
+  const password = (await readFile(join(directory, 'secrets', 'database_password'), 'utf8')).trim();
+  await using postgres = await startEmbeddedPostgres({
+    dataDir: join(directory, 'postgres'),
+    user: 'whoosh',
+    password,
+    fsync: false,
+  });
+  await using clients = new AsyncDisposableStack();
+  const connect = async (name: string) =>
+    clients.adopt(await new pg.Client(new URL(name, postgres.url).href).connect(), (client) => client.end());
+  await (await connect('postgres')).query('create database whoosh');
+  const database = await connect('whoosh');
+  await database.query(await readFile(join(directory, 'database.sql'), 'utf8'));
+  // Reports are deleted after 90 days, and the archive gets older.
+  await database.query('set search_path = public; update bar_reports set recorded_at = now()');
+  return await readStored(database);
+}
+
+/** Resolves when the monitor has read every issue again. */
+async function scan({ rest }: RunningWhoosh, repositoryId: string): Promise<void> {
+  const path = `/api/v1/repositories/${repositoryId}`;
+  await rest.post(`${path}/sync`, { full: true });
+  await until(async () => (await rest.get<{ scan: unknown }>(path)).scan === null, {
+    ...WAIT,
+    describe: 'the scan',
+  });
+  expect(await rest.get(path)).toMatchObject({ sync_status: 'active', sync_error: null });
+}
+
+/** Work that the demo left unfinished goes on, so its status can change. It must not be given up. */
+const continued = <Row extends Entity>(row: Row) =>
+  row.status === 'completed' ? row : { ...row, status: expect.not.stringMatching(/^cancelled$/) as unknown };
+
+test('there is an archive for each release', () => {
+  expect(RELEASES).toEqual(expect.arrayContaining(['36ee9ab', '9d4e5a18', '2d83196c']));
+});
+
+test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', async (release) => {
+  let before!: Stored;
+  let oldFiles = {};
+  await using whoosh = await startWhoosh({
+    async prepare(directory) {
+      before = await restore(release, directory);
+      oldFiles = await hashOldSample(directory);
+    },
+  });
+  const { rest, gitea, database } = whoosh;
+  const list = async <Item>(path: string) => (await rest.get<{ items: Item[] }>(`/api/v1/${path}`)).items;
+  for (const rows of [before.tasks, before.councils, before.reports, before.comments])
+    expect(rows).not.toEqual([]);
+  for (const { id } of before.repositories) await scan(whoosh, id);
+
+  const byId = (a: Entity, b: Entity) => a.id.localeCompare(b.id);
+  expect((await list<Entity>('tasks')).toSorted(byId)).toMatchObject(before.tasks.map(continued));
+  expect((await list<Entity>('councils')).toSorted(byId)).toMatchObject(before.councils.map(continued));
+  const reports = await list<{ report: { window_id: string } }>('backbeat/reports?limit=200');
+  expect(reports.map(({ report }) => ({ window_id: report.window_id }))).toEqual(
+    expect.arrayContaining(before.reports),
+  );
+
+  // The beat goes on. By its next report, the services have also handled the events of the scan.
+  await until(async () => (await list('backbeat/reports?limit=200')).length > reports.length, {
+    ...WAIT,
+    describe: 'a new report',
+  });
+  const after = await readStored(database);
+  expect(after.tasks).toEqual(before.tasks.map(continued));
+  expect(after.councils).toEqual(before.councils.map(continued));
+  expect(after.teams).toEqual(before.teams);
+  expect(after.repositories).toEqual(before.repositories);
+  expect(after.comments).toEqual(expect.arrayContaining(before.comments));
+  for (const { number } of before.tasks) {
+    const comments = await gitea.comments('acme/orders', number);
+    const known = before.comments.filter((comment) => comment.number === number);
+    expect(comments.map(({ id }) => ({ number, id }))).toEqual(expect.arrayContaining(known));
+    // The marker at the end of a comment names its attempt and its subject.
+    const markers = comments.map(({ body }) => body.split(':').slice(-2).join());
+    expect(markers).toEqual([...new Set(markers)]);
+  }
+  expect(await list('dead-letters')).toEqual([]);
+  expect(await hashOldSample(whoosh.directory)).toEqual(oldFiles);
+});
