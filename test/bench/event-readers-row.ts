@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
 import { until } from '@whoosh/testkit';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { createParser } from 'eventsource-parser';
 import { ALONE } from './main-workflow-rows.ts';
 import { distribution, noteOf, percentile, type Row, scaled } from './row.ts';
 
@@ -112,12 +113,8 @@ class Readers implements Disposable {
     if (response.statusCode !== 200) throw new Error(`the event stream answered ${response.statusCode}`);
     // Disposing destroys the connection.
     response.on('error', () => undefined);
-    let rest = '';
-    response.setEncoding('utf8').on('data', (chunk: string) => {
-      const frames = (rest + chunk).split('\n\n');
-      rest = frames.pop() ?? '';
-      for (const frame of frames) this.#onFrame(frame);
-    });
+    const parser = createParser({ onEvent: ({ data }) => this.#onFrame(data) });
+    response.setEncoding('utf8').on('data', (chunk: string) => parser.feed(chunk));
     this.#responses.push(response);
   }
 

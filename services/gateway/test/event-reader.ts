@@ -1,4 +1,5 @@
 import { type backbeat } from '@whoosh/contracts';
+import { EventSourceParserStream } from 'eventsource-parser/stream';
 
 export interface Got {
   readonly id?: string;
@@ -19,19 +20,11 @@ export async function readEvents(url: string, bearer: string, lastEventId?: numb
   const got: Got[] = [];
   let isOver = false;
   const follow = async () => {
-    let rest = '';
-    const stream = response.body?.pipeThrough(new TextDecoderStream());
-    for await (const text of stream ?? []) {
-      const blocks = (rest + text).split('\n\n');
-      rest = blocks.pop() ?? '';
-      for (const block of blocks) {
-        const fields = Object.fromEntries(
-          block
-            .split('\n')
-            .map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 2)]),
-        );
-        if ('data' in fields) got.push(fields);
-      }
+    const events = response.body
+      ?.pipeThrough(new TextDecoderStream())
+      .pipeThrough(new EventSourceParserStream());
+    for await (const { id, event, data } of events ?? []) {
+      got.push({ ...(id !== undefined && { id }), ...(event !== undefined && { event }), data });
     }
   };
   void follow()

@@ -1,5 +1,6 @@
 /** Reads the gateway's Server-Sent Events (HTML standard, section 9.2). After a lost connection it continues at the last event. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { type Rest } from './rest.ts';
 
 const reconnectAfterMs = 500;
@@ -22,7 +23,7 @@ export async function* serverSentEvents(
     try {
       const resume = lastId === undefined ? {} : { 'last-event-id': lastId };
       const reply = await rest.stream(path, resume, signal);
-      for await (const event of framesOf(reply)) {
+      for await (const event of readEvents(reply)) {
         lastId = event.id ?? lastId;
         yield event;
       }
@@ -33,37 +34,16 @@ export async function* serverSentEvents(
   }
 }
 
-async function* framesOf(reply: Response): AsyncGenerator<ServerSentEvent> {
-  let text = '';
-  const decoder = new TextDecoder();
-  for await (const chunk of reply.body ?? []) {
-    text += decoder.decode(chunk as Uint8Array, { stream: true });
-    for (let end = text.indexOf('\n\n'); end >= 0; end = text.indexOf('\n\n')) {
-      const event = parseFrame(text.slice(0, end));
-      text = text.slice(end + 2);
-      if (event !== undefined) yield event;
+/** Skips events whose data is not JSON, and throws when one is too long. */
+export async function* readEvents({ body }: Response): AsyncGenerator<ServerSentEvent> {
+  const parser = new EventSourceParserStream({ maxBufferSize: frameCharactersMax });
+  for await (const { id, event = 'message', data } of body
+    ?.pipeThrough(new TextDecoderStream())
+    .pipeThrough(parser) ?? []) {
+    try {
+      yield { id, event, data: JSON.parse(data) as unknown };
+    } catch (cause) {
+      if (!(cause instanceof SyntaxError)) throw cause;
     }
-    if (text.length > frameCharactersMax) throw new Error('an event larger than any of ours');
-  }
-}
-
-/** Undefined for comments and for what is not JSON. */
-export function parseFrame(frame: string): ServerSentEvent | undefined {
-  const fields = new Map<string, string>();
-  for (const line of frame.split('\n')) {
-    const [, name, value] = /^([^:]+): ?(.*)$/.exec(line) ?? [];
-    if (name === undefined || value === undefined) continue;
-    fields.set(name, name === 'data' && fields.has('data') ? `${fields.get('data')}\n${value}` : value);
-  }
-  const data = fields.get('data');
-  if (data === undefined) return undefined;
-  try {
-    return {
-      id: fields.get('id'),
-      event: fields.get('event') ?? 'message',
-      data: JSON.parse(data) as unknown,
-    };
-  } catch {
-    return undefined;
   }
 }

@@ -161,3 +161,25 @@ test.each(['', 'not JSON', '{}', '{"usage":{"prompt_tokens":-1}}', '{"usage":"ma
     expect(counter.finish(CALL)).toEqual({ input: 1_000, cache_read: 0, cache_write: 0, output: 1_000 });
   },
 );
+
+test.each([
+  {
+    name: 'lines that end with CR',
+    chunks: ['data: {"usage":{"prompt_tokens":3,"completion_tokens":4}}\r\r'],
+  },
+  {
+    name: 'data on two lines',
+    chunks: ['data: {"usage":{"prompt_tokens":3,\r\n', 'data: "completion_tokens":4}}\r\n\r\n'],
+  },
+  {
+    name: 'an event that is too long',
+    chunks: [
+      `data: ${'['.repeat(2 ** 25)}`,
+      '[\n\ndata: {"usage":{"prompt_tokens":3,"completion_tokens":4}}\n\n',
+    ],
+  },
+])('a stream with $name costs what the provider has reported', ({ chunks }) => {
+  const counter = new TokenCounter('chat', 'text/event-stream');
+  for (const chunk of chunks) counter.add(new TextEncoder().encode(chunk));
+  expect(counter.finish(CALL)).toEqual({ input: 3, cache_read: 0, cache_write: 0, output: 4 });
+});

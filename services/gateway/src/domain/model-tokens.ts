@@ -1,5 +1,6 @@
 /** Counts the tokens of a model call from the provider's response, while it passes through. */
 import { type usage } from '@whoosh/contracts';
+import { createParser, type EventSourceParser } from 'eventsource-parser';
 import { type UnreportedCall, unreportedTokens } from './unreported-tokens.ts';
 import { type ModelApi } from './model-api.ts';
 
@@ -87,7 +88,15 @@ export class TokenCounter {
   readonly #api: ModelApi;
   readonly #isEventStream: boolean;
   readonly #decoder = new TextDecoder();
-  #rest = '';
+  readonly #events: EventSourceParser = createParser({
+    maxBufferSize: COUNTED_CHARACTERS_MAX,
+    onEvent: ({ data }) => this.#readEvent(data),
+    // The parser stops at an event that is too long, but the counts can follow in a later one.
+    onError: ({ type }) => {
+      if (type === 'max-buffer-size-exceeded') this.#events.reset();
+    },
+  });
+  #document = '';
   #isTooLong = false;
   #counts: Partial<usage.TokenCounts> | undefined;
   /** The Messages API reports its first counts before it generates text. */
@@ -101,15 +110,12 @@ export class TokenCounter {
 
   add(chunk: Uint8Array): void {
     const text = this.#decoder.decode(chunk, { stream: true });
-    if (!this.#isEventStream) {
-      this.#keep(this.#rest + text);
+    if (this.#isEventStream) {
+      this.#events.feed(text);
       return;
     }
-    const lines = text.split('\n');
-    lines[0] = this.#rest + (lines[0] ?? '');
-    const rest = lines.pop() ?? '';
-    for (const line of lines) this.#readLine(line);
-    this.#keep(rest);
+    this.#isTooLong ||= this.#document.length + text.length > COUNTED_CHARACTERS_MAX;
+    this.#document = this.#isTooLong ? '' : this.#document + text;
   }
 
   /**
@@ -117,28 +123,22 @@ export class TokenCounter {
    * event, so it does not matter whether the response has arrived completely.
    */
   finish(call: Omit<UnreportedCall, 'textBytes' | 'counts'>): usage.TokenCounts {
-    if (!this.#isEventStream) this.#textBytes = Buffer.byteLength(this.#rest);
-    this.#readRest();
+    if (this.#isEventStream) {
+      // The last event counts even if the blank line after it has not arrived.
+      this.#events.feed('\n\n');
+    } else {
+      this.#textBytes = Buffer.byteLength(this.#document);
+      this.#read(this.#document);
+    }
     if (this.#areCountsFinal) return { ...NO_TOKENS, ...this.#counts };
     return unreportedTokens({ ...call, textBytes: this.#textBytes, counts: this.#counts });
   }
 
-  #keep(text: string): void {
-    this.#isTooLong ||= text.length > COUNTED_CHARACTERS_MAX;
-    this.#rest = this.#isTooLong ? '' : text;
-  }
-
-  #readRest(): void {
-    if (this.#isEventStream) this.#readLine(this.#rest);
-    else this.#read(this.#rest);
-  }
-
-  #readLine(line: string): void {
-    if (!line.startsWith('data:')) return;
-    if (this.#api === 'gemini' || line.includes('"delta"')) {
-      for (const [, text = ''] of line.matchAll(GENERATED_TEXT)) this.#textBytes += Buffer.byteLength(text);
+  #readEvent(data: string): void {
+    if (this.#api === 'gemini' || data.includes('"delta"')) {
+      for (const [, text = ''] of data.matchAll(GENERATED_TEXT)) this.#textBytes += Buffer.byteLength(text);
     }
-    if (line.includes('"usage')) this.#read(line.slice('data:'.length));
+    if (data.includes('"usage')) this.#read(data);
   }
 
   #read(text: string): void {

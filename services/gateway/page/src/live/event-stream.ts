@@ -1,3 +1,4 @@
+import { EventSourceParserStream } from 'eventsource-parser/stream';
 import type { Api } from './api.ts';
 
 export interface StreamEvent {
@@ -17,6 +18,8 @@ interface StreamOptions {
 
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 15_000;
+/** The gateway's events are much shorter, so a longer one counts as a lost connection. */
+const EVENT_CHARACTERS_MAX = 16 * 1024 * 1024;
 
 /**
  * Reads an event stream until the returned function is called. Uses fetch, because an EventSource cannot send a token. After a
@@ -36,19 +39,15 @@ export function readEvents({ api, path, onEvent, onStateChange, onUnauthorized }
     }
     if (!response.ok || !response.body) throw new Error(`${path}: ${response.status}`);
     onStateChange('live');
-    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-    let rest = '';
+    const reader = response.body
+      .pipeThrough(new TextDecoderStream())
+      .pipeThrough(new EventSourceParserStream({ maxBufferSize: EVENT_CHARACTERS_MAX }))
+      .getReader();
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return;
-      const blocks = (rest + value).split('\n\n');
-      rest = blocks.pop() ?? '';
-      for (const block of blocks) {
-        const { id, event, data } = fieldsOf(block);
-        if (data === undefined) continue;
-        onEvent({ event: event ?? 'message', data: JSON.parse(data) });
-        if (id !== undefined) lastId = id;
-      }
+      onEvent({ event: value.event ?? 'message', data: JSON.parse(value.data) });
+      lastId = value.id ?? lastId;
     }
   };
 
@@ -71,13 +70,4 @@ export function readEvents({ api, path, onEvent, onStateChange, onUnauthorized }
   };
   void follow();
   return () => ended.abort();
-}
-
-function fieldsOf(block: string): { id?: string; event?: string; data?: string } {
-  const fields: Record<string, string> = {};
-  for (const line of block.split('\n')) {
-    const at = line.indexOf(': ');
-    if (at > 0) fields[line.slice(0, at)] = line.slice(at + 2);
-  }
-  return fields;
 }
