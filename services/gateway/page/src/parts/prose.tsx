@@ -1,5 +1,4 @@
-import type { ComponentChildren } from 'preact';
-import { type Block, markdownBlocks } from './markdown-blocks.ts';
+import { formatMarkdown } from './markdown.ts';
 
 /** The page shows only the beginning of a longer text, because browsers become slow. */
 const CHARACTERS_MAX = 200_000;
@@ -20,7 +19,7 @@ export function Prose({ text, mediaType }: { text: string; mediaType: string }) 
   }
   return (
     <div class="prose">
-      {markdownBlocks(cut).map(blockOf)}
+      {formatMarkdown(cut)}
       {note}
     </div>
   );
@@ -32,35 +31,4 @@ function indented(text: string): string {
   } catch {
     return text;
   }
-}
-
-function blockOf(block: Block): ComponentChildren {
-  switch (block.kind) {
-    case 'heading':
-      return headingOf(block.level, block.text);
-    case 'paragraph':
-      return <p>{inline(block.text)}</p>;
-    case 'code':
-      return <pre class="verbatim">{block.text}</pre>;
-    case 'list': {
-      const items = block.items.map((item) => <li>{inline(item)}</li>);
-      return block.start === undefined ? <ul>{items}</ul> : <ol start={block.start}>{items}</ol>;
-    }
-  }
-}
-
-function headingOf(level: number, text: string): ComponentChildren {
-  if (level === 1) return <h3 class="first">{inline(text)}</h3>;
-  return level === 2 ? <h3>{inline(text)}</h3> : <h4>{inline(text)}</h4>;
-}
-
-/** Formats `code` and **strong**. Links stay text, because agents and users write these texts. */
-export function inline(text: string): ComponentChildren[] {
-  return text.split(/(`[^`]+`|\*\*[^*]+\*\*)/).map((part) => {
-    if (part.startsWith('`') && part.endsWith('`') && part.length > 2)
-      return <code>{part.slice(1, -1)}</code>;
-    if (part.startsWith('**') && part.endsWith('**') && part.length > 4)
-      return <strong>{part.slice(2, -2)}</strong>;
-    return part;
-  });
 }

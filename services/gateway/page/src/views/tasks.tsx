@@ -5,7 +5,7 @@ import { tokensOf } from '../live/usage.ts';
 import { AgentLink } from '../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../parts/bits.tsx';
 import { Chip } from '../parts/chip.tsx';
-import { inline } from '../parts/prose.tsx';
+import { inline } from '../parts/markdown.ts';
 import { ViewCount } from '../parts/view-count.tsx';
 import { RepositoryProblems, RepositoryStatus } from './repository-status.tsx';
 import { IssueLink, PullRequestLink } from './task-links.tsx';

@@ -1,48 +1,33 @@
-/** Finds the code blocks of a Markdown text, without a whole parser. */
+import MarkdownIt from 'markdown-it';
 
-/** The text after the backticks of a beginning contains no backtick. Otherwise it is code within a line. */
-const BEGIN = /^( {0,3})(`{3,}(?=[^`]*$)|~{3,})/;
-/** What may begin a block that this file does not know: a code block in a list or quote, or a formula. */
-const UNKNOWN_BLOCK = /`{3}|~{3}|\$\$|\\\[/;
+// HTML is off, because a sanitized text has none.
+const parser = new MarkdownIt('commonmark', { html: false }).disable(['inline', 'reference']);
+/** Gitea also knows formulas, definition lists and footnotes. They can change where a later code block begins and ends. */
+const GITEA_EXTENSION = /\$\$|\\\[|^[^\p{L}]*?(?:\[\^|(?<![^\s>]):\s)/u;
 
 export interface FoundCode {
-  /** For each line, whether Gitea certainly shows it as code. */
-  readonly isCertain: readonly boolean[];
+  /** For each line, whether it lies between the fences of a code block. */
+  readonly isCode: readonly boolean[];
+  /** The number of lines that Gitea certainly reads in the same way. */
+  readonly certainLines: number;
   /** The line that closes the last block. Undefined when it is closed. */
   readonly missingEnd: string | undefined;
 }
 
+/** Finds the fenced code blocks of a Markdown text. */
 export function findCode(lines: readonly string[]): FoundCode {
-  let block: { readonly indent: string; readonly mark: string } | undefined;
-  // After an unknown block, nobody knows which mark begins a block and which one ends it.
-  let isKnown = true;
-  const isCertain = lines.map((line) => {
-    if (block === undefined) {
-      const [, indent = '', mark] = BEGIN.exec(line) ?? [];
-      if (mark !== undefined) block = { indent, mark };
-      else if (UNKNOWN_BLOCK.test(line)) isKnown = false;
-      return false;
-    }
-    const { indent, mark } = block;
-    const isEnd = isEndOf(mark, line);
-    // An indented block can belong to a list. It ends with the list, and other marks can end it.
-    if (
-      indent !== '' &&
-      line.trim() !== '' &&
-      !(isEnd ? line.startsWith(indent + mark) : isInside(line, indent))
-    )
-      isKnown = false;
-    if (isEnd) block = undefined;
-    return isKnown && !isEnd;
-  });
-  return { isCertain, missingEnd: block && block.indent + block.mark };
-}
-
-function isEndOf(mark: string, line: string): boolean {
-  const end = BEGIN.exec(line)?.[2];
-  return end?.startsWith(mark) === true && line.trim() === end;
-}
-
-function isInside(line: string, indent: string): boolean {
-  return line.startsWith(indent) && !/^\s*(`{3}|~{3})/.test(line);
+  const isCode = lines.map(() => false);
+  let missingEnd: string | undefined;
+  for (const { type, map, content, markup, level } of parser.parse(`${lines.join('\n')}\n`, {})) {
+    if (type !== 'fence' || map === null) continue;
+    const [opening] = map;
+    const end = opening + content.split('\n').length;
+    isCode.fill(true, opening + 1, end);
+    // An empty block in a list or quote ends with it, and shows nothing.
+    if (end < lines.length || (level > 0 && content === '')) continue;
+    const [prefix = ''] = (lines[opening] ?? '').split(markup, 1);
+    missingEnd = prefix.replaceAll(/[^>\t]/g, ' ') + markup;
+  }
+  const extension = lines.findIndex((line, index) => !isCode[index] && GITEA_EXTENSION.test(line));
+  return { isCode, certainLines: extension < 0 ? lines.length : extension, missingEnd };
 }

@@ -37,14 +37,29 @@ describe('the text of an agent', () => {
   });
 
   // Each of them would take minutes if the time grew with the square of the length.
-  test.each(['`', ' ', '#', '#1', '@', '<', '!', 'fix ', 'fix: ', '~~~\n', '```\n', '1', '\n'])(
-    'a hostile text that repeats %j is sanitized',
-    (part) => {
-      const text = `a${part.repeat(300_000 / part.length)}_`;
-      expect(visible(sanitizeMarkdown(text)).length).toBeGreaterThanOrEqual(text.length);
-      expect(sanitizeLine(text, 20).length).toBeLessThanOrEqual(40);
-    },
-  );
+  test.each([
+    '`',
+    ' ',
+    '#',
+    '#1',
+    '@',
+    '<',
+    '!',
+    'fix ',
+    'fix: ',
+    '~~~\n',
+    '```\n',
+    '1',
+    '\n',
+    '[',
+    '> ',
+    '- ',
+    '*a',
+  ])('a hostile text that repeats %j is sanitized', (part) => {
+    const text = `a${part.repeat(300_000 / part.length)}_`;
+    expect(visible(sanitizeMarkdown(text)).length).toBeGreaterThanOrEqual(text.length);
+    expect(sanitizeLine(text, 20).length).toBeLessThanOrEqual(40);
+  });
 
   test.each([
     'fixes https://gitea.example.com/a/b/issues/3',
@@ -68,6 +83,13 @@ describe('the text of an agent', () => {
     { name: 'the text after a mark that ends a block in a list', code: '- a\n  ```\n     ```\n  @dev' },
     { name: 'the text after code within a line', code: '```a``` b\n@dev' },
     { name: 'the text after a formula', code: '$$\n```\n$$\n@dev' },
+    {
+      name: 'a code block in a nested list',
+      code: '1. a: b\n   - c\n     ```\n     @a/b\n     ```',
+      isKept: true,
+    },
+    { name: 'the text after a definition', code: 'a\n: b\n  ```\n@dev' },
+    { name: 'the text after a block in HTML', code: '<p>\n```\n\n```\n@dev' },
     { name: 'the text after a quote', code: '> ```\n```\n```\n@dev' },
   ])('for an agent that must copy it, keeps code only: $name', ({ code, isKept = false }) => {
     const safe = sanitizeMarkdown(code, { keepsCode: true });

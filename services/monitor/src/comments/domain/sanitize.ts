@@ -22,8 +22,10 @@ const PICTURE = /!(?=\[)/g;
  */
 export function sanitizeMarkdown(text: string, { keepsCode = false } = {}): string {
   const lines = text.replaceAll(/\r\n?/g, '\n').trim().split('\n');
-  const { isCertain, missingEnd } = findCode(lines);
-  const safe = lines.map((line, index) => (keepsCode && isCertain[index] ? line : breakKeywords(line)));
+  const { isCode, certainLines, missingEnd } = findCode(lines);
+  const safe = lines.map((line, index) =>
+    keepsCode && isCode[index] && index < certainLines ? line : breakKeywords(line),
+  );
   if (missingEnd !== undefined) safe.push(missingEnd);
   return safe.join('\n');
 }

@@ -14,6 +14,22 @@ describe('the steps of a plan', () => {
     { name: 'other lists', plan: '## Steps\n- no\n1. yes\n   1. part\n   - part', titles: ['yes'] },
     { name: 'lower headings', plan: '## steps\n### First\n1. a\n### Then\n2. b', titles: ['a', 'b'] },
     { name: 'code', plan: '## Steps\n1. a\n```\n2. code\n## Other\n```\n2. b', titles: ['a', 'b'] },
+    { name: 'a step directly below a text', plan: '## Steps\n1. a\n\n**Then**\n2. b', titles: ['a', 'b'] },
+    {
+      name: 'code that lacks its indent',
+      plan: '## Steps\n1. a\n   ```\n2. x\n   ```\n2. b',
+      titles: ['a', 'b'],
+    },
+    {
+      name: 'code with a deep indent',
+      plan: '## Steps\n1. a\n    ```\n    ## x\n    ```\n2. b',
+      titles: ['a', 'b'],
+    },
+    {
+      name: 'a megabyte of brackets',
+      plan: `## Steps\n1. a\n${'['.repeat(2 ** 20)}\n2. b`,
+      titles: ['a', 'b'],
+    },
     { name: 'code before the section', plan: '```\n## Steps\n1. a\n```\n## Steps\n1. b', titles: ['b'] },
   ])('$name', ({ plan, titles }) => {
     expect(stepsOf(plan).map(({ title }) => title)).toEqual(titles);

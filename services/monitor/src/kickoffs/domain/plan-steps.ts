@@ -1,4 +1,5 @@
 /** Reads the steps of a scaffold plan, and makes the text of an issue from each. */
+import MarkdownIt from 'markdown-it';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 
@@ -13,29 +14,32 @@ export const STEPS_MAX = 20;
 const TITLE_CHARACTERS_MAX = 200;
 const BODY_CHARACTERS_MAX = 32_000;
 
-const STEPS_HEADING = /^## +steps(?: *#+)? *$/i;
-const NEXT_HEADING = /^ {0,3}#{1,2} /;
 const ITEM = /^(\d{1,3}[.)] +)(\S.*)$/;
-const FENCE = /^ *(`{3,}|~{3,})/;
+// Lists are off. Models often forget an indent or a blank line, and by the rules of Markdown the following steps would then be lost.
+const parser = new MarkdownIt('zero').enable(['fence', 'heading']).disable('inline');
 
 /** One step for each numbered line below `## Steps`. Indented lines and code blocks after a numbered line belong to its step. */
 export function stepsOf(plan: string): PlanStep[] {
+  const source = plan.split(/\r\n?|\n/);
+  const tokens = parser.parse(plan, {});
+  const blocks = new Map(
+    tokens.flatMap((token, at) => (token.map && token.level === 0 ? [[token.map[0], at] as const] : [])),
+  );
   const items: { readonly indent: number; readonly lines: string[] }[] = [];
   let isInside = false;
-  let fence: string | undefined;
-  for (const line of plan.replaceAll(/\r\n?/g, '\n').split('\n')) {
-    const item = fence === undefined ? ITEM.exec(line) : null;
-    if (fence === undefined && STEPS_HEADING.test(line)) isInside = true;
-    else if (fence === undefined && NEXT_HEADING.test(line)) isInside = false;
-    else if (isInside && item !== null) {
-      items.push({ indent: item[1]?.length ?? 0, lines: [item[2] ?? ''] });
-    } else if (isInside) {
+  let codeEnd = 0;
+  for (const [index, line] of source.entries()) {
+    const at = blocks.get(index) ?? -1;
+    const { type, tag, map } = tokens[at] ?? {};
+    if (type === 'fence') codeEnd = map?.[1] ?? 0;
+    const item = index < codeEnd ? null : ITEM.exec(line);
+    if (tag === 'h1' || tag === 'h2')
+      isInside = tag === 'h2' && tokens[at + 1]?.content.toLowerCase() === 'steps';
+    else if (isInside && item !== null) items.push({ indent: item[1]?.length ?? 0, lines: [item[2] ?? ''] });
+    else if (isInside) {
       const last = items.at(-1);
       last?.lines.push(withoutIndent(line, last.indent));
     }
-    const mark = FENCE.exec(line)?.[1];
-    if (fence === undefined) fence = mark;
-    else if (mark?.startsWith(fence) === true) fence = undefined;
   }
   return items.slice(0, STEPS_MAX).map(({ lines }, index) => {
     const title = sanitizeLine(plain(lines[0] ?? ''), TITLE_CHARACTERS_MAX);

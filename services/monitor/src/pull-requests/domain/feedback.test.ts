@@ -26,6 +26,11 @@ describe('a text speaks to WHOOSH', () => {
     { text: '```\nx\n```\n@whoosh after code', is: true },
     { text: '`` a ` @whoosh `` in code', is: false },
     { text: 'a ` alone, @whoosh', is: true },
+    { text: '> a quote\n@whoosh directly below it', is: true },
+    { text: '- a\n  - b\n    - @whoosh in a nested list', is: true },
+    { text: '1. a\n   - ```\n     @whoosh\n     ```', is: false },
+    { text: 'a ` alone\n\n@whoosh and a ` in the next paragraph', is: true },
+    { text: '`<!--` is code, @whoosh', is: true },
   ])('$text: $is', ({ text, is }) => {
     expect(mentions(text, ['whoosh', 'whoosh-bot'])).toBe(is);
   });
@@ -40,6 +45,9 @@ describe('a text speaks to WHOOSH', () => {
     { name: 'a name of dots', text: `@${'.'.repeat(LENGTH)}a` },
     { name: 'dots and letters', text: `@${'.a'.repeat(LENGTH / 2)}` },
     { name: 'open comments', text: '<!--'.repeat(LENGTH / 4) },
+    { name: 'brackets', text: '['.repeat(LENGTH) },
+    { name: 'nested lists', text: '- '.repeat(LENGTH / 2) },
+    { name: 'stars', text: '*a'.repeat(LENGTH / 2) },
     { name: 'many mentions', text: '@'.repeat(LENGTH) },
     { name: 'spaces', text: `${' '.repeat(LENGTH)}a` },
   ])('reads a hostile text: $name', ({ text }) => {

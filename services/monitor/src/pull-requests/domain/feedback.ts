@@ -1,4 +1,5 @@
 /** Which reviews, comments and failures ask the agents for a change. */
+import MarkdownIt from 'markdown-it';
 import { type work } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 
@@ -30,49 +31,28 @@ export const REPAIRS_MAX = 2;
 
 /** Longer texts are cut: people do not write them, and agents do not read them. */
 export const FEEDBACK_CHARACTERS_MAX = 16_000;
-const FENCE = /^ {0,3}(`{3,}|~{3,})/;
+/** Everybody who may comment can choose a text, and parsing it takes several hundred times its size in memory. */
+const MENTION_CHARACTERS_MAX = 256 * 1024;
+// Quotes are found line by line: people often answer directly below one, which Markdown would count as part of it.
+const parser = new MarkdownIt('zero').enable(['fence', 'code', 'list', 'heading', 'backticks']);
 
-/**
- * Whether a text speaks to WHOOSH. Quotes and code do not count: they repeat somebody else's words. Everybody who may comment can choose the
- * text, so the time must grow only linearly with its length.
- */
+/** Whether the beginning of a text mentions one of the names. Quotes and code do not count: they repeat somebody else's words. */
 export function mentions(body: string, names: readonly string[]): boolean {
-  const text = withoutCodeBlocks(body.replaceAll(/\r\n?/g, '\n')).replaceAll(/<!--[\s\S]*?(-->|$)/g, '');
-  const own = withoutInlineCode(text)
+  const own = parser
+    .parse(body.slice(0, MENTION_CHARACTERS_MAX), {})
+    .flatMap(
+      ({ children }) =>
+        children?.map(({ type, content }) => (type === 'text' ? content : '`')).join('') ?? [],
+    )
+    .join('\n')
+    .replaceAll(/<!--[\s\S]*?(-->|$)/g, '')
     .split('\n')
-    .filter((line) => !/^ {0,3}>|^( {4}|\t)/.test(line))
+    .filter((line) => !line.trimStart().startsWith('>'))
     .join('\n');
   const mentioned = Array.from(own.matchAll(/(?<![\w@/.])@([\w.-]+)/g), ([, name = '']) =>
     name.replace(/(?<![.-])[.-]+$/, '').toLowerCase(),
   );
   return names.some((name) => mentioned.includes(name.toLowerCase()));
-}
-
-/** A block without an end reaches to the end of the text. */
-function withoutCodeBlocks(text: string): string {
-  let fence: string | undefined;
-  const own = text.split('\n').filter((line) => {
-    const mark = FENCE.exec(line)?.[1];
-    const isCode = fence !== undefined || mark !== undefined;
-    if (fence === undefined) fence = mark;
-    else if (mark?.startsWith(fence) === true && line.trim() === mark) fence = undefined;
-    return !isCode;
-  });
-  return own.join('\n');
-}
-
-/** As in Markdown, code ends at the next mark with the same number of backticks. */
-function withoutInlineCode(text: string): string {
-  const parts = text.split(/(`+)/);
-  const lastAt = new Map(parts.map((part, at) => [part, at]));
-  let own = '';
-  for (let at = 0; at < parts.length; at += 1) {
-    const part = parts[at] ?? '';
-    const isOpening = part.startsWith('`') && (lastAt.get(part) ?? at) > at;
-    if (isOpening) at = parts.indexOf(part, at + 1);
-    else own += part;
-  }
-  return own;
 }
 
 /** A review with its comments on lines counts as a whole, when it requests changes or mentions WHOOSH anywhere. */

@@ -1,6 +1,7 @@
 /** Title and text of the pull request, and the comments on it. Short, and what a person must decide comes first. */
 import { type work } from '@whoosh/contracts';
 import { withoutDraftPrefix } from './draft.ts';
+import { findCode } from '../../comments/domain/find-code.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 
 /** What the texts need of a submitted result. */
@@ -129,10 +130,9 @@ export function reviewText({ outcome, agent, summary, findings }: ResultText): s
 /** Folds what follows the first paragraphs. Code blocks stay whole. */
 function folded(text: string): string {
   const lines = text.split('\n');
-  let isCode = false;
+  const { isCode } = findCode(lines);
   for (const [index, line] of lines.entries()) {
-    if (/^ {0,3}(```|~~~)/.test(line)) isCode = !isCode;
-    if (isCode || index < SUMMARY_LINES_MAX || line.trim() !== '') continue;
+    if (isCode[index] || index < SUMMARY_LINES_MAX || line.trim() !== '') continue;
     const [shown, rest] = [lines.slice(0, index).join('\n'), lines.slice(index + 1).join('\n')];
     return rest.trim() === ''
       ? shown

@@ -4,7 +4,7 @@ import type { DeadLetter, LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { Ago, Empty } from '../../parts/bits.tsx';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
-import { inline } from '../../parts/prose.tsx';
+import { inline } from '../../parts/markdown.ts';
 import type { AttentionItem } from './attention.ts';
 import { useAttention, useIsWorkLoading } from './use-attention.ts';
 

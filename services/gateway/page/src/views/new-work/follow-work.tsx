@@ -2,7 +2,7 @@ import type { LiveData, Task } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { AgentLink } from '../../parts/agent-link.tsx';
 import { Chip } from '../../parts/chip.tsx';
-import { inline } from '../../parts/prose.tsx';
+import { inline } from '../../parts/markdown.ts';
 import { StopButton } from '../stop-button.tsx';
 import { IssueLink } from '../task-links.tsx';
 import { waitsFor } from '../waits-for.ts';
