@@ -19,11 +19,18 @@ const OBJECTS: Record<string, unknown> = {
 };
 
 let received: string[];
+let logins: unknown[];
+let oldestVersion: string;
+/** Paths that begin with this text get this status. */
+let failure: { readonly path: string; readonly status: number } | undefined;
 let resources: AsyncDisposableStack;
 let url: string;
 
 beforeEach(async () => {
   received = [];
+  logins = [];
+  oldestVersion = '1.12';
+  failure = undefined;
   resources = new AsyncDisposableStack();
   // Answers like a Docker Engine with these objects.
   const engine = createServer((request, response) => {
@@ -31,7 +38,14 @@ beforeEach(async () => {
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
       received.push(`${request.method} ${request.url} ${Buffer.concat(chunks).toString()}`.trim());
-      const found = request.method === 'GET' ? OBJECTS[request.url ?? ''] : {};
+      const path = (request.url ?? '').replace(/^\/v1\.\d+/, '');
+      if (failure !== undefined && path.startsWith(failure.path)) {
+        response.writeHead(failure.status).end(JSON.stringify({ message: 'the swarm has a problem' }));
+        return;
+      }
+      if (request.method === 'POST') logins.push(request.headers['x-registry-auth']);
+      const objects: typeof OBJECTS = { ...OBJECTS, '/version': { MinAPIVersion: oldestVersion } };
+      const found = request.method === 'GET' ? objects[path] : {};
       response
         .writeHead(found === undefined ? 404 : 200)
         .end(JSON.stringify(found ?? { message: 'not found' }));
@@ -92,7 +106,9 @@ test('removes agents only, by the id that was checked', async () => {
   expect((await send('DELETE', '/services/unknown')).status).toBe(404);
   expect((await send('DELETE', '/secrets/database-password')).status).toBe(403);
   expect((await send('DELETE', '/v1.41/services/agent')).status).toBe(200);
-  expect(received.filter((line) => line.startsWith('DELETE'))).toEqual(['DELETE /services/id-of-agent']);
+  expect(received.filter((line) => line.startsWith('DELETE'))).toEqual([
+    'DELETE /v1.41/services/id-of-agent',
+  ]);
 });
 
 test('an agent gets neither the network nor the secrets of other services', async () => {
@@ -104,7 +120,7 @@ test('an agent gets neither the network nor the secrets of other services', asyn
   );
   expect(received.filter((line) => line.startsWith('POST'))).toEqual([]);
   expect((await send('POST', '/services/create', agent('agents', 'agent-token'))).status).toBe(200);
-  expect(received.at(-1)).toMatch(/^POST \/services\/create/);
+  expect(received.at(-1)).toMatch(/^POST \/v1\.41\/services\/create/);
 });
 
 test('forwards what it has checked, not the original text', async () => {
@@ -128,4 +144,51 @@ test('rejects a request to upgrade the connection, as for the terminal of a cont
   expect(String(answer)).not.toContain('101');
   socket.destroy();
   expect(received).toEqual([]);
+});
+
+test.each([
+  ['DELETE', '/services/agent', '/services/agent', 503],
+  ['DELETE', '/secrets/agent-token', '/secrets', 500],
+  ['GET', '/services/agent/logs', '/services/agent', 500],
+  ['GET', '/services', '/services', 503],
+  ['POST', '/services/create', '/networks', 500],
+  ['POST', '/services/create', '/secrets', 503],
+  ['POST', '/services/agent/update', '/services/agent', 503],
+])('%s %s passes the answer on when %s fails with %i', async (method, path, failing, status) => {
+  failure = { path: failing, status };
+  const body = method === 'POST' ? agent('agents', 'agent-token') : undefined;
+  expect(await send(method, path, body)).toEqual({ status, text: '{"message":"the swarm has a problem"}' });
+  expect(received.filter((line) => !line.startsWith('GET'))).toEqual([]);
+});
+
+test('a network that is not found is rejected only while the swarm is available', async () => {
+  const create = () => send('POST', '/services/create', agent('unknown', 'agent-token'));
+  expect((await create()).status).toBe(403);
+  failure = { path: '/nodes', status: 503 };
+  expect((await create()).status).toBe(503);
+});
+
+test.each([
+  { asked: '/v1.47', oldest: '1.24', sent: '/v1.47' },
+  { asked: '', oldest: '1.24', sent: '/v1.41' },
+  { asked: '', oldest: '1.44', sent: '/v1.44' },
+  { asked: '/v1.40', oldest: '1.24', sent: '/v1.41' },
+])(
+  'sends $sent for the API version $asked when the engine needs $oldest',
+  async ({ asked, oldest, sent }) => {
+    oldestVersion = oldest;
+    await send('POST', `${asked}/services/agent/update`, agent('agents', 'agent-token'));
+    const paths = received.map((line) => line.split(' ')[1]).filter((path) => path !== '/version');
+    expect(paths).toEqual(
+      ['/services/agent', '/networks/agents', '/secrets/agent-token', '/services/id-of-agent/update'].map(
+        (path) => sent + path,
+      ),
+    );
+  },
+);
+
+test.each(['/services/create', '/services/agent/update'])('%s forwards the registry login', async (path) => {
+  const body = JSON.stringify(agent('agents', 'agent-token'));
+  await fetch(url + path, { method: 'POST', body, headers: { 'X-Registry-Auth': 'e30=' } });
+  expect(logins).toEqual(['e30=']);
 });

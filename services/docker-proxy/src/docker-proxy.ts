@@ -6,7 +6,7 @@ import { type Log } from '@whoosh/telemetry';
 import { type AgentSpec, checkAgent, checkSecret, isAgentNetwork, isManaged } from './domain/agent-spec.ts';
 import { withoutEnvironment } from './domain/clean-answer.ts';
 import { type Route, routeOf, type Rule } from './domain/route.ts';
-import { Engine, readText, TooLongError } from './engine.ts';
+import { Engine, EngineError, readText, TooLongError } from './engine.ts';
 
 export interface DockerProxyOptions {
   /** The address of the Docker Engine. */
@@ -80,14 +80,19 @@ export class DockerProxy implements AsyncDisposable {
       onRequest(isRejected ? 'rejected' : 'failed');
       if (isRejected) log.warn({ method, url, reason: message }, 'request rejected');
       else log.warn({ method, url, err: cause }, 'request failed');
-      reply(response, isRejected ? cause.status : 502, JSON.stringify({ message }));
+      if (cause instanceof EngineError) reply(response, cause.status, cleaned(cause.body));
+      else reply(response, isRejected ? cause.status : 502, JSON.stringify({ message }));
     }
   }
 
   async #forward(route: Route, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { rule, query } = route;
     const method = request.method ?? '';
-    const path = await this.#checkedPath(route);
+    const body = await this.#checkedBody(rule, request);
+    // A client asks `/version` to choose one, so this request must not depend on a choice.
+    const api =
+      route.path === '/version' ? '' : `/v1.${route.version ?? (await this.#engine.defaultVersion())}`;
+    const path = await this.#checkedPath(api, route);
     if (path === undefined) {
       reply(response, 404, JSON.stringify({ message: `${route.path} not found` }));
       return;
@@ -98,10 +103,10 @@ export class DockerProxy implements AsyncDisposable {
       await this.#stream(path + query, response);
       return;
     }
-    const body = await this.#checkedBody(rule, request);
+    if (body?.agent !== undefined) await this.#checkReferences(api, body.agent);
     const login = request.headers[REGISTRY_LOGIN];
     const headers = typeof login === 'string' ? { [REGISTRY_LOGIN]: login } : undefined;
-    const answer = await this.#engine.read({ method, path: path + query, body, headers });
+    const answer = await this.#engine.read({ method, path: path + query, body: body?.text, headers });
     reply(response, answer.status, cleaned(answer.body));
   }
 
@@ -109,41 +114,45 @@ export class DockerProxy implements AsyncDisposable {
    * Replaces the name of an object by its id: another object could get the name after the check. Undefined when the object does not
    * exist.
    */
-  async #checkedPath({ path, rule }: Route): Promise<string | undefined> {
-    if (rule.type !== 'managed') return path;
+  async #checkedPath(api: string, { path, rule }: Route): Promise<string | undefined> {
+    if (rule.type !== 'managed') return api + path;
     const { kind, id } = rule;
-    const found = await this.#engine.inspect(`/${kind}s/${id}`);
+    const found = await this.#engine.inspect(`${api}/${kind}s/${id}`);
     if (found === undefined) return undefined;
     if (!isManaged(found)) throw new Rejection(`${kind} ${id} is not an agent`);
-    return path.replace(`/${kind}s/${id}`, `/${kind}s/${found.ID}`);
+    return api + path.replace(`/${kind}s/${id}`, `/${kind}s/${found.ID}`);
   }
 
   /** Returns the checked values as new text. Docker could read the original differently, for example when a key is there twice. */
-  async #checkedBody(rule: Rule, request: IncomingMessage): Promise<string | undefined> {
+  async #checkedBody(
+    rule: Rule,
+    request: IncomingMessage,
+  ): Promise<{ text: string; agent?: AgentSpec } | undefined> {
     if (rule.type === 'read') return undefined;
     if (rule.type === 'managed' && rule.action !== 'update') return undefined;
     const body = await readBody(request);
     if (rule.kind === 'secret') {
       const secret = checkSecret(body);
       if ('problem' in secret) throw new Rejection(secret.problem);
-      return JSON.stringify(secret.value);
+      return { text: JSON.stringify(secret.value) };
     }
     const agent = checkAgent(body, this.#options);
     if ('problem' in agent) throw new Rejection(agent.problem);
-    await this.#checkReferences(agent.value);
-    return JSON.stringify(agent.value);
+    return { text: JSON.stringify(agent.value), agent: agent.value };
   }
 
   /** An agent in another network could reach the database. One with a secret of another service could read its password. */
-  async #checkReferences({ TaskTemplate: task }: AgentSpec): Promise<void> {
+  async #checkReferences(api: string, { TaskTemplate: task }: AgentSpec): Promise<void> {
     const { network } = this.#options;
     for (const { Target: target } of task.Networks) {
-      const found = await this.#engine.inspect(`/networks/${encodeURIComponent(target)}`);
+      const found = await this.#engine.inspect(`${api}/networks/${encodeURIComponent(target)}`);
+      // Docker also answers 404 for a network when the swarm is unavailable. A list of nodes then fails with the real reason.
+      if (found === undefined) await this.#engine.inspect(`${api}/nodes`);
       if (!isAgentNetwork(found, network))
         throw new Rejection(`network ${target} is not the network of agents`);
     }
     for (const { SecretID: id } of task.ContainerSpec.Secrets ?? []) {
-      const found = await this.#engine.inspect(`/secrets/${encodeURIComponent(id)}`);
+      const found = await this.#engine.inspect(`${api}/secrets/${encodeURIComponent(id)}`);
       if (!isManaged(found) || found.ID !== id)
         throw new Rejection(`secret ${id} is not the secret of an agent`);
     }

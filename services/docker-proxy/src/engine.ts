@@ -1,4 +1,5 @@
 import { request, type IncomingMessage, type RequestOptions } from 'node:http';
+import { VERSION_MIN } from './domain/route.ts';
 
 export interface EngineRequest {
   readonly method: string;
@@ -13,6 +14,7 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 /** The Docker Engine behind the proxy. */
 export class Engine {
   readonly #target: RequestOptions;
+  #defaultVersion: number | undefined;
 
   /** @param address such as `unix:///var/run/docker.sock` or `tcp://127.0.0.1:2375` */
   constructor(address: string) {
@@ -47,13 +49,37 @@ export class Engine {
   /** Reads a whole answer. Rejects when it takes longer than 30 s or is longer than 64 MiB. */
   async read(wanted: EngineRequest): Promise<{ status: number; body: string }> {
     const answer = await this.open(wanted, AbortSignal.timeout(ANSWER_TIMEOUT_MS));
+    // An upgraded engine rejects a version that it has dropped with 400.
+    if (answer.statusCode === 400) this.#defaultVersion = undefined;
     return { status: answer.statusCode ?? 502, body: await readText(answer, ANSWER_BYTES_MAX) };
   }
 
-  /** The object at this address as JSON. Undefined when it does not exist. */
+  /** The object at this address as JSON. Undefined when it does not exist; any other failure is an {@link EngineError}. */
   async inspect(path: string): Promise<unknown> {
     const { status, body } = await this.read({ method: 'GET', path });
-    return status === 200 ? (JSON.parse(body) as unknown) : undefined;
+    if (status === 404) return undefined;
+    if (status !== 200) throw new EngineError(status, body);
+    return JSON.parse(body) as unknown;
+  }
+
+  /** The oldest API version that the engine supports and that can describe an agent: 41 for 1.41. */
+  async defaultVersion(): Promise<number> {
+    if (this.#defaultVersion !== undefined) return this.#defaultVersion;
+    const about = (await this.inspect('/version')) as { MinAPIVersion?: string } | undefined;
+    this.#defaultVersion = Math.max(VERSION_MIN, Number(about?.MinAPIVersion?.split('.')[1]) || 0);
+    return this.#defaultVersion;
+  }
+}
+
+/** The engine could not answer a question of the proxy. The client gets this answer, as it would without the proxy. */
+export class EngineError extends Error {
+  readonly status: number;
+  readonly body: string;
+
+  constructor(status: number, body: string) {
+    super(`the Docker Engine answered ${status}: ${body.trim()}`);
+    this.status = status;
+    this.body = body;
   }
 }
 

@@ -17,6 +17,13 @@ interface NamedObject {
 const STOPPED_WITHIN_MS = 60_000;
 
 export const AGENT_IMAGE = process.env['WHOOSH_AGENT_IMAGE'] ?? 'whoosh-agent:0.1.0';
+export const RESOURCES = {
+  cpus: 1,
+  memoryBytes: 2 ** 30,
+  pidsMax: 512,
+  reservedCpus: 0.01,
+  reservedMemoryBytes: 2 ** 23,
+};
 
 export interface AgentContainer {
   readonly id: string;
@@ -76,13 +83,7 @@ export async function startTestSwarm({ installation = newId(), internal = true }
       docker: new DockerClient(proxyUrl),
       installation,
       network,
-      resources: {
-        cpus: 1,
-        memoryBytes: 2 ** 30,
-        pidsMax: 512,
-        reservedCpus: 0.01,
-        reservedMemoryBytes: 2 ** 23,
-      },
+      resources: RESOURCES,
       mountsDockerSocket: false,
       // Without a gateway, an agent waits for one. For the runtime, it runs.
       environment: { WHOOSH_ENDPOINT: 'http://127.0.0.1:9', WHOOSH_OPENTELEMETRY_ENABLED: 'false' },

@@ -18,10 +18,14 @@ export interface Route {
   /** The address at the Docker Engine. Ids are replaced by those of the checked object. */
   readonly path: string;
   readonly query: string;
+  /** The API version that the client asks for: 44 for `/v1.44/`. Undefined when it names none, or one that is too old. */
+  readonly version?: number;
   readonly rule: Rule;
 }
 
-const VERSION = /^\/v1\.\d{1,3}(?=\/)/;
+/** With an older API version, Docker silently ignores the dropped capabilities and the process limit of an agent. */
+export const VERSION_MIN = 41;
+const VERSION = /^\/v1\.(\d{1,3})(?=\/)/;
 const ID = '([A-Za-z0-9][A-Za-z0-9_.-]{0,127})';
 const SERVICE = new RegExp(`^/services/${ID}$`);
 const SERVICE_UPDATE = new RegExp(`^/services/${ID}/update$`);
@@ -37,7 +41,8 @@ export function routeOf(method: string, address: string): Route | undefined {
   const query = at === -1 ? '' : address.slice(at);
   if (query.length > QUERY_CHARACTERS_MAX) return undefined;
   const rule = ruleOf(method, path);
-  return rule && { path, query, rule };
+  const version = Number(VERSION.exec(address)?.[1]);
+  return rule && { path, query, rule, ...(version >= VERSION_MIN && { version }) };
 }
 
 function ruleOf(method: string, path: string): Rule | undefined {

@@ -22,7 +22,7 @@ import { chooseStart, type Profiles } from './domain/start-choice.ts';
 import { changeDeployment } from './entity.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type ReconcilerMetrics } from './metrics.ts';
-import { type AgentRuntime } from '../runtime/agent-runtime.ts';
+import { type AgentRuntime, isTemporary } from '../runtime/agent-runtime.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from './store.ts';
 import { type OutageWatch } from './outage-watch.ts';
@@ -268,7 +268,7 @@ export class Reconciler {
         },
       });
     } catch (cause) {
-      const unavailable = await runtime.unavailable();
+      const unavailable = isTemporary(cause) ? cause.message : await runtime.unavailable();
       if (unavailable !== undefined) await this.#postpone(id, generation, unavailable);
       else await this.#end(id, generation, `its agent could not be started: ${errorMessage(cause)}`);
       throw cause;

@@ -3,6 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import { isTemporary } from '../runtime/agent-runtime.ts';
 import { DockerClient } from './docker-client.ts';
 import { findNetwork } from './find-network.ts';
 
@@ -95,4 +96,36 @@ test.each([
       await expect(findNetwork(docker, 'chorus_net')).rejects.toThrow(message);
     },
   );
+});
+
+test('sends the oldest API version that suits agents and the engine, also after an upgrade of the engine', async () => {
+  let oldest = '1.12';
+  const answer: RequestListener = (request, response) => {
+    const version = /^\/v(1\.\d+)\//.exec(request.url ?? '')?.[1] ?? '';
+    if (request.url === '/version') json(200, { MinAPIVersion: oldest })(request, response);
+    else if (version < oldest) json(400, { message: 'client version is too old' })(request, response);
+    else json(200, [version])(request, response);
+  };
+  await withEngine(answer, async (docker) => {
+    const list = () => docker.request((engine) => engine.listServices());
+    expect(await list()).toEqual(['1.41']);
+    oldest = '1.44';
+    await expect(list()).rejects.toThrow('too old');
+    expect(await list()).toEqual(['1.44']);
+  });
+});
+
+test.each([
+  [503, 'Swarm is encrypted and needs to be unlocked', true],
+  [500, 'rpc error: code = Unavailable desc = connection error', true],
+  [403, 'not allowed', false],
+  [400, 'invalid reference format', false],
+])('after the answer %i "%s", an agent keeps its attempt: %s', async (status, message, expected) => {
+  await withEngine(json(status, { message }), async (docker) => {
+    const cause = await docker
+      .requestIfExists((engine) => engine.listServices())
+      .catch((error: unknown) => error);
+    expect(cause).toMatchObject({ message: expect.stringContaining(message) as string });
+    expect(isTemporary(cause)).toBe(expected);
+  });
 });

@@ -1,5 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import Dockerode from 'dockerode';
+import { chooseApiVersion } from './domain/api-version.ts';
 import { DockerError, toDockerError } from './docker-error.ts';
 
 const DEFAULT_ADDRESS = 'unix:///var/run/docker.sock';
@@ -9,21 +10,19 @@ const REQUEST_TIMEOUT_MS = 10_000;
 export type LabelFilter = Readonly<Record<string, string>>;
 
 /**
- * Sends requests to a Docker Engine. Each has a time limit, and each error is a {@link DockerError}. The variables of the Docker client apply:
+ * Sends requests to a Docker Engine. Each has an API version and a time limit, and each error is a {@link DockerError}. The variables of the Docker client apply:
  * `DOCKER_HOST`, `DOCKER_TLS_VERIFY`, `DOCKER_CERT_PATH`.
  */
 export class DockerClient {
   readonly address: string;
-  readonly #docker: Dockerode;
-  /** Without a time limit, for streams. */
-  readonly #streaming: Dockerode;
+  readonly #connection: Dockerode.DockerOptions;
+  /** Undefined until the engine has named its API versions. */
+  #version: string | undefined;
 
   /** @param address such as `tcp://docker-proxy:2375` or `unix:///var/run/docker.sock` */
   constructor(address: string = process.env['DOCKER_HOST'] || DEFAULT_ADDRESS) {
     this.address = address;
-    const connection = connectionTo(address);
-    this.#docker = new Dockerode({ ...connection, timeout: REQUEST_TIMEOUT_MS });
-    this.#streaming = new Dockerode(connection);
+    this.#connection = connectionTo(address);
   }
 
   /**
@@ -38,9 +37,9 @@ export class DockerClient {
       throw new DockerError('unreachable', `the Docker Engine at ${this.address} does not answer`);
     });
     try {
-      return await Promise.race([send(this.#docker), late]);
+      return await Promise.race([this.#connect(REQUEST_TIMEOUT_MS).then(send), late]);
     } catch (cause) {
-      throw toDockerError(cause, this.address);
+      throw this.#fail(cause);
     } finally {
       ended.abort();
       late.catch(() => undefined);
@@ -63,10 +62,35 @@ export class DockerClient {
     signal: AbortSignal,
   ): Promise<NodeJS.ReadableStream> {
     try {
-      return await send(this.#streaming, signal);
+      return await send(await this.#connect(undefined), signal);
     } catch (cause) {
-      throw toDockerError(cause, this.address);
+      throw this.#fail(cause);
     }
+  }
+
+  /** Without a version in the path, Docker uses its newest API, whose fields change between releases. */
+  async #connect(timeout: number | undefined): Promise<Dockerode> {
+    if (this.#version === undefined) {
+      try {
+        const engine = new Dockerode({ ...this.#connection, timeout: REQUEST_TIMEOUT_MS });
+        this.#version = chooseApiVersion((await engine.version()).MinAPIVersion);
+      } catch (cause) {
+        // If the engine answers at all, the request itself gets the more exact error.
+        if ((cause as { statusCode?: number }).statusCode === undefined) throw cause;
+      }
+    }
+    return new Dockerode({
+      ...this.#connection,
+      timeout,
+      version: this.#version ?? chooseApiVersion(undefined),
+    });
+  }
+
+  #fail(cause: unknown): DockerError {
+    const error = toDockerError(cause, this.address);
+    // The engine may have been upgraded, and have dropped the version.
+    if (error.problem !== 'not_found') this.#version = undefined;
+    return error;
   }
 }
 

@@ -1,4 +1,4 @@
-import { type DockerProblem, problemOfRequest } from './domain/docker-problem.ts';
+import { type DockerProblem, isEngineProblem, problemOfRequest } from './domain/docker-problem.ts';
 
 /** Docker could not do what this service asked for. The message is for operators. */
 export class DockerError extends Error {
@@ -8,6 +8,11 @@ export class DockerError extends Error {
   constructor(problem: DockerProblem, message: string, options?: ErrorOptions) {
     super(message, options);
     this.problem = problem;
+  }
+
+  /** Whether the same request can succeed later. The proxy would reject it again. */
+  get isTemporary(): boolean {
+    return isEngineProblem(this.problem) && this.problem !== 'forbidden';
   }
 }
 
@@ -33,6 +38,8 @@ function describeProblem(problem: DockerProblem, text: string, address: string):
       return `the Docker Engine at ${address} is not a manager of a swarm; \`docker swarm init\` makes it one`;
     case 'no_leader':
       return 'the swarm has no leader: too few of its managers run';
+    case 'unavailable':
+      return `the swarm is unavailable: ${text}`;
     case 'forbidden':
       return `the Docker proxy at ${address} does not allow this: ${text}`;
     default:

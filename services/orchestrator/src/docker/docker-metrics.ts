@@ -8,7 +8,7 @@ export class DockerMetrics {
   constructor(registry: Registry) {
     this.#problems = new Gauge({
       name: 'whoosh_swarm_problems',
-      help: 'Agents that Docker Swarm cannot run now, by problem. 1 for a problem of the Docker Engine itself: unreachable, not_a_manager, no_leader, forbidden.',
+      help: 'Agents that Docker Swarm cannot run now, by problem. 1 for a problem of the Docker Engine itself: unreachable, not_a_manager, no_leader, unavailable, forbidden.',
       labelNames: ['problem'],
       registers: [registry],
     });

@@ -40,3 +40,8 @@ export interface AgentRuntime {
   /** Calls `onChange` when an agent may have started or ended, until `signal` aborts. Changes can be missed, so {@link list} decides. */
   watch(onChange: () => void, signal: AbortSignal): Promise<void>;
 }
+
+/** A runtime sets `isTemporary` on an error that it has caused itself, so that the agent loses no attempt. */
+export function isTemporary(cause: unknown): cause is Error {
+  return cause instanceof Error && 'isTemporary' in cause && cause.isTemporary === true;
+}

@@ -55,6 +55,16 @@ test.each([
     },
     'in_use',
   ],
+  [
+    'a locked swarm',
+    { statusCode: 503, message: 'Swarm is encrypted and needs to be unlocked' },
+    'unavailable',
+  ],
+  [
+    'a slow manager',
+    { statusCode: 500, message: 'rpc error: code = DeadlineExceeded desc = context deadline exceeded' },
+    'unavailable',
+  ],
   ['a missing service', { statusCode: 404, message: 'service x not found' }, 'not_found'],
   ['a request that the proxy rejects', { statusCode: 403, message: 'not allowed' }, 'forbidden'],
   ['anything else', { statusCode: 500, message: 'disk full' }, 'other'],
@@ -72,9 +82,11 @@ test.each([
 });
 
 test('only problems of the engine stop all agents', () => {
-  expect((['unreachable', 'not_a_manager', 'no_leader', 'forbidden'] as const).every(isEngineProblem)).toBe(
-    true,
-  );
+  expect(
+    (['unreachable', 'not_a_manager', 'no_leader', 'unavailable', 'forbidden'] as const).every(
+      isEngineProblem,
+    ),
+  ).toBe(true);
   expect((['image_missing', 'no_resources', 'not_found', 'other'] as const).some(isEngineProblem)).toBe(
     false,
   );

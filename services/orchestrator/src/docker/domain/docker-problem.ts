@@ -4,6 +4,7 @@ export type DockerProblem =
   | 'unreachable'
   | 'not_a_manager'
   | 'no_leader'
+  | 'unavailable'
   | 'forbidden'
   | 'image_missing'
   | 'network_missing'
@@ -29,6 +30,7 @@ export interface DockerFailure {
 const ANSWERS: readonly (readonly [RegExp, DockerProblem])[] = [
   [/not a swarm manager|not part of a swarm|cannot be used .* swarm manager/i, 'not_a_manager'],
   [/does not have a leader|no elected primary/i, 'no_leader'],
+  [/code = (?:Unavailable|DeadlineExceeded)|context deadline exceeded/i, 'unavailable'],
   [/out of sequence/i, 'out_of_sequence'],
   [/in use by the following/i, 'in_use'],
   [/network \S+ not found/i, 'network_missing'],
@@ -39,6 +41,7 @@ const STATUS: Readonly<Record<number, DockerProblem>> = {
   404: 'not_found',
   409: 'name_taken',
   502: 'unreachable',
+  503: 'unavailable',
   504: 'unreachable',
 };
 
@@ -60,7 +63,13 @@ export function problemOfTask(error: string): DockerProblem {
 }
 
 /** Problems of the engine itself: no agent can start until they are solved, and no attempt is to blame. */
-const OF_ENGINE = new Set<DockerProblem>(['unreachable', 'not_a_manager', 'no_leader', 'forbidden']);
+const OF_ENGINE = new Set<DockerProblem>([
+  'unreachable',
+  'not_a_manager',
+  'no_leader',
+  'unavailable',
+  'forbidden',
+]);
 
 export function isEngineProblem(problem: DockerProblem): boolean {
   return OF_ENGINE.has(problem);

@@ -9,6 +9,7 @@ import { logLines } from '../../docker/log-lines.ts';
 import { type DockerProblem, isEngineProblem } from '../../docker/domain/docker-problem.ts';
 import { type Observed } from '../../deployments/domain/plan.ts';
 import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
+import { isFromRegistry } from './domain/image-registry.ts';
 import { hasStoppingTask, type SwarmAgent, swarmAgents, type SwarmState } from './domain/swarm-agents.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { AgentSecrets } from './agent-secrets.ts';
@@ -76,7 +77,7 @@ export class SwarmRuntime implements AgentRuntime {
   }
 
   async deploy(spec: AgentSpec): Promise<void> {
-    const { docker, network, resources, environment, mountsDockerSocket, registry } = this.#options;
+    const { docker, network, resources, environment, mountsDockerSocket } = this.#options;
     const name = serviceNameOf(spec);
     const labels = { ...spec.labels, ...this.#labels, [SERVICE_LABEL]: name };
     const networkId = await findNetwork(docker, network);
@@ -93,9 +94,9 @@ export class SwarmRuntime implements AgentRuntime {
         secrets,
         mountsDockerSocket,
       });
-      await docker.request((engine) =>
-        engine.createService({ ...service, ...(registry && { authconfig: registry }) }),
-      );
+      // dockerode takes a single argument as the login too, so the first one is needed even when it is undefined.
+      const login = this.#registryLogin(spec.image) as RegistryLogin;
+      await docker.request((engine) => engine.createService(login, service));
     } catch (cause) {
       // What stays is deleted later, because no service uses it.
       await this.#secrets.remove(name).catch(() => undefined);
@@ -208,6 +209,16 @@ export class SwarmRuntime implements AgentRuntime {
       await wait(STOP_POLL_MS);
     }
     throw new DockerError('other', `the container of ${ref} did not stop within ${STOP_WITHIN_MS / 1_000} s`);
+  }
+
+  #registryLogin(image: string): RegistryLogin | undefined {
+    const { registry, log } = this.#options;
+    if (registry === undefined || isFromRegistry(image, registry.serveraddress)) return registry;
+    log.info(
+      { image, registry: registry.serveraddress },
+      'image is not from WHOOSH_REGISTRY_ADDRESS, sending no login',
+    );
+    return undefined;
   }
 
   /** Agents stay away from managers, which need their time for the swarm. */
