@@ -1,6 +1,6 @@
 import { errors, type NatsConnection } from '@nats-io/transport-node';
 import { type CallContract, CallError, ERRORS, HEADERS, type Principal } from '@whoosh/contracts';
-import { assertNoTransaction } from '@whoosh/failures';
+import { assertNoTransaction } from '@whoosh/lifecycle';
 import { inSpan, type SpanOptions } from '@whoosh/telemetry';
 import { identityHeaders } from './call-identity.ts';
 import { type BusOptions } from './connect.ts';

@@ -1,4 +1,4 @@
-import { guardTransaction } from '@whoosh/failures';
+import { guardTransaction } from '@whoosh/lifecycle';
 import { type Kysely } from 'kysely';
 import { type DB } from './schema.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { guardTransaction } from '@whoosh/failures';
+import { guardTransaction } from '@whoosh/lifecycle';
 import { backoffMs } from '@whoosh/stdx';
 import { type IsolationLevel, type Kysely, type Transaction } from 'kysely';
 import { type DB } from './schema.ts';

@@ -1,3 +1,2 @@
 export { classifyFailure, isDependencyUnavailable } from './classify-failure.ts';
 export { type ClassifiedError, type Failure, type FailureClass } from './failure.ts';
-export { assertNoTransaction, guardTransaction } from './transaction-guard.ts';

@@ -3,6 +3,7 @@ export { AwakeTime } from './awake-time.ts';
 export { hasBearerToken } from './bearer-token.ts';
 export { deleteFolder } from './delete-folder.ts';
 export { ElapsedTime } from './elapsed-time.ts';
+export { isInstalled } from './is-installed.ts';
 export { readJson, sendJson, type JsonBody } from './json-http.ts';
 export { newId } from './new-id.ts';
 export { killProcessesWith, processesWith } from './processes-by-variable.ts';
@@ -13,4 +14,5 @@ export { runService, type ServiceContext, type ServiceSpec } from './run-service
 export { Semaphore } from './semaphore.ts';
 export { supervise, type SuperviseOptions } from './supervise.ts';
 export { systemClock } from './system-clock.ts';
+export { assertNoTransaction, guardTransaction } from './transaction-guard.ts';
 export { WakeSignal } from './wake-signal.ts';

@@ -3,6 +3,7 @@ import { programProblem } from '@whoosh/agent-profiles/program';
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type deployments } from '@whoosh/contracts';
 import { type Database, databaseHealth } from '@whoosh/db';
+import { isInstalled } from '@whoosh/lifecycle';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { type ChosenRuntime } from './runtime/choose-runtime.ts';
@@ -28,7 +29,7 @@ export function healthReporter({
   return async () => {
     const runtimeState = await stateOf(runtime);
     // In a swarm, the image of the agents has the programs.
-    const programs = runtimeState === 'process' ? await missingPrograms(profiles) : {};
+    const programs = runtimeState === 'process' ? missingPrograms(profiles) : {};
     const { state, statistics } = await databaseHealth(db);
     const isConnected = bus.isConnected();
     const events = state === 'ok' ? await inbox.health() : undefined;
@@ -57,10 +58,11 @@ async function stateOf({
 }
 
 /** The coding agents that this machine cannot start, each with the reason. */
-async function missingPrograms(profiles: HealthOptions['profiles']): Promise<Record<string, string>> {
-  const checks = profiles.map(async ({ id, command }) => {
-    const problem = await programProblem({ command }, process.env['PATH']);
-    return problem === undefined ? [] : [[`agent ${id}`, problem] as const];
-  });
-  return Object.fromEntries((await Promise.all(checks)).flat());
+function missingPrograms(profiles: HealthOptions['profiles']): Record<string, string> {
+  return Object.fromEntries(
+    profiles.flatMap((profile) => {
+      const problem = programProblem(profile, (program) => isInstalled(program, process.env['PATH']));
+      return problem === undefined ? [] : [[`agent ${profile.id}`, problem]];
+    }),
+  );
 }

@@ -10,6 +10,7 @@ import {
 } from '@whoosh/agent-profiles';
 import { programProblem } from '@whoosh/agent-profiles/program';
 import { readProfiles } from '@whoosh/agent-profiles/read';
+import { isInstalled } from '@whoosh/lifecycle';
 import { type Env } from './dev-settings.ts';
 import { givenValue } from './given-secrets.ts';
 
@@ -21,11 +22,11 @@ export async function setupProblems(env: Env): Promise<string[]> {
   const { profiles } = readProfiles(env, file ? await readFile(file, 'utf8') : env['WHOOSH_AGENTS']);
   const relayed = profiles.filter(({ login }) => login === 'relay').map(({ provider }) => provider);
   const providers = new Set(relayed.filter((provider) => provider !== null));
-  const found = await Promise.all([
-    ...profiles.map(async (profile) => programProblem(profile, env['PATH'])),
-    ...Array.from(providers, async (provider) => keyProblem(provider, env)),
-  ]);
-  return found.filter((problem) => problem !== undefined);
+  const programs = profiles.map((profile) =>
+    programProblem(profile, (program) => isInstalled(program, env['PATH'])),
+  );
+  const keys = await Promise.all(Array.from(providers, async (provider) => keyProblem(provider, env)));
+  return [...programs, ...keys].filter((problem) => problem !== undefined);
 }
 
 async function keyProblem(

@@ -1,5 +1,5 @@
 import { type Secret } from '@whoosh/config';
-import { assertNoTransaction } from '@whoosh/failures';
+import { assertNoTransaction } from '@whoosh/lifecycle';
 import { type ChatReply, type ChatRequest, type ModelApi, PROTOCOLS } from './protocols.ts';
 
 export interface ModelAddress {

@@ -1,4 +1,4 @@
-import { PORT_MAX } from '@whoosh/config';
+const PORT_MAX = 65_535;
 
 /** Where a client of the proxy wants to connect. */
 export interface Target {

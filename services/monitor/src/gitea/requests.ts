@@ -5,8 +5,7 @@
  */
 import { Octokit } from '@octokit/core';
 import { setTimeout as delay } from 'node:timers/promises';
-import { assertNoTransaction } from '@whoosh/failures';
-import { Semaphore } from '@whoosh/lifecycle';
+import { assertNoTransaction, Semaphore } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';
 import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/telemetry';
 import { cleanText } from '../shared/domain/clean-text.ts';

@@ -1,6 +1,6 @@
 /** Which budgets a model call counts in, and what their limits are. */
 import { type usage } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, isoTime } from '@whoosh/stdx';
 
 export type BudgetScope = (typeof usage.BUDGET_SCOPES)[number];
 
@@ -25,7 +25,7 @@ export interface BudgetSubject {
  * for another in a circle. A call counts in the day and month in which it began.
  */
 export function budgetsOf({ taskId, repository }: BudgetSubject, at: Instant): Budget[] {
-  const day = new Date(at).toISOString().slice(0, 10);
+  const day = isoTime(at).slice(0, 10);
   const month = day.slice(0, 7);
   return [
     { scope: 'total', name: month, period: month },
