@@ -55,14 +55,15 @@ test('names, comments, messages and documentation contain no banned word', () =>
     (name) =>
       existsSync(join(ROOT, name)) &&
       /\.(ts|tsx|mjs|md|sql|ya?ml|sh|css|html)$|Makefile$|\.env\.example$/.test(name) &&
-      !/(^|\/)(fixtures|testdata)\/|^test\/tidy\/words\.test\.ts$/.test(name),
+      !/(^|\/)(fixtures|testdata|deprecated)\/|^test\/tidy\/words\.test\.ts$/.test(name),
   );
   expect(files.length).toBeGreaterThan(1_000);
   const found = files.flatMap((name) =>
     readFileSync(join(ROOT, name), 'utf8')
       .split('\n')
-      .flatMap((line, index) => {
-        const word = bannedWord(line);
+      .flatMap((line, index, lines) => {
+        // A released name stays as an alias, in a line that says "deprecated" or in the next one.
+        const word = /deprecated/i.test(line + lines[index - 1]) ? undefined : bannedWord(line);
         return word === undefined ? [] : [`${name}:${index + 1}: "${word}" in: ${line.trim().slice(0, 100)}`];
       }),
   );

@@ -186,6 +186,16 @@ export class BeatLink {
     return this.#framesOnlyElsewhere;
   }
 
+  /** @deprecated Use {@link receiveCopy}. */
+  hearAlso(message: Pick<Msg, 'data' | 'headers'>): void {
+    this.receiveCopy(message);
+  }
+
+  /** @deprecated Use {@link framesOnlyElsewhere}. */
+  get unheardFrames(): number {
+    return this.#framesOnlyElsewhere;
+  }
+
   add(listener: LinkListener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

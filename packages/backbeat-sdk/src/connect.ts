@@ -17,11 +17,17 @@ export interface ServerAddresses {
   readonly natsOptions?: NodeConnectionOptions;
 }
 
+interface SecondSource {
+  readonly secondConnection?: ServerAddresses;
+  /** @deprecated Use `secondConnection`. */
+  readonly secondEar?: ServerAddresses;
+}
+
 /** An existing connection, or the address for a new one that the process shares. */
 export type LinkSource =
-  | { readonly connection: NatsConnection; readonly secondConnection?: ServerAddresses }
+  | ({ readonly connection: NatsConnection } & SecondSource)
   /** Any object with a connection, such as a `Bus`. */
-  | { readonly bus: { readonly connection: NatsConnection }; readonly secondConnection?: ServerAddresses }
+  | ({ readonly bus: { readonly connection: NatsConnection } } & SecondSource)
   | ServerAddresses;
 
 export type LinkSettings = Omit<LinkOptions, 'connection' | 'clusterId'> & {
@@ -106,7 +112,7 @@ function sharedLinksFor(options: ListenOptions): SharedLinks {
 function identityOf(options: ListenOptions): LinkIdentity {
   const { clusterId, signatures, barLength, node, clock } = options;
   const { natsUrl, natsOptions }: Partial<ServerAddresses> =
-    'natsUrl' in options ? options : (options.secondConnection ?? {});
+    'natsUrl' in options ? options : (secondAddresses(options) ?? {});
   return { clusterId, servers: [natsUrl, natsOptions], signatures, barLength, node, clock };
 }
 
@@ -128,7 +134,7 @@ async function openLink(options: ListenOptions, watch: BrokerWatch): Promise<Ope
     const link = await BeatLink.open({ ...options, connection });
     watch.subscribed(link);
     resources.defer(() => link.close());
-    const second = isOwn ? options : options.secondConnection;
+    const second = isOwn ? options : secondAddresses(options);
     const servers = second === undefined ? [] : addressesOf(second);
     if (second !== undefined && servers.length > 1) {
       resources.use(
@@ -148,6 +154,11 @@ async function openLink(options: ListenOptions, watch: BrokerWatch): Promise<Ope
     await resources.disposeAsync();
     throw cause;
   }
+}
+
+function secondAddresses(source: SecondSource): ServerAddresses | undefined {
+  // The deprecated name counts only without the present one.
+  return source.secondConnection ?? source.secondEar;
 }
 
 function dialAgents(source: ServerAddresses, watch: BrokerWatch): Promise<NatsConnection> {

@@ -33,6 +33,11 @@ export class Fleet extends BeatListener {
     return publisher;
   }
 
+  /** @deprecated Use {@link publisherOf}. */
+  voice(agentId: string): ClaimPublisher {
+    return this.publisherOf(agentId);
+  }
+
   forget(agentId: string): void {
     this.#publishers.delete(agentId);
   }

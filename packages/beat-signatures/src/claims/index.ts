@@ -1,5 +1,5 @@
 /** For programs that receive the claims of many agents: verifies signatures in worker threads. */
-export { KeyRing, type RingKey } from './key-ring.ts';
+export { KeyRing, type RingKey, VOUCHERS_MAX } from './key-ring.ts';
 export { SignatureQueue, type SignatureQueueOptions } from './signature-queue.ts';
 export {
   askSignature,

@@ -87,10 +87,11 @@ export class Raft {
   }
 
   /** Callbacks for the transport. */
-  get transportEvents(): TransportEvents {
+  get transportEvents(): Required<TransportEvents> {
     return {
       onMessage: (message) => this.#receive(message),
       onPeerDisconnected: (id) => this.#peerDisconnected(id),
+      onPeerSilent: (id) => this.#peerDisconnected(id),
       onPeerUnreachable: (id) => {
         this.#node.reportUnreachable(id);
         this.#node.reportSnapshot(id, false);
@@ -247,8 +248,16 @@ export class Raft {
     return held;
   }
 
-  /** Transfers leadership, finishes all writes and closes. Never rejects. */
-  async stop({ transferFirst = true } = {}): Promise<void> {
+  /** @deprecated Use {@link transferToFollower}. */
+  handOver(): Promise<boolean> {
+    return this.transferToFollower();
+  }
+
+  /** Transfers leadership, finishes all writes and closes. Never rejects. `handOver` is a deprecated name of `transferFirst`. */
+  async stop({
+    handOver = true,
+    transferFirst = handOver,
+  }: { handOver?: boolean | undefined; transferFirst?: boolean | undefined } = {}): Promise<void> {
     if (transferFirst && this.#failure === undefined && this.membership.peers.length > 1)
       await this.transferToFollower();
     this.#halt();

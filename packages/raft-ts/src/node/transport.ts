@@ -4,6 +4,8 @@ export interface TransportEvents {
   readonly onMessage: (message: Message) => void;
   /** The connection from this peer closed. Most likely its process has ended. */
   readonly onPeerDisconnected: (id: NodeId) => void;
+  /** @deprecated Use `onPeerDisconnected`. */
+  readonly onPeerSilent?: (id: NodeId) => void;
   /** The connection to this peer closed. The last messages may be lost. */
   readonly onPeerUnreachable: (id: NodeId) => void;
 }

@@ -1,0 +1,2 @@
+/** The deprecated entry point `/keys`. New programs import `@whoosh/beat-signatures`. */
+export * from '@whoosh/beat-signatures';
