@@ -13,8 +13,8 @@ import { call, entityEvent } from './define.ts';
 import { CLAIM_STATES } from './backbeat.ts';
 import { text } from './text.ts';
 
-const AGENT_STATUSES = ['online', 'stale', 'offline'] as const;
-const AGENT_ACTIVITIES = ['idle', 'working'] as const;
+export const AGENT_STATUSES = ['online', 'stale', 'offline'] as const;
+export const AGENT_ACTIVITIES = ['idle', 'working'] as const;
 
 /** An agent is stale, and later offline, when it sent no StatusClaim for this time and for so many beats. */
 export const STALE_AFTER = { msMin: 15_000, beats: 3 } as const;
@@ -30,13 +30,14 @@ export const LastClaim = z.object({
   due_beat: z
     .int()
     .nullable()
+    .default(null)
     .describe('The beat by which it promised its result. The first promise for a task counts'),
   progress: z.number().nullable(),
   at: Timestamp,
 });
 export type LastClaim = z.infer<typeof LastClaim>;
 
-const AGENT_SOURCES = ['registered', 'deployed', 'discovered', 'profile'] as const;
+export const AGENT_SOURCES = ['registered', 'deployed', 'discovered', 'profile'] as const;
 
 export const AgentView = z.object({
   id: Id,

@@ -3,7 +3,14 @@ import { AgentId, ById, Capability, Id, ListRequest, pageOf, Revision, Timestamp
 import { call, entityEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
-const ASSIGNMENT_STATES = ['waiting', 'offered', 'accepted', 'completed', 'failed', 'cancelled'] as const;
+export const ASSIGNMENT_STATES = [
+  'waiting',
+  'offered',
+  'accepted',
+  'completed',
+  'failed',
+  'cancelled',
+] as const;
 export const CAPABILITIES_MAX = 16;
 
 const Epoch = z

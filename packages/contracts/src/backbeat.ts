@@ -10,12 +10,12 @@ export const WindowId = z
   .string()
   .regex(/^[0-9a-fA-F]{32}$/)
   .describe('Names one bar: SHA-256 of cluster, epoch and first beat index, first 16 bytes');
-const Hlc = z.string().regex(/^[0-9a-fA-F]{4}:[0-9a-fA-F]{4}:[0-9a-fA-F]{4}$/);
+export const Hlc = z.string().regex(/^[0-9a-fA-F]{4}:[0-9a-fA-F]{4}:[0-9a-fA-F]{4}$/);
 /** The protocol allows 2^63 - 1. JavaScript numbers are exact up to 2^53 - 1, so larger ones are rejected. */
-const BeatIndex = z.int().min(0).describe('Counts from the start of the cluster, exact to 2^53 - 1');
+export const BeatIndex = z.int().min(0).describe('Counts from the start of the cluster, exact to 2^53 - 1');
 export const BackbeatAgentId = z.string().regex(/^[a-zA-Z0-9_:-]{1,128}$/);
-const BackbeatTaskId = z.string().regex(/^[a-zA-Z0-9_:.-]{1,128}$/);
-const TempoBpm = z.number().min(0.1).max(1000);
+export const BackbeatTaskId = z.string().regex(/^[a-zA-Z0-9_:.-]{1,128}$/);
+export const TempoBpm = z.number().min(0.1).max(1000);
 
 export const PHASES = ['planning', 'execution', 'review'] as const;
 export type BeatPhase = (typeof PHASES)[number];
@@ -26,7 +26,7 @@ const PhaseRead = z
     phase in PHASE_SYNONYMS ? PHASE_SYNONYMS[phase as keyof typeof PHASE_SYNONYMS] : (phase as BeatPhase),
   );
 
-const FrameMetadata = z.looseObject({
+export const FrameMetadata = z.looseObject({
   pulse_version: z.string().optional(),
   cluster_health: z.enum(['healthy', 'degraded']).optional(),
   expected_agents: z.int().min(0).optional(),
@@ -76,7 +76,7 @@ const StateRead = z
 
 export const BEATS_LEFT_MAX = 1_000;
 export const NOTES_CHARACTERS_MAX = 256;
-const DEPENDENCIES_MAX = 64;
+export const DEPENDENCIES_MAX = 64;
 /** The maximum bytes of a StatusClaim, with `metadata`. Senders reject a larger one, and receivers do not parse it. */
 export const CLAIM_BYTES_MAX = 32 * 1024;
 
@@ -154,10 +154,11 @@ export const WindowClose = z.strictObject({
   missed_windows: z.int().min(0),
   tempo_drift_ms: z.number(),
   grace_ms: z.number().min(0),
-  beat_ms: z.number().positive().describe('Nominal length of a beat in this window'),
+  beat_ms: z.number().min(0).default(0).describe('Nominal length of a beat in this window; 0 if unknown'),
   elapsed_ms: z
     .number()
     .min(0)
+    .default(0)
     .describe(
       'From the end of the window to the publishing of this marker, on the monotonic clock of its writer',
     ),
@@ -286,7 +287,7 @@ export const WindowSummary = z.object({
   agents_reporting: z.int().min(0),
   claims: z.int().min(0),
 });
-const AgentInWindow = z.object({
+export const AgentInWindow = z.object({
   agent_id: BackbeatAgentId,
   claims: z.int().min(0),
   last_state: z.enum(CLAIM_STATES),

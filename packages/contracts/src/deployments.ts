@@ -9,7 +9,7 @@ import { call, entityEvent } from './define.ts';
 export const RUNTIMES = ['swarm', 'process', 'none'] as const;
 export type Runtime = (typeof RUNTIMES)[number];
 
-const DEPLOYMENT_STATES = [
+export const DEPLOYMENT_STATES = [
   'wanted',
   'creating',
   'running',

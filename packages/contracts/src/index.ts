@@ -63,3 +63,4 @@ export {
   natsUserConfig,
   passwordVariable,
 } from './nats-users/server-config.ts';
+export * from './deprecated.ts';

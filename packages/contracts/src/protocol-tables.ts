@@ -8,7 +8,7 @@ const HOUR_MS = 3_600_000;
 const MIB = 1024 * 1024;
 
 /** The generated tables of docs/PROTOCOL.md, by the names of their markers. */
-function protocolTables(): Record<string, string> {
+export function protocolTables(): Record<string, string> {
   return {
     messages: table(
       ['subject', 'type', 'meaning'],

@@ -3,7 +3,7 @@ import { ById, Id, LIST_ITEMS_MAX, ListRequest, pageOf, Revision, Timestamp } fr
 import { call, entityEvent, plainEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
-const REPOSITORY_STATUSES = ['pending', 'initial_scan', 'active', 'error', 'disabled'] as const;
+export const REPOSITORY_STATUSES = ['pending', 'initial_scan', 'active', 'error', 'disabled'] as const;
 
 export const RepositoryView = z.object({
   id: Id,
@@ -161,12 +161,30 @@ export const removeRepository = call('monitor', 'repository.remove', {
   errors: ['not_found'],
   description: 'Stops monitoring. The repository and its tasks stay in the database',
 });
+const SyncReply = RepositoryView.extend({
+  repository: RepositoryView.describe('Deprecated. The repository after the wait for the scan'),
+  issues_seen: z
+    .int()
+    .default(0)
+    .describe('Deprecated. Final if `repository.scan` is null, else the count so far'),
+  issues_changed: z
+    .int()
+    .default(0)
+    .describe('Deprecated. Final if `repository.scan` is null, else the count so far'),
+});
+
 export const syncRepository = call('monitor', 'repository.sync', {
   request: z.strictObject({ id: Id, full: z.boolean().default(false) }),
-  reply: RepositoryView,
+  // During an update, an older monitor replies with the repository alone, before it has read an issue.
+  reply: SyncReply.partial({ repository: true })
+    .transform(({ repository, ...reply }): z.input<typeof SyncReply> => ({
+      ...reply,
+      repository: repository ?? reply,
+    }))
+    .pipe(SyncReply),
   errors: ['not_found', 'failed_precondition'],
   description:
-    'Requests a scan of all issues and returns at once. `scan` of the repository shows its progress, `repository.logs` its result',
+    'Requests a scan of all issues and waits at most 2 s for it. `scan` of the repository shows its progress, `repository.logs` its result',
 });
 export const ensureLabels = call('monitor', 'repository.ensure_labels', {
   request: ById,
@@ -199,7 +217,7 @@ export const listAvailableRepositories = call('monitor', 'repository.list_availa
 
 /** Gitea shortens longer titles. */
 export const ISSUE_TITLE_CHARACTERS_MAX = 200;
-const ISSUE_BODY_CHARACTERS_MAX = 65_536;
+export const ISSUE_BODY_CHARACTERS_MAX = 65_536;
 
 export const createIssue = keyedCall('monitor', 'issue.create', {
   request: z.strictObject({

@@ -3,10 +3,10 @@ import { ById, Id, LIST_ITEMS_MAX, ListRequest, pageOf, Revision, RoleId, Timest
 import { call, entityEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
-const SCALING_STATES = ['running', 'held', 'completed', 'failed', 'cancelled'] as const;
-const WAVE_STATES = ['open', 'passed', 'rolled_back'] as const;
+export const SCALING_STATES = ['running', 'held', 'completed', 'failed', 'cancelled'] as const;
+export const WAVE_STATES = ['open', 'passed', 'rolled_back'] as const;
 export const GATES = ['agents', 'backbeat', 'chorus', 'kaching'] as const;
-const GATE_RESULTS = ['pass', 'fail', 'inconclusive'] as const;
+export const GATE_RESULTS = ['pass', 'fail', 'inconclusive'] as const;
 
 /** The most agents of one operation. */
 export const SCALED_AGENTS_MAX = 200;
@@ -16,7 +16,7 @@ export const WAVES_MAX = 40;
 export const GATE_REASON_CHARACTERS_MAX = 200;
 const BEATS_MAX = 64;
 
-const GateView = z.object({
+export const GateView = z.object({
   gate: z
     .enum(GATES)
     .describe(
@@ -26,7 +26,7 @@ const GateView = z.object({
   reason: text(GATE_REASON_CHARACTERS_MAX),
 });
 
-const WaveView = z.object({
+export const WaveView = z.object({
   number: z.int().min(1),
   agents: z.int().min(1),
   status: z.enum(WAVE_STATES),

@@ -16,10 +16,12 @@ export interface SchemaFile {
   readonly schema: Readonly<Record<string, unknown>>;
 }
 
-const requestType = (call: CallContract): string => `${prefixOf(call)}.call.${call.name}.request.v1`;
-const replyType = (call: CallContract): string => `${prefixOf(call)}.call.${call.name}.reply.v1`;
-const prefixOf = (call: CallContract) =>
-  call.subject.pattern.startsWith('backbeat.') ? 'backbeat' : 'whoosh';
+/** A contract that a program for the first release has built itself lacks `needsIdentity`. */
+type AnyCall = Omit<CallContract, 'needsIdentity'> & { readonly needsIdentity?: boolean };
+
+export const requestType = (call: AnyCall): string => `${prefixOf(call)}.call.${call.name}.request.v1`;
+export const replyType = (call: AnyCall): string => `${prefixOf(call)}.call.${call.name}.reply.v1`;
+const prefixOf = (call: AnyCall) => (call.subject.pattern.startsWith('backbeat.') ? 'backbeat' : 'whoosh');
 
 function draw(type: string, description: string, schema: z.ZodType, draft: Draft): SchemaFile {
   const drawn = z.toJSONSchema(schema, { target: draft, io: 'input', unrepresentable: 'any' }) as Record<

@@ -3,7 +3,7 @@ import { Id, ListRequest, pageOf, Priority, Revision, Sha256, Timestamp } from '
 import { call, entityEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
-const TASK_STATUSES = [
+export const TASK_STATUSES = [
   'open',
   'forming',
   'waiting',
@@ -13,7 +13,7 @@ const TASK_STATUSES = [
   'completed',
   'cancelled',
 ] as const;
-const TASK_KINDS = ['brief', 'work', 'other'] as const;
+export const TASK_KINDS = ['brief', 'work', 'other'] as const;
 
 /** The issue labels that ask for a council and for a team. */
 export const BRIEF_LABEL = 'chorus-entrypoint';
@@ -37,9 +37,9 @@ export const TASK_BODY_BYTES_MAX = 256 * 1024;
 /** The maximum bytes of the body in events and lists. */
 export const BODY_EXCERPT_BYTES_MAX = 4 * 1024;
 
-const PULL_REQUEST_STATES = ['draft', 'open', 'merged', 'closed'] as const;
+export const PULL_REQUEST_STATES = ['draft', 'open', 'merged', 'closed'] as const;
 /** Of the newest commit: `none` when no program reports a status. */
-const COMMIT_CHECKS = ['none', 'pending', 'success', 'failure'] as const;
+export const COMMIT_CHECKS = ['none', 'pending', 'success', 'failure'] as const;
 
 export const PullRequestView = z.object({
   number: z.int().min(1),

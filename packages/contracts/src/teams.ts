@@ -42,7 +42,7 @@ export const TASK_TYPES = [
 /** The steps of an analysis that a language model can do. */
 export const MODEL_STEPS = ['classification', 'skills', 'matching'] as const;
 
-const TaskClassification = z.object({
+export const TaskClassification = z.object({
   task_type: z.enum(TASK_TYPES),
   complexity: z.number().min(0).max(1).nullable().describe('Null when complexity analysis is switched off'),
   risk_level: z
@@ -55,7 +55,7 @@ const TaskClassification = z.object({
   estimated_effort_hours: z.number().min(0).nullable(),
   evidence: z.array(z.string()).describe('The words in the text that led to the type'),
 });
-const SkillRequirement = z.object({
+export const SkillRequirement = z.object({
   skill: Capability,
   level: z.enum(['basic', 'solid', 'expert']),
   critical: z.boolean(),
@@ -91,7 +91,7 @@ export const TaskAnalysis = z.object({
 });
 export type TaskAnalysis = z.infer<typeof TaskAnalysis>;
 
-const TeamMember = z.object({
+export const TeamMember = z.object({
   role: z.enum(TEAM_ROLES),
   agent_id: AgentId.nullable().describe(
     'The profile of the agents that are started for this seat, such as `profile:claude`, or the running agent that works on it; null while none is suitable',
@@ -151,6 +151,7 @@ export const teamChanged = entityEvent(
   TeamView,
   'A deployment of the team has another status, another round began, or a person should review the result',
 );
+export const teamJoined = entityEvent('team', 'joined', TeamView, 'The agent of a round is healthy');
 export const teamDeployed = entityEvent(
   'team',
   'deployed',
@@ -208,6 +209,7 @@ export const CandidateScore = z.object({
   recent_seats: z
     .number()
     .min(0)
+    .default(0)
     .describe('Seats with this role that the agent got lately. A seat counts half after each day'),
   qualified: z.boolean(),
   chosen: z.boolean(),
@@ -233,6 +235,7 @@ export const CompositionDecision = z.object({
         failed: z.int(),
         recent_seats: z
           .record(z.string(), z.number())
+          .default({})
           .describe('Seats that the agent got lately, by role. A seat counts half after each day'),
         model: z.string().nullable(),
       }),

@@ -27,7 +27,7 @@ export const ATTACHMENTS_MAX = 20;
 /** A larger attachment does not reach the agent. */
 export const ATTACHMENT_BYTES_MAX = 10 * 1024 * 1024;
 
-const FEEDBACK_KINDS = ['review', 'line_comment', 'comment', 'checks', 'conflict'] as const;
+export const FEEDBACK_KINDS = ['review', 'line_comment', 'comment', 'checks', 'conflict'] as const;
 
 /** A reason to change the pull request. People with write access, failed checks and merge conflicts cause it. */
 export const Feedback = z.object({

@@ -575,6 +575,7 @@ export interface Repositories {
   removed_at: Timestamp | null;
   retry_at: Timestamp | null;
   revision: Generated<number>;
+  scan_issues_changed: Generated<number>;
   scan_issues_read: Generated<number>;
   scan_issues_total: number | null;
   scan_requested_at: Timestamp | null;

@@ -34,7 +34,7 @@ test.for([
   { name: 'WHOOSH_COMPOSER_LLM_API', value: 'other' },
   { name: 'WHOOSH_COMPOSER_SKILL_MATCH_THRESHOLD', value: '1.2' },
   { name: 'WHOOSH_COMPOSER_DEFAULT_STRATEGY', value: 'everybody' },
-  { name: 'WHOOSH_COMPOSER_MIN_TEAM_SIZE', value: '3' },
+  { name: 'WHOOSH_COMPOSER_MIN_TEAM_SIZE', value: '4' },
   { name: 'WHOOSH_COMPOSER_MAX_TEAM_SIZE', value: '4' },
 ])('rejects $name=$value and names the variable', ({ name, value }) => {
   expect(() => read({ [name]: value })).toThrow(ConfigError);
@@ -80,4 +80,9 @@ test('each step may have its own model', () => {
     }),
   );
   expect(languageModel?.models).toEqual({ classification: 'small', matching: 'large' });
+});
+
+test('a minimum size of three counts as two, because no team waits for a coordinator', () => {
+  const { decision } = composerSettings(read({ WHOOSH_COMPOSER_MIN_TEAM_SIZE: '3' }));
+  expect(decision.size).toEqual({ min: 2, max: 3 });
 });

@@ -49,7 +49,7 @@ export const ComposerEnv = envSchema({
   WHOOSH_COMPOSER_ENABLE_PERFORMANCE_METRICS: flag(true),
   WHOOSH_COMPOSER_SKILL_MATCH_THRESHOLD: number(0.6, { min: 0, max: 1 }),
   WHOOSH_COMPOSER_DEFAULT_STRATEGY: z.enum(teams.STRATEGIES).default('minimal_viable'),
-  WHOOSH_COMPOSER_MIN_TEAM_SIZE: integer(1, { min: 1, max: NEEDED_SEATS_MAX }),
+  WHOOSH_COMPOSER_MIN_TEAM_SIZE: integer(1, { min: 1, max: 3 }),
   WHOOSH_COMPOSER_MAX_TEAM_SIZE: integer(3, { min: 1, max: 3 }),
   /** How often the composer decides again about waiting teams. It also does so when an agent registers. */
   WHOOSH_COMPOSER_RETRY_INTERVAL: duration('30s'),
@@ -110,7 +110,10 @@ export function composerSettings(env: ComposerEnv): ComposerSettings {
       isRiskAssessed: env.WHOOSH_COMPOSER_ENABLE_RISK_ASSESSMENT,
       hasAlternatives: env.WHOOSH_COMPOSER_ENABLE_ALTERNATIVE_OPTIONS,
       threshold: env.WHOOSH_COMPOSER_SKILL_MATCH_THRESHOLD,
-      size: { min: env.WHOOSH_COMPOSER_MIN_TEAM_SIZE, max: env.WHOOSH_COMPOSER_MAX_TEAM_SIZE },
+      size: {
+        min: Math.min(env.WHOOSH_COMPOSER_MIN_TEAM_SIZE, NEEDED_SEATS_MAX),
+        max: env.WHOOSH_COMPOSER_MAX_TEAM_SIZE,
+      },
     },
     languageModel: languageModelSettings(env),
     retryMs: env.WHOOSH_COMPOSER_RETRY_INTERVAL,

@@ -13,6 +13,7 @@ const EVENTS = {
   composed: teams.teamComposed,
   waiting: teams.teamWaiting,
   changed: teams.teamChanged,
+  joined: teams.teamJoined,
   deployed: teams.teamDeployed,
   working: teams.teamWorking,
   completed: teams.teamCompleted,

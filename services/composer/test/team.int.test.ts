@@ -66,8 +66,10 @@ test('a team works in rounds until the pull request is merged, and a replay of i
   await until(() => running.eventNames(team.id).includes('completed'));
   expect(running.eventNames(team.id).filter((name) => name !== 'changed')).toEqual([
     'composed',
+    'joined',
     'deployed',
     'working',
+    'joined',
     'working',
     'completed',
   ]);

@@ -71,7 +71,7 @@ beforeAll(async () => {
   });
   other.serve(repositories.syncRepository, async (request, context) => {
     note('sync', request, context);
-    return Promise.resolve(repository(request.id));
+    return Promise.resolve(repositories.syncRepository.reply.parse(repository(request.id)));
   });
   other.serve(tasks.listTasks, async (request, context) => {
     note('tasks', request, context);

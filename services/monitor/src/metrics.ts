@@ -2,7 +2,7 @@ import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
 
 /** The monitor's own metrics. */
 export class MonitorMetrics {
-  readonly issuesTaken: Counter<'source'>;
+  readonly issuesTaken: Counter<'source' | 'door'>; // `door` is deprecated.
   readonly skippedIssues: Gauge;
   readonly missedIssues: Counter;
   readonly syncFailures: Counter<'operation'>;
@@ -18,7 +18,8 @@ export class MonitorMetrics {
     this.issuesTaken = new Counter({
       name: 'whoosh_monitor_issues_taken_total',
       help: 'Issues that changed a task, by source: webhook, poll, initial_scan, sweep or manual.',
-      labelNames: ['source'],
+      // The deprecated label repeats `source`.
+      labelNames: ['source', 'door'],
       registers,
     });
     this.skippedIssues = new Gauge({

@@ -184,6 +184,8 @@ export class Reverb implements AsyncDisposable {
     this.recent.reported(report.window_id);
     this.#metrics.windowsCompleted.inc();
     this.#metrics.reportDelay.observe(delayMs / 1_000);
+    // The objectives are measured in beats, so a window of unknown tempo cannot be judged.
+    if (marker.beat_ms === 0) return;
     const isDriftKnown = marker.reason === 'frame' && marker.missed_beats === 0;
     this.objectives.add(
       {

@@ -113,7 +113,7 @@ export class Session implements AsyncDisposable {
   /** Whether a closed window waits too long for its report. */
   isReportOverdue(nowMs: number): boolean {
     for (const { marker, readAtMs } of this.#unreported.values())
-      if (isOverdue(marker.elapsed_ms + nowMs - readAtMs, marker.beat_ms)) return true;
+      if (marker.beat_ms > 0 && isOverdue(marker.elapsed_ms + nowMs - readAtMs, marker.beat_ms)) return true;
     return false;
   }
 
@@ -152,6 +152,8 @@ export class Session implements AsyncDisposable {
     const beganMs = entry.kind === 'marker' ? clock.nowMs() : 0;
     const applied = this.aggregator.apply(entry);
     statistics.record(applied, position.storedAtMs);
+    if (applied.kind === 'invalid' || applied.kind === 'broken')
+      metrics.deadLetters.inc({ result: 'over_budget' });
     if (applied.kind === 'invalid')
       invalidMessages.record({ kind: 'claim', reason: applied.reason, message, position }, clock.nowMs());
     if (applied.kind === 'broken')

@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { DeprecatedMetrics } from './deprecated-metrics.ts';
 
 // Most handlers change a few rows; some call another service or Gitea first.
 const SECONDS_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5, 30];
@@ -10,6 +11,7 @@ export class InboxMetrics {
   readonly open: Gauge<'consumer'>;
   readonly failing: Gauge;
   readonly deferred: Gauge;
+  readonly deprecated: DeprecatedMetrics;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -48,6 +50,7 @@ export class InboxMetrics {
       help: 'Messages that wait for a newer version.',
       registers,
     });
+    this.deprecated = new DeprecatedMetrics(registry, this);
   }
   /** An increase from nothing to one is invisible in Prometheus, so each outcome begins at zero. */
   begin(consumer: string): void {

@@ -153,7 +153,9 @@ export class InboxWorkers {
       outcome = await this.#failed(stored, before, error);
     }
     metrics.handled.inc({ consumer: consumer.name, outcome });
-    metrics.handleSeconds.observe({ consumer: consumer.name }, (performance.now() - startedAt) / 1_000);
+    const seconds = (performance.now() - startedAt) / 1_000;
+    metrics.handleSeconds.observe({ consumer: consumer.name }, seconds);
+    metrics.deprecated.handled(consumer.name, outcome, seconds);
     return outcome;
   }
 

@@ -179,8 +179,8 @@ describe('the deployment of the current round', () => {
   test('makes the team deployed when its agent is healthy, and working when its agent works', () => {
     const starting = teamAfter(compose(alone), deployment(1, 'running'));
     expect(starting).toMatchObject({ status: 'composed', deploymentStatus: 'deploying' });
-    expect(transitionNames(step(starting, deployment(1, 'healthy')))).toEqual(['deployed']);
-    expect(transitionNames(step(starting, works(1)))).toEqual(['deployed', 'working']);
+    expect(transitionNames(step(starting, deployment(1, 'healthy')))).toEqual(['joined', 'deployed']);
+    expect(transitionNames(step(starting, works(1)))).toEqual(['joined', 'deployed', 'working']);
     const deployed = teamAfter(compose(alone), deployment(1, 'healthy'));
     expect(deployed).toMatchObject({ status: 'deployed', deploymentStatus: 'deployed' });
     expect(transitionNames(step(deployed, works(1)))).toEqual(['working']);
@@ -220,7 +220,7 @@ test('deployments of other rounds change nothing', () => {
     expect(transitionNames(step(second, late))).toEqual([]);
   }
   expect(transitionNames(step(second, deployment(3, 'healthy')))).toEqual([]);
-  expect(transitionNames(step(second, deployment(2, 'healthy')))).toEqual(['changed']);
+  expect(transitionNames(step(second, deployment(2, 'healthy')))).toEqual(['joined', 'changed']);
 });
 
 const DONE = task(1, 'done');

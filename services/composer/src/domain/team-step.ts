@@ -7,7 +7,15 @@ import { type Composed, type TeamInput, type TeamInputOf } from './team-input.ts
 
 /** The name of a transition selects its event. */
 export type TeamTransitionName =
-  'composed' | 'waiting' | 'changed' | 'deployed' | 'working' | 'completed' | 'failed' | 'cancelled';
+  | 'composed'
+  | 'waiting'
+  | 'changed'
+  | 'joined'
+  | 'deployed'
+  | 'working'
+  | 'completed'
+  | 'failed'
+  | 'cancelled';
 
 export interface TeamTransition extends Transition<Team> {
   readonly name: TeamTransitionName;
@@ -54,12 +62,11 @@ function unchanged(team: Team): StepResult<Team> {
   return { state: team, transitions: [] };
 }
 
-function changedBy(
-  first: TeamTransition,
-  ...more: readonly (TeamTransition | undefined)[]
-): StepResult<Team> {
-  const transitions = [first, ...more.filter((each) => each !== undefined)];
-  return { state: transitions.at(-1)?.state ?? first.state, transitions };
+function changedBy(...changes: readonly (TeamTransition | undefined)[]): StepResult<Team> {
+  const transitions = changes.filter((each) => each !== undefined);
+  const last = transitions.at(-1);
+  assert(last !== undefined, 'a change has a transition');
+  return { state: last.state, transitions };
 }
 
 type Patch = Partial<Omit<Team, 'id' | 'revision' | 'updatedAt'>>;
@@ -205,28 +212,31 @@ function withSeats(team: Team, seats: NonNullable<TeamInputOf<'assignment'>['sea
 
 /** The first agent makes the team deployed, then working. In later rounds the team is working already. */
 function agentStarted(
-  team: Team,
+  before: Team,
   round: Round,
   { status, ...member }: Pick<Partial<Member>, 'agentId'> & Pick<Member, 'deploymentId' | 'status'>,
   at: Instant,
 ): StepResult<Team> {
-  const members = withMember(team, round, { ...member, deploymentStatus: 'healthy', status });
+  const members = withMember(before, round, { ...member, deploymentStatus: 'healthy', status });
   const patch = { members, deploymentStatus: 'deployed', reason: null } as const;
   const healthy = { at, reason: `the agent for ${round.role} is healthy` };
   const works = { at, reason: `the agent for ${round.role} works on the task` };
   const isWorking = status === 'working';
+  const isNew = memberOf(before, round).status === 'assigned';
+  const joined = isNew ? transition(before, 'joined', { members }, healthy) : undefined;
+  const team = joined?.state ?? before;
   switch (team.status) {
     case 'composed': {
       const deployed = transition(team, 'deployed', { ...patch, status: 'deployed' }, healthy);
       const next = isWorking
         ? transition(deployed.state, 'working', { status: 'working' }, works)
         : undefined;
-      return changedBy(deployed, next);
+      return changedBy(joined, deployed, next);
     }
     case 'deployed':
-      return changedBy(transition(team, 'working', { ...patch, status: 'working' }, works));
+      return changedBy(joined, transition(team, 'working', { ...patch, status: 'working' }, works));
     default:
-      return changedBy(transition(team, 'changed', patch, isWorking ? works : healthy));
+      return changedBy(joined, transition(team, 'changed', patch, isWorking ? works : healthy));
   }
 }
 

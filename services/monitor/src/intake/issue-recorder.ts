@@ -272,7 +272,7 @@ export class IssueRecorder {
       },
       { message },
     );
-    metrics.issuesTaken.inc({ source }, changed);
+    metrics.issuesTaken.inc({ source, door: source }, changed); // `door` is deprecated.
     return changed;
   }
 }

@@ -55,6 +55,13 @@ export async function scanRepository(
   const startedAt = clock.now();
   const { requestedAt } = repository.scan;
   try {
+    // The counts of the scan before must not pass for those of a scan that fails at once.
+    await repositories.saveProgress(db, repository.id, {
+      startedAt,
+      issuesRead: 0,
+      issuesChanged: 0,
+      issuesTotal: null,
+    });
     const current = await updateName(deps, repository);
     // Not with each scan: a label that a user has deleted stays deleted.
     if (operation === 'initial_scan') await deps.prepare(current);
@@ -70,6 +77,12 @@ export async function scanRepository(
     });
     if (serverTime !== undefined) await repositories.advanceCursor(db, [current.id], serverTime, clock.now());
     await deps.hints.scanned(current);
+    await repositories.saveProgress(db, current.id, {
+      startedAt,
+      issuesRead: issues,
+      issuesChanged: result.changed,
+      issuesTotal: issues,
+    });
     await repositories.finishScan(db, current.id, { requestedAt, now: clock.now(), isComplete: true });
     if (operation === 'sweep') deps.metrics.missedIssues.inc(result.changed);
     await syncLog.add(repository.id, { operation, message: `${issues} issues read`, startedAt, ...result });
@@ -125,7 +138,12 @@ async function readIssues(
     const recorded = await recorder.recordAll(repository, issues, operation);
     changed += recorded.changed;
     invalid.push(...page.invalid, ...recorded.problems);
-    const progress = { startedAt, issuesRead: seen.size, issuesTotal: page.total ?? null };
+    const progress = {
+      startedAt,
+      issuesRead: seen.size,
+      issuesChanged: changed,
+      issuesTotal: page.total ?? null,
+    };
     await repositories.saveProgress(db, repository.id, progress);
   }
   await problems.replace(repository.id, invalid);

@@ -148,16 +148,40 @@ export class RepositoryStore {
       .execute();
   }
 
-  async saveProgress(db: Connection, id: string, scan: Omit<Scan, 'requestedAt'>): Promise<void> {
+  async saveProgress(
+    db: Connection,
+    id: string,
+    scan: Omit<Scan, 'requestedAt'> & { issuesChanged: number },
+  ): Promise<void> {
     await db
       .updateTable('repositories')
       .set({
         scan_started_at: date(scan.startedAt),
         scan_issues_read: scan.issuesRead,
+        scan_issues_changed: scan.issuesChanged,
         scan_issues_total: scan.issuesTotal,
       })
       .where('id', '=', id)
       .execute();
+  }
+
+  /** Reads the counts of the newest scan. They are zero while a requested scan has not begun. */
+  async getScanProgress(
+    db: Connection,
+    id: string,
+  ): Promise<{ repository: repositories.RepositoryView; issues_seen: number; issues_changed: number }> {
+    const row = await db
+      .selectFrom('repositories')
+      .selectAll()
+      .where('id', '=', id)
+      .executeTakeFirstOrThrow();
+    const { scan_requested_at: requestedAt, scan_started_at: startedAt } = row;
+    const hasBegun = requestedAt === null || (startedAt !== null && startedAt >= requestedAt);
+    return {
+      repository: repositoryView(fromRow(row)),
+      issues_seen: hasBegun ? row.scan_issues_read : 0,
+      issues_changed: hasBegun ? row.scan_issues_changed : 0,
+    };
   }
 
   /**

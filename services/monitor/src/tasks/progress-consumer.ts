@@ -64,7 +64,8 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
         message,
         () => councilComment(happened, council),
       );
-    } else if (noun === 'team') {
+    } else if (noun === 'team' && happened !== 'joined') {
+      // The event that follows `team.joined` in the same transaction has the team's new status.
       const team = event.data as teams.TeamView;
       // `team.changed` has no state of its own; the team's status says what it is.
       const status = TEAM.has(happened) ? happened : team.status;

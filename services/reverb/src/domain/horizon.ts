@@ -39,8 +39,14 @@ export interface WindowGrid {
  * so the earlier end counts. Wrong clocks can only make the result more generous, limited by the fastest
  * possible rise of the tempo.
  */
-export function gridOf(marker: Marker, storedAtMs: number, before: WindowGrid | undefined): WindowGrid {
+export function gridOf(
+  marker: Marker,
+  storedAtMs: number,
+  before: WindowGrid | undefined,
+): WindowGrid | undefined {
   const { beat_ms: beatMs, elapsed_ms: elapsedMs, to_beat: toBeat } = marker;
+  // Without the length of a beat there is no grid, and no claim counts as early.
+  if (beatMs === 0) return undefined;
   const beats = toBeat - marker.from_beat + 1;
   const toldMs = storedAtMs - Math.min(elapsedMs, ELAPSED_MAX_MS);
   if (before === undefined) return { endAtMs: toldMs, beatMs, toBeat, beats };

@@ -26,6 +26,7 @@ describe('a forged marker', () => {
     ['far ahead', 2 ** 50, 2 ** 50 + 3, {}],
     ['of the window after the next', 12, 15, {}],
     ['of ten thousand beats', 8, 10_007, {}],
+    ['without a tempo', 8, 9, { beat_ms: 0 }],
     ['of a tempo that no step leads to', 8, 9, { beat_ms: 100_000 }],
     ['of a tempo that there is not', 8, 9, { beat_ms: 1e-9 }],
     ['of a new life while this one goes on', 0, 3, { epoch: 2 }],
@@ -102,6 +103,16 @@ describe('a valid marker is accepted', () => {
   test('when it follows one that was too early', () => {
     const stream = new WrittenStream().close(0, 3).at(5).mark(4, 7).mark(4, 7).at(8.3).mark(4, 7);
     expect(reportsOf(stream).map((report) => report.from_beat)).toEqual([0, 4]);
+  });
+
+  test('without its tempo while no grid is known, and its claims count', () => {
+    const stream = new WrittenStream()
+      .at(1)
+      .claim('a', 1)
+      .at(4.25)
+      .mark(0, 3, { beat_ms: 0, elapsed_ms: 0 })
+      .close(4, 7);
+    expect(reportsOf(stream)).toMatchObject([{ from_beat: 0, agents_reporting: 1 }, { from_beat: 4 }]);
   });
 
   test('of a new epoch when the old one is overdue', () => {

@@ -48,6 +48,8 @@ export function isPlausible(
   const ageMs = storedAtMs + CLOCKS_APART_MAX_MS - marker.epoch;
   if ((marker.to_beat + 1) * BEAT_MS_MIN > ageMs) return false;
   const { beat_ms: beatMs } = marker;
+  // A marker without its tempo must not replace a grid, or the next marker could not be checked.
+  if (beatMs === 0) return grid === undefined;
   if (beatMs < BEAT_MS_MIN / TEMPO_SLACK || beatMs > BEAT_MS_MAX * TEMPO_SLACK) return false;
   if (closed === undefined || grid === undefined) return true;
   if (marker.epoch > closed.epoch) return storedAtMs >= overdueAt(closed, grid);

@@ -20,7 +20,7 @@ interface EventEnvelope {
 
 const GOOD = new Set(['completed', 'healthy', 'active', 'deployed', 'online', 'registered', 'added']);
 const BAD = new Set(['failed', 'stale', 'offline', 'waiting', 'cancelled']);
-const QUIET = new Set(['changed', 'removed', 'draining', 'closed', 'commented', 'pushed']);
+const QUIET = new Set(['changed', 'joined', 'removed', 'draining', 'closed', 'commented', 'pushed']);
 
 export function activityOf({ id, type, time, data }: EventEnvelope): Activity {
   const [, noun = 'event', happened = 'happened'] = type.split('.');

@@ -1,5 +1,7 @@
-import { CallError, type repositories as contract, type RequestOf } from '@whoosh/contracts';
+import { type CallContext } from '@whoosh/bus';
+import { CallError, type ReplyOf, type repositories as contract, type RequestOf } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
+import { pause } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { isMonitored } from '../domain/repository.ts';
@@ -12,16 +14,29 @@ interface Dependencies {
   readonly scanNow: () => void;
 }
 
-/** Requests a scan and returns at once. `scan` of the repository shows the progress. */
+/** Below the deadline of a call, so that a long scan never makes the request fail. */
+const SCAN_WAIT_MS = 2_000;
+const SCAN_CHECK_MS = 50;
+
+/** Requests a scan. The short wait gives the reply the final counts of a small repository; `scan` shows the progress of a large one. */
 export function syncRepository({ db, repositories, clock, scanNow }: Dependencies) {
-  return async ({ id }: RequestOf<typeof contract.syncRepository>): Promise<contract.RepositoryView> => {
+  return async (
+    { id }: RequestOf<typeof contract.syncRepository>,
+    { signal }: CallContext,
+  ): Promise<ReplyOf<typeof contract.syncRepository>> => {
     if (!isMonitored(await repositories.get(db, id)))
       throw new CallError(
         'failed_precondition',
         'This repository is removed or disabled. Add or enable it again to scan it.',
       );
     await repositories.requestScan(db, id, clock.now());
+    const requested = repositoryView(await repositories.get(db, id));
     scanNow();
-    return repositoryView(await repositories.get(db, id));
+    const waiting = AbortSignal.any([signal, AbortSignal.timeout(SCAN_WAIT_MS)]);
+    for (;;) {
+      await pause(SCAN_CHECK_MS, waiting);
+      const progress = await repositories.getScanProgress(db, id);
+      if (progress.repository.scan === null || waiting.aborted) return { ...requested, ...progress };
+    }
   };
 }

@@ -1,0 +1,1 @@
+ALTER TABLE repositories DROP COLUMN scan_issues_changed;
