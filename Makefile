@@ -8,7 +8,7 @@ DEVKIT := $(NODE) packages/devkit/src
 MIGRATE := $(DEVKIT)/migrate.ts
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo status logs reset test test-unit test-agents check dev ci build production pack page gen migrate migrate-down \
+.PHONY: help run-dev demo status logs reset test test-unit test-agents check dev ci build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -104,6 +104,9 @@ page: ## Build the web page alone
 gen: ## Write the generated files: message schemas, API documents and the types of the database tables
 	$(NODE) packages/contracts/scripts/generate.ts
 	$(NODE) packages/db/scripts/generate-schema.ts
+
+record-release: ## Store the public surface of the last commit, which all later commits must keep (CHECKOUT=folder)
+	$(NODE) test/releases/surface/record.ts "$(or $(CHECKOUT),.)"
 
 migrate: ## Bring the database (WHOOSH_DATABASE_*) to the newest migration
 	$(MIGRATE) up

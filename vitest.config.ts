@@ -25,7 +25,7 @@ export default defineConfig({
       {
         test: {
           name: 'tidy',
-          include: ['test/tidy/**/*.test.ts'],
+          include: ['test/tidy/**/*.test.ts', 'test/releases/surface/*.test.ts'],
           exclude,
           testTimeout: 120_000,
           hookTimeout: 120_000,
