@@ -37,7 +37,7 @@ x-database: &database
   WHOOSH_DATABASE_KEEP_ROWS_MAX:
 
 services:
-  setup: { environment: { <<: [*logs, *database] } }
+  setup: { environment: { <<: [*logs, *database], WHOOSH_NATS_STORAGE_MIB: null } }
 
   pulse:
     environment:

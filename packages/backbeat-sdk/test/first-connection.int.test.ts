@@ -70,7 +70,9 @@ test('reports a wrong password, and rejects at once if the caller does not want 
   const authenticator = usernamePasswordAuthenticator('me', () => pass);
   const opening = connect({ ...where, natsOptions: { authenticator, reconnectDelayHandler: () => 50 } });
   await until(
-    () => verdict() === `${nats.url}: authorization violation (check NATS_USER and NATS_PASSWORD)`,
+    () =>
+      verdict() ===
+      `${nats.url}: authorization violation (check NATS_USER and NATS_PASSWORD, or NATS_CREDENTIALS_FILE)`,
     PATIENT,
   );
   pass = 'right';

@@ -14,7 +14,7 @@ import { BusMetrics } from './metrics.ts';
 import { headersOf } from './nats-headers.ts';
 import { publishToStream, type PublishResult, type PublishOptions } from './publish-to-stream.ts';
 import { ReplicaUpdater } from './replica-updater.ts';
-import { type Ensurer, ensureStreams } from './streams.ts';
+import { type Ensurer, ensureStreams, resizeStreams } from './streams.ts';
 
 /** No handler may take longer. Then the connection closes anyway. */
 const DRAIN_TIMEOUT_MS = 5_000;
@@ -46,7 +46,7 @@ export class Bus implements AsyncDisposable {
   #connected = true;
 
   constructor(connection: NatsConnection, jsm: JetStreamManager, options: BusOptions) {
-    const { service, log, registry } = options;
+    const { service, log, registry, storageMib } = options;
     this.connection = connection;
     this.js = jetstream(connection);
     this.jsm = jsm;
@@ -54,7 +54,7 @@ export class Bus implements AsyncDisposable {
     this.#options = options;
     this.#metrics = BusMetrics.of(registry);
     const serversConfigured = serverList(options.servers).length;
-    this.#ensurer = { connection, jsm, log, serversConfigured, signal: this.#closing.signal };
+    this.#ensurer = { connection, jsm, log, serversConfigured, storageMib, signal: this.#closing.signal };
     this.#replicaUpdater = new ReplicaUpdater(this.#ensurer);
     this.#callServer = new CallServer({
       connection,
@@ -147,6 +147,11 @@ export class Bus implements AsyncDisposable {
   async ensureStreams(names: readonly StreamName[]): Promise<void> {
     await ensureStreams(this.#ensurer, names);
     this.#replicaUpdater.add(names);
+  }
+
+  /** Changes the limits of the existing streams to fit `storageMib`. No stream loses a message. */
+  async resizeStreams(): Promise<void> {
+    await resizeStreams(this.#ensurer);
   }
 
   /** Resolves when the streams of {@link ensureStreams} have enough replicas. */

@@ -1,8 +1,9 @@
 import { type ConnectionOptions, type NatsConnection } from '@nats-io/transport-node';
-import { PAYLOAD_BYTES_MAX, type Principal } from '@whoosh/contracts';
+import { NATS_VERSION_MIN, PAYLOAD_BYTES_MAX, type Principal } from '@whoosh/contracts';
 import {
   connectToNats,
   ConnectionReport,
+  type Login,
   loginOptions,
   NATS_CHECK,
   type ReadinessChecks,
@@ -21,19 +22,14 @@ export interface BusOptions {
   readonly service: string;
   /** Identifies this process among the replicas. */
   readonly instance?: string;
-  readonly profile: 'beat' | 'agent';
+  readonly profile: 'beat' | 'service' | 'agent';
   /** The largest message of this process. A lower limit of the server is logged. Default: the largest message of all contracts. */
   readonly payloadBytesMax?: number;
+  /** The disk space of all streams together. The default is small on a server without a cluster. */
+  readonly storageMib?: number | undefined;
   readonly log: Log;
   readonly registry: Registry;
-  readonly auth?:
-    | {
-        readonly user: string;
-        readonly password: Revealed;
-        readonly previousPassword?: Revealed | undefined;
-      }
-    | { readonly token: Revealed }
-    | undefined;
+  readonly auth?: Login | { readonly token: Revealed } | undefined;
   /**
    * The first one signs the identity of calls, and all verify it. Without a secret, every program that reaches NATS can claim any
    * identity.
@@ -46,11 +42,13 @@ export interface BusOptions {
 }
 
 /**
- * `beat`: for services near the server. They leave a dead server within half a second. `agent`: for many clients on any network. They
- * do not all reconnect at once.
+ * `beat`: for the processes that send and count beats, near the server. They leave a dead server within half a second, and so also a slow
+ * one. `service`: tolerates a delay of seconds, and leaves a dead server within 4 s. `agent`: for many clients on any network. They do not
+ * all reconnect at once.
  */
 const PROFILES = {
   beat: { timeout: 150, pingInterval: 100, maxPingOut: 2, reconnectTimeWait: 20, reconnectJitter: 20 },
+  service: { timeout: 3_000, pingInterval: 1_000, maxPingOut: 3, reconnectTimeWait: 50, reconnectJitter: 50 },
   agent: {
     timeout: 5_000,
     pingInterval: 10_000,
@@ -65,7 +63,7 @@ export function serverList(servers: string | readonly string[]): string[] {
   return list.map((server) => server.trim()).filter((server) => server !== '');
 }
 
-/** Waits for the first connection and reports the reason meanwhile. The client reconnects without limit after a loss. */
+/** Waits for the first connection and reports the reason meanwhile. Throws for a server that is too old. The client reconnects without limit. */
 export async function openConnection(options: BusOptions): Promise<NatsConnection> {
   const { service, instance, profile, log, readiness, payloadBytesMax = PAYLOAD_BYTES_MAX } = options;
   const servers = serverList(options.servers);
@@ -83,6 +81,7 @@ export async function openConnection(options: BusOptions): Promise<NatsConnectio
     },
     onFailure: report.failed,
   });
+  await requireVersion(connection);
   report.connected();
   const acceptedBytesMax = connection.info?.max_payload ?? 0;
   if (acceptedBytesMax < payloadBytesMax) {
@@ -94,12 +93,18 @@ export async function openConnection(options: BusOptions): Promise<NatsConnectio
   return connection;
 }
 
+/** An older server ignores some settings of streams and consumers without an error. */
+async function requireVersion(connection: NatsConnection): Promise<void> {
+  const version = connection.info?.version ?? '';
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  if (major === NATS_VERSION_MIN[0] ? minor >= NATS_VERSION_MIN[1] : major > NATS_VERSION_MIN[0]) return;
+  const server = connection.getServer();
+  await connection.close();
+  throw new Error(
+    `The NATS server ${server} has version ${version}. WHOOSH needs ${NATS_VERSION_MIN.join('.')} or newer: update it, or set NATS_URL to another one.`,
+  );
+}
+
 function credentials(auth: BusOptions['auth']): ConnectionOptions {
-  if (auth === undefined) return {};
-  if ('token' in auth) return { token: auth.token.reveal() };
-  return loginOptions({
-    user: auth.user,
-    password: auth.password.reveal(),
-    previousPassword: auth.previousPassword?.reveal(),
-  });
+  return auth !== undefined && 'token' in auth ? { token: auth.token.reveal() } : loginOptions(auth);
 }

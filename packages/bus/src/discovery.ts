@@ -125,7 +125,9 @@ function statsOf(endpoint: EndpointStats, service: string) {
  * Finds all processes that answer a ping within `timeoutMs`, with their health. A health check can be slow, for example when the
  * database does not answer, so it gets more time. A process without a health report in this time is still in the result.
  */
-export async function discover(connection: NatsConnection, timeoutMs: number): Promise<ServiceStats[]> {
+export async function discover(connection: NatsConnection, nearbyMs: number): Promise<ServiceStats[]> {
+  // A question and its answer each pass the server. The other processes are assumed to be as far from it as this one.
+  const timeoutMs = nearbyMs + 2 * (await connection.rtt());
   const found = new Map<string, ServiceStats>();
   let running: ServiceIdentity[] | undefined;
   const { promise: complete, resolve } = Promise.withResolvers<void>();

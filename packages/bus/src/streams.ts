@@ -6,6 +6,7 @@ import {
   RetentionPolicy,
   StorageType,
   type StreamConfig,
+  type StreamInfo,
 } from '@nats-io/jetstream';
 import { nanos, type NatsConnection } from '@nats-io/transport-node';
 import { type StreamDecl, type StreamName, STREAMS } from '@whoosh/contracts';
@@ -13,6 +14,7 @@ import { backoffMs } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { isPermissionViolation } from './permission-violation.ts';
 import { CODE_STREAM_NOT_FOUND, replicasRefused, replicasWanted } from './replica-updater.ts';
+import { canChangeLimit, MIB, streamLimit } from './stream-limits.ts';
 
 const RETRY = { baseMs: 50, maxMs: 2_000 } as const;
 /** Log every fifth failure. JetStream needs a moment to start. */
@@ -24,6 +26,12 @@ const PEERS_WAIT_MS = 15_000;
 
 /** Another process creates the same stream at this moment. */
 const CODE_NAME_IN_USE = 10058;
+/** The limit of the stream exceeds the free storage of the server or the account, or the account's maximum for one stream. */
+const CODES_NO_ROOM = new Set([10047, 10122]);
+/** The account accepts no stream without a limit, as is usual with hosted NATS. */
+const CODE_LIMIT_REQUIRED = 10113;
+/** Then a stream that declares no limit is treated as if it declared this one. */
+const REQUIRED_LIMIT_BYTES = 1024 * MIB;
 
 export interface Ensurer {
   readonly connection: NatsConnection;
@@ -31,6 +39,8 @@ export interface Ensurer {
   readonly log: Log;
   readonly serversConfigured: number;
   readonly signal: AbortSignal;
+  /** The disk space of all streams together. */
+  readonly storageMib?: number | undefined;
 }
 
 /**
@@ -42,21 +52,67 @@ export async function ensureStreams(ensurer: Ensurer, names: readonly StreamName
   for (const name of names) await ensureStream(ensurer, STREAMS[name], fewerFromMs);
 }
 
+/** Gives the existing streams their share of the storage. Only the job `setup` does this, because only it knows the operator's choice. */
+export async function resizeStreams(ensurer: Ensurer): Promise<void> {
+  const { jsm, log } = ensurer;
+  for (const { name: stream, maxBytes } of Object.values<StreamDecl>(STREAMS)) {
+    const existing = await findStream(jsm, stream);
+    if (existing === undefined || maxBytes === undefined) continue;
+    const [limit, wanted] = [existing.config.max_bytes, limitOf(ensurer, maxBytes)];
+    if (limit === wanted) continue;
+    const fields = { stream, limit, wanted, stored: existing.state.bytes };
+    if (!canChangeLimit({ limit, storedBytes: existing.state.bytes }, wanted)) {
+      log.warn(fields, 'stream keeps its larger limit, because it would lose messages');
+      continue;
+    }
+    try {
+      await jsm.streams.update(stream, { max_bytes: wanted });
+      log.info(fields, 'stream has a new limit');
+    } catch (cause) {
+      // A server with more reservations than free space refuses even a lower limit. Its streams work nevertheless.
+      if (!isNoRoom(cause)) throw cause;
+      log.warn(fields, 'stream keeps its limit, because NATS has too little free storage');
+    }
+  }
+}
+
+function limitOf({ connection, storageMib }: Ensurer, declaredBytes: number): number {
+  return streamLimit(declaredBytes, { isCluster: connection.info?.cluster !== undefined, storageMib });
+}
+
+function isNoRoom(cause: unknown): boolean {
+  return cause instanceof JetStreamApiError && CODES_NO_ROOM.has(cause.code);
+}
+
+function explainNoRoom(cause: unknown, stream: string, bytes = 0): unknown {
+  if (!isNoRoom(cause)) return cause;
+  return new Error(
+    `NATS cannot reserve ${bytes / MIB} MiB for the stream ${stream}. Free some disk space and restart NATS, raise its storage limit, ` +
+      'or lower WHOOSH_NATS_STORAGE_MIB for the job setup',
+    { cause },
+  );
+}
+
 async function ensureStream(ensurer: Ensurer, declared: StreamDecl, fewerFromMs: number): Promise<void> {
   const { log, signal } = ensurer;
   const stream = declared.name;
   let most = Number.POSITIVE_INFINITY;
+  let limit = declared.maxBytes && limitOf(ensurer, declared.maxBytes);
   for (let failures = 0; ;) {
     // Computed in each attempt, because the client learns the servers of a cluster one after another.
     const replicas = Math.min(most, replicasWanted(ensurer));
     try {
-      await addOrUpdate(ensurer.jsm, configOf(declared, replicas));
+      await addOrUpdate(ensurer.jsm, configOf(declared, replicas, limit));
       return;
     } catch (cause) {
       if (signal.aborted) throw cause;
       if (isPermissionViolation(cause)) {
         await waitForSetup(ensurer, stream);
         return;
+      }
+      if (limit === undefined && cause instanceof JetStreamApiError && cause.code === CODE_LIMIT_REQUIRED) {
+        limit = limitOf(ensurer, REQUIRED_LIMIT_BYTES);
+        continue;
       }
       failures += 1;
       const refused = replicas > 1 ? replicasRefused(cause) : undefined;
@@ -71,7 +127,7 @@ async function ensureStream(ensurer: Ensurer, declared: StreamDecl, fewerFromMs:
       if (refused !== undefined) {
         if (failures === 1)
           log.warn({ err: cause, stream, replicas }, 'waiting for more NATS servers for the stream replicas');
-      } else if (!isTemporary(cause)) throw cause;
+      } else if (!isTemporary(cause)) throw explainNoRoom(cause, stream, limit);
       else if (failures % QUIET_FAILURES === 0) log.warn({ err: cause, stream }, 'waiting for JetStream');
       await wait(backoffMs(RETRY, failures, Math.random()), undefined, { signal });
     }
@@ -95,17 +151,21 @@ async function exists(jsm: JetStreamManager, stream: string): Promise<boolean> {
   );
 }
 
-async function addOrUpdate(jsm: JetStreamManager, wanted: WantedConfig): Promise<void> {
-  const existing = await jsm.streams.info(wanted.name).catch((cause: unknown) => {
+async function findStream(jsm: JetStreamManager, name: string): Promise<StreamInfo | undefined> {
+  return await jsm.streams.info(name).catch((cause: unknown) => {
     if (cause instanceof JetStreamApiError && cause.code === CODE_STREAM_NOT_FOUND) return undefined;
     throw cause;
   });
+}
+
+async function addOrUpdate(jsm: JetStreamManager, wanted: WantedConfig): Promise<void> {
+  const existing = await findStream(jsm, wanted.name);
   if (existing === undefined) {
     await jsm.streams.add(wanted);
     return;
   }
-  // ReplicaUpdater changes the replicas of existing streams in the background.
-  const { num_replicas: _replicas, ...settings } = wanted;
+  // ReplicaUpdater changes the replicas of existing streams in the background, and `resizeStreams` their limits.
+  const { num_replicas: _replicas, max_bytes: _limit, ...settings } = wanted;
   if (isAsWanted(existing.config, settings)) return;
   const { retention: _retention, storage: _storage, name, ...changes } = settings;
   await jsm.streams.update(name, changes);
@@ -133,8 +193,8 @@ function isSame(actual: unknown, wanted: unknown): boolean {
   return Object.entries(wanted).every(([key, value]) => isSame(members[key], value));
 }
 
-function configOf(declared: StreamDecl, replicas: number): WantedConfig {
-  const { maxBytes, maxMsgsPerSubject, duplicateWindowMs, republish } = declared;
+function configOf(declared: StreamDecl, replicas: number, maxBytes: number | undefined): WantedConfig {
+  const { maxMsgsPerSubject, duplicateWindowMs, republish } = declared;
   return {
     name: declared.name,
     subjects: [...declared.subjects],

@@ -62,7 +62,9 @@ test('a wrong password is reported with the settings to check, and is not printe
     auth: { user: 'me', password: { reveal: () => PASSWORD } },
   });
   await until(() => reasons().length > 0, PATIENT);
-  expect(status()).toBe(`${nats.url}: authorization violation (check NATS_USER and NATS_PASSWORD)`);
+  expect(status()).toBe(
+    `${nats.url}: authorization violation (check NATS_USER and NATS_PASSWORD, or NATS_CREDENTIALS_FILE)`,
+  );
   variables.PASSWORD = PASSWORD;
   await nats.restart();
   await using bus = await opening;

@@ -15,7 +15,9 @@ export {
   backbeatEnv,
   databaseEnv,
   loggingEnv,
+  natsCredentials,
   natsEnv,
+  setupEnv,
   tracingEnv,
   trustEnv,
 } from './variable-groups.ts';

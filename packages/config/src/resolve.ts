@@ -54,17 +54,18 @@ function natsAddressProblem(server: string): string | undefined {
 }
 
 export interface NatsAuth {
-  readonly user: string;
-  readonly password: Secret;
+  readonly user: string | undefined;
+  readonly password: Secret | undefined;
   /** While the password changes, the server accepts one of both. */
   readonly previousPassword: Secret | undefined;
+  readonly credentials?: Secret | undefined;
 }
 
-/** User and password for NATS, if they are set. */
+/** The login for NATS, if there is one: user and password, a credentials file, or both. */
 export function natsAuth(env: Read<typeof natsEnv>): NatsAuth | undefined {
-  const { NATS_USER: user, NATS_PASSWORD: password, NATS_PASSWORD_PREVIOUS: previous } = env;
-  if (user === undefined || password === undefined) return undefined;
-  return { user, password, previousPassword: previous };
+  const { NATS_USER: user, NATS_PASSWORD: password, NATS_CREDENTIALS: credentials } = env;
+  if (password === undefined && credentials === undefined) return undefined;
+  return { user, password, previousPassword: env.NATS_PASSWORD_PREVIOUS, credentials };
 }
 
 /** The secrets of calls between services: the first one signs, and all are accepted. Empty: calls are not signed. */

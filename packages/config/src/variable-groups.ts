@@ -1,9 +1,18 @@
 import * as z from 'zod';
 import { databaseHost, databaseUrl } from './database-address.ts';
-import { duration, flag, integer, number, port, secret } from './variable-types.ts';
+import { duration, flag, integer, number, port, requiredInteger, secret } from './variable-types.ts';
 
 /** When two variables have one meaning, the specific one is optional here and has priority in `resolve.ts`. */
 const url = () => z.string().min(1);
+
+const NATS_CREDENTIALS = /JWT-{3,}\r?\n[\w.-]+\r?\n-{3,}.*SEED-{3,}\r?\nSU[A-Z2-7]{56}\r?\n-{3,}/s;
+
+/** The content of a credentials file of NATS. */
+export const natsCredentials = () =>
+  secret().refine(
+    (content) => NATS_CREDENTIALS.test(content.reveal()),
+    'must be a credentials file with the JWT and the seed of a user (for a path, add _FILE to the name)',
+  );
 
 /** NATS. `WHOOSH_BACKBEAT_NATS_URL` and `--nats` have priority over `NATS_URL`; see `natsServers`. */
 export const natsEnv = {
@@ -14,10 +23,17 @@ export const natsEnv = {
   NATS_PASSWORD: secret().optional(),
   /** Tried too, while the password changes. */
   NATS_PASSWORD_PREVIOUS: secret().optional(),
+  NATS_CREDENTIALS: natsCredentials().optional(),
   /** The same for all services: signs the identity of a caller. */
   WHOOSH_CALL_SECRET: secret({ lengthMin: 32 }).optional(),
   /** Accepted too, while the secret changes. */
   WHOOSH_CALL_SECRET_PREVIOUS: secret({ lengthMin: 32 }).optional(),
+};
+
+/** The job `setup`. */
+export const setupEnv = {
+  /** The disk space that all streams reserve together. The default depends on the number of NATS servers. */
+  WHOOSH_NATS_STORAGE_MIB: requiredInteger({ min: 256, max: 1_048_576 }).optional(),
 };
 
 /** PostgreSQL. `WHOOSH_DATABASE_URL` replaces the parts; see `databaseConfig`. */

@@ -1,4 +1,12 @@
-import { adminEnv, backbeatEnv, databaseEnv, loggingEnv, natsEnv, tracingEnv } from './variable-groups.ts';
+import {
+  adminEnv,
+  backbeatEnv,
+  databaseEnv,
+  loggingEnv,
+  natsEnv,
+  setupEnv,
+  tracingEnv,
+} from './variable-groups.ts';
 
 const names = (prefix: string, suffixes: string) => suffixes.split(' ').map((suffix) => prefix + suffix);
 
@@ -8,6 +16,7 @@ const names = (prefix: string, suffixes: string) => suffixes.split(' ').map((suf
  */
 export const VARIABLE_NAMES: readonly string[] = [
   ...Object.keys({ ...adminEnv, ...backbeatEnv, ...databaseEnv, ...loggingEnv, ...natsEnv, ...tracingEnv }),
+  ...Object.keys(setupEnv),
   ...names(
     'WHOOSH_SERVER_',
     'LISTEN_ADDR READ_TIMEOUT WRITE_TIMEOUT SHUTDOWN_TIMEOUT ALLOWED_ORIGINS RATE_LIMIT_PER_MINUTE',

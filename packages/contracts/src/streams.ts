@@ -28,6 +28,7 @@ export interface StreamDecl {
   readonly retention: 'limits' | 'workqueue';
   readonly discard: 'old' | 'new';
   readonly maxAgeMs: number;
+  /** In a cluster. On a single server, the bus scales all limits down. */
   readonly maxBytes?: number;
   readonly maxMsgsPerSubject?: number;
   readonly discardNewPerSubject?: boolean;
@@ -267,6 +268,8 @@ export type StreamName =
 
 /** The gateway publishes Gitea's webhooks below this subject. */
 export const INBOX_PREFIX = 'whoosh.v1.inbox.gitea';
+/** The major and minor version of the oldest nats-server that has all features of these streams. */
+export const NATS_VERSION_MIN = [2, 12] as const;
 /** The maximum bytes of a message. Every NATS server needs it as `max_payload`, and services check it at start. */
 export const PAYLOAD_BYTES_MAX = 4 * MIB;
 /** The maximum bytes of an event. The outbox rejects a larger one. */

@@ -5,6 +5,7 @@ import { signaturePolicy } from '@whoosh/beat-signatures';
 import { clusterName, natsAuth, natsServers } from '@whoosh/config';
 import { AGENT_CAPABILITIES_MAX, inboxPrefix } from '@whoosh/contracts';
 import { sendJson, type ServiceContext, supervise } from '@whoosh/lifecycle';
+import { loginOptions } from '@whoosh/nats-connect';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { agentSigner, type AgentSessionEnv, isPoolAgent } from './agent-env.ts';
@@ -127,7 +128,7 @@ export class AgentSession {
         signer: agentSigner(env),
         signatures: signaturePolicy(env),
         natsOptions: auth
-          ? { user: auth.user, pass: auth.password.reveal() }
+          ? loginOptions(auth)
           : // An agent that registered by itself. Asked again for each connection, because the token is renewed.
             {
               authenticator: () => ({ user: this.agentId, pass: this.token }),

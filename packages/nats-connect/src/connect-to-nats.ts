@@ -95,5 +95,7 @@ async function reasonOfServer(server: string, how: NodeConnectionOptions): Promi
 
 function reasonOf(cause: unknown): string {
   const reason = (cause instanceof Error ? cause.message : String(cause)).toLowerCase();
-  return cause instanceof AuthorizationError ? `${reason} (check NATS_USER and NATS_PASSWORD)` : reason;
+  return cause instanceof AuthorizationError
+    ? `${reason} (check NATS_USER and NATS_PASSWORD, or NATS_CREDENTIALS_FILE)`
+    : reason;
 }

@@ -14,6 +14,7 @@ import {
   natsProblems,
   natsServers,
   readEnv,
+  setupEnv,
 } from '@whoosh/config';
 import { installationId, migrate, MigrationError, openDatabase, untilAvailable } from '@whoosh/db';
 import { type Log, newRegistry, openLog } from '@whoosh/telemetry';
@@ -23,7 +24,7 @@ import { prepareStreams } from './prepare-streams.ts';
 class SetupError extends Error {}
 
 const SERVICE = 'setup';
-const Env = envSchema({ ...databaseEnv, ...natsEnv, ...loggingEnv });
+const Env = envSchema({ ...databaseEnv, ...natsEnv, ...loggingEnv, ...setupEnv });
 type Env = ReturnType<typeof readEnv<typeof Env>>;
 
 /** For the database and for NATS. Afterwards the job fails, so that its scheduler reports it. */
@@ -43,6 +44,7 @@ async function connect(env: Env, log: Log): Promise<Bus> {
     auth: natsAuth(env),
     service: SERVICE,
     profile: 'agent',
+    storageMib: env.WHOOSH_NATS_STORAGE_MIB,
     log,
     registry: newRegistry(SERVICE),
     readiness: { check: (_name, check) => (status = check) },

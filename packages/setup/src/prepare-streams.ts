@@ -15,7 +15,10 @@ export interface StreamOwner {
 /** Creates or updates all streams, and marks them with the id of the installation. */
 export async function prepareStreams(bus: Bus, { installationId, log }: StreamOwner): Promise<void> {
   const names = Object.keys(STREAMS) as StreamName[];
+  // Streams with large limits can leave no room for the missing ones. A cluster may not answer yet, so only the second attempt must succeed.
+  await bus.resizeStreams().catch(() => undefined);
   await bus.ensureStreams(names);
+  await bus.resizeStreams();
   if (installationId !== undefined) await bus.claimStreams(installationId);
   const isComplete = await Promise.race([
     bus.replicasAdded().then(() => true),

@@ -2,6 +2,7 @@ import { type Fleet, startFleetLink } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
 import { clusterName, natsAuth, natsServers } from '@whoosh/config';
 import { type ServiceContext, supervise } from '@whoosh/lifecycle';
+import { loginOptions } from '@whoosh/nats-connect';
 import { type Env, signerOf } from './config.ts';
 import { type FleetProfile, fleetProfile } from './domain/fleet-profiles.ts';
 import { FleetMetrics } from './fleet-metrics.ts';
@@ -58,7 +59,6 @@ export async function startFleet(ctx: ServiceContext<Env>): Promise<void> {
 
 /** Opens the connection of all agents. */
 async function joinFleet({ env, log, readiness, resources }: ServiceContext<Env>): Promise<Fleet> {
-  const auth = natsAuth(env);
   return resources.use(
     await startFleetLink({
       natsUrl: natsServers(env),
@@ -67,10 +67,7 @@ async function joinFleet({ env, log, readiness, resources }: ServiceContext<Env>
       readiness,
       signer: signerOf(env),
       signatures: signaturePolicy(env),
-      natsOptions: {
-        ...FLEET_PROFILE,
-        ...(auth && { user: auth.user, pass: auth.password.reveal() }),
-      },
+      natsOptions: { ...FLEET_PROFILE, ...loginOptions(natsAuth(env)) },
     }),
   );
 }

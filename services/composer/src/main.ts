@@ -28,7 +28,7 @@ await runService({
         callSecrets: callSecrets(env),
         service: 'composer',
         instance,
-        profile: 'beat',
+        profile: 'service',
         log,
         registry,
         readiness,

@@ -32,7 +32,7 @@ await runService({
         callSecrets: callSecrets(env),
         service: 'council',
         instance,
-        profile: 'beat',
+        profile: 'service',
         log,
         registry,
         readiness,

@@ -30,7 +30,7 @@ await runService({
         callSecrets: callSecrets(env),
         service: 'gateway',
         instance,
-        profile: 'beat',
+        profile: 'service',
         log,
         registry,
         readiness,

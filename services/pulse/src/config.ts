@@ -123,7 +123,8 @@ export function driverSettings(env: PulseEnv, version: string): DriverSettings {
       .filter((server) => server !== ''),
     natsAuth: auth && {
       user: auth.user,
-      password: auth.password.reveal(),
+      password: auth.password?.reveal(),
+      credentials: auth.credentials?.reveal(),
       previousPassword: auth.previousPassword?.reveal(),
     },
     subject: backbeat.beats.subject.at({ cluster }),

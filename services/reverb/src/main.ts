@@ -11,6 +11,7 @@ import {
 } from '@whoosh/config';
 import { migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
+import { loginOptions } from '@whoosh/nats-connect';
 import { Env, problems, signatureSettings } from './config.ts';
 import { Reverb, type ReverbOptions } from './reverb.ts';
 import { routeAdmin, serveCalls } from './serve.ts';
@@ -54,7 +55,7 @@ await runService({
         // With several servers, no beat is lost when one fails.
         secondConnection: {
           natsUrl: natsServers(env),
-          ...(auth && { natsOptions: { user: auth.user, pass: auth.password.reveal() } }),
+          natsOptions: loginOptions(auth),
         },
         log,
         barLength,

@@ -2,7 +2,7 @@ import { type Bus } from '@whoosh/bus';
 
 /** An agent needs these services to register and to claim a seat. */
 const SERVICES = ['gateway', 'orchestrator'] as const;
-const PING_TIMEOUT_MS = 1_000;
+const PING_TIMEOUT_MS = 3_000;
 /** One result is used for this long. */
 const VALID_MS = 5_000;
 
