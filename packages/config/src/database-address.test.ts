@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { type DatabaseAddress } from './database-address.ts';
 import { readEnv } from './env.ts';
-import { databaseConfig } from './resolve.ts';
+import { databaseConfig, databaseProblems } from './resolve.ts';
 import { databaseEnv } from './variable-groups.ts';
 
 const addressOf = (env: Record<string, string>) =>
@@ -23,4 +23,13 @@ test('there is no other address with one password', () => {
   const address = addressOf({ WHOOSH_DATABASE_PASSWORD: 'only' });
   expect(address.reject(address.reveal())).toBe(false);
   expect(address.reveal()).toContain(':only@');
+});
+
+test.each([
+  [{ WHOOSH_DATABASE_SSL_MODE: 'verify-ca' }, 'WHOOSH_DATABASE_SSL_CA_FILE is required'],
+  [{ WHOOSH_DATABASE_SSL_CA: '/etc/ca.pem' }, 'WHOOSH_DATABASE_SSL_CA: must be a certificate'],
+  [{ WHOOSH_DATABASE_URL: 'postgres://db/whoosh?sslmode=required' }, 'must have one of these as sslmode'],
+])('%o is rejected with the reason', (env, reason) => {
+  const given = { WHOOSH_DATABASE_HOST: 'db', ...env };
+  expect(() => readEnv(z.object(databaseEnv), given, { check: databaseProblems })).toThrow(reason);
 });

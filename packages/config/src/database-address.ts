@@ -1,9 +1,13 @@
+import { X509Certificate } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
 import { Secret } from './secret.ts';
 
 /** The oldest PostgreSQL that can run the migrations: they use `UNIQUE NULLS NOT DISTINCT`, which is new in 15. */
 export const POSTGRES_MAJOR_MIN = 15;
+
+/** The values of `sslmode` in libpq. */
+export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
 const HOST_NAME = /^[A-Za-z0-9_]([A-Za-z0-9._-]{0,252}[A-Za-z0-9_.])?$/;
 
@@ -24,15 +28,23 @@ export const databaseUrl = () =>
   z
     .string()
     .refine(isDatabaseUrl, 'must be postgres://user:password@host:port/database')
+    .refine(hasKnownSslMode, `must have one of these as sslmode: ${SSL_MODES.join(', ')}`)
     .transform((value) => new Secret(value));
+
+/** One or more certificates. Node would silently ignore any other text. */
+export const certificates = () =>
+  z.string().refine(isCertificate, 'must be a certificate in PEM form (for a path, add _FILE to the name)');
 
 /** The address of the database. While its password changes there are two, and the server accepts one of them. */
 export class DatabaseAddress extends Secret {
+  /** The certificates that may sign the one of the server. */
+  readonly ca: string | undefined;
   readonly #urls: readonly string[];
   #current = 0;
 
-  constructor(urls: readonly string[]) {
+  constructor(urls: readonly string[], ca?: string) {
     super(urls[0] ?? '');
+    this.ca = ca;
     this.#urls = urls;
   }
 
@@ -61,6 +73,19 @@ function isDatabaseUrl(text: string): boolean {
   if (!/^postgres(?:ql)?:\/\//.test(text) || !URL.canParse(text)) return false;
   const { hostname, searchParams } = new URL(text);
   return isDatabaseHost(searchParams.get('host') ?? hostname);
+}
+
+/** `no-verify` is the driver's own name for TLS without a check. */
+function hasKnownSslMode(text: string): boolean {
+  return [...SSL_MODES, 'no-verify'].includes(URL.parse(text)?.searchParams.get('sslmode') ?? 'disable');
+}
+
+function isCertificate(text: string): boolean {
+  try {
+    return new X509Certificate(text).raw.length > 0;
+  } catch {
+    return false;
+  }
 }
 
 function withoutBrackets(host: string): string {

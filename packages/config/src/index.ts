@@ -35,7 +35,7 @@ export {
   requiredNumber,
   secret,
 } from './variable-types.ts';
-export { DatabaseAddress, POSTGRES_MAJOR_MIN } from './database-address.ts';
+export { DatabaseAddress, POSTGRES_MAJOR_MIN, SSL_MODES } from './database-address.ts';
 export {
   callSecrets,
   clusterName,

@@ -122,16 +122,27 @@ export function isDatabaseConfigured(env: Partial<Read<typeof databaseEnv>>): bo
 
 /** For `check` of readEnv, in services that need a database. */
 export function databaseProblems(env: Partial<Read<typeof databaseEnv>>): string[] {
-  if (isDatabaseConfigured(env)) return [];
+  if (isDatabaseConfigured(env)) return sslProblems(env);
   return ['WHOOSH_DATABASE_PASSWORD (or WHOOSH_DATABASE_HOST, or WHOOSH_DATABASE_URL) is required'];
 }
 
-/** The settings of the database. `WHOOSH_DATABASE_URL` replaces host, port, name, user, password and SSL mode. */
+function sslProblems(env: Partial<Read<typeof databaseEnv>>): string[] {
+  const { WHOOSH_DATABASE_URL: url, WHOOSH_DATABASE_SSL_CA: ca, WHOOSH_DATABASE_SSL_MODE: setting } = env;
+  const given = url && new URL(url.reveal()).searchParams;
+  const mode = given?.get('sslmode') ?? setting;
+  if (ca !== undefined && mode === 'disable')
+    return ['WHOOSH_DATABASE_SSL_CA has no effect without TLS: set WHOOSH_DATABASE_SSL_MODE to verify-full'];
+  const isMissing = mode === 'verify-ca' && ca === undefined && given?.has('sslrootcert') !== true;
+  return isMissing ? ['WHOOSH_DATABASE_SSL_CA_FILE is required with the SSL mode verify-ca'] : [];
+}
+
+/** The settings of the database. `WHOOSH_DATABASE_URL` replaces host, port, name, user and password. */
 export function databaseConfig(env: Read<typeof databaseEnv>): DatabaseConfig {
-  const url = env.WHOOSH_DATABASE_URL ?? addressFromParts(env);
+  const { WHOOSH_DATABASE_URL: whole, WHOOSH_DATABASE_SESSION_URL: session } = env;
+  const url = addressWithSsl(env, whole ? [whole.reveal()] : urlsFromParts(env));
   return {
     url,
-    sessionUrl: env.WHOOSH_DATABASE_SESSION_URL ?? url,
+    sessionUrl: session ? addressWithSsl(env, [session.reveal()]) : url,
     maxConns: env.WHOOSH_DATABASE_MAX_OPEN_CONNS,
     maxIdleConns: env.WHOOSH_DATABASE_MAX_IDLE_CONNS,
     lifetimeMs: env.WHOOSH_DATABASE_MAX_CONN_LIFETIME,
@@ -151,10 +162,19 @@ export function tableRetention(env: Read<typeof databaseEnv>) {
   };
 }
 
-function addressFromParts(env: Read<typeof databaseEnv>): Secret {
+function addressWithSsl(env: Read<typeof databaseEnv>, urls: readonly string[]): DatabaseAddress {
+  const withMode = (text: string) => {
+    const url = new URL(text);
+    if (env.WHOOSH_DATABASE_SSL_MODE === 'disable' || url.searchParams.has('sslmode')) return text;
+    url.searchParams.set('sslmode', env.WHOOSH_DATABASE_SSL_MODE);
+    return url.href;
+  };
+  return new DatabaseAddress(urls.map(withMode), env.WHOOSH_DATABASE_SSL_CA);
+}
+
+function urlsFromParts(env: Read<typeof databaseEnv>): string[] {
   const { WHOOSH_DATABASE_PASSWORD: password, WHOOSH_DATABASE_PASSWORD_PREVIOUS: previous } = env;
-  const urls = [password, ...(previous === undefined ? [] : [previous])].map((one) => urlFromParts(env, one));
-  return new DatabaseAddress(urls);
+  return [password, ...(previous === undefined ? [] : [previous])].map((one) => urlFromParts(env, one));
 }
 
 function urlFromParts(env: Read<typeof databaseEnv>, password: Secret | undefined): string {
@@ -168,10 +188,5 @@ function urlFromParts(env: Read<typeof databaseEnv>, password: Secret | undefine
   url.pathname = `/${encodeURIComponent(env.WHOOSH_DATABASE_DB_NAME)}`;
   url.username = encodeURIComponent(env.WHOOSH_DATABASE_USERNAME);
   url.password = encodeURIComponent(password?.reveal() ?? '');
-  if (env.WHOOSH_DATABASE_SSL_MODE !== 'disable') {
-    url.searchParams.set('sslmode', env.WHOOSH_DATABASE_SSL_MODE);
-    // Without this, the driver treats `require` like `verify-full`, unlike other PostgreSQL clients.
-    url.searchParams.set('uselibpqcompat', 'true');
-  }
   return url.href;
 }

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { databaseHost, databaseUrl } from './database-address.ts';
+import { certificates, databaseHost, databaseUrl, SSL_MODES } from './database-address.ts';
 import { duration, flag, integer, number, port, requiredInteger, secret } from './variable-types.ts';
 
 /** When two variables have one meaning, the specific one is optional here and has priority in `resolve.ts`. */
@@ -49,9 +49,9 @@ export const databaseEnv = {
   WHOOSH_DATABASE_PASSWORD: secret().optional(),
   /** Tried too, while the password changes. */
   WHOOSH_DATABASE_PASSWORD_PREVIOUS: secret().optional(),
-  WHOOSH_DATABASE_SSL_MODE: z
-    .enum(['disable', 'prefer', 'require', 'verify-ca', 'verify-full'])
-    .default('disable'),
+  /** Both also apply to an address that has no `sslmode` or `sslrootcert` of its own. */
+  WHOOSH_DATABASE_SSL_MODE: z.enum(SSL_MODES).default('disable'),
+  WHOOSH_DATABASE_SSL_CA: certificates().optional(),
   WHOOSH_DATABASE_AUTO_MIGRATE: flag(true),
   WHOOSH_DATABASE_MAX_OPEN_CONNS: integer(25, { min: 1, max: 500 }),
   WHOOSH_DATABASE_MAX_IDLE_CONNS: integer(5, { min: 0, max: 500 }),

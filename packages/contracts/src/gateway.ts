@@ -150,6 +150,8 @@ export interface HealthDetails {
         readonly acquired_conns: number;
         readonly idle_conns: number;
         readonly server_max_conns: number | null;
+        /** How many more connections the server allows. Missing when no service reports it. */
+        readonly server_free_conns?: number;
       };
     };
     readonly gitea: ComponentHealth & { readonly endpoint: string | null };

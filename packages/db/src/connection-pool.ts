@@ -1,13 +1,13 @@
 import { type PostgresPool, type PostgresPoolClient } from 'kysely';
 import type pg from 'pg';
-import { type Address, withAcceptedPassword } from './connect-client.ts';
+import { type Connector } from './connect-client.ts';
 
 const CHECK_AFTER_IDLE_MS = 10_000;
 const CHECK_TIMEOUT_MS = 2_000;
 
 export interface ConnectionPoolOptions {
-  /** Where the pool connects to. */
-  readonly address: Address;
+  /** The pool of the driver must use its settings. */
+  readonly connector: Connector;
   /** Close a released connection when this many are idle already. The driver itself has no such limit. */
   readonly maxIdleConns: number;
   /** Check a connection before its next use after this idle time. A network device may have dropped it silently. Default: 10 s. */
@@ -34,7 +34,7 @@ export class ConnectionPool implements PostgresPool {
 
   async connect(): Promise<PostgresPoolClient> {
     for (;;) {
-      const client = await withAcceptedPassword(this.#settings.address, () => this.#pool.connect());
+      const client = await this.#settings.connector.connect(() => this.#pool.connect());
       const connection = this.#connectionOf(client);
       // Kysely also accepts cursors, which this project does not use.
       if (await this.#isUsable(connection)) return connection as unknown as PostgresPoolClient;

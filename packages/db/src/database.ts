@@ -2,7 +2,7 @@ import { type DatabaseConfig } from '@whoosh/config';
 import { type Log, recordEnded, type Registry } from '@whoosh/telemetry';
 import { Kysely, type LogEvent, PostgresDialect } from 'kysely';
 import pg from 'pg';
-import { type Address } from './connect-client.ts';
+import { type Address, Connector } from './connect-client.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import { databaseHealth, rememberPool } from './health.ts';
 import { DatabaseMetrics } from './metrics.ts';
@@ -55,11 +55,10 @@ export function openDatabase(
     // The pool waits for the promise, but its type does not say so.
     onConnect: limitServerTime as (client: pg.ClientBase) => void,
   });
-  // Each new connection reads it: the password can change while the process runs.
-  Object.defineProperty(pool.options, 'connectionString', {
-    get: () => config.url.reveal(),
-    enumerable: true,
-  });
+  // Each new connection reads them: the password and the use of TLS can change while the process runs.
+  const connector = new Connector(config.url);
+  for (const name of ['connectionString', 'ssl'] as const)
+    Object.defineProperty(pool.options, name, { get: () => connector.config()[name], enumerable: true });
   // Without a listener, a lost idle connection would end the process. The pool replaces the connection.
   pool.on('error', (err: Error & { client?: unknown }) => {
     // The pool adds the whole client, which would fill the log.
@@ -72,7 +71,7 @@ export function openDatabase(
   metrics.watch(pool);
   const db = new Kysely<DB>({
     dialect: new PostgresDialect({
-      pool: new ConnectionPool(pool, { ...config, address: config.url }),
+      pool: new ConnectionPool(pool, { ...config, connector }),
       controlClient: pg.Client,
     }),
     log: (event) => {

@@ -17,6 +17,8 @@ export interface DatabaseHealth {
     readonly idle_conns: number;
     /** What the server allows all its clients together. Null while it does not answer. */
     readonly server_max_conns: number | null;
+    /** How many more connections the server allows this user, whoever has the others. */
+    readonly server_free_conns: number | null;
   };
 }
 
@@ -34,23 +36,26 @@ export async function databaseHealth(db: Kysely<DB>): Promise<DatabaseHealth> {
   const known = pools.get(db);
   const idle = known?.pool.idleCount ?? 0;
   const { promise: late, resolve } = Promise.withResolvers<Answer>();
-  const tooLate = { state: `no answer within ${ANSWER_TIMEOUT_MS} ms`, serverMaxConns: null };
-  const timer = setTimeout(() => resolve(tooLate), ANSWER_TIMEOUT_MS);
-  const failed = (cause: unknown): Answer => ({ state: reasonOf(cause), serverMaxConns: null });
-  const { state, serverMaxConns } = await Promise.race([ask(db).catch(failed), late]);
+  const timer = setTimeout(
+    () => resolve({ state: `no answer within ${ANSWER_TIMEOUT_MS} ms` }),
+    ANSWER_TIMEOUT_MS,
+  );
+  const failed = (cause: unknown): Answer => ({ state: reasonOf(cause) });
+  const { state, row } = await Promise.race([ask(db).catch(failed), late]);
   clearTimeout(timer);
   const statistics = {
     max_conns: known?.maxConns ?? 0,
     acquired_conns: (known?.pool.totalCount ?? 0) - idle,
     idle_conns: idle,
-    server_max_conns: serverMaxConns,
+    server_max_conns: row?.serverMaxConns ?? null,
+    server_free_conns: row?.serverFreeConns ?? null,
   };
   return { state, statistics };
 }
 
 interface Answer {
   readonly state: string;
-  readonly serverMaxConns: number | null;
+  readonly row?: Row | undefined;
 }
 
 interface Row {
@@ -58,16 +63,24 @@ interface Row {
   readonly dirty: boolean;
   readonly readOnly: string;
   readonly serverMaxConns: number;
+  readonly serverFreeConns: number;
 }
 
 /** Reads a real table, because `select 1` also succeeds without a schema and on a read-only standby. */
 async function ask(db: Kysely<DB>): Promise<Answer> {
   const { rows } = await sql<Row>`
     select version, dirty, current_setting('transaction_read_only') as "readOnly",
-      current_setting('max_connections')::int as "serverMaxConns"
+      current_setting('max_connections')::int as "serverMaxConns",
+      (select greatest(0, least(
+         current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+           - coalesce(current_setting('reserved_connections', true)::int, 0) - count(*),
+         (select nullif(rolconnlimit, -1) from pg_roles where rolname = session_user) - count(*) filter (where usename = session_user),
+         (select nullif(datconnlimit, -1) from pg_database where datname = current_database())
+           - count(*) filter (where datname = current_database())
+       ))::int from pg_stat_activity where datname is not null and usename is not null) as "serverFreeConns"
     from schema_migrations`.execute(db);
   const [row] = rows;
-  return { state: await stateOf(row), serverMaxConns: row?.serverMaxConns ?? null };
+  return { state: await stateOf(row), row };
 }
 
 async function stateOf(row: Row | undefined): Promise<string> {

@@ -3,6 +3,7 @@ import { Registry } from '@whoosh/telemetry';
 import { Kysely, PostgresDialect, sql } from 'kysely';
 import pg from 'pg';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { Connector } from '../src/connect-client.ts';
 import { ConnectionPool } from '../src/connection-pool.ts';
 import { type DB, openDatabase } from '../src/index.ts';
 
@@ -22,7 +23,7 @@ beforeEach(async () => {
   pool.on('connect', (client) => client.on('error', () => undefined));
   // Every connection is checked before it is used.
   const checked = new ConnectionPool(pool, {
-    address: { reveal: () => url.href },
+    connector: new Connector({ reveal: () => url.href }),
     maxIdleConns: PLACES,
     checkAfterIdleMs: 0,
     checkTimeoutMs: 200,

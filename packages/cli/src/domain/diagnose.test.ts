@@ -160,3 +160,16 @@ test('prints each finding with its advice below', () => {
     ].join('\n'),
   );
 });
+
+test.each([
+  [0, 'warning', 'the server has 0 free connections left'],
+  [10, 'warning', 'the server has 10 free connections left'],
+  [11, 'ok', 'connected, the services may open 40 of 100 connections'],
+])('with %d free connections of 100, the database is %s', (free, state, text) => {
+  const statistics = { ...POOL, max_conns: 40, server_max_conns: 100, server_free_conns: free };
+  const findings = diagnose({
+    ...observed,
+    ...withComponents({ database: { ...components.database, statistics } }),
+  });
+  expect(findings.find(({ check }) => check === 'database')).toMatchObject({ state, text });
+});

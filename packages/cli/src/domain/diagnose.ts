@@ -77,8 +77,22 @@ function ofComponent(
   return { check, state: status === 'degraded' ? 'warning' : 'problem', text: note ?? status, advice };
 }
 
+/** The database is nearly full when at most this share of its connections is free. */
+const FREE_CONNECTIONS_LOW = 0.1;
+/** What PostgreSQL answers when the server, the role or the database has reached its limit. */
+const NO_CONNECTION_LEFT = /too many (?:clients|connections)|connection slots/;
+
 function databaseFinding({ components: { database } }: gateway.HealthDetails): Finding {
-  const { max_conns: wanted, server_max_conns: allowed } = database.statistics;
+  const { max_conns: wanted, server_max_conns: allowed, server_free_conns: free } = database.statistics;
+  const makeRoom =
+    'Find the other clients in pg_stat_activity and close some, or raise max_connections of PostgreSQL, or the connection limit of the role.';
+  if (NO_CONNECTION_LEFT.test(database.note ?? '')) return ofComponent('database', database, '', makeRoom);
+  // A hosted server can allow thousands of connections, and this role only a few of them.
+  const low = Math.min((allowed ?? 0) * FREE_CONNECTIONS_LOW, wanted);
+  if (database.status === 'healthy' && free !== undefined && free <= low) {
+    const text = `the server has ${count(free, 'free connection')} left`;
+    return { check: 'database', state: 'warning', text, advice: makeRoom };
+  }
   if (database.status === 'healthy' && allowed !== null && wanted > allowed) {
     return {
       check: 'database',

@@ -1,6 +1,7 @@
 import { type NatsConnection } from '@nats-io/nats-core';
 import { connect } from '@nats-io/transport-node';
 import { inboxPrefix } from '@whoosh/contracts';
+import { type Login, loginOptions } from '@whoosh/nats-connect';
 import { type PostgresClient } from './postgres-client.ts';
 import { type StoppedServices } from './stop-services.ts';
 
@@ -21,20 +22,16 @@ export interface Installation extends AsyncDisposable {
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
-export async function connectAsSetup(
-  servers: string,
-  login: { readonly user?: string | undefined; readonly password?: string | undefined } = {},
-): Promise<NatsConnection> {
+export async function connectAsSetup(servers: string, login: Login = {}): Promise<NatsConnection> {
   try {
     return await connect({
       servers: servers.split(','),
       name: 'backup',
-      inboxPrefix: inboxPrefix('setup'),
       timeout: CONNECT_TIMEOUT_MS,
       maxReconnectAttempts: 5,
       ignoreClusterUpdates: true,
-      ...(login.user && { user: login.user }),
-      ...(login.password && { pass: login.password }),
+      ...loginOptions({ ...login, user: login.user || undefined }),
+      inboxPrefix: inboxPrefix('setup'),
     });
   } catch (cause) {
     throw new Error('There is no connection to NATS. It needs the user `setup`', { cause });

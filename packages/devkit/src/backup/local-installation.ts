@@ -42,6 +42,7 @@ export async function openLocalInstallation({
   const nats = await connectAsSetup(servers.nats, {
     user: env['NATS_USER'],
     password: await givenValue(env, 'NATS_PASSWORD'),
+    credentials: await givenValue(env, 'NATS_CREDENTIALS'),
     ...(servers.nats_passwords['setup'] && { user: 'setup', password: servers.nats_passwords['setup'] }),
   });
   resources.defer(() => nats.close());

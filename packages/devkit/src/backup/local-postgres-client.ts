@@ -1,8 +1,10 @@
 /** Finds the client programs of PostgreSQL on this machine. They must be as new as the server. */
 import { execFile } from 'node:child_process';
-import { glob } from 'node:fs/promises';
+import { glob, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { getCACertificates } from 'node:tls';
 import { promisify } from 'node:util';
+import { givenValue } from '../dev/given-secrets.ts';
 import { findExecutables, pathFolders } from '../executables.ts';
 import { cacheDirectory } from '../paths.ts';
 import { INSTALLATIONS } from '../postgres-binaries.ts';
@@ -28,7 +30,7 @@ export async function localPostgresClient(url: string, search: ClientSearch = {}
   const found = await findClients(search);
   const [newest] = found;
   if (newest === undefined) throw new Error(missing('PostgreSQL'));
-  const connection = connectionVariables(url);
+  const connection = await withTrustedCertificates(connectionVariables(url), search.env ?? {});
   const client = ({ bin }: FoundClient) =>
     new PostgresClient((program) => ({
       file: join(bin, program),
@@ -42,6 +44,21 @@ export async function localPostgresClient(url: string, search: ClientSearch = {}
   const best = found.findLast((one) => one.major >= major);
   if (best === undefined) throw new Error(missing(`PostgreSQL ${major}`));
   return client(best);
+}
+
+/** The programs trust the same certificates as the services. They read them only from a file. */
+async function withTrustedCertificates(
+  variables: Record<string, string>,
+  env: NonNullable<ClientSearch['env']>,
+): Promise<Record<string, string>> {
+  const { PGSSLMODE: mode, PGSSLROOTCERT: given } = variables;
+  if (mode === undefined || given !== undefined) return variables;
+  const ca = await givenValue(env, 'WHOOSH_DATABASE_SSL_CA');
+  if (ca === undefined && mode !== 'verify-full') return variables;
+  const file = join(cacheDirectory, 'database-ca.pem');
+  await mkdir(cacheDirectory, { recursive: true });
+  await writeFile(file, ca ?? getCACertificates().join('\n'));
+  return { ...variables, PGSSLROOTCERT: file };
 }
 
 function missing(wanted: string): string {
@@ -85,6 +102,8 @@ export function connectionVariables(url: string): Record<string, string> {
     PGDATABASE: decodeURIComponent(pathname.slice(1)),
     PGSSLMODE: searchParams.get('sslmode') ?? '',
     PGSSLROOTCERT: searchParams.get('sslrootcert') ?? '',
+    PGSSLCERT: searchParams.get('sslcert') ?? '',
+    PGSSLKEY: searchParams.get('sslkey') ?? '',
     PGCONNECT_TIMEOUT: '10',
     PGAPPNAME: 'backup',
   };

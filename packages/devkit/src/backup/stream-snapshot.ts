@@ -8,13 +8,18 @@ import { type ApiError, ask, checked, REQUEST_TIMEOUT_MS } from './jetstream-req
 
 /** Settings and state of the stream, as the server describes them. The server needs both to restore it. */
 export interface StreamDescription {
-  readonly config: { readonly name: string; readonly metadata?: Readonly<Record<string, string>> };
+  readonly config: {
+    readonly name: string;
+    readonly max_bytes?: number;
+    readonly metadata?: Readonly<Record<string, string>>;
+  };
   readonly state: { readonly messages: number; readonly bytes: number; readonly last_seq: number };
 }
 
 const API = '$JS.API.STREAM';
 /** The server gives up after 5 s without an acknowledgement. */
 const SILENCE_MS_MAX = 15_000;
+const RESTORED_LIMIT_MIN = 16 * 1024 * 1024;
 const CODE_NOT_FOUND = 10059;
 const STATUS_COMPLETE = 204;
 
@@ -62,7 +67,7 @@ export async function saveStream(
 
 /**
  * Creates the stream from a snapshot. It must not exist. It begins with one replica, because there can be fewer servers than before. The
- * program that creates the streams adds the others.
+ * program that creates the streams adds the others. It also raises the limit, which begins small, because the disk can be smaller too.
  */
 export async function restoreStream(
   nats: NatsConnection,
@@ -72,7 +77,11 @@ export async function restoreStream(
   const doing = `restoring ${config.name}`;
   const request = `${API}.RESTORE.${config.name}`;
   const started = await ask<{ deliver_subject: string }>(nats, request, {
-    config: { ...config, num_replicas: 1 },
+    config: {
+      ...config,
+      num_replicas: 1,
+      max_bytes: Math.min(config.max_bytes ?? -1, Math.max(2 * state.bytes, RESTORED_LIMIT_MIN)),
+    },
     state,
   });
   const { deliver_subject: subject } = checked(started, doing);

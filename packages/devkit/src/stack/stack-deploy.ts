@@ -30,11 +30,13 @@ try {
   const agentsFile = env['WHOOSH_AGENTS_FILE'];
   const roleFiles = env['WHOOSH_ROLES_FILES'];
   const pricesFile = env['WHOOSH_MODEL_PRICES'];
+  const caFile = env['WHOOSH_DATABASE_SSL_CA_FILE'];
   // These files are on this machine only.
   const variables = {
     ...options.variables,
     ...(agentsFile && { WHOOSH_AGENTS: await readFile(agentsFile, 'utf8') }),
     ...(roleFiles && { WHOOSH_ROLES: await readRoleFiles(roleFiles) }),
+    ...(caFile && { WHOOSH_DATABASE_SSL_CA: await readFile(caFile, 'utf8') }),
     ...(pricesFile && { WHOOSH_MODEL_PRICES: await readFile(pricesFile, 'utf8') }),
   };
   await rollOut({ ...options, variables, env, ...(natsServers && { natsServers }), docker, print });

@@ -3,7 +3,12 @@ import { STACK_SECRETS } from './secrets.ts';
 import { type StackFile } from './stack-file.ts';
 
 /** `make stack-deploy` passes on the content of these files, and the socket to docker-proxy. */
-const READ_HERE = ['WHOOSH_AGENTS_FILE', 'WHOOSH_ROLES_FILES', 'WHOOSH_DOCKER_HOST'];
+const READ_HERE = [
+  'WHOOSH_AGENTS_FILE',
+  'WHOOSH_ROLES_FILES',
+  'WHOOSH_DATABASE_SSL_CA_FILE',
+  'WHOOSH_DOCKER_HOST',
+];
 
 /** The settings in this environment that no service of the stack gets. */
 export function unusedSettings(

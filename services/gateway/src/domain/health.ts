@@ -165,14 +165,20 @@ const POOL_FIELDS = ['max_conns', 'acquired_conns', 'idle_conns'] as const;
 function poolStatistics(replicas: readonly gateway.ReplicaHealth[]) {
   const sum = { max_conns: 0, acquired_conns: 0, idle_conns: 0 };
   let allowed: number | null = null;
+  const free: number[] = [];
   for (const { details } of replicas) {
     const pool = details['database'] as Readonly<Record<string, unknown>> | undefined;
     for (const field of POOL_FIELDS) {
       const value = pool?.[field];
       if (typeof value === 'number') sum[field] += value;
     }
-    const { server_max_conns: ofServer } = pool ?? {};
+    const { server_max_conns: ofServer, server_free_conns: left } = pool ?? {};
     if (typeof ofServer === 'number') allowed = ofServer;
+    if (typeof left === 'number') free.push(left);
   }
-  return { ...sum, server_max_conns: allowed };
+  return {
+    ...sum,
+    server_max_conns: allowed,
+    ...(free.length > 0 && { server_free_conns: Math.min(...free) }),
+  };
 }
