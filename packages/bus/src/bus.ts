@@ -9,7 +9,13 @@ import { claimStreams } from './claim-streams.ts';
 import { type CallOptions, makeCall } from './caller.ts';
 import { type BusOptions, openConnection, serverList } from './connect.ts';
 import { type NewDeadLetter, storeDeadLetter } from './dead-letters.ts';
-import { discover, type DiscoveryOptions, serveDiscovery, type ServiceStats } from './discovery.ts';
+import {
+  discover,
+  type DiscoveryOptions,
+  type HealthReport,
+  serveDiscovery,
+  type ServiceStats,
+} from './discovery.ts';
 import { BusMetrics } from './metrics.ts';
 import { headersOf } from './nats-headers.ts';
 import { publishToStream, type PublishResult, type PublishOptions } from './publish-to-stream.ts';
@@ -43,6 +49,8 @@ export class Bus implements AsyncDisposable {
   readonly #closing = new AbortController();
   readonly #ensurer: Ensurer;
   readonly #replicaUpdater: ReplicaUpdater;
+  readonly #streams = new Set<StreamName>();
+  #isRestoring = false;
   #connected = true;
 
   constructor(connection: NatsConnection, jsm: JetStreamManager, options: BusOptions) {
@@ -54,7 +62,15 @@ export class Bus implements AsyncDisposable {
     this.#options = options;
     this.#metrics = BusMetrics.of(registry);
     const serversConfigured = serverList(options.servers).length;
-    this.#ensurer = { connection, jsm, log, serversConfigured, storageMib, signal: this.#closing.signal };
+    this.#ensurer = {
+      connection,
+      jsm,
+      log,
+      serversConfigured,
+      storageMib,
+      missing: new Set(),
+      signal: this.#closing.signal,
+    };
     this.#replicaUpdater = new ReplicaUpdater(this.#ensurer);
     this.#callServer = new CallServer({
       connection,
@@ -147,6 +163,7 @@ export class Bus implements AsyncDisposable {
   async ensureStreams(names: readonly StreamName[]): Promise<void> {
     await ensureStreams(this.#ensurer, names);
     this.#replicaUpdater.add(names);
+    for (const name of names) this.#streams.add(name);
   }
 
   /** Changes the limits of the existing streams to fit `storageMib`. No stream loses a message. */
@@ -170,7 +187,30 @@ export class Bus implements AsyncDisposable {
     const { connection, service } = this;
     const { instance, log } = this.#options;
     const identity = { connection, service, log, ...(instance !== undefined && { instance }) };
-    this.#discovery.push(...serveDiscovery(identity, this.#callServer.endpoints, options));
+    const health = async () => this.#withMissingStreams(await options.health());
+    this.#discovery.push(...serveDiscovery(identity, this.#callServer.endpoints, { ...options, health }));
+  }
+
+  #withMissingStreams(report: HealthReport): HealthReport {
+    const { missing } = this.#ensurer;
+    if (missing.size === 0) return report;
+    const streams =
+      `NATS has lost ${[...missing].join(', ')}, and work waits. Run the job setup: ` +
+      'restart `make run-dev`, or run `docker service update --force STACK_setup`.';
+    return { ...report, status: 'degraded', dependencies: { ...report.dependencies, streams } };
+  }
+
+  /** A server can come back without its store. */
+  async #restoreStreams(): Promise<void> {
+    if (this.#isRestoring) return;
+    this.#isRestoring = true;
+    try {
+      await ensureStreams(this.#ensurer, [...this.#streams]);
+    } catch (err) {
+      if (!this.#closing.signal.aborted) this.#options.log.error({ err }, 'streams not created again');
+    } finally {
+      this.#isRestoring = false;
+    }
   }
 
   /** All processes that answer within this time, with their health. */
@@ -216,6 +256,7 @@ export class Bus implements AsyncDisposable {
         this.#metrics.connected.inc();
         this.#metrics.reconnects.inc();
         log.info({ server: status.server }, 'connected to NATS again');
+        void this.#restoreStreams();
         this.#replicaUpdater.serversChanged();
       } else if (status.type === 'update') {
         this.#replicaUpdater.serversChanged();

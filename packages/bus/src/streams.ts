@@ -39,6 +39,8 @@ export interface Ensurer {
   readonly log: Log;
   readonly serversConfigured: number;
   readonly signal: AbortSignal;
+  /** The streams that only the job `setup` can create, while this process waits for them. */
+  readonly missing: Set<string>;
   /** The disk space of all streams together. */
   readonly storageMib?: number | undefined;
 }
@@ -135,13 +137,15 @@ async function ensureStream(ensurer: Ensurer, declared: StreamDecl, fewerFromMs:
 }
 
 /** Resolves when the stream exists. */
-async function waitForSetup({ jsm, log, signal }: Ensurer, stream: string): Promise<void> {
+async function waitForSetup({ jsm, log, signal, missing }: Ensurer, stream: string): Promise<void> {
   if (await exists(jsm, stream)) {
     log.warn({ stream }, 'stream has the settings of another version, run the job setup');
     return;
   }
   log.warn({ stream }, 'waiting for the job setup, which creates the streams');
+  missing.add(stream);
   while (!(await exists(jsm, stream))) await wait(SETUP_POLL_MS, undefined, { signal });
+  missing.delete(stream);
 }
 
 async function exists(jsm: JetStreamManager, stream: string): Promise<boolean> {

@@ -10,7 +10,7 @@ const READS = '"$JS.API.STREAM.INFO.*"';
 const CONFIG = `accounts { WHOOSH { jetstream: enabled, users: [
   { user: setup, password: p, permissions: {
       publish: [ ${READS}, "$JS.API.STREAM.CREATE.*", "$JS.API.STREAM.UPDATE.*" ], subscribe: "_INBOX_setup.>" } }
-  { user: council, password: p, permissions: { publish: [ ${READS} ], subscribe: "_INBOX_council.>" } }
+  { user: council, password: p, permissions: { publish: [ ${READS}, "$SRV.>", "_INBOX_council.>" ], subscribe: [ "_INBOX_council.>", "$SRV.>" ] } }
 ] } }`;
 
 test('a service waits until the job setup has created and marked the streams', async () => {
@@ -34,4 +34,18 @@ test('a service waits until the job setup has created and marked the streams', a
   await setup.claimStreams(OURS);
   await claimed;
   await expect(service.claimStreams('another')).rejects.toThrow(/belong to another installation/);
+
+  // After a loss of the store, the health report says what to do until the job has run again.
+  await setup[Symbol.asyncDispose]();
+  const health = async () => ({ status: 'ok', dependencies: {} }) as const;
+  service.serveDiscovery({ version: '1.0.0', description: 'a sample', health });
+  const reported = async () => (await service.discover(200))[0]?.health;
+  await nats.restart({ losesStore: true });
+  await expect.poll(reported, { timeout: 20_000 }).toEqual({
+    status: 'degraded',
+    dependencies: { streams: expect.stringMatching(/lost WHOOSH_EVENTS.*job setup/) },
+  });
+  await using again = await open('setup');
+  await again.ensureStreams(['WHOOSH_EVENTS']);
+  await expect.poll(reported, { timeout: 20_000 }).toEqual(await health());
 });

@@ -351,6 +351,11 @@ export interface GiteaConnection {
   sealed: Buffer;
 }
 
+export interface InboxHorizons {
+  complete_since: Generated<Timestamp>;
+  service: string;
+}
+
 export interface Installation {
   id: Generated<string>;
   only_row: Generated<boolean>;
@@ -828,6 +833,7 @@ export interface DB {
   deployment_owners: DeploymentOwners;
   deployments: Deployments;
   gitea_connection: GiteaConnection;
+  inbox_horizons: InboxHorizons;
   installation: Installation;
   issue_comments: IssueComments;
   issue_texts: IssueTexts;

@@ -2,7 +2,8 @@ import { type DB } from '@whoosh/db';
 import { type Kysely, type Transaction } from 'kysely';
 
 /** The services that own entities. Each one is the only writer of its tables. */
-export type OutboxService = 'monitor' | 'council' | 'composer' | 'orchestrator';
+export const OUTBOX_SERVICES = ['monitor', 'council', 'composer', 'orchestrator'] as const;
+export type OutboxService = (typeof OUTBOX_SERVICES)[number];
 
 /** A transaction, or the pool when one statement is enough. */
 export type Executor = Kysely<DB> | Transaction<DB>;

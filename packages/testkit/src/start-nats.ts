@@ -10,8 +10,8 @@ export interface TestNats extends AsyncDisposable {
   readonly pid: number;
   /** Returns at once for SIGSTOP and SIGCONT, and after the end of the process for every other signal. */
   kill(signal: NodeJS.Signals): Promise<void>;
-  /** Starts the server again with the same port and data. Stops a running one first. */
-  restart(): Promise<void>;
+  /** Starts the server again with the same port and data. Stops a running one first. `losesStore` deletes the streams in between. */
+  restart(options?: { readonly losesStore: boolean }): Promise<void>;
 }
 
 export interface TestNatsOptions {
@@ -48,8 +48,9 @@ export async function startNats(options: TestNatsOptions = {}): Promise<TestNats
       server.process.signal(signal);
       if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') await server.process.exited;
     },
-    async restart() {
+    async restart({ losesStore } = { losesStore: false }) {
       await server.process.stop();
+      if (losesStore) await rm(join(directory, 'store'), { recursive: true });
       server = await startNatsServer({ directory, port, ...options });
     },
     async [Symbol.asyncDispose]() {

@@ -135,7 +135,7 @@ function serveCalls({ bus, db }: ComposerOptions, parts: Parts): void {
 }
 
 async function startConsumers(inbox: Inbox, { bus, db }: ComposerOptions, parts: Parts): Promise<void> {
-  await inbox.consume(CONSUMERS['composer-tasks'], onTask({ bus, db, ...parts }));
+  await inbox.consume(CONSUMERS['composer-tasks'], onTask({ bus, db, ...parts }), { openTasks: 'work' });
   const onAvailable = () => parts.waiting.wake();
   await inbox.consume(CONSUMERS['composer-agents'], onAgent({ bus, db, onAvailable, ...parts }));
 }

@@ -162,7 +162,9 @@ async function startConsumers(
   { bus, roles, settings, log }: CouncilOptions,
   parts: Parts,
 ): Promise<void> {
-  await inbox.consume(CONSUMERS['council-tasks'], onTask({ bus, roles, settings, newId, log, ...parts }));
+  await inbox.consume(CONSUMERS['council-tasks'], onTask({ bus, roles, settings, newId, log, ...parts }), {
+    openTasks: 'brief',
+  });
   await inbox.consume(CONSUMERS['council-agents'], onAgent({ settings, ...parts }));
 }
 

@@ -272,3 +272,22 @@ describe('GET /api/v1/events?beats=1', () => {
     await until(() => reader.names().includes('report'));
   });
 });
+
+test('the feed continues with the new stream when NATS has lost its store', async () => {
+  await using on = await runGateway();
+  const feed = new EventFeed(on.other.js, on.other.jsm);
+  await using _ = supervise('events', (signal) => feed.follow(signal), { log: quietLog() });
+  await until(() => feed.isOpen);
+  const types: string[] = [];
+  const past = { after: undefined, replay: async () => undefined, signal: new AbortController().signal };
+  await feed.subscribe(({ event }) => types.push(event), past);
+  for (let sent = 0; sent < 200; sent += 1) await publish('opened', on);
+  await until(() => types.length === 200);
+  await on.nats.restart({ losesStore: true });
+  const arrives = async () => {
+    await publish('closed', on).catch(() => undefined);
+    return types.includes('whoosh.task.closed.v1');
+  };
+  await until(arrives, { everyMs: 500, timeoutMs: 25_000 });
+  expect((await feed.bounds()).last).toBeLessThan(200);
+});

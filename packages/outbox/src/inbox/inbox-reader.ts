@@ -9,6 +9,7 @@ import { type Log } from '@whoosh/telemetry';
 import { ensureInboxConsumer, READER_GROUP } from './inbox-consumer.ts';
 import { type InboxMetrics } from './inbox-metrics.ts';
 import { type InboxStore, type ReceivedMessage } from './inbox-store.ts';
+import { type MissedEvent, type MissedEvents } from './missed-events.ts';
 
 /** Finds the entity of a message. Messages of one entity are handled one after another. */
 export type EntityOf = (message: Omit<ReceivedMessage, 'entity' | 'messageId'>) => string | undefined;
@@ -18,6 +19,8 @@ interface InboxReaderOptions {
   readonly store: InboxStore;
   readonly consumer: ConsumerDecl;
   readonly entityOf?: EntityOf | undefined;
+  /** Only for a consumer of events. */
+  readonly missed: MissedEvents | undefined;
   readonly openMax: number;
   readonly metrics: InboxMetrics;
   readonly log: Log;
@@ -89,6 +92,24 @@ export class InboxReader {
     this.#messages?.stop();
   }
 
+  /** Stores the events that the stream has not delivered. The table ignores one that still arrives. */
+  async catchUp(): Promise<void> {
+    const { missed, consumer, log } = this.#options;
+    const store = async (events: readonly MissedEvent[]) => {
+      await this.store(events);
+      if (events.length > 0)
+        log.info({ consumer: consumer.name, events: events.length }, 'events read from the outboxes');
+    };
+    while (!this.#isFull && (await missed?.next(store)) === true && (await this.#hasSpace()));
+  }
+
+  /** Stores events that do not come from the stream. */
+  async store(events: readonly MissedEvent[]): Promise<void> {
+    if (events.length === 0) return;
+    await this.#append(events.map((event) => this.#withEntity(event)));
+    this.#options.onStored();
+  }
+
   async #waitForSpace(signal: AbortSignal): Promise<void> {
     const { consumer, log, openMax } = this.#options;
     while (!signal.aborted && !(await this.#hasSpace())) {
@@ -111,6 +132,8 @@ export class InboxReader {
     const { bus, consumer, openMax } = this.#options;
     const countEvery = Math.min(COUNT_EVERY, openMax);
     await this.open();
+    // A new stream can have later events of an entity, which must not overtake the lost ones.
+    await this.catchUp();
     const handle = await bus.js.consumers.get(consumer.stream, consumer.name);
     this.#received = [];
     const messages = await handle.consume({ ...PULL, abort_on_missing_resource: true });
@@ -181,24 +204,23 @@ export class InboxReader {
   }
 
   async #storeBatch(): Promise<void> {
-    const { store, consumer, onStored } = this.#options;
     this.#received.sort((a, b) => a.info.streamSequence - b.info.streamSequence);
-    const batch = this.#received
-      .splice(0, BATCH_MAX)
-      .map((message) => ({ message, received: this.#toReceived(message) }));
+    const batch = this.#received.splice(0, BATCH_MAX);
+    await this.#append(batch.map((message) => this.#toReceived(message)));
+    for (const message of batch) message.ack();
+    this.#storedSinceCount += batch.length;
+    this.#options.onStored();
+  }
+
+  async #append(batch: readonly ReceivedMessage[]): Promise<void> {
+    const { store, consumer } = this.#options;
     try {
-      await store.append(
-        consumer.name,
-        batch.map(({ received }) => received),
-      );
+      await store.append(consumer.name, batch);
     } catch (error) {
       if (!isMessageAtFault(error)) throw error;
       // PostgreSQL rejects one of the messages: store the others without it.
-      for (const { received } of batch) await this.#storeOne(received);
+      for (const received of batch) await this.#storeOne(received);
     }
-    for (const { message } of batch) message.ack();
-    this.#storedSinceCount += batch.length;
-    onStored();
   }
 
   async #storeOne(received: ReceivedMessage): Promise<void> {
@@ -221,12 +243,12 @@ export class InboxReader {
     const headers: Record<string, string> = {};
     for (const name of message.headers?.keys() ?? []) headers[name] = message.headers?.get(name) ?? '';
     const subject = headers[ORIGINAL_SUBJECT_HEADER] ?? message.subject;
-    const received = { subject, headers, body: message.data };
-    return {
-      ...received,
-      messageId: messageIdOf(message),
-      entity: this.#options.entityOf?.(received) ?? subject.split('.').at(-1) ?? '',
-    };
+    return this.#withEntity({ messageId: messageIdOf(message), subject, headers, body: message.data });
+  }
+
+  #withEntity({ messageId, subject, headers, body }: MissedEvent): ReceivedMessage {
+    const entity = this.#options.entityOf?.({ subject, headers, body }) ?? subject.split('.').at(-1) ?? '';
+    return { messageId, entity, subject, headers, body };
   }
 
   /** Lets another replica read at once. */

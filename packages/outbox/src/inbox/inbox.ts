@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type Bus } from '@whoosh/bus';
-import { type ConsumerDecl, type EventContract, EVENTS } from '@whoosh/contracts';
+import { type ConsumerDecl, type EventContract, EVENTS, type tasks } from '@whoosh/contracts';
 import { type DB, untilAvailable } from '@whoosh/db';
+import { isDependencyUnavailable } from '@whoosh/failures';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type OutboxService } from '../tables.ts';
@@ -12,6 +13,7 @@ import { InboxMetrics } from './inbox-metrics.ts';
 import { type EntityOf, InboxReader, OPEN_MAX } from './inbox-reader.ts';
 import { type FailingEntity, InboxStore } from './inbox-store.ts';
 import { InboxWorkers } from './inbox-workers.ts';
+import { MissedEvents, openTaskEvents } from './missed-events.ts';
 import { BACKOFFS, type Backoffs } from './next-step.ts';
 import { defaultProbe, type Probes } from './probe.ts';
 
@@ -36,6 +38,8 @@ export interface InboxConsumeOptions {
   readonly entityOf?: EntityOf;
   /** Entities that this process handles at once. */
   readonly concurrency?: number;
+  /** The handler also gets `task.changed` for each task of this kind that stays open. */
+  readonly openTasks?: tasks.TaskView['kind'];
 }
 
 export interface InboxHealth {
@@ -54,6 +58,7 @@ const RENEW_EVERY_MS = 1_500;
 const PARK_EVERY_MS = 5_000;
 const SHORTEN_EVERY_MS = 5_000;
 const COUNT_EVERY_MS = 10_000;
+const RECONCILE_EVERY_MS = 15_000;
 const EXPIRE_EVERY_MS = 600_000;
 const DEGRADED_AFTER_MS = 60_000;
 const FAILING_SHOWN_MAX = 20;
@@ -61,6 +66,7 @@ const FAILING_SHOWN_MAX = 20;
 interface RunningConsumer {
   readonly reader: InboxReader;
   readonly workers: InboxWorkers;
+  readonly openTasks: InboxConsumeOptions['openTasks'];
   readonly ended: Promise<unknown>;
 }
 
@@ -77,6 +83,7 @@ export class Inbox implements AsyncDisposable {
   readonly #consumers = new Map<string, RunningConsumer>();
   readonly #stop = new AbortController();
   readonly #timers: readonly NodeJS.Timeout[];
+  #reconciling: Promise<void> | undefined;
 
   constructor(options: InboxOptions) {
     const { db, bus, service, registry, log, events } = options;
@@ -92,6 +99,7 @@ export class Inbox implements AsyncDisposable {
       this.#every(PARK_EVERY_MS, 'deferred messages not set aside', () => this.#deferred.park()),
       this.#every(SHORTEN_EVERY_MS, 'waits not shortened', () => this.#store.shortenWaits()),
       this.#every(COUNT_EVERY_MS, 'inbox not counted', () => this.#count()),
+      this.#every(RECONCILE_EVERY_MS, 'inbox not reconciled', () => this.reconcile()),
       this.#every(EXPIRE_EVERY_MS, 'deferred messages not expired', () => this.expireDeferred()),
     ];
     void this.#watchConnection();
@@ -101,9 +109,9 @@ export class Inbox implements AsyncDisposable {
   async consume(
     consumer: ConsumerDecl,
     handler: InboxHandler,
-    { entityOf, concurrency = CONCURRENCY_DEFAULT }: InboxConsumeOptions = {},
+    { entityOf, openTasks, concurrency = CONCURRENCY_DEFAULT }: InboxConsumeOptions = {},
   ): Promise<void> {
-    const { db, bus, log, probes = {}, backoffs = BACKOFFS, openMax = OPEN_MAX } = this.#options;
+    const { service, db, bus, log, probes = {}, backoffs = BACKOFFS, openMax = OPEN_MAX } = this.#options;
     const store = this.#store;
     const { signal } = this.#stop;
     this.#metrics.begin(consumer.name);
@@ -125,6 +133,7 @@ export class Inbox implements AsyncDisposable {
       store,
       consumer,
       entityOf,
+      missed: consumer.stream === 'WHOOSH_EVENTS' ? new MissedEvents(db, service, consumer) : undefined,
       openMax,
       metrics: this.#metrics,
       log,
@@ -133,7 +142,7 @@ export class Inbox implements AsyncDisposable {
     await reader.open();
     await untilAvailable(() => this.#deferred.offer(), signal);
     const ended = Promise.all([reader.run(signal), workers.run(signal)]);
-    this.#consumers.set(consumer.name, { reader, workers, ended });
+    this.#consumers.set(consumer.name, { reader, workers, openTasks, ended });
   }
 
   /** For the health report of the service. Never rejects: without a database, all consumers are paused. */
@@ -161,6 +170,27 @@ export class Inbox implements AsyncDisposable {
   /** Gives up messages that no newer version took within a day. Runs by itself every 10 minutes. */
   async expireDeferred(): Promise<void> {
     await this.#deferred.expire();
+  }
+
+  /** Stores what the stream should have delivered. Runs by itself every 15 s. */
+  async reconcile(): Promise<void> {
+    this.#reconciling ??= this.#reconcile().finally(() => {
+      this.#reconciling = undefined;
+    });
+    await this.#reconciling;
+  }
+
+  async #reconcile(): Promise<void> {
+    try {
+      for (const { reader } of this.#consumers.values()) await reader.catchUp();
+      for (const { reader, openTasks: kind } of this.#consumers.values()) {
+        if (kind === undefined || reader.isFull) continue;
+        for await (const events of openTaskEvents(this.#options.bus, kind)) await reader.store(events);
+      }
+    } catch (error) {
+      // The health report names a dependency that is down.
+      if (!isDependencyUnavailable(error)) throw error;
+    }
   }
 
   /** Stops reading, finishes the messages in work, and gives the others back. */

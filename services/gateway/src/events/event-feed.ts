@@ -10,6 +10,7 @@ const RING_CHARACTERS_MAX = 32 * 1024 * 1024;
 const INACTIVE_MS = 30_000;
 const BATCH_MAX = 200;
 const BATCH_WAIT_MS = 1_000;
+const STREAM_CHECK_MS = 5_000;
 
 type Listener = (frame: StoredFrame) => void;
 
@@ -50,9 +51,18 @@ export class EventFeed {
     signal.addEventListener('abort', stop, { once: true });
     // The signal can abort before the listener was added.
     if (signal.aborted) stop();
+    // The consumer would wait silently for the next sequence of a stream that NATS has lost.
+    const check = setInterval(() => {
+      const newest = this.#ring?.newest ?? 0;
+      this.bounds().then(
+        ({ last }) => last < newest && stop(),
+        () => undefined,
+      );
+    }, STREAM_CHECK_MS);
     try {
       for await (const message of messages) this.#onMessage(message);
     } finally {
+      clearInterval(check);
       signal.removeEventListener('abort', stop);
     }
     if (!signal.aborted) throw new Error('the consumer of WHOOSH_EVENTS ended');

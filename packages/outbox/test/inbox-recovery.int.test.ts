@@ -1,0 +1,92 @@
+import { randomUUID } from 'node:crypto';
+import { CONSUMERS, tasks } from '@whoosh/contracts';
+import { taskView } from '@whoosh/contracts/testing';
+import { Registry } from '@whoosh/telemetry';
+import { quietLog, until } from '@whoosh/testkit';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { deleteOldRows, Inbox, inboxEvent } from '../src/index.ts';
+import { OutboxEnvironment } from './outbox-environment.ts';
+
+const TASK = randomUUID();
+let env: OutboxEnvironment;
+/** The revisions of the handled events. */
+let handled: number[];
+
+beforeEach(async () => {
+  env = await OutboxEnvironment.start();
+  handled = [];
+});
+afterEach(() => env[Symbol.asyncDispose]());
+
+async function startInbox(): Promise<Inbox> {
+  const { db, bus } = env;
+  const inbox = new Inbox({ service: 'council', db, bus, log: quietLog(), registry: new Registry() });
+  const handler = async (message: { body: unknown }) => void handled.push(inboxEvent(message).revision);
+  await inbox.consume(CONSUMERS['council-tasks'], handler, { openTasks: 'brief' });
+  return inbox;
+}
+
+async function publish(...revisions: readonly number[]): Promise<void> {
+  for (const revision of revisions) await env.change(TASK, revision);
+  await using _ = env.relay();
+  await until(async () => (await env.unpublished()) === 0, { timeoutMs: 60_000 });
+}
+
+async function untilIdle(): Promise<void> {
+  const open = env.db.selectFrom('council_inbox').select('position').where('done_at', 'is', null);
+  await until(async () => (await open.execute()).length === 0);
+}
+
+test('events that NATS has lost with its store are handled once, before the later ones', async () => {
+  {
+    await using _ = await startInbox();
+    await publish(1);
+    await until(() => handled.length === 1);
+  }
+  await publish(2, 3);
+  await env.nats.restart({ losesStore: true });
+  // The bus creates the stream again by itself.
+  await publish(4);
+  expect((await env.published()).map(({ revision }) => revision)).toEqual([4]);
+  await using inbox = await startInbox();
+  await until(() => handled.length >= 4);
+  await inbox.reconcile();
+  await untilIdle();
+  expect(handled).toEqual([1, 2, 3, 4]);
+});
+
+test('a running inbox gets an event that the stream has dropped, but none whose id it has forgotten', async () => {
+  await using inbox = await startInbox();
+  await publish(1);
+  await until(() => handled.length === 1);
+  await untilIdle();
+  const old = { table: 'council_inbox', column: 'done_at', maxAgeMs: 0, rowsMax: 0 };
+  expect(await deleteOldRows(env.db, old)).toBe(1);
+  const id = await env.change(TASK, 2);
+  await env.db.updateTable('monitor_outbox').set({ published_at: new Date() }).where('id', '=', id).execute();
+  await inbox.reconcile();
+  await untilIdle();
+  expect(handled).toEqual([1, 2]);
+});
+
+test('a task that stays open is handled once, although no outbox has its event', async () => {
+  const stranded = [7, 8].map((revision) => taskView({ id: randomUUID(), kind: 'brief', revision }));
+  const young = taskView({
+    id: randomUUID(),
+    kind: 'brief',
+    revision: 9,
+    updated_at: new Date().toISOString(),
+  });
+  env.bus.serve(tasks.listTasks, async ({ cursor, kind, status }) => {
+    expect([kind, status]).toEqual(['brief', 'open']);
+    return cursor === undefined
+      ? { items: [young, ...stranded.slice(0, 1)], next_cursor: TASK }
+      : { items: stranded.slice(1), next_cursor: null };
+  });
+  await using inbox = await startInbox();
+  for (let round = 0; round < 2; round += 1) {
+    await inbox.reconcile();
+    await untilIdle();
+  }
+  expect(handled.toSorted((a, b) => a - b)).toEqual([7, 8]);
+});
