@@ -15,16 +15,15 @@ interface Items<Item> {
 /** @param settings further fields of the request */
 export async function addRepository(whoosh: WhooshClients, settings: object = {}): Promise<void> {
   const add = () => whoosh.rest.send('POST', '/api/v1/repositories', { full_name: REPOSITORY, ...settings });
-  // The monitor may still be starting.
+  // The monitor may still be starting, or be slow. A second request for the same repository gets 409.
   const answer = await until(
     async () => {
       const given = await add();
-      return given.status !== 503 && given;
+      return ![503, 504].includes(given.status) && given;
     },
     { timeoutMs: 90_000, everyMs: 500, describe: 'the monitor answers' },
   );
-  // 202: the monitor needs longer than the deadline of a call.
-  if (![200, 201, 202, 409].includes(answer.status))
+  if (![200, 201, 409].includes(answer.status))
     throw new Error(`adding ${REPOSITORY}: ${answer.status} ${answer.error}`);
   await until(
     async () =>

@@ -29,7 +29,10 @@ export const reserveUsage = call('orchestrator', 'usage.reserve', {
     model: text(200).min(1),
     tokens: TokenCounts.describe('Estimated'),
   }),
-  reply: z.object({ reserved_usd: UsDollars }),
+  reply: z.object({
+    reserved_usd: UsDollars,
+    is_repeated: z.boolean().optional().describe('This id was reserved before'),
+  }),
   errors: ['permission_denied', 'budget_exhausted'],
   description:
     'Reserves the estimated cost of a model call in the budgets of its task, repository, day and month',

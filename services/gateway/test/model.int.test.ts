@@ -33,8 +33,9 @@ beforeAll(async () => {
   );
   run.other.serve(usage.reserveUsage, async (request) => {
     if (isExhausted) throw new CallError('budget_exhausted', 'The budget of this task is used up.');
-    reserved.push(request);
-    return Promise.resolve({ reserved_usd: 0 });
+    const isRepeated = reserved.some(({ id }) => id === request.id);
+    if (!isRepeated) reserved.push(request);
+    return Promise.resolve({ reserved_usd: 0, is_repeated: isRepeated });
   });
   run.other.serve(usage.settleUsage, async (request) => {
     settled.push(request);
@@ -56,6 +57,25 @@ const settlement = async () => {
   expect(settled.map(({ id }) => id)).toEqual(reserved.map(({ id }) => id));
   return settled[0]?.tokens;
 };
+
+test('a call that is repeated with its idempotency key does not reach the provider again', async () => {
+  const send = async (key: string) => {
+    const answer = await fetch(`${run.url}/model/openai/v1/chat/completions`, {
+      method: 'POST',
+      headers: { Authorization: `Bearer ${agent}`, 'Idempotency-Key': key },
+      body: JSON.stringify({ model: 'gpt-5', messages: [{ role: 'user', content: 'Once' }] }),
+    });
+    await answer.arrayBuffer();
+    return answer.headers.get(RELAY_ERROR_HEADER);
+  };
+  expect([await send('first'), await send('first'), await send('second')]).toEqual([
+    null,
+    'bad_gateway',
+    null,
+  ]);
+  expect(model.getRequests()).toHaveLength(2);
+  await until(() => settled.length === 2);
+});
 
 test('an administrator sees which providers answer and accept their keys', async () => {
   const rejecting = createServer((_request, response) => response.writeHead(401).end()).listen(

@@ -82,7 +82,7 @@ test.each([...pathsWithMethods()])(
   },
 );
 
-test('returns 202 with the address of the result when a change takes longer than the deadline of the call', async () => {
+test('returns 504 with the address of the result when the service is silent about a change', async () => {
   const { other } = run;
   other.connection.subscribe(councils.cancelCouncil.subject.pattern, { callback: () => undefined });
   await other.flush();
@@ -93,8 +93,12 @@ test('returns 202 with the address of the result when a change takes longer than
     json: { reason: 'a test' },
   });
   expect([answer.status, answer.body]).toEqual([
-    202,
-    { status: 'accepted', data: { progress: path }, message: expect.stringContaining(path) },
+    504,
+    {
+      status: 'error',
+      details: { code: 'outcome_unknown', progress: path },
+      error: expect.stringContaining(path),
+    },
   ]);
   const location = answer.headers.get('location') ?? '';
   expect(new URL(location, `${run.url}${path}/cancel`).pathname).toBe(path);
@@ -127,7 +131,11 @@ test('returns 202 when the service still makes the change and rejects a second c
   other.connection.subscribe(repositories.createIssue.subject.pattern, {
     callback: (_error, message) => {
       calls += 1;
-      const error = { code: 'unavailable', message: 'The issue is still being created.' };
+      const error = {
+        code: 'unavailable',
+        message: 'The issue is still being created.',
+        details: { is_in_progress: true },
+      };
       if (calls === 2) message.respond(JSON.stringify({ error }));
     },
   });
@@ -138,6 +146,21 @@ test('returns 202 when the service still makes the change and rejects a second c
     json: { kind: 'work', title: 'Add retry' },
   });
   expect([answer.status, answer.body.data, calls]).toEqual([202, { progress: '/api/v1/tasks' }, 2]);
+});
+
+test('does not return 202 when the service stops during a change without an idempotency key', async () => {
+  const { other } = run;
+  other.connection.subscribe(repositories.addRepository.subject.pattern, {
+    max: 1,
+    callback: () => undefined,
+  });
+  await other.flush();
+  const json = { full_name: 'acme/orders' };
+  const { status, body } = await run.fetch('/api/v1/repositories', { method: 'POST', token: admin, json });
+  expect([status, body.details]).toEqual([
+    504,
+    { code: 'outcome_unknown', progress: '/api/v1/repositories' },
+  ]);
 });
 
 test('returns 504 instead when the request has an idempotency key, so that the client repeats it', async () => {

@@ -113,7 +113,8 @@ test('repeated requests reserve and settle once', async () => {
   const taskId = newId();
   const ledger = new UsageLedger(db, NO_LIMITS);
   const call = newCall(taskId, 1_000);
-  await Promise.all([ledger.reserve(call, NOW), ledger.reserve(call, NOW)]);
+  const areNew = await Promise.all([ledger.reserve(call, NOW), ledger.reserve(call, NOW)]);
+  expect(areNew.filter(Boolean)).toEqual([true]);
   expect((await summary(NO_LIMITS, taskId)).budgets['task']?.reserved_usd).toBe(0.001);
   await Promise.all([
     ledger.settle(call.id, () => 700, TOKENS, NOW),

@@ -46,6 +46,30 @@ test('a call is repeated with the present token until the relay is available', a
   expect(relay.received).toEqual([1, 2, 3, 4].map((n) => ({ key: `token-${n}`, body: 'a question' })));
 });
 
+test.each<[string, (response: ServerResponse) => void]>([
+  ['a closed connection', (response) => response.destroy()],
+  ['the answer of a proxy', (response) => response.writeHead(502).end()],
+])('a call keeps its idempotency key after %s, and only then', async (_, loseAnswer) => {
+  vi.spyOn(Math, 'random').mockReturnValue(0);
+  const keys: unknown[] = [];
+  const answers = [
+    fails(503, 'unavailable'),
+    loseAnswer,
+    fails(503, 'unavailable'),
+    fails(502, 'bad_gateway'),
+  ];
+  using relay = await startRelay(
+    answers.map((answer) => (response) => {
+      keys.push(response.req.headers['idempotency-key']);
+      answer(response);
+    }),
+  );
+  await using calls = await ModelCalls.start({ url: relay.url, token: () => 'a-token', log: quietLog() });
+  const request = { method: 'POST', headers: { 'x-api-key': calls.key }, body: 'a question' };
+  expect((await fetch(`${calls.url}/v1/responses`, request)).status).toBe(502);
+  expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 1, 1, 1]);
+});
+
 test('only the agent that has the key can call the model', async () => {
   using relay = await startRelay([]);
   await using calls = await ModelCalls.start({ url: relay.url, token: () => 'a-token', log: quietLog() });

@@ -12,6 +12,7 @@ import { type AddressInfo } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
+import { RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
 import { AwakeTime } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -123,17 +124,19 @@ export class ModelCalls implements AsyncDisposable {
     this.onLastingRefusal?.(this.#refusal);
   }
 
-  /** Repeats the call while the relay is unavailable. */
+  /** Repeats the call while the relay is unavailable. After an attempt without its answer, the key keeps it from sending the call twice. */
   async #send(request: IncomingMessage, signal: AbortSignal): Promise<IncomingMessage> {
     const { url: relayUrl, token, log } = this.#relay;
     const { host: _, ...headers } = request.headers;
     const body = await buffer(request);
     using awake = new AwakeTime();
+    let keptKey: string | undefined;
     for (let attempt = 1; ; attempt += 1) {
+      const key = keptKey ?? randomUUID();
       const options = {
         method: request.method,
         // The relay reads this place first, for all providers.
-        headers: { ...headers, 'x-api-key': token() ?? '' },
+        headers: { ...headers, 'x-api-key': token() ?? '', 'idempotency-key': key },
         signal,
       };
       const answer = await ask(new URL(relayUrl + request.url), options, body).catch((cause: unknown) => {
@@ -141,6 +144,7 @@ export class ModelCalls implements AsyncDisposable {
         return undefined;
       });
       if (answer !== undefined && !isCallWorthRepeating(answer, awake.ms)) return answer;
+      if (answer?.headers[RELAY_ERROR_HEADER] === undefined) keptKey = key;
       answer?.destroy();
       log.info({ status: answer?.statusCode, attempt }, 'model relay unavailable, trying again');
       await wait(backoffMs(RETRY, attempt, Math.random()), undefined, { signal });

@@ -11,6 +11,7 @@ const HTTP_ONLY = {
   request_timeout: 408,
   idempotency_mismatch: 422,
   bad_gateway: 502,
+  outcome_unknown: 504,
 } as const;
 
 export type HttpCode = ErrorCode | keyof typeof HTTP_ONLY;

@@ -19,9 +19,15 @@ export async function callOnce(
     if (!(late instanceof CallError && late.code === 'deadline_exceeded')) throw late;
     return await caller.call(contract, input, withKey).catch((error: unknown) => {
       // The first call may still succeed. A client that reads `unavailable` would make the change again.
-      throw error instanceof CallError && error.code === 'unavailable' ? late : error;
+      const isUnknown = error instanceof CallError && error.code === 'unavailable' && !isInProgress(error);
+      throw isUnknown ? late : error;
     });
   }
+}
+
+/** Whether the service has answered that it has stored the request and still works on it. */
+export function isInProgress(error: unknown): boolean {
+  return error instanceof CallError && error.details?.['is_in_progress'] === true;
 }
 
 /**

@@ -169,7 +169,8 @@ function success(route: Route, schemaOf: SchemaOf): Json {
 /** The response to a change that takes longer than the deadline of a call. */
 function accepted(route: Route): Json {
   if (!hasProgress(route)) return {};
-  const description = 'The change takes longer. `Location` names the path that shows its result';
+  const description =
+    'The change is stored and takes longer. `Location` names the path that shows its result';
   return { '202': { description, content: { 'application/json': { schema: ACCEPTED } } } };
 }
 
@@ -181,6 +182,7 @@ function failures(route: Route): Json {
     codes.add('permission_denied');
   if (inputOf(route) === 'body') codes.add('unsupported_media_type').add('too_large').add('request_timeout');
   if (keepsKey(route)) codes.add('idempotency_mismatch');
+  if (hasProgress(route)) codes.add('outcome_unknown');
   return errorResponses(codes, route.examples?.errors);
 }
 
@@ -263,5 +265,5 @@ const DESCRIPTION =
   'WHOOSH starts teams of AI agents for issues in Gitea.\n\n' +
   '**Lists** accept `limit` and `cursor`. They return `data.items` and `data.next_cursor`; send the latter as `cursor` to get the next page. ' +
   'A page can have fewer items than `limit`.\n\n' +
-  '**Changes** that take many seconds return 202 with the status `accepted`. `Location` then names the path that shows the result.\n\n' +
+  '**Changes** that take many seconds return 202 with the status `accepted` if they are stored, and otherwise 504 with the code `outcome_unknown`. `Location` then names the path that shows the result.\n\n' +
   'Every response has the header `X-Request-ID`. Give it to your operator when you report a problem.';

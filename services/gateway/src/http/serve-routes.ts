@@ -87,7 +87,7 @@ function routeHandler(route: Route, options: RouterOptions): RequestHandler {
       if (route.status === 202) setLocation(route, request, response);
       response.status(route.status ?? 200).json({ status: 'success', data, message: route.message });
     } catch (error) {
-      if (!presentProgress(route, error, request, response)) throw error;
+      presentProgress(route, error, request, response);
     }
   };
 }

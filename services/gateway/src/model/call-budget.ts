@@ -19,8 +19,9 @@ export class CallBudget {
     this.#log = log;
   }
 
-  async reserve(call: RequestOf<typeof usage.reserveUsage>, principal: Principal): Promise<void> {
-    await this.#bus.call(usage.reserveUsage, call, { principal });
+  /** Returns false when the call was reserved before, by this or another gateway. */
+  async reserve(call: RequestOf<typeof usage.reserveUsage>, principal: Principal): Promise<boolean> {
+    return (await this.#bus.call(usage.reserveUsage, call, { principal })).is_repeated !== true;
   }
 
   /** Settles in the background, because the agent needs no answer. */

@@ -5,6 +5,7 @@ import { keyHeader, providerUrl, RELAY_ERROR_HEADER } from '@whoosh/agent-profil
 import { type Bus } from '@whoosh/bus';
 import { CallError, type Principal, type tasks, usage } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
+import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
 import {
   findModelRoute,
@@ -22,6 +23,7 @@ import { NO_TOKENS, TokenCounter } from '../domain/model-tokens.ts';
 import { hasAddress, isObject } from '../domain/provider-tools.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { errorHandler, type Log } from '../http/error-handler.ts';
+import { idempotencyKey } from '../http/idempotency-key.ts';
 import { stateOf } from '../http/request-state.ts';
 import { noStore } from '../http/security-headers.ts';
 import { setRouteName } from '../http/serve-routes.ts';
@@ -110,7 +112,9 @@ export class ModelRelay {
       await this.#running.run(principal.id, response, async () => {
         const task = await readAgentWork(this.#options.bus, principal, stateOf(request).requestId);
         const signal = relaySignal(request, response, this.#options.ending);
-        const call: ModelCall = { id: newId(), provider, access, route, principal, task, request, signal };
+        const key = idempotencyKey(request);
+        const id = key === undefined ? newId() : uuidFromHash(sha256Hex(`${principal.id} ${key}`));
+        const call: ModelCall = { id, provider, access, route, principal, task, request, signal };
         await this.#relay(call, response);
       });
     };
@@ -161,7 +165,9 @@ export class ModelRelay {
     if (model === undefined) throw new CallError('invalid_argument', 'The request names no model.');
     const tokens = estimateTokens(bytes.length);
     const { id: task_id, repository } = task;
-    await this.#budget.reserve({ id, task_id, repository, provider, model, tokens }, principal);
+    // The reservation outlives a gateway that crashes. So the next one knows that the provider may have this call.
+    if (!(await this.#budget.reserve({ id, task_id, repository, provider, model, tokens }, principal)))
+      throw new HttpError('bad_gateway', 'The provider may have received this call, but its answer is lost.');
     const requestBytes = bytes.length;
     let sent: SentRequest | undefined;
     const onSent = () => (sent = { requestBytes, sentAtMs: performance.now() });
@@ -174,9 +180,12 @@ export class ModelRelay {
           ? NO_TOKENS
           : unreportedTokens({ ...measure(sent), textBytes: 0, counts: undefined });
       this.#budget.settle(id, spent, principal);
-      if (sent === undefined || call.signal.aborted) throw cause;
+      if (sent === undefined) throw cause;
       // The agent host repeats a call while the relay is unavailable. Here, each attempt costs the whole request, so the agent decides.
-      throw new HttpError('bad_gateway', 'The provider received the call, but did not answer.');
+      throw new HttpError(
+        'bad_gateway',
+        `The provider received the call, but ${call.signal.aborted ? 'the gateway ended it' : 'did not answer'}.`,
+      );
     }
   }
 

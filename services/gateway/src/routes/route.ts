@@ -29,7 +29,7 @@ export interface RouteOptions {
   readonly lenient?: true;
   /**
    * The path of the GET route that shows the result of this change. A change that takes longer than the deadline of a call is
-   * answered with 202 and this path. Routes without it may be repeated without a second effect.
+   * answered with 202 or 504, and this path. Routes without it may be repeated without a second effect.
    */
   readonly progressAt?: string;
   readonly examples?: RouteExamples;

@@ -41,8 +41,8 @@ export class UsageLedger {
     this.#onSpent = onSpent;
   }
 
-  /** Returns the reserved cost. Throws `budget_exhausted` when a budget has too little left. */
-  async reserve(call: NewCall, at: Instant): Promise<number> {
+  /** Returns false if the call was reserved before. Throws `budget_exhausted` when a budget has too little left. */
+  async reserve(call: NewCall, at: Instant): Promise<boolean> {
     return transaction(this.#db, async (trx) => {
       const inserted = await trx
         .insertInto('model_calls')
@@ -60,8 +60,7 @@ export class UsageLedger {
         .onConflict((conflict) => conflict.column('id').doNothing())
         .returning('id')
         .executeTakeFirst();
-      // A repeated request.
-      if (inserted === undefined) return call.cost;
+      if (inserted === undefined) return false;
       const budgets = budgetsOf(call, at);
       await trx
         .insertInto('model_budgets')
@@ -69,7 +68,7 @@ export class UsageLedger {
         .onConflict((conflict) => conflict.columns(['scope', 'name']).doNothing())
         .execute();
       for (const budget of budgets) await this.#reserveIn(trx, budget, call.cost, at);
-      return call.cost;
+      return true;
     });
   }
 

@@ -44,8 +44,8 @@ export function startUsage({
   bus.serve(usage.reserveUsage, async ({ task_id: taskId, tokens, ...call }, { principal }) => {
     if (principal?.kind !== 'agent') throw new CallError('permission_denied', 'Only agents call models.');
     const cost = costOf(priceOf(prices, call.provider, call.model), tokens);
-    const reserved = await ledger.reserve({ ...call, taskId, agentId: principal.id, cost }, clock.now());
-    return { reserved_usd: toUsd(reserved) };
+    const isNew = await ledger.reserve({ ...call, taskId, agentId: principal.id, cost }, clock.now());
+    return { reserved_usd: toUsd(cost), is_repeated: !isNew };
   });
   bus.serve(usage.settleUsage, async ({ id, tokens }) => {
     const price = ({ provider, model }: { provider: usage.ModelProvider; model: string }) =>

@@ -52,7 +52,9 @@ export function createRequestedIssue(deps: Dependencies) {
     const present = await requestedIssues.get(db, id);
     // Two calls at once would create two issues, and two teams would work.
     if (!isFirst && !present.isLabelled && !(await requestedIssues.resume(db, id, { at, dueAt })))
-      throw new CallError('unavailable', 'WHOOSH still creates this issue. Try again in a few seconds.');
+      throw new CallError('unavailable', 'WHOOSH still creates this issue. Try again in a few seconds.', {
+        details: { is_in_progress: true },
+      });
     const limited = { ...deps, gitea: gitea.for(ctx.signal) };
     try {
       return await createIssue(limited, repository, await requestedIssues.get(db, id), isFirst);

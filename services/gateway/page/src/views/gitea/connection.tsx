@@ -43,8 +43,8 @@ export function Connection({
   const connect = async (given: { base_url: string; token: string }) => {
     const isConnected = await run(() =>
       live.api.put<View>(PATH, given).catch((cause: unknown) => {
-        // Gitea is slow, and the monitor continues. The next check shows the result.
-        if (cause instanceof ApiError && cause.status === 202) return live.api.get<View>(PATH);
+        // Gitea is probably slow, and the monitor continues. The next check shows the result.
+        if (cause instanceof ApiError && cause.code === 'outcome_unknown') return live.api.get<View>(PATH);
         throw cause;
       }),
     );
