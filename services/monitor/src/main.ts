@@ -20,7 +20,7 @@ await runService({
         callSecrets: callSecrets(env),
         service: 'monitor',
         instance,
-        profile: 'beat',
+        profile: 'service',
         log,
         registry,
         readiness,

@@ -14,6 +14,7 @@ import {
   environmentName,
   integer,
   loggingEnv,
+  natsCredentials,
   natsEnv,
   secret,
   tracingEnv,
@@ -87,6 +88,9 @@ export const Env = z.object({
     .optional()
     .describe('Signs the permissions of agents on NATS: the seed of an account key (SA…)'),
   WHOOSH_AGENT_NATS_SEED_PREVIOUS: secret().optional().describe('Valid too while the seed changes'),
+  WHOOSH_AGENT_NATS_CREDENTIALS: natsCredentials()
+    .optional()
+    .describe('The login of agent processes on hosted NATS'),
   WHOOSH_AGENT_PROGRAM: z
     .string()
     .min(1)
@@ -175,7 +179,7 @@ export function problems(env: Partial<Env>): string[] {
 
 /** Settings without which agents start and then fail. */
 export function agentCredentialProblems(env: Partial<Env>): string[] {
-  return [...missingVoucherKey(env), ...missingAgentSeed(env)];
+  return [...missingVoucherKey(env), ...missingAgentSeed(env), ...missingAgentCredentials(env)];
 }
 
 /** Where signatures are required, the claims of an agent without a key are rejected and every deployment fails. */
@@ -184,6 +188,14 @@ function missingVoucherKey(env: Partial<Env>): string[] {
   if (!isRequired || voucherKey !== undefined) return [];
   return [
     'WHOOSH_AGENT_VOUCHER_KEY is required with BACKBEAT_REQUIRE_SIGNATURES=true: agents need it to sign their StatusClaims',
+  ];
+}
+
+/** Agents run the code of a repository, so they never get the credentials of the services. */
+function missingAgentCredentials(env: Partial<Env>): string[] {
+  if (env.NATS_CREDENTIALS === undefined || env.WHOOSH_AGENT_NATS_CREDENTIALS !== undefined) return [];
+  return [
+    'WHOOSH_AGENT_NATS_CREDENTIALS_FILE is required with NATS_CREDENTIALS: without it, NATS rejects the agents',
   ];
 }
 
@@ -245,8 +257,11 @@ export function agentProcessEnvironment(
   own: Readonly<Record<string, string | undefined>>,
   addresses: AgentAddresses,
 ): Record<string, string> {
+  const { WHOOSH_AGENT_NATS_CREDENTIALS: credentials, WHOOSH_AGENT_NATS_CREDENTIALS_FILE: file } = own;
   return {
     ...agentEnvironment(own, [...OF_THIS_MACHINE, ...PASSED_ON], addresses),
+    ...(credentials && { NATS_CREDENTIALS: credentials }),
+    ...(file && { NATS_CREDENTIALS_FILE: resolve(file) }),
     BACKBEAT_ADMIN_PORT: '0',
   };
 }

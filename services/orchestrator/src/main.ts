@@ -39,7 +39,7 @@ await runService({
       servers: natsServers(env),
       callSecrets: callSecrets(env),
       auth: natsAuth(env),
-      profile: 'beat',
+      profile: 'service',
     } as const;
     const bus = resources.use(
       await connectBus({ ...connection, service, instance, log, registry, readiness }),

@@ -14,6 +14,8 @@ export function openBenchBus(
     servers,
     service: 'bench',
     profile,
+    // The rows store more claims than the small limits of a single server hold.
+    storageMib: 12_544,
     log: quietLog(),
     registry: newRegistry('bench'),
   });
