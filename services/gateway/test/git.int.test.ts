@@ -7,8 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { CallError, gitea as connections, work as contract } from '@whoosh/contracts';
-import { type FakeGitea, startFakeGitea } from '@whoosh/fake-gitea';
-import { until } from '@whoosh/testkit';
+import { openTestGitea, type TestGitea, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
 import { proxyBelow } from './path-proxy.ts';
@@ -20,17 +19,17 @@ const MIB = 1024 * 1024;
 const resources = new AsyncDisposableStack();
 const folder = mkdtempSync(join(tmpdir(), 'whoosh-checkout-'));
 const checkout = join(folder, 'checkout');
-let gitea: FakeGitea;
+let gitea: TestGitea;
 let giteaToken: string;
 let run: RunningGateway;
 let work: AgentWork;
 let agent: string;
 
 beforeAll(async () => {
-  gitea = resources.use(await startFakeGitea());
-  gitea.admin.createUser({ username: 'acme', admin: true });
-  for (const name of ['orders', 'vault']) gitea.admin.createRepository('acme', { name, private: true });
-  giteaToken = gitea.admin.createToken('acme', { scopes: ['write:repository', 'read:issue'] });
+  gitea = resources.use(await openTestGitea());
+  await gitea.createUser('acme');
+  for (const name of ['orders', 'vault']) await gitea.createRepository(`acme/${name}`, { private: true });
+  giteaToken = await gitea.createToken('acme', ['write:repository', 'read:issue']);
   run = resources.use(await runGateway({ gitea: { baseUrl: gitea.url, token: giteaToken } }));
   work = await serveAgentWork(run);
   agent = await agentToken();
@@ -159,13 +158,13 @@ describe('a file of an issue', () => {
     fetch(`${run.url}/git/${repository}.git/attachments/${id}`, {
       headers: { Authorization: `Basic ${btoa(`agent:${agent}`)}` },
     });
-  const attach = (repository: string) => {
-    const { number } = gitea.admin.createIssue(repository, { title: 'With a file' });
-    return gitea.admin.addAttachment(repository, number, { name: 'a.png', content });
+  const attach = async (repository: string) => {
+    const { number } = await gitea.admin.createIssue(repository, { title: 'With a file' });
+    return gitea.admin.attach(repository, { issue: number }, { name: 'a.png', content });
   };
 
   test('reaches the agent of this issue, until its work has ended', async () => {
-    const id = attach('acme/orders');
+    const id = await attach('acme/orders');
     work.attachments = [{ id, name: 'a.png', bytes: content.length }];
     const answer = await read(id);
     expect(answer.status).toBe(200);
@@ -176,7 +175,7 @@ describe('a file of an issue', () => {
   });
 
   test('reaches no agent of another issue, although the token of WHOOSH can read it', async () => {
-    const id = attach('acme/vault');
+    const id = await attach('acme/vault');
     const headers = { authorization: `token ${giteaToken}` };
     expect((await fetch(`${gitea.url}/attachments/${id}`, { headers })).status).toBe(200);
     expect((await read(id)).status).toBe(403);
@@ -186,7 +185,7 @@ describe('a file of an issue', () => {
     { name: 'is too large', bytes: contract.ATTACHMENT_BYTES_MAX + 1, status: 413, reason: '10 MiB' },
     { name: 'is incomplete', bytes: content.length + 1, status: 503, reason: 'the whole attachment' },
   ])('that $name is not sent', async ({ bytes, status, reason }) => {
-    const id = attach('acme/orders');
+    const id = await attach('acme/orders');
     work.attachments = [{ id, name: 'a.png', bytes }];
     const answer = await read(id);
     expect([answer.status, await answer.text()]).toEqual([status, expect.stringContaining(reason)]);

@@ -1,40 +1,26 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { signatureOf } from '../src/domain/delivery.ts';
+import { EVENT_TYPES, type RecordedDelivery, recordDeliveries } from './gitea-deliveries.ts';
 import { runGateway, WEBHOOK_SECRET, type RunningGateway } from './running-gateway.ts';
 
-interface Capture {
-  readonly name: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly raw_body: string;
-}
-
-const FIXTURES = new URL('../../../packages/fake-gitea/fixtures/webhooks/', import.meta.url);
-const captures = readdirSync(FIXTURES)
-  .filter((file) => file.endsWith('.json'))
-  .toSorted()
-  .map((file): [string, Capture] => [
-    file,
-    JSON.parse(readFileSync(new URL(file, FIXTURES), 'utf8')) as Capture,
-  ]);
-
-const isSigned = ([, { headers }]: [string, Capture]) => headers['X-Gitea-Signature'] !== '';
-
 let run: RunningGateway;
+let recorded: readonly RecordedDelivery[];
 beforeAll(async () => {
   run = await runGateway();
+  recorded = await recordDeliveries(WEBHOOK_SECRET);
 });
 afterAll(() => run[Symbol.asyncDispose]());
 
-/** Sends a captured delivery with its original headers and bytes. */
-async function deliver(capture: Capture, on = run) {
-  const headers = new Headers();
-  for (const [name, value] of Object.entries(capture.headers)) {
-    if (!['Host', 'Content-Length', 'Accept-Encoding', 'Connection'].includes(name)) headers.set(name, value);
-  }
-  return on.fetch('/webhooks/gitea', { method: 'POST', headers, body: capture.raw_body });
+/** Sends a delivery of Gitea with its original headers and bytes. */
+async function deliver({ headers: original, body }: RecordedDelivery, on = run) {
+  const headers = new Headers(original);
+  for (const name of ['host', 'content-length', 'accept-encoding', 'connection']) headers.delete(name);
+  return on.fetch('/webhooks/gitea', { method: 'POST', headers, body });
 }
+
+const deliveryOf = (hook: string, type: string) =>
+  recorded.find((one) => one.hook === hook && one.headers['x-gitea-event-type'] === type)!;
 
 const inboxCount = async (on = run) => (await on.other.jsm.streams.info('WHOOSH_INBOX')).state.messages;
 
@@ -42,15 +28,11 @@ async function inboxMessage(id: string) {
   return run.other.jsm.streams.getMessage('WHOOSH_INBOX', { last_by_subj: `whoosh.v1.inbox.gitea.${id}` });
 }
 
-test('the fixtures contain signed and unsigned deliveries', () => {
-  expect(captures.length).toBeGreaterThan(40);
-  expect(captures.filter((one) => !isSigned(one)).length).toBeGreaterThan(1);
-});
-
-test.each(captures.filter(isSigned))(
-  '%s is stored once when it arrives three times',
-  async (_file, capture) => {
-    const id = capture.headers['X-Gitea-Delivery'] ?? '';
+test.each((['json', 'form'] as const).flatMap((hook) => EVENT_TYPES[hook].map((type) => ({ hook, type }))))(
+  '$type as $hook is stored once when it arrives three times',
+  async ({ hook, type }) => {
+    const capture = deliveryOf(hook, type);
+    const id = capture.headers['x-gitea-delivery'] ?? '';
     const before = await inboxCount();
     const answers = [await deliver(capture), ...(await Promise.all([deliver(capture), deliver(capture)]))];
     expect(answers.map(({ status }) => status)).toEqual([202, 202, 202]);
@@ -62,31 +44,27 @@ test.each(captures.filter(isSigned))(
     expect(await inboxCount()).toBe(before + 1);
 
     const stored = await inboxMessage(id);
-    const isForm = capture.headers['Content-Type']?.startsWith('application/x-www-form-urlencoded');
-    const signed = isForm ? new URLSearchParams(capture.raw_body).get('payload') : capture.raw_body;
+    const signed = hook === 'form' ? new URLSearchParams(capture.body).get('payload') : capture.body;
     expect(stored?.string()).toBe(signed);
-    expect(stored?.header.get('X-Gitea-Event')).toBe(capture.headers['X-Gitea-Event']);
-    expect(stored?.header.get('X-Gitea-Event-Type')).toBe(capture.headers['X-Gitea-Event-Type']);
+    expect(stored?.header.get('X-Gitea-Event')).toBe(capture.headers['x-gitea-event']);
+    expect(stored?.header.get('X-Gitea-Event-Type')).toBe(capture.headers['x-gitea-event-type']);
     expect(stored?.header.get('X-Gitea-Delivery')).toBe(id);
     expect(stored?.header.get('Content-Type')).toBe('application/json');
   },
 );
 
-test.each(captures.filter((one) => !isSigned(one)))(
-  '%s is rejected, because it has no signature',
-  async (_file, capture) => {
-    const before = await inboxCount();
-    const answer = await deliver(capture);
-    expect([answer.status, answer.body.details.code]).toEqual([401, 'unauthenticated']);
-    expect(await inboxCount()).toBe(before);
-  },
-);
+test.each(EVENT_TYPES.unsigned)('%s of a webhook without a secret is rejected', async (type) => {
+  const capture = deliveryOf('unsigned', type);
+  const before = await inboxCount();
+  const answer = await deliver(capture);
+  expect([answer.status, answer.body.details.code]).toEqual([401, 'unauthenticated']);
+  expect(await inboxCount()).toBe(before);
+});
 
 test('returns 429 above the limit per second', async () => {
   await using strict = await runGateway({ webhooksPerSecond: 2 });
-  const [first] = captures.filter(isSigned);
-  if (!first) throw new Error('no signed capture');
-  const answers = await Promise.all(Array.from({ length: 5 }, () => deliver(first[1], strict)));
+  const first = deliveryOf('json', 'issues');
+  const answers = await Promise.all(Array.from({ length: 5 }, () => deliver(first, strict)));
   const refused = answers.filter(({ status }) => status === 429);
   expect(refused.length).toBeGreaterThan(0);
   expect(refused[0]?.headers.get('retry-after')).toBe('1');
