@@ -1,5 +1,6 @@
 import { jetstreamManager } from '@nats-io/jetstream';
 import { STREAMS } from '@whoosh/contracts';
+import { startDeliveryRelay } from '../chaos/webhooks/delivery-relay.ts';
 import { addRepository } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { ALONE } from './main-workflow-rows.ts';
@@ -17,11 +18,11 @@ export const besideAgents: Row = {
   aim: `p95 ≤ ${RATIO_MAX} × the p95 without agents`,
   baseline: 'the same without agents, just before',
   async measure() {
+    await using discarding = await startDeliveryRelay();
     await using whoosh = await startWhoosh({
-      env: { ...ALONE, DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30' },
+      env: { ...ALONE, ...discarding.env, DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30' },
     });
     await addRepository(whoosh);
-    await whoosh.gitea.faults({ drop: { probability: 1 } });
     await webhooksToCouncils(whoosh, SAMPLES / 5);
     const without = await webhooksToCouncils(whoosh, SAMPLES);
     await using _fleet = await startFleet(whoosh, AGENTS);

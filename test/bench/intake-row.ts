@@ -1,3 +1,4 @@
+import { startDeliveryRelay } from '../chaos/webhooks/delivery-relay.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import { scaled, type Row } from './row.ts';
@@ -5,8 +6,6 @@ import { scaled, type Row } from './row.ts';
 const ISSUES = 1_500;
 const PAGE_ITEMS = 50;
 const BIG = 'acme/storefront';
-/** A real Gitea server needs this long for a page of 50 issues. */
-const RESPONSE_MS = 130;
 const SCAN_MS_MAX = 120_000;
 const SHARE_OF_RAW_MIN = 0.8;
 const OTHER_REPOSITORY_MS_MAX = 5_000;
@@ -16,16 +15,16 @@ const ALONE = { WHOOSH_AGENT_RUNTIME: 'none', WHOOSH_SERVER_RATE_LIMIT_PER_MINUT
 
 export const initialScan: Row = {
   name: 'M8',
-  what: `first scan of a repository with ${ISSUES} issues, each stored as a task; Gitea needs ${RESPONSE_MS} ms for each response; meanwhile an issue in another repository`,
+  what: `first scan of a repository with ${ISSUES} issues, each stored as a task; meanwhile an issue in another repository`,
   aim: 'scan ≥ 80 % of the speed of raw paging; the other issue is a task within 5 s',
   baseline: 'reading the same pages one after another, without storing anything',
   async measure() {
-    await using whoosh = await startWhoosh({ env: ALONE });
+    await using discarding = await startDeliveryRelay();
+    await using whoosh = await startWhoosh({ env: { ...ALONE, ...discarding.env } });
     const issues = scaled(ISSUES);
     await fill(whoosh, issues);
     const other = await add(whoosh, REPOSITORY);
     await stored(whoosh, other, 0);
-    await whoosh.gitea.faults({ drop: { probability: 1 }, slow: { probability: 1, ms: RESPONSE_MS } });
     const rawMs = await rawPaging(whoosh);
 
     const startedAt = performance.now();
@@ -45,7 +44,6 @@ export const initialScan: Row = {
 };
 
 async function fill(whoosh: RunningWhoosh, issues: number): Promise<void> {
-  await whoosh.gitea.faults({ drop: { probability: 1 } });
   const body = 'The order list shows a wrong total when a line was returned.\n'.repeat(10);
   for (let number = 1; number <= issues; number++)
     await whoosh.gitea.send('POST', `/repos/${BIG}/issues`, { title: `Issue ${number}`, body });

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { jetstream } from '@nats-io/jetstream';
+import { startDeliveryRelay } from '../chaos/webhooks/delivery-relay.ts';
 import { addRepository, fleetOnline } from '../main-workflow/main-workflow.ts';
 import { TASK } from '../main-workflow/gitea.ts';
 import { connectAs, startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
@@ -39,9 +40,9 @@ export const webhookToCouncil: Row = {
   aim: 'p95 ≤ 250 ms',
   baseline: 'one acknowledged publish and one committed insert',
   async measure() {
-    await using whoosh = await startWhoosh({ env: ALONE });
+    await using discarding = await startDeliveryRelay();
+    await using whoosh = await startWhoosh({ env: { ...ALONE, ...discarding.env } });
     await addRepository(whoosh);
-    await whoosh.gitea.faults({ drop: { probability: 1 } });
     const samples = await webhooksToCouncils(whoosh, SAMPLES);
     return {
       figures: distribution(samples),

@@ -48,7 +48,7 @@ async function workingMs(whoosh: RunningWhoosh, number: number): Promise<number>
   const log = join(whoosh.directory, 'agents', `${first.id}.${first.generation}.log`);
   const turns = await until(
     async () => {
-      const found = [...(await readFile(log, 'utf8')).matchAll(/duration_ms: (\d+)/g)];
+      const found = [...(await readFile(log, 'utf8')).matchAll(/"duration_ms":(\d+)/g)];
       return found.length > 0 && found;
     },
     { describe: `the end of a turn in ${log}` },

@@ -18,8 +18,8 @@ export async function appears(whoosh: RunningWhoosh, sql: string, value: unknown
 }
 
 /**
- * Opens Design Briefs one after another, sends the webhook of each, and returns the milliseconds until its council is stored. The fake
- * Gitea server must not send webhooks itself.
+ * Opens Design Briefs one after another, sends the webhook of each, and returns the milliseconds until its council is stored. The
+ * deliveries of Gitea itself must be discarded.
  */
 export async function webhooksToCouncils(whoosh: RunningWhoosh, count: number): Promise<number[]> {
   const secret = (await readFile(join(whoosh.directory, 'secrets', 'webhook_token'), 'utf8')).trim();

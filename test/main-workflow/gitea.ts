@@ -82,17 +82,8 @@ export class Gitea {
     return this.send('GET', `/repos/${repository}/issues/${number}/comments`);
   }
 
-  /** Switches on faults of the fake Gitea server. Its README lists them. */
-  faults(faults: object): Promise<unknown> {
-    return this.#fetch('PUT', '/__fake/faults', faults);
-  }
-
-  send<Data>(method: string, path: string, body?: object): Promise<Data> {
-    return this.#fetch(method, `/api/v1${path}`, body) as Promise<Data>;
-  }
-
-  async #fetch(method: string, path: string, body?: object): Promise<unknown> {
-    const response = await fetch(`${this.#base}${path}`, {
+  async send<Data>(method: string, path: string, body?: object): Promise<Data> {
+    const response = await fetch(`${this.#base}/api/v1${path}`, {
       method,
       headers: { authorization: `token ${this.#token}`, 'content-type': 'application/json' },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
@@ -100,6 +91,6 @@ export class Gitea {
     });
     const text = await response.text();
     if (!response.ok) throw new GiteaRefusal(`${method} ${path}`, response.status, text);
-    return text === '' ? undefined : (JSON.parse(text) as unknown);
+    return (text === '' ? undefined : JSON.parse(text)) as Data;
   }
 }

@@ -70,7 +70,7 @@ export class Sampler {
     const { supervisor, file } = this.#whoosh.run;
     const { admin } = file();
     for (const { spec, identity } of supervisor.processes) {
-      if (identity === undefined) continue;
+      if (identity === undefined || spec.name === 'gitea') continue;
       if ((this.#pids.get(spec.name) ?? identity.pid) !== identity.pid) this.restarted.push(spec.name);
       this.#pids.set(spec.name, identity.pid);
       const status = readFileSync(`/proc/${identity.pid}/status`, 'utf8');

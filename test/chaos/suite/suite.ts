@@ -12,7 +12,7 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { natsServerBinary } from '@whoosh/devkit';
+import { giteaBinary, natsServerBinary } from '@whoosh/devkit';
 
 const INSIDE = fileURLToPath(new URL('suite-inside.ts', import.meta.url));
 const NAMESPACES = ['--mount', '--pid', '--net', '--fork', '--mount-proc', '--kill-child'];
@@ -21,7 +21,9 @@ if (process.platform !== 'linux') {
   console.log('  FAIL suite: it finds the processes of agents in /proc, so it needs Linux');
   process.exit(1);
 }
+// Inside of the namespaces, nothing can be downloaded.
 process.env['NATS_SERVER_BIN'] = await natsServerBinary();
+process.env['GITEA_BIN'] = await giteaBinary();
 const hasNamespaces =
   process.getuid?.() === 0 &&
   spawnSync('unshare', [...NAMESPACES, 'ip', 'link', 'set', 'lo', 'up']).status === 0;

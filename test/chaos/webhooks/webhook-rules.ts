@@ -1,5 +1,4 @@
 /** What must be true when webhook deliveries were dropped, doubled and reordered, and all changes have ended. */
-import { type DeliveryRecord } from '@whoosh/fake-gitea';
 
 /** The gateway accepts 100 deliveries per second. Polling finds the changes of the others. */
 const TOO_MANY_REQUESTS = 429;
@@ -10,14 +9,20 @@ export interface IssueState {
   readonly state: string;
 }
 
-export type Attempt = Pick<DeliveryRecord, 'id' | 'event' | 'outcome' | 'status'>;
+export interface Attempt {
+  readonly id: string;
+  readonly event: string;
+  readonly outcome: 'delivered' | 'failed' | 'dropped';
+  /** Null without a response. */
+  readonly status: number | null;
+}
 
 export interface WebhookRecord {
   /** As Gitea has them. */
   readonly issues: readonly IssueState[];
   /** One entry per task that WHOOSH has stored. */
   readonly tasks: readonly IssueState[];
-  /** Each attempt of Gitea to send a delivery. */
+  /** Each attempt to send a delivery. */
   readonly attempts: readonly Attempt[];
   /** The delivery of each published event about a comment. */
   readonly events: readonly string[];

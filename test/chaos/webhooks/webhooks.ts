@@ -1,5 +1,5 @@
 /**
- * `make chaos PART=webhooks SEED=7 EVENTS=10000`: issues change this often, while Gitea's deliveries are dropped, doubled and reordered.
+ * `make chaos PART=webhooks SEED=7 EVENTS=10000`: issues change this often, while Gitea's deliveries are dropped, doubled, delayed and reordered.
  * Afterwards each task must equal its issue, and each accepted delivery about a comment must have one event.
  */
 import { Random } from '@whoosh/stdx';
@@ -8,7 +8,7 @@ import { REPOSITORY } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { storedMessages } from '../suite/collect-record.ts';
 import { settled } from '../suite/settled.ts';
-import { deliveriesDuring } from './deliveries-during.ts';
+import { LAST_COMMENT, startDeliveryRelay } from './delivery-relay.ts';
 import { type IssueState, judgeTasks, judgeWebhooks, type WebhookRecord } from './webhook-rules.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
@@ -16,12 +16,7 @@ const EVENTS = Number(process.env['EVENTS'] ?? 10_000);
 const ISSUES = 100;
 const DEVELOPERS = 4;
 const COMMENT_PROBABILITY = 0.1;
-const FAULTS = {
-  seed: SEED,
-  drop: { probability: 0.2 },
-  double: { probability: 0.2 },
-  reorder: { probability: 0.1, ms: 500 },
-};
+const FAULTS = { random: new Random(SEED), drop: 0.2, double: 0.2, delay: 0.1 };
 /** On a busy machine, the monitor reads some ten issues per second. */
 const SETTLE_TIMEOUT_MS = 900_000;
 /** Without agents, and with polling for the dropped deliveries. */
@@ -37,7 +32,8 @@ for (const violation of violations.slice(0, 40)) console.log(`     BROKEN ${viol
 process.exit(violations.length === 0 ? 0 : 1);
 
 async function run(): Promise<readonly string[]> {
-  await using whoosh = await startWhoosh({ env: ENV });
+  await using relay = await startDeliveryRelay();
+  await using whoosh = await startWhoosh({ env: { ...ENV, ...relay.env } });
   // Every issue becomes a task.
   await whoosh.rest.post('/api/v1/repositories', { full_name: REPOSITORY, chorus_labels_only: false });
   const numbers: number[] = [];
@@ -49,15 +45,17 @@ async function run(): Promise<readonly string[]> {
   const patience = { timeoutMs: SETTLE_TIMEOUT_MS, everyMs: 1_000 };
   // WHOOSH ignores an issue that is closed before its first reading.
   await until(areTasksEqual, { ...patience, describe: 'a task for each issue' });
-  await whoosh.gitea.faults(FAULTS);
+  relay.forwardTo(whoosh.run.file().gateway, FAULTS);
   const startedMs = performance.now();
-  const attempts = await deliveriesDuring(
-    whoosh.run.file().gitea ?? '',
-    Promise.all(
-      Array.from({ length: DEVELOPERS }, (_, at) => changeIssues(whoosh, numbers, new Random(SEED + at))),
-    ),
+  await Promise.all(
+    Array.from({ length: DEVELOPERS }, (_, at) => changeIssues(whoosh, numbers, new Random(SEED + at))),
   );
-  await whoosh.gitea.faults({});
+  await whoosh.gitea.send('POST', `/repos/${REPOSITORY}/issues/${numbers[0]}/comments`, {
+    body: LAST_COMMENT,
+  });
+  await until(() => relay.hasSeenLast, { ...patience, describe: 'the deliveries of Gitea' });
+  await relay.stopForwarding();
+  const { attempts } = relay;
   const changedMs = performance.now();
   await until(areTasksEqual, patience).catch(() => undefined);
   const seconds = (ms: number) => Math.round(ms / 1_000);
