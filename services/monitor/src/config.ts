@@ -12,8 +12,8 @@ import {
   type Secret,
   tableRetention,
 } from '@whoosh/config';
+import { type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
-import { type GiteaAccess } from './gitea/gitea-access.ts';
 
 const SECRET_KEY_CHARACTERS_MIN = 32;
 
@@ -63,7 +63,7 @@ export interface MonitorSettings {
   readonly retention?: Retention;
   readonly gitea: {
     /** From the environment. Undefined: an administrator connects Gitea on the page. */
-    readonly access: GiteaAccess | undefined;
+    readonly access: Connection | undefined;
     /** Encrypt the connection of the page, the current one first. Empty: the page cannot connect. */
     readonly secretKeys: readonly Secret[];
     /** Of a second user, who approves pull requests or requests changes. Undefined: reviews of agents are comments. */

@@ -1,14 +1,14 @@
 import { type HealthReport } from '@whoosh/bus';
 import { databaseHealth, type DB } from '@whoosh/db';
+import { type Forge } from '@whoosh/forge';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
-import { type GiteaClient } from './gitea/client.ts';
 import { type GiteaConnection } from './connection/gitea-connection.ts';
 import { type IssueProblems } from './intake/issue-problems.ts';
 
 interface HealthSources {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly problems: IssueProblems;
   readonly relay: OutboxRelay;
   readonly inbox: Inbox;
@@ -20,15 +20,15 @@ const SHOWN_MAX = 20;
 
 /** Degraded when Gitea or the database does not work, a consumer is paused, or one object has failed for more than a minute. */
 export async function monitorHealth(sources: HealthSources): Promise<HealthReport> {
-  const { db, gitea, problems, relay, inbox, connection } = sources;
+  const { db, forge, problems, relay, inbox, connection } = sources;
   const [database, messages] = [await databaseHealth(db), await inbox.health()];
   const skipped = problems.list();
   const isLong = skipped.some(({ since }) => Date.now() - since > DEGRADED_AFTER_MS);
-  const isOk = gitea.state === 'ok' && database.state === 'ok' && !messages.isDegraded && !isLong;
+  const isOk = forge.state === 'ok' && database.state === 'ok' && !messages.isDegraded && !isLong;
   const repositories = database.state === 'ok' ? await unreadRepositories(db) : [];
   return {
     status: isOk ? 'ok' : 'degraded',
-    dependencies: { gitea: gitea.state, database: database.state },
+    dependencies: { gitea: forge.state, database: database.state },
     details: {
       endpoint: connection.current?.baseUrl ?? null,
       database: database.statistics,

@@ -4,6 +4,8 @@ import { type Secret } from '@whoosh/config';
 import { history } from '@whoosh/contracts';
 import { AdvisoryLock, type DB } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
+import { FORGE, type Forge } from '@whoosh/forge';
+import { giteaWebhooks } from '@whoosh/forge/gitea';
 import { newId, supervise, systemClock, WakeSignal } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
 import { type Log, type Registry } from '@whoosh/telemetry';
@@ -12,7 +14,6 @@ import { type Kysely } from 'kysely';
 import { wireComments } from './comments/wiring.ts';
 import { type MonitorSettings } from './config.ts';
 import { wireConnection } from './connection/wiring.ts';
-import { type GiteaClient } from './gitea/client.ts';
 import { monitorHealth } from './health.ts';
 import { wireRequestedIssues } from './intake/requested-issues/wiring.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
@@ -35,6 +36,8 @@ export interface MonitorOptions {
   readonly instance: string;
   readonly log: Log;
   readonly registry: Registry;
+  /** Replaces the Gitea of the settings, for example by the in-memory forge of a test. */
+  readonly forge?: Forge;
 }
 
 export interface Monitor extends AsyncDisposable {
@@ -101,24 +104,24 @@ export function openService(
 }
 
 export async function wireSubjects(
-  { settings, installation, registry }: MonitorOptions,
+  { settings, installation, registry, forge: given }: MonitorOptions,
   service: OpenService,
-): Promise<Pick<Monitor, 'health'> & { readonly gitea: GiteaClient }> {
+): Promise<Pick<Monitor, 'health'> & { readonly forge: Forge }> {
   const { bus, db, log, clock, outbox, relay, resources } = service;
-  const { connection, gitea, reviewer, tokens } = await wireConnection(service, settings);
+  const { connection, forge, reviewer, tokens, isConnected } = await wireConnection(service, settings, given);
   await bus.ensureStreams(['WHOOSH_EVENTS', 'WHOOSH_INBOX', 'WHOOSH_DEAD']);
   resources.use(supervise('outbox', (signal) => relay.run(signal), { log }));
-  const probes = { gitea: () => gitea.version() };
+  const probes = { [FORGE]: () => forge.getServer() };
   const inbox = resources.use(new Inbox({ service: 'monitor', db, bus, log, registry, probes }));
-  const access = new WriteAccess({ gitea, clock, ...settings.triggers });
+  const access = new WriteAccess({ forge, clock, ...settings.triggers });
 
-  const comments = wireComments(service, { gitea, installation, isEnabled: settings.commenting });
-  const pullRequests = wirePullRequests(service, { gitea, reviewer, access, comments, tokens, installation });
-  const kickoffs = wireKickoffs(service, { gitea, comments, tokens, createsIssues: settings.createsIssues });
-  const isRequested = wireRequestedIssues(service, gitea);
+  const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
+  const pullRequests = wirePullRequests(service, { forge, reviewer, access, comments, tokens, installation });
+  const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
+  const isRequested = wireRequestedIssues(service, forge);
   await wireTasks(service, {
     inbox,
-    gitea,
+    forge,
     access,
     comments,
     publicUrl: settings.publicUrl,
@@ -129,20 +132,21 @@ export async function wireSubjects(
     settings,
     inbox,
     outbox,
-    gitea,
+    forge,
     access,
     comments,
-    isConnected: () => connection.reload().then(() => connection.current !== undefined),
+    isConnected,
+    webhooks: giteaWebhooks,
     readPullRequest: pullRequests.read,
     listeners: [pullRequests, kickoffs],
     ownTriggers: [kickoffs.isOwnTrigger, isRequested],
   });
   const { webhook, checkIntervalMs } = settings;
-  wireRepositories(service, { gitea, webhook, checkIntervalMs, scanNow, endTasks });
+  wireRepositories(service, { forge, webhook, checkIntervalMs, scanNow, endTasks });
   bus.serve(
     history.listMonitorHistory,
     listHistory({ db, service: 'monitor', findEntities: findEntities(db) }),
   );
 
-  return { gitea, health: () => monitorHealth({ db, gitea, problems, relay, inbox, connection }) };
+  return { forge, health: () => monitorHealth({ db, forge, problems, relay, inbox, connection }) };
 }

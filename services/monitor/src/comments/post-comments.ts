@@ -3,21 +3,21 @@
  * the comment's id. Each comment contains a marker. If the monitor stops in between, or a response is lost, it finds its own comment by
  * this marker and does not post it twice.
  */
-import { type Kysely } from 'kysely';
 import { type DB, type AdvisoryLock } from '@whoosh/db';
+import { type Forge, isUnavailableAfter } from '@whoosh/forge';
 import { inTraceOf, storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { marker } from './domain/status-comment.ts';
-import { RETRY_DELAY } from '../shared/domain/planned-time.ts';
-import { type GiteaClient } from '../gitea/client.ts';
+import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../metrics.ts';
+import { RETRY_DELAY } from '../shared/domain/planned-time.ts';
+import { marker } from './domain/status-comment.ts';
 import { type CommentStore, type UnpostedComment } from './store.ts';
 
 export interface PostCommentsDeps {
   readonly db: Kysely<DB>;
   readonly lock: AdvisoryLock;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly comments: CommentStore;
   readonly clock: Clock;
   readonly metrics: MonitorMetrics;
@@ -30,7 +30,7 @@ const COMMENTS_PER_ROUND = 20;
 
 /** One round over the comments that are not posted yet. Returns how many were posted or edited. */
 export async function postComments(deps: PostCommentsDeps): Promise<number> {
-  const { db, lock, gitea, comments, clock, metrics, log } = deps;
+  const { db, lock, forge, comments, clock, metrics, log } = deps;
   if (!(await lock.tryAcquire())) return 0;
   let posted = 0;
   const failedTasks = new Set<string>();
@@ -44,7 +44,7 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
       metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
       posted += 1;
     } catch (error) {
-      if (await gitea.isUnavailableAfter(error)) {
+      if (await isUnavailableAfter(forge, error)) {
         log.warn({ err: error }, 'dependency unavailable, all comments wait');
         return posted;
       }
@@ -60,18 +60,18 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
 }
 
 /** Returns the comment's id in Gitea. */
-async function post({ gitea, installation }: PostCommentsDeps, comment: UnpostedComment): Promise<number> {
+async function post({ forge, installation }: PostCommentsDeps, comment: UnpostedComment): Promise<number> {
   const { giteaId, number, giteaCommentId } = comment;
+  const { issues } = forge.repository(giteaId);
   const mark = marker(installation, comment.attempt, comment.topic);
   const body = `${comment.body}\n\n${mark}`;
-  if (giteaCommentId !== null && (await gitea.editComment(giteaId, giteaCommentId, body)))
-    return giteaCommentId;
+  if (giteaCommentId !== null && (await issues.updateComment(giteaCommentId, body))) return giteaCommentId;
   // Everybody can write the marker, so the author must match too.
-  const own = await gitea.ownUser();
-  const known = (await gitea.comments(giteaId, number)).find(
-    ({ body: text, user }) => own !== undefined && user?.id === own.id && text.includes(mark),
+  const own = await forge.getOwnUser();
+  const known = (await issues.listComments(number)).find(
+    ({ body: text, author }) => own !== undefined && author?.id === own.id && text.includes(mark),
   );
-  if (known === undefined) return gitea.createComment(giteaId, number, body);
-  if (known.body !== body) await gitea.editComment(giteaId, known.id, body);
+  if (known === undefined) return issues.createComment(number, body);
+  if (known.body !== body) await issues.updateComment(known.id, body);
   return known.id;
 }

@@ -1,8 +1,8 @@
 import { type DB } from '@whoosh/db';
 import { type UnitOfWork } from '@whoosh/entities';
+import { ForgeError } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { GiteaError } from '../gitea/gitea-error.ts';
 import { type AttemptKey } from '../tasks/work-store.ts';
 import { escape, type StatusComment } from './domain/status-comment.ts';
 import { type PlacedComment } from './domain/work-comment.ts';
@@ -57,6 +57,6 @@ export async function commentOnFailure(
   error: unknown,
   { topic, body }: StatusComment,
 ): Promise<void> {
-  if (due.failures + 1 !== FAILURES_UNTIL_COMMENT || !(error instanceof GiteaError)) return;
+  if (due.failures + 1 !== FAILURES_UNTIL_COMMENT || !(error instanceof ForgeError)) return;
   await comments.ensure(due, { topic, body: `${body}: ${escape(error.message)} WHOOSH tries again.` });
 }

@@ -1,12 +1,12 @@
+import { type Forge } from '@whoosh/forge';
 import { WakeSignal } from '@whoosh/lifecycle';
-import { type GiteaClient } from '../gitea/client.ts';
 import { type Service, TRIM_INTERVAL_MS } from '../shared/service.ts';
 import { postComments } from './post-comments.ts';
 import { StatusComments } from './status-comments.ts';
 import { CommentStore } from './store.ts';
 
 interface Needs {
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly installation: string;
   readonly isEnabled: boolean;
 }
@@ -15,13 +15,13 @@ interface Needs {
 const POST_INTERVAL_MS = 5_000;
 const KEPT_MS = 90 * 24 * 3_600_000;
 
-export function wireComments(service: Service, { gitea, installation, isEnabled }: Needs): StatusComments {
+export function wireComments(service: Service, { forge, installation, isEnabled }: Needs): StatusComments {
   const { db, clock, log, metrics, lockFor, every } = service;
   const store = new CommentStore();
   const wake = new WakeSignal();
   if (isEnabled) {
     const lock = lockFor('monitor-comments');
-    const posting = { db, clock, log, metrics, lock, gitea, installation, comments: store };
+    const posting = { db, clock, log, metrics, lock, forge, installation, comments: store };
     every('comments', POST_INTERVAL_MS, () => postComments(posting), wake);
     every('old comments', TRIM_INTERVAL_MS, () => store.deleteOlder(db, clock.now() - KEPT_MS));
   }

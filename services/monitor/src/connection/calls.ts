@@ -9,18 +9,13 @@ import {
   type RequestOf,
 } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { type Connection, type Forge, ForgeError, isForgeError } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorSettings } from '../config.ts';
-import { RIGHTS, rightProblem } from './domain/token-rights.ts';
-import { type GiteaAccess } from '../gitea/gitea-access.ts';
-import { type GiteaConnection } from './gitea-connection.ts';
-import { GiteaClient } from '../gitea/client.ts';
-import { GiteaError } from '../gitea/gitea-error.ts';
-import { GiteaRequests } from '../gitea/requests.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
+import { type GiteaConnection } from './gitea-connection.ts';
 
 interface Dependencies {
   readonly db: Kysely<DB>;
@@ -29,17 +24,17 @@ interface Dependencies {
   readonly connection: GiteaConnection;
   readonly repositories: RepositoryStore;
   readonly webhook: MonitorSettings['webhook'];
+  readonly open: (connection: Connection) => Forge;
+  /** People also enter the address of the API. */
+  readonly rootAddress: (baseUrl: string) => string;
 }
-
-/** Shorter than the deadline of a call, so that the caller gets the reason. */
-const TIMEOUT_MS = 3_500;
 
 export function getConnection(deps: Dependencies) {
   return async (_request: unknown, ctx: CallContext): Promise<contract.GiteaConnectionView> => {
     await deps.connection.reload();
     const { current } = deps.connection;
     if (current === undefined) return view(deps, { user: null, checks: [] });
-    const rights = checkRights(requestsTo(current, deps.log), ctx);
+    const rights = checkRights(deps.open(current).within(ctx.signal));
     return view(deps, await rights.catch(withoutRights));
   };
 }
@@ -54,9 +49,10 @@ export function setConnection(deps: Dependencies) {
     if (connection.changeProblem !== undefined) {
       throw new CallError('failed_precondition', connection.changeProblem);
     }
-    const access = { baseUrl: baseUrl.replace(/\/+$/, ''), token: new Secret(token) };
-    const checkingRights = checkRights(requestsTo(access, log), ctx);
-    const checkingServer = checkServer(deps, access, ctx);
+    const access = { baseUrl: deps.rootAddress(baseUrl), token: new Secret(token) };
+    const forge = deps.open(access).within(ctx.signal);
+    const checkingRights = checkRights(forge);
+    const checkingServer = checkServer(deps, forge, access.baseUrl);
     // At the same time, because the caller waits only seconds.
     await Promise.allSettled([checkingRights, checkingServer]);
     // The rights first: where no Gitea answers, they have the reason, and the other check only misses a repository.
@@ -69,7 +65,7 @@ export function setConnection(deps: Dependencies) {
   };
 }
 
-export function readCredentials({ connection }: Pick<Dependencies, 'connection'>) {
+export function readCredentials({ connection, rootAddress }: Dependencies) {
   return async (): Promise<ReplyOf<typeof contract.readCredentials>> => {
     await connection.reload();
     const { current } = connection;
@@ -79,44 +75,25 @@ export function readCredentials({ connection }: Pick<Dependencies, 'connection'>
         'WHOOSH is not connected to Gitea. Connect it on the page, under "repositories".',
       );
     }
-    return { base_url: current.baseUrl, token: current.token.reveal() };
+    return { base_url: rootAddress(current.baseUrl), token: current.token.reveal() };
   };
 }
 
-function requestsTo(access: GiteaAccess, log: Log): GiteaRequests {
-  return new GiteaRequests({
-    access: { current: access },
-    retriesMax: 0,
-    retryDelayMs: 0,
-    debugUrls: false,
-    log,
-  });
-}
-
 /** Repositories of another server have the same ids, so their tasks would get mixed up. */
-async function checkServer(
-  { db, log, repositories }: Dependencies,
-  access: GiteaAccess,
-  ctx: CallContext,
-): Promise<void> {
-  const client = new GiteaClient(requestsTo(access, log), {
-    signal: ctx.signal,
-    retriesMax: 0,
-    timeoutMs: TIMEOUT_MS,
-  });
+async function checkServer({ db, repositories }: Dependencies, forge: Forge, baseUrl: string): Promise<void> {
   const [known] = await repositories.monitored(db);
   if (known === undefined) {
-    await client.ownUser();
+    await forge.getOwnUser();
     return;
   }
-  const found = await client.repository(known.giteaId).catch((error: unknown) => {
-    if (error instanceof GiteaError && error.status === 404) return undefined;
+  const found = await forge.getRepository(known.giteaId).catch((error: unknown) => {
+    if (isForgeError(error, 'not_found')) return undefined;
     throw error;
   });
-  if (found?.full_name === known.fullName) return;
+  if (found?.fullName === known.fullName) return;
   throw new CallError(
     'failed_precondition',
-    `WHOOSH has tasks of ${known.fullName}, and this user does not find it in ${access.baseUrl}. Give the user access to it. For another Gitea server, start WHOOSH with an empty database.`,
+    `WHOOSH has tasks of ${known.fullName}, and this user does not find it in ${baseUrl}. Give the user access to it. For another Gitea server, start WHOOSH with an empty database.`,
   );
 }
 
@@ -143,37 +120,25 @@ async function view(
 
 /** The view of a connection that does not work at all. */
 function withoutRights(error: unknown): Rights {
-  if (!(error instanceof GiteaError)) throw error;
+  if (!(error instanceof ForgeError)) throw error;
   return {
     user: null,
-    checks: [{ name: 'Use Gitea', problem: error.message, is_token_rejected: isTokenRejected(error) }],
+    checks: [
+      { name: 'Use Gitea', problem: error.message, is_token_rejected: error.code === 'permission_denied' },
+    ],
   };
 }
 
-function isTokenRejected({ code }: GiteaError): boolean {
-  return code === 'permission_denied';
-}
-
 /** Throws when the server or the whole token does not work. */
-async function checkRights(requests: GiteaRequests, { signal }: CallContext): Promise<Rights> {
-  let user: string | null = null;
-  const checks = RIGHTS.map(async (right): Promise<contract.GiteaCheck> => {
-    const { name, method, path, isOptional = false } = right;
-    const check = { name, is_optional: isOptional };
-    try {
-      const { data } = await requests.send(method, path, method === 'POST' ? {} : undefined, {
-        signal,
-        timeoutMs: TIMEOUT_MS,
-      });
-      if (path === '/user') user = (data as { login: string }).login;
-      return { ...check, problem: null };
-    } catch (error) {
-      if (!(error instanceof GiteaError)) throw error;
-      // Then all others fail too.
-      if (path === '/user' && isDependencyUnavailable(error)) throw error;
-      const problem = rightProblem(right, error.status, error.message) ?? null;
-      return { ...check, problem, is_token_rejected: isTokenRejected(error) };
-    }
-  });
-  return { checks: await Promise.all(checks), user };
+async function checkRights(forge: Forge): Promise<Rights> {
+  const { login, checks } = await forge.checkToken();
+  return {
+    user: login,
+    checks: checks.map(({ name, isOptional, problem, isTokenRejected }) => ({
+      name,
+      is_optional: isOptional,
+      problem,
+      ...(problem !== null && { is_token_rejected: isTokenRejected }),
+    })),
+  };
 }

@@ -1,17 +1,17 @@
 import { Secret } from '@whoosh/config';
 import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import * as z from 'zod';
-import { type GiteaAccess } from '../gitea/gitea-access.ts';
 import { seal, unsealWithAny } from './seal.ts';
+import * as z from 'zod';
 
 interface Options {
   readonly db: Kysely<DB>;
   readonly log: Log;
   /** Has priority over the stored connection. */
-  readonly fromEnvironment: GiteaAccess | undefined;
+  readonly fromEnvironment: Connection | undefined;
   /** The first one encrypts. A connection that another one has encrypted is encrypted again. Empty: nothing can be stored. */
   readonly secretKeys: readonly Secret[];
 }
@@ -24,7 +24,7 @@ const Stored = z.object({ base_url: z.string(), token: z.string() });
  */
 export class GiteaConnection {
   readonly #options: Options;
-  #stored: GiteaAccess | undefined;
+  #stored: Connection | undefined;
   #changedAt: Instant | undefined;
 
   constructor(options: Options) {
@@ -37,7 +37,7 @@ export class GiteaConnection {
   }
 
   /** Another object after each change. */
-  get current(): GiteaAccess | undefined {
+  get current(): Connection | undefined {
     return this.#options.fromEnvironment ?? this.#stored;
   }
 
@@ -79,7 +79,7 @@ export class GiteaConnection {
     await update.where('sealed', '=', former).execute();
   }
 
-  async save({ baseUrl, token }: GiteaAccess, changedBy: string, at: Instant): Promise<void> {
+  async save({ baseUrl, token }: Connection, changedBy: string, at: Instant): Promise<void> {
     const { db, secretKeys } = this.#options;
     const [key] = secretKeys;
     if (key === undefined) throw new Error('There is no key to encrypt the connection.');

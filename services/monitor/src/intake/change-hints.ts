@@ -1,7 +1,7 @@
 import { type DB } from '@whoosh/db';
+import { type Issue } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { type IssueDocument } from '../gitea/documents.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { isAheadOfClock } from './domain/cursor.ts';
 import { releasedIssues } from './triggers/domain/closing-pull-request.ts';
@@ -36,7 +36,7 @@ export interface ChangeHintsDeps {
  */
 export class ChangeHints {
   readonly #deps: ChangeHintsDeps;
-  readonly #settled = new Map<string, string>();
+  readonly #settled = new Map<string, Instant>();
 
   constructor(deps: ChangeHintsDeps) {
     this.#deps = deps;
@@ -44,7 +44,7 @@ export class ChangeHints {
 
   async polled(
     repository: Repository,
-    changes: readonly IssueDocument[],
+    changes: readonly Issue[],
     serverTime: Instant | undefined,
   ): Promise<void> {
     const { db, triggerChecks, clock } = this.#deps;
@@ -70,20 +70,16 @@ export class ChangeHints {
     for (const listener of this.#deps.listeners) await listener.checked?.(id, sha);
   }
 
-  #isNews(
-    { id }: Repository,
-    { number, updated_at: at }: IssueDocument,
-    serverTime: Instant | undefined,
-  ): boolean {
+  #isNews({ id }: Repository, { number, updatedAt }: Issue, serverTime: Instant | undefined): boolean {
+    if (updatedAt === null) return true;
     const key = `${id}#${number}`;
-    if (this.#settled.get(key) === at) return false;
-    const updatedAt = Date.parse(at);
+    if (this.#settled.get(key) === updatedAt) return false;
     const isSettled =
       serverTime !== undefined &&
       (serverTime - updatedAt >= SETTLED_MS || isAheadOfClock(updatedAt, serverTime));
     if (isSettled) {
       if (this.#settled.size >= SETTLED_MAX) this.#settled.clear();
-      this.#settled.set(key, at);
+      this.#settled.set(key, updatedAt);
     }
     return true;
   }

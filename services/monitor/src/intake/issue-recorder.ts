@@ -1,14 +1,13 @@
 import { type DB } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { isDependencyUnavailable } from '@whoosh/failures';
+import { type Forge, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type InboxMessage } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { labelComment } from '../comments/domain/status-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
-import { type GiteaClient } from '../gitea/client.ts';
-import { type IssueDocument } from '../gitea/documents.ts';
 import { type MonitorMetrics } from '../metrics.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryType } from '../repositories/entity.ts';
@@ -24,7 +23,7 @@ import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
 export interface IssueRecorderDeps {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly repositoryType: RepositoryType;
@@ -71,11 +70,7 @@ export class IssueRecorder {
    * Records issues of one repository in one transaction. When that fails, each issue gets its own, and the result names those that
    * fail again. Throws only when a dependency is unavailable.
    */
-  async recordAll(
-    repository: Repository,
-    issues: readonly IssueDocument[],
-    source: IntakeSource,
-  ): Promise<Recorded> {
+  async recordAll(repository: Repository, issues: readonly Issue[], source: IntakeSource): Promise<Recorded> {
     const readings = issues.map((issue) => toReading(issue, repository));
     const contents = readings.map(({ content }) => content);
     const { db, tasks, issueTexts, log } = this.#deps;
@@ -130,7 +125,7 @@ export class IssueRecorder {
       try {
         if (await this.recordNumber(repository, number, source)) changed += 1;
       } catch (error) {
-        if (await this.#deps.gitea.isUnavailableAfter(error)) throw error;
+        if (await isUnavailableAfter(this.#deps.forge, error)) throw error;
         problems.push({ number, problem: messageOf(error) });
       }
     }
@@ -144,12 +139,12 @@ export class IssueRecorder {
     source: IntakeSource,
     message?: InboxMessage,
   ): Promise<boolean> {
-    const { db, gitea, tasks, problems } = this.#deps;
+    const { db, forge, tasks, problems } = this.#deps;
     try {
       // Before the request, so that the reading is newer than the stored task, whatever Gitea's clock says.
       const known = await tasks.known(db, [`${repository.giteaId}#${number}`]);
-      const issue = await gitea.issue(repository.giteaId, number);
-      const isPull = issue?.pull_request !== null && issue?.pull_request !== undefined;
+      const issue = await forge.repository(repository.giteaId).issues.find(number);
+      const isPull = issue !== undefined && issue.pullRequest !== null;
       const changed = isPull
         ? 0
         : issue === undefined
@@ -158,7 +153,7 @@ export class IssueRecorder {
       await problems.update(repository.id, [], [number]);
       return changed > 0;
     } catch (error) {
-      if (!(await gitea.isUnavailableAfter(error)))
+      if (!(await isUnavailableAfter(forge, error)))
         await problems.update(repository.id, [{ number, problem: messageOf(error) }]);
       throw error;
     }
@@ -196,7 +191,7 @@ export class IssueRecorder {
 
   async #recordOne(
     repository: Repository,
-    issue: IssueDocument,
+    issue: Issue,
     known: ReadonlyMap<string, KnownTask>,
     source: IntakeSource,
     message: InboxMessage | undefined,

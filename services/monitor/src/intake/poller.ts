@@ -1,9 +1,7 @@
 import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
+import { ForgeError, type Issue, type IssuePage } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type IssuePage } from '../gitea/client.ts';
-import { type IssueDocument } from '../gitea/documents.ts';
-import { GiteaError } from '../gitea/gitea-error.ts';
 import { isReadable, type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
@@ -14,7 +12,7 @@ import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts'
 
 export interface PollerOptions extends Pick<
   IssueRecorderDeps,
-  'db' | 'gitea' | 'problems' | 'clock' | 'metrics' | 'log'
+  'db' | 'forge' | 'problems' | 'clock' | 'metrics' | 'log'
 > {
   readonly lock: AdvisoryLock;
   readonly recorder: IssueRecorder;
@@ -50,7 +48,7 @@ export class Poller {
 
   /** Throws only when the database is unavailable. When Gitea is unavailable, the next tick tries again. */
   async tick(): Promise<void> {
-    const { lock, db, gitea, metrics, log } = this.#options;
+    const { lock, db, forge, metrics, log } = this.#options;
     if (!(await lock.tryAcquire())) {
       this.#cursors.clear();
       metrics.giteaUp.set(Number.NaN);
@@ -62,13 +60,13 @@ export class Poller {
     try {
       if (readable.length > 0) await this.#poll(readable);
       // Without a repository to read, this still shows whether the server and the token work.
-      else await gitea.version();
+      else await forge.getServer();
     } catch (error) {
-      if (!(error instanceof GiteaError)) throw error;
+      if (!(error instanceof ForgeError)) throw error;
       this.#notBefore = performance.now() + (error.failure.retryAfterMs ?? 0);
       log.warn({ err: error }, 'gitea not polled, trying again');
     }
-    metrics.giteaUp.set(gitea.state === 'ok' ? 1 : 0);
+    metrics.giteaUp.set(forge.state === 'ok' ? 1 : 0);
     metrics.pollSeconds.observe((performance.now() - startedAt) / 1_000);
   }
 
@@ -83,10 +81,10 @@ export class Poller {
       for (const repository of together) await this.#readList(repository, since);
     } else {
       for (const repository of together) {
-        const isOwn = (issue: IssueDocument) => issue.repository.id === repository.giteaId;
+        const isOwn = (issue: Issue) => issue.repository.id === repository.giteaId;
         const issues = pages.flatMap((page) => page.issues.filter(isOwn));
         const invalid = pages.flatMap((page) =>
-          page.invalid.filter(({ giteaId }) => giteaId === repository.giteaId),
+          page.invalid.filter(({ repositoryId }) => repositoryId === repository.giteaId),
         );
         await this.#record(repository, issues, invalid);
         const pulls = pages.flatMap((page) => page.pulls.filter(isOwn));
@@ -100,11 +98,11 @@ export class Poller {
 
   /** All changed issues, or undefined when single lists are the better way at the moment. */
   async #search(since: Instant): Promise<IssuePage[] | undefined> {
-    const { gitea, log } = this.#options;
+    const { forge, log } = this.#options;
     const pages: IssuePage[] = [];
     let received = 0;
     try {
-      for await (const page of gitea.search(since)) {
+      for await (const page of forge.searchIssues(since)) {
         pages.push(page);
         received += page.issues.length + page.pulls.length;
         if (Math.max(received, page.total ?? 0) > SEARCH_ISSUES_MAX) return undefined;
@@ -113,7 +111,7 @@ export class Poller {
       return pages;
     } catch (error) {
       const { class: failure, needsProbe } = classifyFailure(error);
-      if (failure === 'dependency_unavailable' || !(error instanceof GiteaError)) throw error;
+      if (failure === 'dependency_unavailable' || !(error instanceof ForgeError)) throw error;
       this.#searchFailures += 1;
       if (needsProbe === true && this.#searchFailures < SEARCH_FAILURES_MAX) throw error;
       log.warn({ err: error, wait_ms: SEARCH_PAUSE_MS }, 'search rejected, reading each repository');
@@ -124,17 +122,17 @@ export class Poller {
 
   /** Reads the changed issues of one repository. A failure concerns only this repository; a scan finds the reason. */
   async #readList(repository: Repository, since: Instant): Promise<void> {
-    const { gitea, clock, db, repositories, hints, log } = this.#options;
+    const { forge, clock, db, repositories, hints, log } = this.#options;
     let serverTime: Instant | undefined;
     try {
-      for await (const page of gitea.issues(repository.giteaId, { since, withPulls: true })) {
+      for await (const page of forge.repository(repository.giteaId).issues.list({ since, withPulls: true })) {
         serverTime ??= page.serverTime;
         await this.#record(repository, page.issues, page.invalid);
         await hints.polled(repository, [...page.issues, ...page.pulls], page.serverTime);
       }
       await this.#moveCursor(repository, serverTime);
     } catch (error) {
-      if (!(error instanceof GiteaError) || error.failure.class === 'dependency_unavailable') throw error;
+      if (!(error instanceof ForgeError) || error.failure.class === 'dependency_unavailable') throw error;
       log.warn({ err: error, repository: repository.fullName }, 'repository not polled, scanning it');
       // The poll continues from the scan, so a page that Gitea never returns does not lead to one scan after another.
       this.#cursors.delete(repository.id);
@@ -144,7 +142,7 @@ export class Poller {
 
   async #record(
     repository: Repository,
-    issues: readonly IssueDocument[],
+    issues: readonly Issue[],
     invalid: readonly IssueProblem[],
   ): Promise<void> {
     if (issues.length === 0 && invalid.length === 0) return;

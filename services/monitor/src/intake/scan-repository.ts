@@ -1,14 +1,12 @@
+import { type Forge, type IssuePage, isForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
-import { type GiteaClient, type IssuePage } from '../gitea/client.ts';
-import { toGiteaRepository } from '../gitea/documents.ts';
-import { isNotFound } from '../gitea/gitea-error.ts';
-import { readAhead } from '../gitea/paging.ts';
 import { isChorusLabel } from '../repositories/domain/labels.ts';
 import {
   hasSameNames,
   isDeleted,
   REPOSITORY_MISSING,
   type Repository,
+  toGiteaRepository,
 } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
@@ -18,6 +16,7 @@ import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
 import { toReadTexts } from './issue-content.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { readAhead } from './read-ahead.ts';
 
 export interface ScanDeps extends Omit<
   IssueRecorderDeps,
@@ -104,10 +103,10 @@ async function change(
 
 /** The repository with its present names. Throws when Gitea does not know its id. */
 export async function updateName(
-  deps: Pick<ScanDeps, 'gitea' | 'writer' | 'repositoryType' | 'clock' | 'log'>,
+  deps: Pick<ScanDeps, 'forge' | 'writer' | 'repositoryType' | 'clock' | 'log'>,
   repository: Repository,
 ): Promise<Repository> {
-  const gitea = toGiteaRepository(await deps.gitea.repository(repository.giteaId));
+  const gitea = toGiteaRepository(await deps.forge.getRepository(repository.giteaId));
   if (hasSameNames(repository, gitea)) return repository;
   const input = { type: 'renamed', gitea, at: deps.clock.now() } as const;
   const changed = await deps.writer.transaction((unit) =>
@@ -134,7 +133,7 @@ async function readIssues(
     // Pages shift when an issue is created meanwhile, so an issue can come twice.
     const issues = page.issues.filter(({ number }) => !seen.has(number));
     for (const { number } of issues) seen.add(number);
-    chorus += issues.filter(({ labels }) => hasChorusLabel((labels ?? []).map(({ name }) => name))).length;
+    chorus += issues.filter(({ labels }) => hasChorusLabel(labels)).length;
     const recorded = await recorder.recordAll(repository, issues, operation);
     changed += recorded.changed;
     invalid.push(...page.invalid, ...recorded.problems);
@@ -163,11 +162,11 @@ async function readIssues(
  * written them, and a label counts only for a text from before it.
  */
 async function rememberTexts(
-  { db, gitea, issueTexts, clock, stopping }: ScanDeps,
+  { db, forge, issueTexts, clock, stopping }: ScanDeps,
   { id, giteaId }: Repository,
 ): Promise<void> {
   if (await issueTexts.isComplete(db, id)) return;
-  for await (const { issues } of gitea.issues(giteaId, { onlyOpen: true })) {
+  for await (const { issues } of forge.repository(giteaId).issues.list({ onlyOpen: true })) {
     stopping.throwIfAborted();
     await issueTexts.save(db, id, toReadTexts(issues));
   }
@@ -176,7 +175,7 @@ async function rememberTexts(
 
 /** An issue that fails is named in `sync_error` and does not stop the scan. */
 async function readOne(
-  { recorder, gitea }: ScanDeps,
+  { recorder, forge }: ScanDeps,
   repository: Repository,
   number: number,
   operation: ScanOperation,
@@ -184,7 +183,7 @@ async function readOne(
   try {
     return await recorder.recordNumber(repository, number, operation);
   } catch (error) {
-    if (await gitea.isUnavailableAfter(error)) throw error;
+    if (await isUnavailableAfter(forge, error)) throw error;
     return false;
   }
 }
@@ -194,24 +193,25 @@ async function readOne(
  * the filter is case-sensitive and ignores unknown names. When Gitea cannot list the labels, all issues are read.
  */
 async function* pagesOf(
-  { gitea, eagerFilter }: { gitea: GiteaClient; eagerFilter: boolean },
-  { giteaId, owner, chorusLabelsOnly }: Repository,
+  { forge, eagerFilter }: { forge: Forge; eagerFilter: boolean },
+  { giteaId, chorusLabelsOnly }: Repository,
 ): AsyncGenerator<IssuePage> {
+  const remote = forge.repository(giteaId);
   if (!eagerFilter || !chorusLabelsOnly) {
-    yield* gitea.issues(giteaId);
+    yield* remote.issues.list();
     return;
   }
-  const labels = await gitea.labels(giteaId).catch(async (error: unknown) => {
-    if (await gitea.isUnavailableAfter(error)) throw error;
+  const labels = await remote.labels.list().catch(async (error: unknown) => {
+    if (await isUnavailableAfter(forge, error)) throw error;
     return undefined;
   });
   if (labels === undefined) {
-    yield* gitea.issues(giteaId);
+    yield* remote.issues.list();
     return;
   }
-  const shared = await gitea.organisationLabels(owner);
+  const shared = await remote.labels.listInherited();
   const names = new Set([...labels, ...shared].map(({ name }) => name).filter(isChorusLabel));
-  for (const label of names) yield* gitea.issues(giteaId, { label });
+  for (const label of names) yield* remote.issues.list({ label });
 }
 
 async function storeFailure(
@@ -221,8 +221,8 @@ async function storeFailure(
   error: unknown,
   startedAt: Instant,
 ): Promise<void> {
-  const { clock, db, gitea, repositories, syncLog, metrics } = deps;
-  const isMissing = isNotFound(error) && !(await gitea.isUnavailableAfter(error));
+  const { clock, db, forge, repositories, syncLog, metrics } = deps;
+  const isMissing = isForgeError(error, 'not_found') && !(await isUnavailableAfter(forge, error));
   const reason = isMissing ? REPOSITORY_MISSING : error instanceof Error ? error.message : String(error);
   metrics.syncFailures.inc({ operation });
   const retryInMs = backoffCeilingMs(SCAN_RETRY, repository.syncFailures + 1);

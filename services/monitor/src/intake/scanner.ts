@@ -32,10 +32,10 @@ export class Scanner {
 
   /** Starts the scans that are due and have a free place. Does not wait for their end. */
   async startDue(): Promise<void> {
-    const { lock, repositories, db, clock, gitea, sweepIntervalMs, fullRescan } = this.#options;
+    const { lock, repositories, db, clock, forge, sweepIntervalMs, fullRescan } = this.#options;
     if (!(await lock.tryAcquire())) return;
     const now = clock.now();
-    const isOk = gitea.state === 'ok';
+    const isOk = forge.state === 'ok';
     if (isOk && !this.#wasGiteaOk) this.#recoveredAt = now;
     this.#wasGiteaOk = isOk;
     const schedule = { now, sweepIntervalMs, recoveredAt: this.#recoveredAt };

@@ -1,4 +1,5 @@
 import { CONSUMERS } from '@whoosh/contracts';
+import { type WebhookFormat } from '@whoosh/forge';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Inbox, type OutboxWriter } from '@whoosh/outbox';
 import { type MonitorSettings } from '../config.ts';
@@ -26,12 +27,12 @@ import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
 
 type Settings = 'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs';
 
-interface Needs extends Pick<IssueRecorderDeps, 'gitea' | 'comments' | 'readPullRequest'> {
+interface Needs extends Pick<IssueRecorderDeps, 'forge' | 'comments' | 'readPullRequest'> {
   readonly settings: Pick<MonitorSettings, Settings>;
   readonly inbox: Inbox;
   readonly outbox: OutboxWriter;
   readonly access: WriteAccess;
-  /** Reads the connection again, because another replica may have changed it. */
+  readonly webhooks: WebhookFormat;
   readonly isConnected: () => Promise<boolean>;
   readonly listeners: readonly ChangeListener[];
   readonly ownTriggers: readonly OwnTrigger[];
@@ -45,10 +46,10 @@ export interface IntakeSubject {
 
 export async function wireIntake(service: Service, needs: Needs): Promise<IntakeSubject> {
   const { db, writer, clock, newId, log, metrics, stopping, lockFor, every, onStop } = service;
-  const { gitea, access, comments, settings, ownTriggers, listeners, outbox } = needs;
+  const { forge, access, comments, settings, ownTriggers, listeners, outbox, webhooks } = needs;
   const [tasks, repositories] = [new TaskStore(), new RepositoryStore()];
   const [issueTexts, triggerChecks] = [new IssueTextStore(), new TriggerCheckStore()];
-  const base = { db, writer, clock, log, metrics, gitea, repositoryType: repositoryType(repositories) };
+  const base = { db, writer, clock, log, metrics, forge, repositoryType: repositoryType(repositories) };
   const onCount = (issues: number): void => metrics.skippedIssues.set(issues);
   const problems = new IssueProblems({ writer, clock, type: base.repositoryType, onCount });
   const recorder = new IssueRecorder({
@@ -60,14 +61,14 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     problems,
     comments,
     readPullRequest: needs.readPullRequest,
-    triggerChecker: new TriggerChecker({ db, clock, gitea, access, triggerChecks, issueTexts, ownTriggers }),
+    triggerChecker: new TriggerChecker({ db, clock, forge, access, triggerChecks, issueTexts, ownTriggers }),
   });
   const hints = new ChangeHints({ db, clock, triggerChecks, listeners });
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
   const reading = { ...base, repositories, recorder, problems, hints, syncLog };
 
-  await needs.inbox.consume(CONSUMERS['monitor-inbox'], onDelivery({ ...reading, outbox }), {
-    entityOf: issueOfDelivery,
+  await needs.inbox.consume(CONSUMERS['monitor-inbox'], onDelivery({ ...reading, outbox, webhooks }), {
+    entityOf: issueOfDelivery(webhooks),
   });
 
   const poller = new Poller({ ...reading, lock: lockFor('monitor-poll') });

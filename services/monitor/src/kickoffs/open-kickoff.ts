@@ -3,12 +3,11 @@ import { type Bus } from '@whoosh/bus';
 import { agents, councils } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
+import { type Forge, type PullRequest } from '@whoosh/forge';
 import { secretsIn, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
-import { type GiteaClient } from '../gitea/client.ts';
-import { type PullDocument } from '../gitea/pull-requests.ts';
 import { costOf } from '../pull-requests/cost-of.ts';
 import { presentBranch } from '../pull-requests/present-branch.ts';
 import { type TaskType } from '../tasks/entity.ts';
@@ -22,7 +21,7 @@ export interface KickoffDeps {
   readonly comments: StatusComments;
   readonly bus: Bus;
   readonly log: Log;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly kickoffs: KickoffStore;
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
@@ -33,7 +32,7 @@ export interface KickoffDeps {
 }
 
 /** Undefined when there is nothing to open. A comment says why Gitea refuses it, for example because the repository is empty. */
-export async function openKickoff(deps: KickoffDeps, due: DueKickoff): Promise<PullDocument | undefined> {
+export async function openKickoff(deps: KickoffDeps, due: DueKickoff): Promise<PullRequest | undefined> {
   try {
     return await open(deps, due);
   } catch (error) {
@@ -43,8 +42,8 @@ export async function openKickoff(deps: KickoffDeps, due: DueKickoff): Promise<P
   }
 }
 
-async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullDocument | undefined> {
-  const { bus, db, gitea, kickoffs } = deps;
+async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullRequest | undefined> {
+  const { bus, db, forge, kickoffs } = deps;
   const artifacts = await ratified(bus, due.councilId);
   if (artifacts.length === 0) return undefined;
   const secrets = secretsIn(artifacts.map(({ content }) => content).join('\n'), deps.tokens());
@@ -55,19 +54,17 @@ async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullDocument | 
   }
   const { files, planPath } = kickoffFiles(due, artifacts);
   const { branch, issue } = due;
-  const base = await presentBranch(gitea, due.giteaId, due.baseBranch);
-  const repository = await gitea.files(due.giteaId);
+  const remote = forge.repository(due.giteaId);
+  const { branches, pulls } = remote;
+  const base = await presentBranch(remote, due.baseBranch);
   // The branch begins with the commit, so a present branch has the files.
-  if (!(await repository.hasBranch(branch)))
-    await repository.add({ from: base, branch, files, message: `Add the plan of the council for #${issue}` });
-  const pulls = await gitea.pullRequests(due.giteaId);
+  if (!(await branches.exists(branch)))
+    await branches.create(branch, base, { files, message: `Add the plan of the council for #${issue}` });
   const plan = artifacts.find(({ kind }) => kind === 'scaffold_plan')?.content ?? '';
   const { createsIssues } = deps;
   const costUsd = await costOf(deps, due.taskId);
   const text = kickoffText({ ...due, planPath, steps: stepsOf(plan), createsIssues, costUsd });
-  const pull =
-    (await pulls.findOwn(base, branch, await gitea.ownUser())) ??
-    (await pulls.create({ base, head: branch, ...text }));
+  const pull = (await pulls.findOwn(base, branch)) ?? (await pulls.create({ base, head: branch, ...text }));
   await kickoffs.opened(db, due.councilId, { pullRequest: pull.number, baseBranch: base, planPath });
   return pull;
 }

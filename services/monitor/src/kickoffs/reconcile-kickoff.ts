@@ -1,9 +1,10 @@
 /** Reconciles the kickoff of a council with Gitea: opens its pull request, and starts the steps of the plan after the merge. */
+import { type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { type PullDocument, type PullRequests, pullRequestView } from '../gitea/pull-requests.ts';
 import { findOwnIssues } from '../intake/triggers/find-own-issues.ts';
 import { setChorusLabel } from '../intake/triggers/set-chorus-label.ts';
+import { type PullState, pullRequestView } from '../pull-requests/domain/pull-request-state.ts';
 import { WORK_LABEL } from '../repositories/domain/labels.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { currentStep, kickoffComment, progressComment } from './domain/kickoff.ts';
@@ -13,22 +14,22 @@ import { type DueKickoff, type StoredStep } from './store.ts';
 
 /** Returns when to reconcile again; null when nothing is left to do. */
 export async function reconcileKickoff(deps: KickoffDeps, due: DueKickoff): Promise<Instant | null> {
-  const { bus, clock, createsIssues, gitea, db } = deps;
+  const { bus, clock, createsIssues, forge, db } = deps;
   const task = { db, service: 'monitor', entityId: due.taskId } as const;
   if (due.mergedAt === null) {
     // Before any request to Gitea: during an outage, an administrator could add the first coding agent.
     if (due.pullRequest === null && !(await hasCodingAgent(bus))) return null;
-    const pulls = await gitea.pullRequests(due.giteaId);
-    const known = due.pullRequest === null ? undefined : await pulls.get(due.pullRequest);
+    const { pulls, branches } = forge.repository(due.giteaId);
+    const known = due.pullRequest === null ? undefined : await pulls.find(due.pullRequest);
     if (!due.isNewest) {
-      if (known?.state === 'open') await pulls.edit(known.number, { state: 'closed' });
+      if (known?.state === 'open') await pulls.close(known.number);
       return null;
     }
     const pull =
       due.pullRequest === null ? await inTraceOf(task, 'open kickoff', () => openKickoff(deps, due)) : known;
     if (pull === undefined) return null;
-    await storePlan(deps, due, pulls, pull);
-    const isMerged = pull.merged === true;
+    await storePlan(deps, due, { pull, checks: await branches.getChecks(pull.headCommit) });
+    const { isMerged } = pull;
     await deps.comments.ensure(due, kickoffComment(pull.number, isMerged));
     // Reopening the pull request is a hint.
     if (!isMerged) return pull.state === 'open' ? clock.now() + OPEN_INTERVAL_MS : null;
@@ -43,29 +44,28 @@ export async function reconcileKickoff(deps: KickoffDeps, due: DueKickoff): Prom
 async function storePlan(
   { writer, taskType, clock }: KickoffDeps,
   { taskId: id, attempt }: DueKickoff,
-  pulls: PullRequests,
-  pull: PullDocument,
+  state: PullState,
 ): Promise<void> {
-  const pullRequest = pullRequestView({ pull, status: await pulls.status(pull.head.sha) });
+  const pullRequest = pullRequestView(state);
   const input = { type: 'plan', pullRequest, attempt, at: clock.now() } as const;
   await writer.transaction((unit) => unit.change(taskType, { id }, () => input, { by: 'monitor' }));
 }
 
 /** Reads the plan from the merge, because people can change it before. */
 async function storeMerge(
-  { db, gitea, kickoffs, clock, createsIssues }: KickoffDeps,
+  { db, forge, kickoffs, clock, createsIssues }: KickoffDeps,
   { councilId, giteaId, planPath, baseBranch }: DueKickoff,
-  { merge_commit_sha: commit }: PullDocument,
+  { mergeCommit: commit }: PullRequest,
 ): Promise<void> {
-  const files = await gitea.files(giteaId);
+  const { branches } = forge.repository(giteaId);
   const isNeeded = createsIssues && planPath !== null;
-  const plan = isNeeded ? await files.read(planPath, commit ?? baseBranch) : undefined;
+  const plan = isNeeded ? await branches.findFile(planPath, commit ?? baseBranch) : undefined;
   await kickoffs.merged(db, councilId, stepsOf(plan ?? ''), clock.now());
 }
 
 /** Returns true when the issues of all steps are closed. */
 async function startNextStep(deps: KickoffDeps, due: DueKickoff): Promise<boolean> {
-  const { db, gitea, kickoffs, clock } = deps;
+  const { db, forge, kickoffs, clock } = deps;
   const { councilId, giteaId } = due;
   await createIssues(deps, due, await kickoffs.steps(db, councilId));
   for (;;) {
@@ -76,7 +76,7 @@ async function startNextStep(deps: KickoffDeps, due: DueKickoff): Promise<boolea
       await deps.comments.ensure(due, progressComment(steps));
       return current === undefined;
     }
-    const issue = await gitea.issue(giteaId, current.issue);
+    const issue = await forge.repository(giteaId).issues.find(current.issue);
     const key = { councilId, step: current.step };
     if (issue?.state === 'open') {
       if (!current.isLabelled) await startStep(deps, due, { ...current, issue: current.issue });
@@ -90,18 +90,18 @@ async function startNextStep(deps: KickoffDeps, due: DueKickoff): Promise<boolea
 
 /** The row comes first: the trigger check accepts the label only with it. */
 async function startStep(
-  { db, gitea, kickoffs, clock }: KickoffDeps,
+  { db, forge, kickoffs, clock }: KickoffDeps,
   { councilId, giteaId }: DueKickoff,
   { step, issue }: { readonly step: number; readonly issue: number },
 ): Promise<void> {
   const key = { councilId, step };
   await kickoffs.stepChanged(db, key, 'ordered_at', clock.now());
-  await setChorusLabel(gitea, { giteaId, issue, label: WORK_LABEL });
+  await setChorusLabel(forge, { giteaId, issue, label: WORK_LABEL });
   await kickoffs.stepChanged(db, key, 'labelled_at', clock.now());
 }
 
 async function createIssues(
-  { db, gitea, kickoffs }: KickoffDeps,
+  { db, forge, kickoffs }: KickoffDeps,
   due: DueKickoff,
   steps: readonly StoredStep[],
 ): Promise<void> {
@@ -111,13 +111,14 @@ async function createIssues(
   const markers = missing.map(({ step }) => stepMarker(councilId, step));
   // In the reconciliation that sees the merge, no issue can exist yet.
   const known =
-    mergedAt === null ? undefined : await findOwnIssues(gitea, giteaId, { since: mergedAt, markers });
+    mergedAt === null ? undefined : await findOwnIssues(forge, giteaId, { since: mergedAt, markers });
   const context = { councilId, steps: steps.length, brief, planPath: due.planPath ?? '' };
+  const { issues } = forge.repository(giteaId);
   const ref = baseBranch === defaultBranch ? '' : baseBranch;
   for (const step of missing) {
     const { number } =
       known?.get(stepMarker(councilId, step.step)) ??
-      (await gitea.createIssue(giteaId, { ...stepIssue(step, context), ref }));
+      (await issues.create({ ...stepIssue(step, context), ref }));
     await kickoffs.issueCreated(db, councilId, step.step, number);
   }
 }

@@ -1,7 +1,7 @@
 import { type UnitOfWork } from '@whoosh/entities';
+import { type Forge } from '@whoosh/forge';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type StatusComments } from '../comments/status-comments.ts';
-import { type GiteaClient } from '../gitea/client.ts';
 import { type ChangeListener } from '../intake/change-hints.ts';
 import { type OwnTrigger } from '../intake/triggers/trigger-checker.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
@@ -15,7 +15,7 @@ import { reconcileKickoff } from './reconcile-kickoff.ts';
 import { type DueKickoff, KickoffStore } from './store.ts';
 
 interface Needs {
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly comments: StatusComments;
   readonly tokens: () => readonly string[];
   readonly createsIssues: boolean;
@@ -37,7 +37,7 @@ export function wireKickoffs(service: Service, needs: Needs): KickoffsSubject {
     reconciled: (due, nextAt) => kickoffs.reconciled(db, due, nextAt),
     failed: ({ councilId }, reason, retryAt) => kickoffs.reconcileFailed(db, councilId, reason, retryAt),
   };
-  const job = { gitea: needs.gitea, clock, log, lock: lockFor('monitor-kickoffs') };
+  const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-kickoffs') };
   const wake = new WakeSignal();
   every('kickoffs', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
   return {

@@ -4,25 +4,31 @@
  */
 import { type Bus } from '@whoosh/bus';
 import { type DB } from '@whoosh/db';
+import {
+  type Checks,
+  type Forge,
+  ForgeError,
+  type ForgeRepository,
+  type PullRequest,
+  type PullRequests,
+  isForgeError,
+  isUnavailableAfter,
+} from '@whoosh/forge';
 import { sha256Hex, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { code, marker } from '../comments/domain/status-comment.ts';
 import { pullRequestComment, secretComment } from '../comments/domain/work-comment.ts';
 import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
-import { type GiteaClient } from '../gitea/client.ts';
-import { type CommitStatus } from '../gitea/commit-status.ts';
-import { GiteaError } from '../gitea/gitea-error.ts';
-import { isBetween, type PullDocument, type PullRequests, type PullState } from '../gitea/pull-requests.ts';
 import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { type Work } from '../tasks/domain/work.ts';
 import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/work-store.ts';
 import { costOf } from './cost-of.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
-import { shouldBeDraft, withDraftPrefix, withoutDraftPrefix } from './domain/draft.ts';
+import { shouldBeDraft } from './domain/draft.ts';
+import { type PullState } from './domain/pull-request-state.ts';
 import { pullRequestText, reviewText, roundComment } from './domain/pull-request-text.ts';
-import { missingChecks, REQUIRED_CHECKS_WAIT_MS } from './domain/required-checks.ts';
 import { presentBranch } from './present-branch.ts';
 
 export interface PublishDeps {
@@ -31,9 +37,9 @@ export interface PublishDeps {
   readonly comments: StatusComments;
   readonly bus: Bus;
   readonly log: Log;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   /** A second user, who can approve and request changes. Undefined: reviews are comments. */
-  readonly reviewer: GiteaClient | undefined;
+  readonly reviewer: Forge | undefined;
   readonly work: WorkStore;
   /** The tokens of this installation. They must never be in a diff. */
   readonly tokens: () => readonly string[];
@@ -44,7 +50,7 @@ export interface PublishDeps {
 export interface AttemptContext {
   readonly due: DueAttempt;
   readonly task: Task & { readonly work: Work; readonly number: number };
-  readonly pulls: PullRequests;
+  readonly remote: ForgeRepository;
   /** Oldest first. */
   readonly results: readonly StoredResult[];
 }
@@ -67,94 +73,97 @@ export async function publishResults(
   deps: PublishDeps,
   context: AttemptContext,
 ): Promise<PullState | undefined> {
-  const { due, task, pulls, results } = context;
+  const { due, task, remote, results } = context;
   const done = results.filter(({ outcome, head }) => outcome === 'done' && head !== null);
   const hasCommit = done.length > 0;
   let base = task.work.baseBranch;
-  if (due.pullRequest === null && hasCommit) base = await presentBranch(deps.gitea, due.giteaId, base);
-  let pull = await existing(deps, context, { base, hasCommit });
+  if (due.pullRequest === null && hasCommit) base = await presentBranch(remote, base);
+  let pull = await existing(context, { base, hasCommit });
   const newest = done.at(-1);
   const hasNewResult = newest?.isPublished === false;
   if (hasNewResult) pull ??= await create(deps, context, { base, done });
   if (pull === undefined) return undefined;
-  const status = await readStatus(deps, pulls, pull, newest);
+  const checks = await readChecks(deps, remote, pull, newest);
   // Results for a closed pull request wait until a person reopens it.
-  if (pull.state === 'closed') return { pull, status };
-  const haveChecksEnded = status.checks !== 'pending' && status.checks !== task.work.pullRequest?.checks;
+  if (pull.state === 'closed') return { pull, checks };
+  const haveChecksEnded = checks.state !== 'pending' && checks.state !== task.work.pullRequest?.checks;
   if (newest !== undefined && (hasNewResult || haveChecksEnded)) {
-    pull = await update(deps, context, { pull, status }, done);
+    pull = await update(deps, context, { pull, checks }, done);
     const ids = done.filter(({ isPublished }) => !isPublished).map(({ id }) => id);
     await deps.work.resultsPublished(deps.db, ids, deps.clock.now());
   }
-  if (pull.state === 'closed') return { pull, status };
+  if (pull.state === 'closed') return { pull, checks };
   for (const result of results) {
     const isReview = result.outcome === 'approved' || result.outcome === 'changes_requested';
     if (!isReview || result.isPublished) continue;
     await requireWanted(deps, task);
-    await writeReview(deps, { giteaId: due.giteaId, task, pull, pulls }, result);
+    await writeReview(deps, context, pull, result);
     await deps.work.resultsPublished(deps.db, [result.id], deps.clock.now());
   }
-  return { pull, status };
+  return { pull, checks };
 }
 
-interface RequiredStatus extends CommitStatus {
+/** CI that is switched off never reports. Then a person decides. */
+const REQUIRED_CHECKS_WAIT_MS = 30 * 60_000;
+
+interface RequiredChecks extends Checks {
   /** Required checks that have not reported. */
   readonly missing: readonly string[];
 }
 
 /** Required checks that have not reported yet count as running, for a limited time after the result. */
-async function readStatus(
+async function readChecks(
   { clock }: PublishDeps,
-  pulls: PullRequests,
-  pull: PullDocument,
+  { branches }: ForgeRepository,
+  pull: PullRequest,
   newest: StoredResult | undefined,
-): Promise<RequiredStatus> {
-  const status = await pulls.status(pull.head.sha);
-  if (pull.state === 'closed' || newest === undefined) return { ...status, missing: [] };
-  const missing = missingChecks(await pulls.requiredChecks(pull.base.ref), status.reported);
+): Promise<RequiredChecks> {
+  const checks = await branches.getChecks(pull.headCommit);
+  if (pull.state === 'closed' || newest === undefined) return { ...checks, missing: [] };
+  const missing = await branches.listMissingChecks(pull.baseBranch, checks.reported);
   const isWaiting = missing.length > 0 && clock.now() < newest.at + REQUIRED_CHECKS_WAIT_MS;
-  return { ...status, missing, checks: isWaiting && status.checks !== 'failure' ? 'pending' : status.checks };
+  return { ...checks, missing, state: isWaiting && checks.state !== 'failure' ? 'pending' : checks.state };
 }
 
 async function existing(
-  { gitea }: PublishDeps,
-  { due, task, pulls }: AttemptContext,
+  { due, task, remote: { pulls } }: AttemptContext,
   { base, hasCommit }: { readonly base: string; readonly hasCommit: boolean },
-): Promise<PullDocument | undefined> {
-  if (due.pullRequest !== null) return pulls.get(due.pullRequest);
+): Promise<PullRequest | undefined> {
+  if (due.pullRequest !== null) return pulls.find(due.pullRequest);
   if (!hasCommit) return undefined;
-  return pulls.findOwn(base, task.work.branch, await gitea.ownUser());
+  return pulls.findOwn(base, task.work.branch);
 }
 
 /** As a draft: nobody merges it before its files are checked. */
 async function create(
   deps: PublishDeps,
-  { due, task, pulls }: AttemptContext,
+  { due, task, remote: { pulls, issues } }: AttemptContext,
   { base, done }: { readonly base: string; readonly done: readonly StoredResult[] },
-): Promise<PullDocument | undefined> {
+): Promise<PullRequest | undefined> {
   const { branch: head } = task.work;
-  const open = await pulls.open();
-  const other = closingPullRequest(open, task.number);
+  const open = await pulls.listOpen();
+  const closedBy = open.length === 0 ? [] : (await issues.getTimeline(task.number)).closedBy;
+  const other = closingPullRequest(open, task.number, closedBy);
   if (other !== undefined) {
     const body = `**No pull request yet** for the branch ${code(head)}: #${other.number} already closes this issue. WHOOSH opens its own when you close that one.`;
     await deps.comments.ensure(due, { topic: 'pull_request', body });
     return undefined;
   }
   // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
-  const sameBranch = open.find((pull) => isBetween(pull, base, head));
+  const sameBranch = open.find(({ baseBranch, headBranch }) => baseBranch === base && headBranch === head);
   if (sameBranch !== undefined) {
-    const body = `**No pull request yet** for the branch ${code(head)}: ${code(sameBranch.user?.login ?? 'somebody')} has opened #${sameBranch.number} from it. WHOOSH opens its own when you close that one.`;
+    const body = `**No pull request yet** for the branch ${code(head)}: ${code(sameBranch.author?.login ?? 'somebody')} has opened #${sameBranch.number} from it. WHOOSH opens its own when you close that one.`;
     await deps.comments.ensure(due, { topic: 'pull_request', body });
     return undefined;
   }
   const { title, body } = textOf({ task, done, problems: [], costUsd: 0 });
   await requireWanted(deps, task);
   try {
-    return await pulls.create({ base, head, title: withDraftPrefix(title, true), body });
+    return await pulls.create({ base, head, title, body, isDraft: true });
   } catch (error) {
     // Gitea may respond with an error although the pull request exists.
-    const found = isAmbiguous(error)
-      ? await pulls.findOwn(base, head, await deps.gitea.ownUser())
+    const found = isForgeError(error, 'unreachable', 'server_error', 'conflict')
+      ? await pulls.findOwn(base, head)
       : undefined;
     if (found !== undefined) return found;
     const reported = `**No pull request yet** for the branch ${code(head)}`;
@@ -163,23 +172,22 @@ async function create(
   }
 }
 
-function isAmbiguous(error: unknown): boolean {
-  if (!(error instanceof GiteaError)) return false;
-  return error.status === undefined || error.status === 409 || error.status >= 500;
-}
-
 async function update(
   deps: PublishDeps,
   context: AttemptContext,
-  { pull, status: { checks, missing } }: { readonly pull: PullDocument; readonly status: RequiredStatus },
+  {
+    pull,
+    checks: { state: checks, missing },
+  }: { readonly pull: PullRequest; readonly checks: RequiredChecks },
   done: readonly StoredResult[],
-): Promise<PullDocument> {
-  const { task, due, pulls } = context;
+): Promise<PullRequest> {
+  const { task, due } = context;
+  const { pulls } = context.remote;
   const { secrets, problems, warnings } = await checkFiles(pulls, pull.number, deps.tokens());
   if (secrets.length > 0) return withdraw(deps, context, pull, secrets);
   const newest = done.at(-1);
   const isDraft = shouldBeDraft({
-    isDraft: pull.draft === true,
+    isDraft: pull.isDraft,
     hasNewResult: newest?.isPublished === false,
     needsPerson: problems.length > 0 || newest?.checks.some(({ status }) => status === 'failed') === true,
     checks,
@@ -192,8 +200,8 @@ async function update(
   const key = { taskId: task.id, attempt: task.attempt };
   await requireWanted(deps, task);
   // Before and after: a crash in between must not turn the text into one of a person, and Gitea may shorten the title.
-  if (isOwnText) await deps.work.writingText(deps.db, key, digest(text));
-  const edited = await pulls.edit(pull.number, { ...text, title: withDraftPrefix(text.title, isDraft) });
+  if ('body' in text) await deps.work.writingText(deps.db, key, digest(text));
+  const edited = await pulls.update(pull.number, { ...text, isDraft });
   if (isOwnText) await deps.work.textWritten(deps.db, key, digest(edited));
   await deps.comments.ensure(
     due,
@@ -207,8 +215,8 @@ async function update(
   return edited;
 }
 
-function digest({ title, body }: Pick<PullDocument, 'title' | 'body'>): string {
-  return sha256Hex(JSON.stringify([withoutDraftPrefix(title), (body ?? '').replaceAll('\r\n', '\n')]));
+function digest({ title, body }: Pick<PullRequest, 'title' | 'body'>): string {
+  return sha256Hex(JSON.stringify([title, body.replaceAll('\r\n', '\n')]));
 }
 
 function textOf({
@@ -231,12 +239,8 @@ async function checkFiles(
   number: number,
   tokens: readonly string[],
 ): Promise<CheckedDiff> {
-  const files = await pulls.files(number);
-  const diff = await pulls.diff(number).catch((error: unknown) => {
-    if (error instanceof GiteaError && error.status === 413) return undefined;
-    throw error;
-  });
-  return checkDiff(files, diff, tokens);
+  const files = (await pulls.listFiles(number)).map(({ path }) => path);
+  return checkDiff(files, await pulls.getDiff(number), tokens);
 }
 
 /**
@@ -245,29 +249,29 @@ async function checkFiles(
  */
 async function withdraw(
   deps: PublishDeps,
-  { due, task, pulls }: AttemptContext,
-  pull: PullDocument,
+  { due, task, remote }: AttemptContext,
+  pull: PullRequest,
   secrets: readonly string[],
-): Promise<PullDocument> {
+): Promise<PullRequest> {
   const { branch } = task.work;
   deps.log.warn({ task: task.id, branch, kinds: secrets }, 'secret found in a pull request, closing it');
   await deps.comments.ensure(due, secretComment(pull.number, secrets));
-  const isDeleted = await deleteBranch(deps, pulls, branch);
+  const isDeleted = await deleteBranch(deps, remote, branch);
   if (!isDeleted) await deps.comments.ensure(due, secretComment(pull.number, secrets, branch));
-  return pulls.edit(pull.number, { state: 'closed' });
+  return remote.pulls.close(pull.number);
 }
 
 /** Returns false when Gitea does not delete this branch, for example because it is protected. Throws when Gitea is unavailable. */
 async function deleteBranch(
-  { gitea, log }: PublishDeps,
-  pulls: PullRequests,
+  { forge, log }: PublishDeps,
+  { branches }: ForgeRepository,
   branch: string,
 ): Promise<boolean> {
   try {
-    await pulls.deleteBranch(branch);
+    await branches.delete(branch);
     return true;
   } catch (error) {
-    if (!(error instanceof GiteaError) || (await gitea.isUnavailableAfter(error))) throw error;
+    if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
     log.warn({ err: error, branch }, 'branch with a secret not deleted, asking for a person');
     return false;
   }
@@ -275,24 +279,20 @@ async function deleteBranch(
 
 /** A user cannot approve their own pull request, so an approval needs the second user. */
 async function writeReview(
-  { gitea, reviewer, installation }: PublishDeps,
-  {
-    giteaId,
-    task,
-    pull,
-    pulls,
-  }: Pick<AttemptContext, 'task' | 'pulls'> & { readonly giteaId: number; readonly pull: PullDocument },
+  { forge, reviewer, installation }: PublishDeps,
+  { due, task, remote }: AttemptContext,
+  pull: PullRequest,
   result: StoredResult,
 ): Promise<void> {
   const mark = marker(installation, task.attempt, `round_${result.round}`);
-  const own = await (reviewer ?? gitea).ownUser();
-  const reviews = await pulls.reviews(pull.number);
-  if (reviews.some(({ body, user }) => body.includes(mark) && own !== undefined && user?.id === own.id))
+  const own = await (reviewer ?? forge).getOwnUser();
+  const reviews = await remote.pulls.listReviews(pull.number);
+  if (reviews.some(({ body, author }) => body.includes(mark) && own !== undefined && author?.id === own.id))
     return;
-  const verdict = result.outcome === 'approved' ? 'APPROVED' : 'REQUEST_CHANGES';
-  const writer = reviewer === undefined ? pulls : await reviewer.pullRequests(giteaId);
-  await writer.createReview(pull.number, {
-    event: reviewer === undefined ? 'COMMENT' : verdict,
+  const verdict = result.outcome === 'approved' ? 'approved' : 'changes_requested';
+  const { pulls } = reviewer?.repository(due.giteaId) ?? remote;
+  await pulls.createReview(pull.number, {
+    verdict: reviewer === undefined ? 'commented' : verdict,
     body: `${reviewText(result)}\n\n${mark}`,
   });
 }

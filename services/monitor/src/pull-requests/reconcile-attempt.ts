@@ -1,21 +1,17 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
 import { type work } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
+import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { closedComment, failedRepairsComment } from '../comments/domain/work-comment.ts';
-import {
-  pullRequestView,
-  type PullDocument,
-  type PullRequests,
-  type PullState,
-} from '../gitea/pull-requests.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { type TaskType } from '../tasks/entity.ts';
 import { type TaskStore } from '../tasks/store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
 import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from './domain/feedback.ts';
+import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
 import { AttemptEnded, publishResults, type AttemptContext, type PublishDeps } from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
 
@@ -41,7 +37,7 @@ export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Pr
 }
 
 async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
-  const { db, gitea, tasks, work, clock } = deps;
+  const { db, forge, tasks, work, clock } = deps;
   const task = await tasks.get(db, due.taskId);
   if (!due.isCurrent) return closeEarlier(deps, due);
   if (!hasWork(task)) return null;
@@ -50,15 +46,15 @@ async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant 
   if (results.length === 0) return null;
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
   if (hasEnded && due.pullRequest === null) return null;
-  const context: AttemptContext = { due, task, results, pulls: await gitea.pullRequests(due.giteaId) };
+  const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
   const state = hasEnded
-    ? await readState(context.pulls, due.pullRequest ?? 0)
+    ? await readState(context.remote, due.pullRequest ?? 0)
     : await publishNewResults(deps, context);
   if (state !== undefined) await storePullRequest(deps, task, state);
   // A person who closes the pull request wants no further change. Reopening it continues the work.
   if (hasEnded) return null;
   if (state?.pull.state === 'closed') {
-    if (state.pull.merged !== true) await answerWhileClosed(deps, context, state.pull);
+    if (!state.pull.isMerged) await answerWhileClosed(deps, context, state.pull);
     return null;
   }
   const known = await work.feedback(db, due);
@@ -79,20 +75,23 @@ function publishNewResults(deps: ReconcileDeps, context: AttemptContext): Promis
   return inTraceOf(task, 'publish results', publish);
 }
 
-async function readState(pulls: PullRequests, number: number): Promise<PullState | undefined> {
-  const pull = await pulls.get(number);
-  return pull === undefined ? undefined : { pull, status: await pulls.status(pull.head.sha) };
+async function readState(
+  { pulls, branches }: ForgeRepository,
+  number: number,
+): Promise<PullState | undefined> {
+  const pull = await pulls.find(number);
+  return pull === undefined ? undefined : { pull, checks: await branches.getChecks(pull.headCommit) };
 }
 
 /** Agents repair failed checks only a few times. Then a comment asks for a person. */
 async function reportFailedRepairs(
   deps: ReconcileDeps,
   { due, task }: AttemptContext,
-  { pull, status: { checks, failed } }: PullState,
+  { pull, checks: { state: checks, failed } }: PullState,
   known: readonly work.Feedback[],
 ): Promise<void> {
   const hasFailed = task.status === 'in_review' && checks === 'failure' && failed.length > 0;
-  if (!hasFailed || !isAfterLastRepair(pull.head.sha, known)) return;
+  if (!hasFailed || !isAfterLastRepair(pull.headCommit, known)) return;
   const names = failed.map(({ name }) => name);
   const round = task.work.result?.round ?? 0;
   await deps.comments.ensure(due, { ...failedRepairsComment(round, names), pullRequest: pull.number });
@@ -102,7 +101,7 @@ async function reportFailedRepairs(
 async function answerWhileClosed(
   deps: ReconcileDeps,
   context: AttemptContext,
-  pull: PullDocument,
+  pull: PullRequest,
 ): Promise<void> {
   const number = await deps.feedbackReader.askedSinceClosed(context, pull);
   if (number === undefined) return;
@@ -116,15 +115,14 @@ function hasWork(task: Task): task is AttemptContext['task'] {
 
 /** Stores the present state of a task's pull request. */
 export async function readPullRequest(
-  deps: Pick<ReconcileDeps, 'db' | 'gitea' | 'writer' | 'taskType' | 'tasks' | 'clock'>,
+  deps: Pick<ReconcileDeps, 'db' | 'forge' | 'writer' | 'taskType' | 'tasks' | 'clock'>,
   giteaId: number,
   taskId: string,
 ): Promise<void> {
   const task = await deps.tasks.get(deps.db, taskId);
   const known = task.work?.pullRequest;
   if (known === null || known === undefined || known.state === 'merged') return;
-  const pulls = await deps.gitea.pullRequests(giteaId);
-  const state = await readState(pulls, known.number);
+  const state = await readState(deps.forge.repository(giteaId), known.number);
   if (state !== undefined) await storePullRequest(deps, task, state);
 }
 
@@ -138,7 +136,7 @@ async function storePullRequest(
     type: 'pull_request',
     attempt,
     pullRequest: pullRequestView(state),
-    baseBranch: state.pull.base.ref,
+    baseBranch: state.pull.baseBranch,
     by,
     at: clock.now(),
   } as const;
@@ -167,11 +165,11 @@ async function storeFeedback(
 }
 
 /** A newer attempt has its own pull request. */
-async function closeEarlier({ gitea }: ReconcileDeps, due: DueAttempt): Promise<null> {
-  const pulls = await gitea.pullRequests(due.giteaId);
-  let pull: PullDocument | undefined;
-  if (due.pullRequest === null) pull = await pulls.findOwn(due.baseBranch, due.branch, await gitea.ownUser());
-  else pull = await pulls.get(due.pullRequest);
-  if (pull?.state === 'open') await pulls.edit(pull.number, { state: 'closed' });
+async function closeEarlier({ forge }: ReconcileDeps, due: DueAttempt): Promise<null> {
+  const { pulls } = forge.repository(due.giteaId);
+  let pull: PullRequest | undefined;
+  if (due.pullRequest === null) pull = await pulls.findOwn(due.baseBranch, due.branch);
+  else pull = await pulls.find(due.pullRequest);
+  if (pull?.state === 'open') await pulls.close(pull.number);
   return null;
 }

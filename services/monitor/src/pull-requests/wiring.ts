@@ -1,8 +1,8 @@
+import { type Forge } from '@whoosh/forge';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { traceOf } from '@whoosh/outbox';
 import { linkToTrace } from '@whoosh/telemetry';
 import { type StatusComments } from '../comments/status-comments.ts';
-import { type GiteaClient } from '../gitea/client.ts';
 import { type ChangeListener } from '../intake/change-hints.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
@@ -14,8 +14,8 @@ import { FeedbackReader } from './read-feedback.ts';
 import { readPullRequest, reconcileAttempt } from './reconcile-attempt.ts';
 
 interface Needs {
-  readonly gitea: GiteaClient;
-  readonly reviewer: GiteaClient | undefined;
+  readonly forge: Forge;
+  readonly reviewer: Forge | undefined;
   readonly access: WriteAccess;
   readonly comments: StatusComments;
   readonly tokens: () => readonly string[];
@@ -51,7 +51,7 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
     reconciled: (due, nextAt) => work.reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => work.reconcileFailed(db, due, reason, retryAt),
   };
-  const job = { gitea: needs.gitea, clock, log, lock: lockFor('monitor-pull-requests') };
+  const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-pull-requests') };
   const wake = new WakeSignal();
   every('pull requests', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
   return {

@@ -1,15 +1,13 @@
 import { type EntityWriter } from '@whoosh/entities';
+import { type Forge, ForgeError, type Webhook } from '@whoosh/forge';
 import { sha256Hex, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type MonitorSettings } from '../config.ts';
-import { type GiteaClient, HOOK_EVENTS } from '../gitea/client.ts';
-import { type HookDocument } from '../gitea/documents.ts';
-import { GiteaError } from '../gitea/gitea-error.ts';
 import { type Repository, type RepositoryInput } from './domain/repository.ts';
 import { type RepositoryType } from './entity.ts';
 
 export interface WebhookDeps {
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly writer: EntityWriter;
   readonly repositoryType: RepositoryType;
   readonly clock: Clock;
@@ -17,8 +15,8 @@ export interface WebhookDeps {
   readonly webhook: MonitorSettings['webhook'];
 }
 
-type Webhook = Omit<Extract<RepositoryInput, { type: 'hook' }>, 'type' | 'at'>;
-const OFF: Webhook = { webhook: 'off', webhookId: null, secretSha256: null };
+type WebhookState = Omit<Extract<RepositoryInput, { type: 'hook' }>, 'type' | 'at'>;
+const OFF: WebhookState = { webhook: 'off', webhookId: null, secretSha256: null };
 
 /**
  * Creates or repairs the webhook of a repository, and stores the result. Gitea can neither show nor change a secret. So a webhook that
@@ -30,25 +28,23 @@ export async function ensureWebhook(deps: WebhookDeps, repository: Repository): 
     await removeWebhook(deps, repository);
     return;
   }
-  const { gitea } = deps;
-  const { giteaId } = repository;
+  const { webhooks } = deps.forge.repository(repository.giteaId);
   const secret = webhook.secret.reveal();
   const secretSha256 = sha256Hex(secret);
   try {
-    const ours = (await gitea.hooks(giteaId)).filter(
-      ({ id, config }) => id === repository.webhookId || config.url === webhook.url,
+    const ours = (await webhooks.list()).filter(
+      ({ id, url }) => id === repository.webhookId || url === webhook.url,
     );
-    const isCorrect = (hook: HookDocument): boolean =>
+    const isCorrect = (hook: Webhook): boolean =>
       hook.id === repository.webhookId &&
       repository.webhookSecretSha256 === secretSha256 &&
-      hook.config.url === webhook.url &&
-      hook.active &&
-      HOOK_EVENTS.every((event) => hook.events.includes(event));
+      hook.url === webhook.url &&
+      hook.isComplete;
     const correct = ours.find(isCorrect)?.id;
-    const webhookId = correct ?? (await gitea.createHook(giteaId, webhook.url, secret));
+    const webhookId = correct ?? (await webhooks.create(webhook.url, secret));
     await save(deps, repository, { webhook: 'installed', webhookId, secretSha256 });
     if (correct === undefined) log.info({ repository: repository.fullName }, 'webhook created');
-    for (const { id } of ours) if (id !== webhookId) await gitea.deleteHook(giteaId, id);
+    for (const { id } of ours) if (id !== webhookId) await webhooks.delete(id);
   } catch (error) {
     if (!isRejection(error)) throw error;
     if (repository.webhook !== 'refused')
@@ -62,11 +58,11 @@ export async function removeWebhook(deps: WebhookDeps, repository: Repository): 
   const { giteaId, webhookId, fullName } = repository;
   if (repository.webhook === 'off' && webhookId === null) return;
   try {
-    if (webhookId !== null) await deps.gitea.deleteHook(giteaId, webhookId);
+    if (webhookId !== null) await deps.forge.repository(giteaId).webhooks.delete(webhookId);
   } catch (error) {
     if (!isRejection(error)) throw error;
     // A repository that no longer exists has no webhook either.
-    if (error.status !== 404)
+    if (error.kind !== 'not_found')
       deps.log.warn(
         { err: error, repository: fullName, webhookId },
         'webhook not deleted, delete it in gitea',
@@ -76,15 +72,15 @@ export async function removeWebhook(deps: WebhookDeps, repository: Repository): 
 }
 
 /** Gitea responded, and the same request would be rejected again. */
-function isRejection(error: unknown): error is GiteaError {
+function isRejection(error: unknown): error is ForgeError {
   return (
-    error instanceof GiteaError &&
-    error.status !== undefined &&
+    error instanceof ForgeError &&
+    error.kind !== 'unreachable' &&
     error.failure.class !== 'dependency_unavailable'
   );
 }
 
-async function save(deps: WebhookDeps, { id }: Repository, webhook: Webhook): Promise<void> {
+async function save(deps: WebhookDeps, { id }: Repository, webhook: WebhookState): Promise<void> {
   const input = { type: 'hook', ...webhook, at: deps.clock.now() } as const;
   await deps.writer.transaction((unit) =>
     unit.change(deps.repositoryType, { id }, () => input, { by: 'monitor' }),

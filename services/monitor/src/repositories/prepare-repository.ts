@@ -1,5 +1,5 @@
+import { ForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { type Repository } from './domain/repository.ts';
-import { GiteaError } from '../gitea/gitea-error.ts';
 import { ensureLabels } from './ensure-labels.ts';
 import { ensureWebhook, type WebhookDeps } from './ensure-webhook.ts';
 
@@ -13,12 +13,12 @@ export async function prepareRepository(deps: WebhookDeps, repository: Repositor
 }
 
 export async function prepareLabels(deps: WebhookDeps, repository: Repository): Promise<void> {
-  const { gitea, writer, repositoryType, clock, log } = deps;
+  const { forge, writer, repositoryType, clock, log } = deps;
   let text: string | null = null;
   try {
-    await ensureLabels(gitea, repository);
+    await ensureLabels(forge, repository);
   } catch (error) {
-    if (!(error instanceof GiteaError) || (await gitea.isUnavailableAfter(error))) throw error;
+    if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
     log.warn({ err: error, repository: repository.fullName }, 'labels not created');
     text = `The labels cannot be created. ${error.message}`;
   }

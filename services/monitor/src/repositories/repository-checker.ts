@@ -1,11 +1,16 @@
 import { type DB, type AdvisoryLock } from '@whoosh/db';
+import { ForgeError, isForgeError } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
-import { hasSameNames, isReadable, REPOSITORY_MISSING, type Repository } from './domain/repository.ts';
-import { toGiteaRepository } from '../gitea/documents.ts';
-import { GiteaError, isNotFound } from '../gitea/gitea-error.ts';
-import { type RepositoryStore } from './store.ts';
+import {
+  hasSameNames,
+  isReadable,
+  REPOSITORY_MISSING,
+  type Repository,
+  toGiteaRepository,
+} from './domain/repository.ts';
 import { ensureWebhook, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
 import { prepareLabels } from './prepare-repository.ts';
+import { type RepositoryStore } from './store.ts';
 
 export interface RepositoryCheckerOptions extends WebhookDeps {
   readonly db: Kysely<DB>;
@@ -36,8 +41,8 @@ export class RepositoryChecker {
   }
 
   async tick(): Promise<void> {
-    const { lock, repositories, db, intervalMs, gitea } = this.#options;
-    if (gitea.state !== 'ok' || !(await lock.tryAcquire())) return;
+    const { lock, repositories, db, intervalMs, forge } = this.#options;
+    if (forge.state !== 'ok' || !(await lock.tryAcquire())) return;
     for (const repository of await repositories.removedWithWork(db, CHECKS_PER_TICK)) {
       await this.#guard(repository, () => this.#cleanUp(repository));
     }
@@ -54,14 +59,15 @@ export class RepositoryChecker {
   }
 
   async #check(repository: Repository): Promise<void> {
-    const { gitea, repositories, db, clock } = this.#options;
-    const { id, giteaId, owner } = repository;
+    const { forge, repositories, db, clock } = this.#options;
+    const { id, giteaId } = repository;
+    const remote = forge.repository(giteaId);
     // The scan stores the new names with the repository and its tasks.
-    if (!hasSameNames(repository, toGiteaRepository(await gitea.repository(giteaId))))
+    if (!hasSameNames(repository, toGiteaRepository(await remote.get())))
       await repositories.requestScan(db, id, clock.now());
     await ensureWebhook(this.#options, repository);
     if (repository.problems.labels !== undefined) await prepareLabels(this.#options, repository);
-    const labels = [...(await gitea.labels(giteaId)), ...(await gitea.organisationLabels(owner))];
+    const labels = [...(await remote.labels.list()), ...(await remote.labels.listInherited())];
     const present = JSON.stringify(labels.map(({ id: labelId, name }) => [labelId, name]));
     const former = this.#labels.get(id);
     this.#labels.set(id, present);
@@ -79,10 +85,10 @@ export class RepositoryChecker {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof GiteaError)) throw error;
+      if (!(error instanceof ForgeError)) throw error;
       log.warn({ err: error, repository: repository.fullName }, 'repository not checked');
       // The scan stores the reason, and ends the work when the repository does not come back.
-      if (isNotFound(error) && repository.syncError !== REPOSITORY_MISSING)
+      if (isForgeError(error, 'not_found') && repository.syncError !== REPOSITORY_MISSING)
         await repositories.requestScan(db, repository.id, clock.now());
     }
   }

@@ -1,6 +1,6 @@
 import { repositories as contract } from '@whoosh/contracts';
+import { type Forge } from '@whoosh/forge';
 import { type MonitorSettings } from '../config.ts';
-import { type GiteaClient } from '../gitea/client.ts';
 import { SCHEDULE_INTERVAL_MS, type Service, TRIM_INTERVAL_MS } from '../shared/service.ts';
 import { addRepository } from './calls/add-repository.ts';
 import { ensureRepositoryLabels } from './calls/ensure-repository-labels.ts';
@@ -18,7 +18,7 @@ import { RepositoryStore } from './store.ts';
 import { SyncLogStore } from './sync-log-store.ts';
 
 interface Needs extends Pick<MonitorSettings, 'webhook' | 'checkIntervalMs'> {
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly scanNow: () => void;
   /** Ends the tasks of a removed repository. */
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
@@ -30,23 +30,23 @@ const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
 export function wireRepositories(service: Service, needs: Needs): void {
   const { bus, db, writer, clock, newId, log, lockFor, every } = service;
-  const { gitea, scanNow, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
+  const { forge, scanNow, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
   const repositories = new RepositoryStore();
   const logs = new SyncLogStore();
   const stored = { db, writer, clock, repositories, repositoryType: repositoryType(repositories) };
-  bus.serve(contract.addRepository, addRepository({ ...stored, gitea, newId, scanNow }));
+  bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow }));
   bus.serve(contract.listRepositories, listRepositories(db, repositories));
   bus.serve(contract.getRepository, getRepository(db, repositories));
   bus.serve(contract.updateRepository, updateRepository({ ...stored, scanNow }));
   bus.serve(contract.removeRepository, removeRepository(stored));
   bus.serve(contract.syncRepository, syncRepository({ ...stored, scanNow }));
-  bus.serve(contract.ensureLabels, ensureRepositoryLabels(db, gitea, repositories));
+  bus.serve(contract.ensureLabels, ensureRepositoryLabels(db, forge, repositories));
   bus.serve(contract.repositoryLogs, repositoryLogs(db, repositories, logs));
-  bus.serve(contract.listAvailableRepositories, listAvailableRepositories({ db, gitea, repositories }));
+  bus.serve(contract.listAvailableRepositories, listAvailableRepositories({ db, forge, repositories }));
 
   // The first scan creates the webhook too, so both jobs run in the same replica.
   const lock = lockFor('monitor-scans');
-  const checker = new RepositoryChecker({ ...stored, gitea, log, webhook, lock, intervalMs, endTasks });
+  const checker = new RepositoryChecker({ ...stored, forge, log, webhook, lock, intervalMs, endTasks });
   every('repository checks', Math.min(SCHEDULE_INTERVAL_MS, intervalMs), () => checker.tick());
   every('sync log', TRIM_INTERVAL_MS, () =>
     logs.trim(db, { before: clock.now() - LOGS_KEPT_MS, keptPerRepository: LOGS_KEPT_PER_REPOSITORY }),

@@ -1,15 +1,14 @@
 import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
+import { FORGE, type Forge, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { RETRY_DELAY } from './domain/planned-time.ts';
-import { type GiteaClient } from '../gitea/client.ts';
-import { GITEA } from '../gitea/gitea-error.ts';
 
 export interface ReconcileDueDeps {
   readonly lock: AdvisoryLock;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -54,7 +53,7 @@ export async function reconcileDue<Due extends DueRow>(
 
 /** Returns false when Gitea is unavailable. */
 async function reconcileOne<Due extends DueRow>(
-  { gitea, clock, log }: ReconcileDueDeps,
+  { forge, clock, log }: ReconcileDueDeps,
   reconciler: Reconciler<Due>,
   due: Due,
 ): Promise<boolean> {
@@ -64,7 +63,7 @@ async function reconcileOne<Due extends DueRow>(
   } catch (error) {
     const { dependency } = classifyFailure(error);
     if (isDependencyUnavailable(error) && OWN_DEPENDENCIES.has(dependency)) throw error;
-    if (dependency === GITEA && (await gitea.isUnavailableAfter(error))) {
+    if (dependency === FORGE && (await isUnavailableAfter(forge, error))) {
       log.warn({ err: error }, 'gitea unavailable, all pull requests wait');
       return false;
     }

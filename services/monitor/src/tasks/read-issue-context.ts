@@ -1,18 +1,16 @@
 import { type work } from '@whoosh/contracts';
+import { type Comment, type Forge } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
+import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import {
   type DatedComment,
-  type DatedFile,
   earlierComments,
   issueContext,
   type IssueContext,
 } from './domain/issue-context.ts';
-import { type GiteaClient } from '../gitea/client.ts';
-import { type CommentDocument } from '../gitea/documents.ts';
-import { type WriteAccess } from '../intake/triggers/write-access.ts';
 
 export interface IssueContextDeps {
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly access: WriteAccess;
 }
 
@@ -26,10 +24,13 @@ interface AttemptIssue {
 }
 
 export async function readIssueContext(
-  { gitea, access }: IssueContextDeps,
+  { forge, access }: IssueContextDeps,
   { giteaId, number, files, beganAt }: AttemptIssue,
 ): Promise<IssueContext> {
-  const comments = earlierComments((await gitea.comments(giteaId, number)).map(toComment), beganAt);
+  const comments = earlierComments(
+    (await forge.repository(giteaId).issues.listComments(number)).map(toComment),
+    beganAt,
+  );
   const writers = new Set<string>();
   for (const author of new Set(comments.map((comment) => comment.author))) {
     if (author !== null && (await access.refusalOf(giteaId, author)) === undefined) writers.add(author);
@@ -37,15 +38,7 @@ export async function readIssueContext(
   return issueContext(files, comments, writers, beganAt);
 }
 
-function toComment({ user, body, created_at: createdAt, assets }: CommentDocument): DatedComment {
-  return { author: user?.login ?? null, body, at: Date.parse(createdAt), files: toFiles(assets) };
-}
-
-function toFiles(assets: CommentDocument['assets']): DatedFile[] {
-  return (assets ?? []).map(({ uuid: id, name, size: bytes, created_at: createdAt }) => ({
-    id,
-    name,
-    bytes,
-    at: Date.parse(createdAt),
-  }));
+function toComment({ author, body, createdAt, attachments }: Comment): DatedComment {
+  const files = attachments.map(({ createdAt: at, ...file }) => ({ ...file, at }));
+  return { author: author?.login ?? null, body, at: createdAt, files };
 }

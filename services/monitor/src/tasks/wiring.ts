@@ -1,6 +1,6 @@
 import { CONSUMERS, tasks as contract, work as workContract } from '@whoosh/contracts';
+import { type Forge } from '@whoosh/forge';
 import { type Inbox } from '@whoosh/outbox';
-import { type GiteaClient } from '../gitea/client.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { type Service } from '../shared/service.ts';
@@ -18,7 +18,7 @@ import { WorkStore } from './work-store.ts';
 
 interface Needs extends Pick<ProgressDeps, 'comments' | 'addKickoff' | 'publicUrl'> {
   readonly inbox: Inbox;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly access: WriteAccess;
   /** Starts the job that creates and updates pull requests. */
   readonly reconcileNow: () => void;
@@ -26,7 +26,7 @@ interface Needs extends Pick<ProgressDeps, 'comments' | 'addKickoff' | 'publicUr
 
 export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   const { bus, db, writer, clock, newId } = service;
-  const { inbox, gitea, access, comments, reconcileNow, addKickoff, publicUrl } = needs;
+  const { inbox, forge, access, comments, reconcileNow, addKickoff, publicUrl } = needs;
   const tasks = new TaskStore();
   const work = new WorkStore();
   const reading = { bus, db, tasks, work, repositories: new RepositoryStore() };
@@ -35,8 +35,8 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.getTask, getTask(reading));
   bus.serve(contract.cancelTask, cancelTask(reading));
   bus.serve(contract.ingestTask, ingestTask(writing));
-  bus.serve(workContract.getWork, getWork({ ...reading, gitea, access }));
-  bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, gitea }));
+  bus.serve(workContract.getWork, getWork({ ...reading, forge, access }));
+  bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
   bus.serve(workContract.submitResult, submitResult({ ...writing, work, comments, reconcileNow }));
   bus.serve(workContract.submitReview, submitReview({ ...writing, work, comments, reconcileNow }));
   await inbox.consume(

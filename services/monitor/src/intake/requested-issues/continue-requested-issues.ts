@@ -1,6 +1,7 @@
+import { isUnavailableAfter } from '@whoosh/forge';
 import { type Log } from '@whoosh/telemetry';
-import { createIssue, type CreateIssueDeps } from './create-issue.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
+import { createIssue, type CreateIssueDeps } from './create-issue.ts';
 
 interface Dependencies extends CreateIssueDeps {
   readonly repositories: RepositoryStore;
@@ -11,9 +12,9 @@ const REQUESTS_PER_ROUND = 20;
 
 /** Continues the requests that the monitor has begun before a crash, or whose caller did not wait for the result. */
 export async function continueRequestedIssues(deps: Dependencies): Promise<void> {
-  const { db, gitea, repositories, requestedIssues, clock, log } = deps;
+  const { db, forge, repositories, requestedIssues, clock, log } = deps;
   // Each request that is taken waits longer the next time, and an outage must not delay them.
-  if (gitea.state !== 'ok') return;
+  if (forge.state !== 'ok') return;
   for (let count = 0; count < REQUESTS_PER_ROUND; count += 1) {
     // One at a time: its time runs while the job works on it.
     const request = await requestedIssues.takeDue(db, clock.now());
@@ -30,7 +31,7 @@ export async function continueRequestedIssues(deps: Dependencies): Promise<void>
         { err: error, repository: repository.fullName },
         'requested issue not created, trying again later',
       );
-      if (await gitea.isUnavailableAfter(error)) return;
+      if (await isUnavailableAfter(forge, error)) return;
     }
   }
 }

@@ -7,8 +7,8 @@ import {
   type RequestOf,
 } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
+import { cleanText } from '@whoosh/stdx';
 import { idempotentCall } from '@whoosh/outbox';
-import { cleanText } from '../../shared/domain/clean-text.ts';
 import { isMonitored } from '../../repositories/domain/repository.ts';
 import { createIssue, type CreateIssueDeps } from './create-issue.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
@@ -24,7 +24,7 @@ const INTERRUPTED_AFTER_MS = 30_000;
 
 /** Stores the request of an administrator, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
 export function createRequestedIssue(deps: Dependencies) {
-  const { db, gitea, writer, repositories, requestedIssues, clock, newId } = deps;
+  const { db, forge, writer, repositories, requestedIssues, clock, newId } = deps;
   return async (
     request: RequestOf<typeof contract.createIssue>,
     ctx: CallContext,
@@ -55,7 +55,7 @@ export function createRequestedIssue(deps: Dependencies) {
       throw new CallError('unavailable', 'WHOOSH still creates this issue. Try again in a few seconds.', {
         details: { is_in_progress: true },
       });
-    const limited = { ...deps, gitea: gitea.for(ctx.signal) };
+    const limited = { ...deps, forge: forge.within(ctx.signal) };
     try {
       return await createIssue(limited, repository, await requestedIssues.get(db, id), isFirst);
     } catch (error) {

@@ -1,17 +1,17 @@
 import { type DB } from '@whoosh/db';
+import { type Forge } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
-import { issueMarker, issueText, labelOf } from './domain/requested-issue.ts';
-import { type GiteaClient } from '../../gitea/client.ts';
+import { ensureLabels } from '../../repositories/ensure-labels.ts';
 import { findOwnIssues } from '../triggers/find-own-issues.ts';
 import { setChorusLabel } from '../triggers/set-chorus-label.ts';
-import { ensureLabels } from '../../repositories/ensure-labels.ts';
+import { issueMarker, issueText, labelOf } from './domain/requested-issue.ts';
 import { type RequestedIssueStore, type StoredRequest } from './store.ts';
 
 export interface CreateIssueDeps {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly requestedIssues: RequestedIssueStore;
   readonly clock: Clock;
 }
@@ -28,35 +28,34 @@ export interface CreatedIssue {
  * @param isFirst nobody has tried before, so the issue cannot exist yet
  */
 export async function createIssue(
-  { db, gitea, requestedIssues, clock }: CreateIssueDeps,
+  { db, forge, requestedIssues, clock }: CreateIssueDeps,
   repository: Repository,
   request: StoredRequest,
   isFirst: boolean,
 ): Promise<CreatedIssue> {
   const { id, kind } = request;
-  const known = isFirst ? undefined : await createdBefore(gitea, repository.giteaId, request);
-  const issue = known ?? (await createNew(gitea, repository.giteaId, request));
+  const known = isFirst ? undefined : await createdBefore(forge, repository.giteaId, request);
+  const issue = known ?? (await createNew(forge, repository.giteaId, request));
   if (request.number === null) await requestedIssues.created(db, id, issue);
   if (!request.isLabelled) {
-    await ensureLabels(gitea, repository);
-    await setChorusLabel(gitea, { giteaId: repository.giteaId, issue: issue.number, label: labelOf(kind) });
+    await ensureLabels(forge, repository);
+    await setChorusLabel(forge, { giteaId: repository.giteaId, issue: issue.number, label: labelOf(kind) });
     await requestedIssues.labelled(db, id, clock.now());
   }
   return issue;
 }
 
-async function createNew(gitea: GiteaClient, giteaId: number, request: StoredRequest): Promise<CreatedIssue> {
-  const { number, html_url: url } = await gitea.createIssue(giteaId, { ...issueText(request), ref: '' });
-  return { number, url };
+function createNew(forge: Forge, giteaId: number, request: StoredRequest): Promise<CreatedIssue> {
+  return forge.repository(giteaId).issues.create({ ...issueText(request), ref: '' });
 }
 
 async function createdBefore(
-  gitea: GiteaClient,
+  forge: Forge,
   giteaId: number,
   { id, createdAt, number, url }: StoredRequest,
 ): Promise<CreatedIssue | undefined> {
   if (number !== null) return { number, url: url ?? '' };
   const marker = issueMarker(id);
-  const found = (await findOwnIssues(gitea, giteaId, { since: createdAt, markers: [marker] })).get(marker);
-  return found && { number: found.number, url: found.html_url ?? '' };
+  const found = (await findOwnIssues(forge, giteaId, { since: createdAt, markers: [marker] })).get(marker);
+  return found && { number: found.number, url: found.url ?? '' };
 }

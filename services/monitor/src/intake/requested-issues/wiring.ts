@@ -1,5 +1,5 @@
 import { repositories as contract } from '@whoosh/contracts';
-import { type GiteaClient } from '../../gitea/client.ts';
+import { type Forge } from '@whoosh/forge';
 import { RepositoryStore } from '../../repositories/store.ts';
 import { SCHEDULE_INTERVAL_MS, type Service } from '../../shared/service.ts';
 import { type OwnTrigger } from '../triggers/trigger-checker.ts';
@@ -9,10 +9,10 @@ import { isRequestTrigger } from './domain/requested-issue.ts';
 import { RequestedIssueStore } from './store.ts';
 
 /** Returns the rule that accepts the labels of the issues that it creates. */
-export function wireRequestedIssues(service: Service, gitea: GiteaClient): OwnTrigger {
+export function wireRequestedIssues(service: Service, forge: Forge): OwnTrigger {
   const { bus, db, writer, clock, newId, log, every } = service;
   const requestedIssues = new RequestedIssueStore();
-  const deps = { db, clock, gitea, requestedIssues, repositories: new RepositoryStore() };
+  const deps = { db, clock, forge, requestedIssues, repositories: new RepositoryStore() };
   bus.serve(contract.createIssue, createRequestedIssue({ ...deps, writer, newId }));
   every('requested issues', SCHEDULE_INTERVAL_MS, () => continueRequestedIssues({ ...deps, log }));
   return async (repositoryId, content, user) =>

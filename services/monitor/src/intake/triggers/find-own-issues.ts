@@ -1,6 +1,5 @@
+import { type Forge, type Issue } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type GiteaClient } from '../../gitea/client.ts';
-import { type IssueDocument } from '../../gitea/documents.ts';
 
 /** The clocks of Gitea and this machine can differ by less than this. */
 const CLOCK_DIFFERENCE_MS = 3_600_000;
@@ -12,19 +11,21 @@ const CLOCK_DIFFERENCE_MS = 3_600_000;
  * @param markers the text of each issue ends with one of them. The result has the issues by their marker
  */
 export async function findOwnIssues(
-  gitea: GiteaClient,
+  forge: Forge,
   giteaId: number,
   { since, markers }: { readonly since: Instant; readonly markers: readonly string[] },
-): Promise<ReadonlyMap<string, IssueDocument>> {
-  const found = new Map<string, IssueDocument>();
-  const own = await gitea.ownUser();
+): Promise<ReadonlyMap<string, Issue>> {
+  const found = new Map<string, Issue>();
+  const own = await forge.getOwnUser();
   // Everybody can write the marker, so the author must match too.
   if (own === undefined) return found;
-  for await (const { issues } of gitea.issues(giteaId, { since: since - CLOCK_DIFFERENCE_MS }))
+  for await (const { issues } of forge
+    .repository(giteaId)
+    .issues.list({ since: since - CLOCK_DIFFERENCE_MS }))
     for (const issue of issues) {
-      const text = (issue.body ?? '').trimEnd();
+      const text = issue.body.trimEnd();
       const marker = markers.find((each) => text.endsWith(each));
-      if (marker !== undefined && issue.user?.id === own.id) found.set(marker, issue);
+      if (marker !== undefined && issue.author?.id === own.id) found.set(marker, issue);
     }
   return found;
 }

@@ -1,15 +1,15 @@
 import { type DB } from '@whoosh/db';
+import { type Forge, isUnavailableAfter } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { isMonitored } from '../../repositories/domain/repository.ts';
-import { type GiteaClient } from '../../gitea/client.ts';
+import { type RepositoryStore } from '../../repositories/store.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
 import { type TriggerCheckStore } from './trigger-check-store.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
 
 interface Dependencies {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly recorder: IssueRecorder;
   readonly repositories: RepositoryStore;
   readonly triggerChecks: TriggerCheckStore;
@@ -20,9 +20,9 @@ const CHECKS_PER_ROUND = 20;
 
 /** Reads the issues again for which Gitea did not tell who has set their label. */
 export async function retryTriggerChecks(deps: Dependencies): Promise<void> {
-  const { db, gitea, triggerChecks, repositories, recorder, clock } = deps;
+  const { db, forge, triggerChecks, repositories, recorder, clock } = deps;
   // Each check that is taken waits longer the next time, and an outage must not delay them.
-  if (gitea.state !== 'ok') return;
+  if (forge.state !== 'ok') return;
   for (let count = 0; count < CHECKS_PER_ROUND; count += 1) {
     const due = await triggerChecks.takeDue(db, clock.now());
     if (due === undefined) return;
@@ -38,7 +38,7 @@ export async function retryTriggerChecks(deps: Dependencies): Promise<void> {
       await triggerChecks.remove(db, repositoryId, number);
     } catch (error) {
       // The recorder has named the problem. The next attempt is planned already.
-      if (await gitea.isUnavailableAfter(error)) return;
+      if (await isUnavailableAfter(forge, error)) return;
     }
   }
 }

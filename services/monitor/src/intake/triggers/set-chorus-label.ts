@@ -1,13 +1,14 @@
 import { CallError, tasks } from '@whoosh/contracts';
-import { type GiteaClient } from '../../gitea/client.ts';
+import { type Forge } from '@whoosh/forge';
 
 /** Sets a label that starts agents. A repository can write its name in another case. */
 export async function setChorusLabel(
-  gitea: GiteaClient,
+  forge: Forge,
   { giteaId, issue, label }: { readonly giteaId: number; readonly issue: number; readonly label: string },
 ): Promise<void> {
-  const present = (await gitea.labels(giteaId)).find(({ name }) => tasks.hasLabel([name], label));
-  const labels = await gitea.addLabel(giteaId, issue, present?.name ?? label);
+  const remote = forge.repository(giteaId);
+  const present = (await remote.labels.list()).find(({ name }) => tasks.hasLabel([name], label));
+  const labels = await remote.issues.addLabel(issue, present?.name ?? label);
   if (tasks.hasLabel(labels, label)) return;
   throw new CallError(
     'failed_precondition',

@@ -1,10 +1,9 @@
 import { type DB } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
+import { type Forge, type ForgeRepository, type PullRequest, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { type GiteaClient } from '../../gitea/client.ts';
-import { type PullDocument } from '../../gitea/pull-requests.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { branchName } from '../../tasks/domain/work.ts';
@@ -12,7 +11,6 @@ import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
-import { type BranchProtection, preventingRule } from './domain/branch-protection.ts';
 import { closingPullRequest } from './domain/closing-pull-request.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
@@ -24,7 +22,6 @@ import {
   triggeringUsers,
   type Trigger,
   type RefusalReason,
-  type TimelineEvent,
 } from './domain/trigger.ts';
 import { type IssueTextStore } from './issue-text-store.ts';
 import { type TriggerCheckStore } from './trigger-check-store.ts';
@@ -38,7 +35,7 @@ export type OwnTrigger = (repositoryId: string, content: Content, user: string) 
 
 export interface TriggerCheckerDeps {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly access: WriteAccess;
   readonly triggerChecks: TriggerCheckStore;
   readonly issueTexts: IssueTextStore;
@@ -47,9 +44,8 @@ export interface TriggerCheckerDeps {
 }
 
 interface TriggerReader {
-  readonly timeline: ReturnType<GiteaClient['timelines']>;
-  readonly openPulls: () => Promise<PullDocument[]>;
-  readonly protections: () => Promise<BranchProtection[]>;
+  readonly remote: ForgeRepository;
+  readonly openPulls: () => Promise<PullRequest[]>;
 }
 
 interface Check {
@@ -150,14 +146,9 @@ export class TriggerChecker {
 
   /** Reads the open pull requests only once, so use the result for one batch of issues. */
   #reader({ giteaId }: Repository): TriggerReader {
-    const { gitea } = this.#deps;
-    let pulls: Promise<PullDocument[]> | undefined;
-    let protections: Promise<BranchProtection[]> | undefined;
-    return {
-      timeline: gitea.timelines(giteaId),
-      openPulls: () => (pulls ??= gitea.pullRequests(giteaId).then((all) => all.open())),
-      protections: () => (protections ??= gitea.pullRequests(giteaId).then((all) => all.protections())),
-    };
+    const remote = this.#deps.forge.repository(giteaId);
+    let pulls: Promise<PullRequest[]> | undefined;
+    return { remote, openPulls: () => (pulls ??= remote.pulls.listOpen()) };
   }
 
   async #check(
@@ -177,7 +168,7 @@ export class TriggerChecker {
       (sourceUpdatedAt < last.at || isAheadOfClock(sourceUpdatedAt, last.at));
     // Work that starts needs a present check of its user's rights.
     if (isUnchanged && (isRunning(task, content) || last.trigger?.refused)) return last.trigger;
-    const { events, newestEntry, serverTime } = await read.timeline(number ?? 0);
+    const { events, closedBy, newestEntry, serverTime } = await read.remote.issues.getTimeline(number ?? 0);
     const remember = (trigger: Trigger | undefined): void => {
       if (serverTime !== undefined)
         this.#remember(externalId, {
@@ -195,19 +186,14 @@ export class TriggerChecker {
     }
     const refusals = await this.#refusals(repository, content, events);
     const trigger = await this.#checkText(repository, reading, checkTrigger(content, events, refusals));
-    const other = trigger.kind === 'work' && closingPullRequest(await read.openPulls(), number ?? 0);
+    const other =
+      trigger.kind === 'work' && closingPullRequest(await read.openPulls(), number ?? 0, closedBy);
     if (other) return { kind: 'other', refused: null, otherPullRequest: other.number };
-    const rule = trigger.kind === 'work' ? await this.#preventingRule(content, read) : undefined;
+    const branch = branchName(number ?? 0, content.title, 1);
+    const rule = trigger.kind === 'work' ? await read.remote.branches.findBlockingRule(branch) : undefined;
     if (rule !== undefined) return { kind: 'other', refused: null, protectedBranches: rule };
     remember(trigger);
     return trigger;
-  }
-
-  async #preventingRule({ number, title }: Content, read: TriggerReader): Promise<string | undefined> {
-    const protections = await read.protections();
-    if (protections.length === 0) return undefined;
-    const own = await this.#deps.gitea.ownUser();
-    return preventingRule(protections, branchName(number ?? 0, title, 1), own?.login);
   }
 
   async #refusals(

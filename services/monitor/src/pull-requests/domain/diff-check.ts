@@ -5,7 +5,7 @@ export const DIFF_FILES_MAX = 200;
 
 /** CI runs these files with the repository's secrets, or they decide who must review. */
 const SENSITIVE =
-  /^(\.(gitea|github|forgejo)\/workflows\/|\.woodpecker|\.drone|\.gitlab-ci|\.whoosh\.ya?ml$)|(^|\/)CODEOWNERS$/i;
+  /^(\.(forge|github|forgejo)\/workflows\/|\.woodpecker|\.drone|\.gitlab-ci|\.whoosh\.ya?ml$)|(^|\/)CODEOWNERS$/i;
 
 export interface CheckedDiff {
   /** The kinds of secrets in added lines. With one, the pull request is closed and its branch deleted. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shouldBeDraft, withDraftPrefix } from './draft.ts';
+import { shouldBeDraft } from './draft.ts';
 
 const READY = { isDraft: false, hasNewResult: false, needsPerson: false, checks: 'success' } as const;
 const DRAFT = { ...READY, isDraft: true } as const;
@@ -23,13 +23,4 @@ test.each([
   },
 ] as const)('$name should be a draft: $is', ({ facts, is }) => {
   expect(shouldBeDraft(facts)).toBe(is);
-});
-
-test.each([
-  { title: 'Add retry', isDraft: true, expected: 'WIP: Add retry' },
-  { title: 'WIP: Add retry', isDraft: true, expected: 'WIP: Add retry' },
-  { title: '[WIP] wip: Add retry', isDraft: false, expected: 'Add retry' },
-  { title: 'Wipe the cache', isDraft: false, expected: 'Wipe the cache' },
-])('the title "$title" of a draft ($isDraft) becomes "$expected"', ({ title, isDraft, expected }) => {
-  expect(withDraftPrefix(title, isDraft)).toBe(expected);
 });

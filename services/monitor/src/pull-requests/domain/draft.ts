@@ -1,8 +1,5 @@
-/** Whether the pull request of an attempt is a draft or ready for review. Gitea tells drafts by the beginning of their title. */
+/** Whether the pull request of an attempt is a draft or ready for review. */
 import { type tasks } from '@whoosh/contracts';
-
-const DRAFT_PREFIX = 'WIP: ';
-const DRAFT_PREFIXES = /^\s*((wip:|\[wip\]:?)\s*)+/i;
 
 export interface DraftFacts {
   /** As it is now. It begins as a draft. */
@@ -20,12 +17,4 @@ export function shouldBeDraft({ isDraft, hasNewResult, needsPerson, checks }: Dr
   if (needsPerson) return isDraft || hasNewResult;
   // While checks run, it stays as it is.
   return isDraft && checks === 'pending';
-}
-
-export function withDraftPrefix(title: string, isDraft: boolean): string {
-  return `${isDraft ? DRAFT_PREFIX : ''}${withoutDraftPrefix(title)}`;
-}
-
-export function withoutDraftPrefix(title: string): string {
-  return title.replace(DRAFT_PREFIXES, '');
 }

@@ -56,12 +56,12 @@ describe('a text speaks to WHOOSH', () => {
 });
 
 test.each([
-  { state: 'REQUEST_CHANGES', body: 'No.', is: true },
-  { state: 'COMMENT', body: '@whoosh rename it', is: true },
-  { state: 'COMMENT', body: 'Nice.', is: false },
-  { state: 'APPROVED', body: '@whoosh thanks', is: false },
-])('a review $state with "$body" requests a change: $is', ({ state, body, is }) => {
-  expect(isChangeRequest(state, [{ body } as Remark], ['whoosh'])).toBe(is);
+  { verdict: 'changes_requested', body: 'No.', is: true },
+  { verdict: 'commented', body: '@whoosh rename it', is: true },
+  { verdict: 'commented', body: 'Nice.', is: false },
+  { verdict: 'approved', body: '@whoosh thanks', is: false },
+] as const)('a review $verdict with "$body" requests a change: $is', ({ verdict, body, is }) => {
+  expect(isChangeRequest(verdict, [{ body } as Remark], ['whoosh'])).toBe(is);
 });
 
 test.each([

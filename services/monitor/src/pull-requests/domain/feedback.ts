@@ -1,6 +1,7 @@
 /** Which reviews, comments and failures ask the agents for a change. */
 import MarkdownIt from 'markdown-it';
 import { type work } from '@whoosh/contracts';
+import { type Verdict } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 
 /** A review or comment that may request a change. Its author is checked separately. */
@@ -57,12 +58,12 @@ export function mentions(body: string, names: readonly string[]): boolean {
 
 /** A review with its comments on lines counts as a whole, when it requests changes or mentions WHOOSH anywhere. */
 export function isChangeRequest(
-  state: string,
+  verdict: Verdict,
   remarks: readonly Remark[],
   names: readonly string[],
 ): boolean {
-  if (state === 'REQUEST_CHANGES') return true;
-  return state === 'COMMENT' && remarks.some(({ body }) => mentions(body, names));
+  if (verdict === 'changes_requested') return true;
+  return verdict === 'commented' && remarks.some(({ body }) => mentions(body, names));
 }
 
 /**

@@ -1,6 +1,5 @@
 /** Title and text of the pull request, and the comments on it. Short, and what a person must decide comes first. */
 import { type work } from '@whoosh/contracts';
-import { withoutDraftPrefix } from './draft.ts';
 import { findCode } from '../../comments/domain/find-code.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 
@@ -19,6 +18,8 @@ export interface ResultText {
 }
 
 const TITLE_CHARACTERS_MAX = 200;
+/** The checks decide whether a pull request is a draft, not the title that an agent has chosen. */
+const IN_PROGRESS = /^((wip:|\[wip\]:?)\s*)+/i;
 /** The rest of a longer summary is folded. */
 const SUMMARY_LINES_MAX = 8;
 const NOTICES_MAX = 10;
@@ -35,7 +36,7 @@ export interface PullRequestParts {
 }
 
 export function pullRequestText({ issue, first, newest, problems, costUsd }: PullRequestParts) {
-  const title = withoutDraftPrefix(sanitizeLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX));
+  const title = sanitizeLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
   const parts = [
     warningList([...problems, ...newest.notices]),
     folded(sanitizeMarkdown(first.summary)),

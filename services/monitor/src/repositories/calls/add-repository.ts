@@ -2,17 +2,17 @@ import { type CallContext } from '@whoosh/bus';
 import { CallError, principalName, repositories as contract, type RequestOf } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
+import { type Forge } from '@whoosh/forge';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { type GiteaClient } from '../../gitea/client.ts';
-import { toGiteaRepository } from '../../gitea/documents.ts';
+import { toGiteaRepository } from '../domain/repository.ts';
 import { type RepositoryType } from '../entity.ts';
 import { repositoryView, type RepositoryStore } from '../store.ts';
 
 interface Dependencies {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly writer: EntityWriter;
   readonly repositoryType: RepositoryType;
   readonly repositories: RepositoryStore;
@@ -23,12 +23,12 @@ interface Dependencies {
 
 /** Reads the repository from Gitea and stores it as `pending`. Its labels, its webhook and its first scan follow at once. */
 export function addRepository(deps: Dependencies) {
-  const { db, gitea, writer, repositoryType, repositories, clock, newId, scanNow } = deps;
+  const { db, forge, writer, repositoryType, repositories, clock, newId, scanNow } = deps;
   return async (
     request: RequestOf<typeof contract.addRepository>,
     ctx: CallContext,
   ): Promise<contract.RepositoryView> => {
-    const found = toGiteaRepository(await gitea.for(ctx.signal).repositoryByName(request.full_name));
+    const found = toGiteaRepository(await forge.within(ctx.signal).getRepository(request.full_name));
     const by = principalName(ctx);
     const input = {
       type: 'added',

@@ -1,30 +1,30 @@
 import { type CallContext } from '@whoosh/bus';
 import { LIST_ITEMS_MAX, type ReplyOf, type repositories as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
+import { type Forge } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
-import { type GiteaClient } from '../../gitea/client.ts';
 import { type RepositoryStore } from '../store.ts';
 
 export function listAvailableRepositories({
   db,
-  gitea,
+  forge,
   repositories,
 }: {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly repositories: RepositoryStore;
 }) {
   return async (
     _request: unknown,
     ctx: CallContext,
   ): Promise<ReplyOf<typeof contract.listAvailableRepositories>> => {
-    const found = await gitea.for(ctx.signal).ownRepositories(LIST_ITEMS_MAX);
+    const found = await forge.within(ctx.signal).listRepositories(LIST_ITEMS_MAX);
     const added = new Set(await repositories.presentGiteaIds(db));
-    const items = found.map(({ id, full_name: name, description, permissions }) => ({
+    const items = found.map(({ id, fullName: name, description, canPush, canAdminister }) => ({
       full_name: name,
-      description: description ?? '',
-      can_write: permissions?.push === true,
-      can_administer: permissions?.admin === true,
+      description,
+      can_write: canPush,
+      can_administer: canAdminister,
       is_added: added.has(id),
     }));
     return { items: items.toSorted((a, b) => a.full_name.localeCompare(b.full_name)) };

@@ -3,6 +3,7 @@
  * can disable or remove it.
  */
 import { repositories, type Change, type EventContract } from '@whoosh/contracts';
+import { type Repository as ForgeView } from '@whoosh/forge';
 import { unreachable, type Instant } from '@whoosh/stdx';
 
 type View = repositories.RepositoryView;
@@ -15,6 +16,17 @@ export interface GiteaRepository {
   readonly name: string;
   readonly url: string;
   readonly defaultBranch: string;
+}
+
+export function toGiteaRepository({
+  id,
+  fullName,
+  owner,
+  name,
+  url,
+  defaultBranch,
+}: ForgeView): GiteaRepository {
+  return { giteaId: id, fullName, owner, name, url, defaultBranch };
 }
 
 /** What does not work although the repository can be read. */

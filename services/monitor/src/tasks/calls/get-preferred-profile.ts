@@ -3,19 +3,19 @@ import { preferredProfile } from '@whoosh/agent-profiles/read';
 import { type CallContext } from '@whoosh/bus';
 import { type ReplyOf, type work } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
+import { type Forge } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
-import { type GiteaClient } from '../../gitea/client.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { type TaskStore } from '../store.ts';
 
 interface Dependencies {
   readonly db: Kysely<DB>;
-  readonly gitea: GiteaClient;
+  readonly forge: Forge;
   readonly tasks: TaskStore;
   readonly repositories: RepositoryStore;
 }
 
-export function getPreferredProfile({ db, gitea, tasks, repositories }: Dependencies) {
+export function getPreferredProfile({ db, forge, tasks, repositories }: Dependencies) {
   return async (
     { id }: { id: string },
     { signal }: CallContext,
@@ -23,8 +23,8 @@ export function getPreferredProfile({ db, gitea, tasks, repositories }: Dependen
     const { work: current, repositoryId } = await tasks.get(db, id);
     if (current === null || repositoryId === null) return { profile_agent_id: null };
     const { giteaId } = await repositories.get(db, repositoryId);
-    const files = await gitea.for(signal).files(giteaId);
-    const source = await files.read(RULES_FILE, current.baseBranch);
+    const { branches } = forge.within(signal).repository(giteaId);
+    const source = await branches.findFile(RULES_FILE, current.baseBranch);
     return { profile_agent_id: preferredProfile(source ?? '') ?? null };
   };
 }

@@ -3,9 +3,9 @@ import { agents, CallError, type Principal, seatIdOf, type work as contract } fr
 import { type DB } from '@whoosh/db';
 import { assert } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { type RepositoryStore } from '../../repositories/store.ts';
 import { shortenEarlier } from '../domain/earlier-rounds.ts';
 import { type IssueContextDeps, readIssueContext } from '../read-issue-context.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
 import { type TaskStore } from '../store.ts';
 import { type WorkStore } from '../work-store.ts';
 
@@ -18,7 +18,7 @@ interface Dependencies extends IssueContextDeps {
 }
 
 /** What an agent needs to begin a round. An agent reads only its own task. */
-export function getWork({ bus, db, gitea, access, repositories, tasks, work }: Dependencies) {
+export function getWork({ bus, db, forge, access, repositories, tasks, work }: Dependencies) {
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
     if (principal?.kind === 'agent' && (await taskOf(bus, principal)) !== id)
       throw new CallError('permission_denied', 'This agent works on another task.');
@@ -41,7 +41,7 @@ export function getWork({ bus, db, gitea, access, repositories, tasks, work }: D
     if (context === null) {
       const { giteaId } = await repositories.get(db, repositoryId);
       const issue = { giteaId, number, files: current.files, beganAt: stored.beganAt };
-      context = await readIssueContext({ gitea: gitea.for(signal), access }, issue);
+      context = await readIssueContext({ forge: forge.within(signal), access }, issue);
       await work.saveContext(db, key, context);
     }
     return {

@@ -9,10 +9,9 @@ import {
   type work as workContract,
 } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
-import { type Clock } from '@whoosh/stdx';
+import { type Clock, cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../comments/domain/work-comment.ts';
 import { type StatusComments } from '../../comments/status-comments.ts';
-import { cleanText } from '../../shared/domain/clean-text.ts';
 import {
   refusalOfCount,
   refusalOfSeat,

@@ -1,7 +1,8 @@
-import fc from 'fast-check';
+import { type TimelineEvent } from '@whoosh/forge';
 import { describe, expect, test } from 'vitest';
 import { RAW_ISSUE } from '../../../../test/raw-issue.ts';
 import { normalise, type Content, type RawContent } from '../../../tasks/domain/content.ts';
+import { type Task } from '../../../tasks/domain/task.ts';
 import { issueText, type IssueText, type KnownText } from './issue-text.ts';
 import {
   checkTrigger,
@@ -10,9 +11,8 @@ import {
   needsTriggerCheck,
   triggeringUsers,
   type RefusalReason,
-  type TimelineEvent,
 } from './trigger.ts';
-import { type Task } from '../../../tasks/domain/task.ts';
+import fc from 'fast-check';
 
 const RAW: RawContent = { ...RAW_ISSUE, author: 'reader' };
 const content = (patch: Partial<RawContent> = {}): Content => normalise({ ...RAW, ...patch });

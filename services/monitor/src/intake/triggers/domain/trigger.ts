@@ -3,27 +3,12 @@
  * labels. So a label is a trigger only when a user with write access has set it.
  */
 import { tasks } from '@whoosh/contracts';
+import { type TimelineEvent } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { kindOf, type Content, type TaskKind } from '../../../tasks/domain/content.ts';
-import { isFromBefore, type IssueText, type KnownText } from './issue-text.ts';
 import { BRIEF_LABEL, isChorusLabel, WORK_LABEL } from '../../../repositories/domain/labels.ts';
+import { kindOf, type Content, type TaskKind } from '../../../tasks/domain/content.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
-
-/** An entry of an issue's timeline that can be a trigger. `user` is null when the account was deleted. */
-export type TimelineEvent = {
-  /** Gitea's number of the entry. Later entries have higher ones. */
-  readonly entry: number;
-  /** Whole seconds. */
-  readonly at: Instant;
-} & (
-  | {
-      readonly type: 'label_set' | 'label_removed';
-      readonly labelId: number;
-      readonly label: string;
-      readonly user: string | null;
-    }
-  | { readonly type: 'reopened'; readonly user: string | null }
-);
+import { isFromBefore, type IssueText, type KnownText } from './issue-text.ts';
 
 export type RefusalReason =
   /** The user has no write access to the repository. */
