@@ -6,17 +6,17 @@ import { type InboxMessage } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import { labelComment } from '../comments/domain/status-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { type MonitorMetrics } from '../metrics.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryType } from '../repositories/entity.ts';
-import { hasChorusLabel, type Content } from '../tasks/domain/content.ts';
+import { asksForWork, type Content } from '../tasks/domain/content.ts';
 import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
 import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.ts';
 import { type KnownTask, type TaskStore } from '../tasks/store.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
+import { labelComment } from './triggers/domain/trigger-text.ts';
 import { isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
 import { type IssueTextStore } from './triggers/issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
@@ -260,8 +260,7 @@ export class IssueRecorder {
           const comment = labelComment(before, task, triggers.get(task.externalId));
           await comments.ensureIn(unit, { taskId: task.id, attempt: task.attempt }, comment);
         }
-        if (repository.syncStatus === 'active' || !contents.some(({ labels }) => hasChorusLabel(labels)))
-          return;
+        if (repository.syncStatus === 'active' || !contents.some(asksForWork)) return;
         const input = { type: 'content_seen', chorusIssues: 1, issues: 1, complete: false, at } as const;
         await unit.change(repositoryType, { id: repository.id }, () => input, { by: 'monitor' });
       },

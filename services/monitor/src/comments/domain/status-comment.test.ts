@@ -1,9 +1,10 @@
-import { describe, expect, test } from 'vitest';
 import { type councils } from '@whoosh/contracts';
-import { normalise } from '../../tasks/domain/content.ts';
-import { councilComment, hasMarker, labelComment, marker } from './status-comment.ts';
+import { describe, expect, test } from 'vitest';
+import { labelComment } from '../../intake/triggers/domain/trigger-text.ts';
 import { type Trigger, type RefusedTrigger } from '../../intake/triggers/domain/trigger.ts';
+import { normalise } from '../../tasks/domain/content.ts';
 import { type Task } from '../../tasks/domain/task.ts';
+import { councilComment, hasMarker, marker } from './status-comment.ts';
 
 const seat = {
   role: 'eng-lead',

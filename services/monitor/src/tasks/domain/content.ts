@@ -1,5 +1,4 @@
-import { type tasks, type Priority } from '@whoosh/contracts';
-import { tasks as contract } from '@whoosh/contracts';
+import { type tasks, type Priority, tasks as contract } from '@whoosh/contracts';
 import { canonicalJson, sha256Hex, truncateUtf8 } from '@whoosh/stdx';
 import { BRIEF_LABEL, isChorusLabel, WORK_LABEL } from '../../repositories/domain/labels.ts';
 
@@ -74,6 +73,11 @@ function truncateBody(whole: string): { body: string; truncated: boolean } {
 export function kindOf(title: string, labels: readonly string[]): TaskKind {
   if (contract.hasLabel(labels, BRIEF_LABEL) && contract.isBriefTitle(title)) return 'brief';
   return contract.hasLabel(labels, WORK_LABEL) ? 'work' : 'other';
+}
+
+/** Also true for a request that is incomplete, so that its task can say what is missing. */
+export function asksForWork({ kind, labels }: Content): boolean {
+  return kind !== 'other' || hasChorusLabel(labels);
 }
 
 /** Whether an issue has a label that asks for a council or a team. */

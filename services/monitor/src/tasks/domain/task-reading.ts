@@ -1,9 +1,9 @@
 /** What a reading of the issue changes: rules T1, T2, T4 and T5 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
-import { hasChorusLabel, type Content, type TaskKind } from './content.ts';
-import { BRIEF_LABEL, isChorusLabel } from '../../repositories/domain/labels.ts';
-import { labelComment } from '../../comments/domain/status-comment.ts';
+import { labelComment, reasonToStop } from '../../intake/triggers/domain/trigger-text.ts';
 import { isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
+import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
+import { type Content, type TaskKind, asksForWork } from './content.ts';
 import { changeTask, type Task, type TaskInput, type TaskStatus, type TaskStep } from './task.ts';
 import { newWork } from './work.ts';
 
@@ -17,7 +17,7 @@ export function onReading(task: Task | undefined, input: Seen): TaskStep | undef
 function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): TaskStep | undefined {
   // An issue that was closed before its first reading asks for nothing. After reopening, it is new.
   if (content.issueState === 'closed') return undefined;
-  if (chorusLabelsOnly && !hasChorusLabel(content.labels)) return undefined;
+  if (chorusLabelsOnly && !asksForWork(content)) return undefined;
   const kind = trigger?.kind ?? 'other';
   const task: Task = {
     ...content,
@@ -112,14 +112,6 @@ function kindAfter(task: Task, content: Content, trigger: Trigger | undefined): 
   if (content.kind === 'other') return 'other';
   if (content.issueState === 'closed') return task.kind;
   return isOpen && task.kind === content.kind ? task.kind : 'other';
-}
-
-function reasonToStop(task: Task, content: Content): string {
-  const removed = task.labels.filter((label) => isChorusLabel(label) && !content.labels.includes(label));
-  if (removed.length > 0) return `the label ${removed.join(', ')} was removed`;
-  return content.title === task.title
-    ? 'its label starts no work'
-    : 'the title is not that of a Design Brief any more';
 }
 
 export function onDeletion(task: Task, input: Extract<TaskInput, { type: 'gone' }>): TaskStep | undefined {
