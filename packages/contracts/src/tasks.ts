@@ -97,6 +97,13 @@ export const TaskView = z.object({
     .nullable()
     .optional()
     .describe('Why its label starts no work, as the comment on the issue says it; null when work can start'),
+  stuck: z
+    .string()
+    .nullable()
+    .optional()
+    .describe(
+      'Why its pull request or the steps of its plan cannot go on, and what to do; null while they can',
+    ),
   branch: z.string().nullable().optional().describe('Where the agents of this attempt push their commits'),
   pull_request: PullRequestView.nullable()
     .optional()

@@ -757,6 +757,7 @@ export interface Tasks {
   revision: Generated<number>;
   source_type: string;
   status: string;
+  stuck: string | null;
   title: string;
   updated_at: Timestamp;
   url: string | null;

@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  44: ['tasks.stuck'],
   43: ['inbox_horizons'],
   42: ['repositories.scan_issues_changed'],
   41: ['repositories.missing_since'],

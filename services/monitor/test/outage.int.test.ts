@@ -42,13 +42,13 @@ test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, wai
   const failures = async () =>
     (await sql.query<{ failures: number }>(waiting)).rows.map((row) => row.failures);
 
-  await parts.gitea.version();
+  await parts.forge.getServer();
   proxy.setFaults({ status: 503 });
   await run();
   await run();
   expect(await failures()).toEqual([8, 8, 9]);
   proxy.setFaults();
-  await parts.gitea.version();
+  await parts.forge.getServer();
   await run();
   expect(await failures()).toEqual([9]);
 });

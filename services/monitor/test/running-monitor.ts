@@ -1,6 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { Secret } from '@whoosh/config';
 import { type CloudEvent, repositories, STREAMS } from '@whoosh/contracts';
+import { type Forge } from '@whoosh/forge';
 import { connectTestBus, openTestEnvironment, openTestDatabase } from '@whoosh/outbox/testing';
 import { newRegistry } from '@whoosh/telemetry';
 import {
@@ -59,14 +60,14 @@ export interface IntakeEnvironment extends AsyncDisposable {
   untilTextIsKnown(number: number): Promise<void>;
 }
 
-export async function openIntakeEnvironment(): Promise<IntakeEnvironment> {
+export async function openIntakeEnvironment({ empty = false } = {}): Promise<IntakeEnvironment> {
   const streams = Object.keys(STREAMS) as (keyof typeof STREAMS)[];
   const { resources, nats, databaseUrl, bus } = await openTestEnvironment({ service: 'test', streams });
   const gitea = resources.use(await openTestGitea());
   const proxy = resources.use(await startGiteaProxy(gitea.url));
   const { admin } = gitea;
   await gitea.createOrganization('acme');
-  const { id: giteaId } = await gitea.createRepository(REPO);
+  const { id: giteaId } = await gitea.createRepository(REPO, { empty });
   const dev = await gitea.createUser('dev');
   await gitea.createUser('whoosh');
   await admin.addCollaborator(REPO, 'whoosh', 'admin');
@@ -136,6 +137,8 @@ export interface MonitorTestOptions {
   readonly checkIntervalMs?: number;
   readonly commenting?: boolean;
   readonly publicUrl?: string;
+  /** Replaces Gitea. */
+  readonly forge?: Forge;
 }
 
 interface MonitorAddresses extends MonitorTestOptions {
@@ -172,6 +175,7 @@ export async function openMonitorOptions(
     instance: 'test',
     log: quietLog(),
     registry,
+    ...(addresses.forge && { forge: addresses.forge }),
   };
   const owned = resources.move();
   return { options, [Symbol.asyncDispose]: () => owned.disposeAsync() };

@@ -34,9 +34,9 @@ export interface WorkEnvironment extends AsyncDisposable {
   as<T>(login: string, method: string, path: string, body?: unknown): Promise<T>;
 }
 
-export async function openWorkEnvironment(): Promise<WorkEnvironment> {
+export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkEnvironment> {
   await using resources = new AsyncDisposableStack();
-  const environment = resources.use(await openIntakeEnvironment());
+  const environment = resources.use(await openIntakeEnvironment({ empty }));
   const { bus, gitea, dev } = environment;
   const seats = new Map<string, agents.AgentSeat>();
   bus.serve(agents.getSeat, async ({ id }) => {

@@ -3,6 +3,7 @@ import { type UnitOfWork } from '@whoosh/entities';
 import { ForgeError } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { Blocked, isLasting } from '../shared/domain/blocked.ts';
 import { type AttemptKey } from '../tasks/work-store.ts';
 import { escape, type StatusComment } from './domain/status-comment.ts';
 import { type PlacedComment } from './domain/work-comment.ts';
@@ -47,9 +48,6 @@ export class StatusComments {
   }
 }
 
-/** Then people learn why there is no pull request. */
-const FAILURES_UNTIL_COMMENT = 3;
-
 /** Adds the reason to a comment that there is no pull request yet. */
 export async function commentOnFailure(
   { comments }: { readonly comments: StatusComments },
@@ -57,6 +55,8 @@ export async function commentOnFailure(
   error: unknown,
   { topic, body }: StatusComment,
 ): Promise<void> {
-  if (due.failures + 1 !== FAILURES_UNTIL_COMMENT || !(error instanceof ForgeError)) return;
-  await comments.ensure(due, { topic, body: `${body}: ${escape(error.message)} WHOOSH tries again.` });
+  if (!isLasting(error, due)) return;
+  if (error instanceof Blocked) await comments.ensure(due, { topic, body: `${body}: ${error.message}` });
+  else if (error instanceof ForgeError)
+    await comments.ensure(due, { topic, body: `${body}: ${escape(error.message)} WHOOSH tries again.` });
 }

@@ -3,14 +3,19 @@ import { type Bus } from '@whoosh/bus';
 import { agents, councils } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
-import { type Forge, type PullRequest } from '@whoosh/forge';
+import { type Forge, type PullRequest, type ForgeRepository } from '@whoosh/forge';
 import { secretsIn, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
+import { code } from '../comments/domain/status-comment.ts';
 import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
 import { costOf } from '../pull-requests/cost-of.ts';
-import { presentBranch } from '../pull-requests/present-branch.ts';
+import { presentBranch, findOwnPull } from '../pull-requests/find-own-pull.ts';
+import { findObstacle } from '../repositories/domain/obstacle.ts';
+import { ensureDefaultBranch } from '../repositories/ensure-default-branch.ts';
+import { Blocked } from '../shared/domain/blocked.ts';
 import { type TaskType } from '../tasks/entity.ts';
+import { type SetStuck } from '../tasks/set-stuck.ts';
 import { type Artifact, kickoffFiles, kickoffText } from './domain/kickoff.ts';
 import { stepsOf } from './domain/plan-steps.ts';
 import { type DueKickoff, type KickoffStore } from './store.ts';
@@ -19,6 +24,7 @@ export interface KickoffDeps {
   readonly db: Kysely<DB>;
   readonly clock: Clock;
   readonly comments: StatusComments;
+  readonly setStuck: SetStuck;
   readonly bus: Bus;
   readonly log: Log;
   readonly forge: Forge;
@@ -31,7 +37,7 @@ export interface KickoffDeps {
   readonly createsIssues: boolean;
 }
 
-/** Undefined when there is nothing to open. A comment says why Gitea refuses it, for example because the repository is empty. */
+/** Undefined when there is nothing to open. A comment says why Gitea refuses it. */
 export async function openKickoff(deps: KickoffDeps, due: DueKickoff): Promise<PullRequest | undefined> {
   try {
     return await open(deps, due);
@@ -48,25 +54,56 @@ async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullRequest | u
   if (artifacts.length === 0) return undefined;
   const secrets = secretsIn(artifacts.map(({ content }) => content).join('\n'), deps.tokens());
   if (secrets.length > 0) {
-    const body = `**No pull request for the plan**: its documents contain a secret (${secrets.join(', ')}). Revoke it.`;
-    await deps.comments.ensure(due, { topic: 'kickoff', body });
-    return undefined;
+    throw new Blocked(
+      `Its documents contain a secret (${secrets.join(', ')}). Revoke it, then remove the label and set it again.`,
+    );
   }
-  const { files, planPath } = kickoffFiles(due, artifacts);
-  const { branch, issue } = due;
   const remote = forge.repository(due.giteaId);
-  const { branches, pulls } = remote;
-  const base = await presentBranch(remote, due.baseBranch);
-  // The branch begins with the commit, so a present branch has the files.
-  if (!(await branches.exists(branch)))
-    await branches.create(branch, base, { files, message: `Add the plan of the council for #${issue}` });
+  const obstacle = findObstacle(await remote.get());
+  if (obstacle !== undefined) throw new Blocked(obstacle);
+  await ensureDefaultBranch(remote);
+  const known = await findOwnPull(forge, remote, due);
+  const base = known?.baseBranch ?? (await presentBranch(remote, due.baseBranch));
+  const planPath = await ensureBranch(remote, due, { base, artifacts, commit: known?.headCommit });
   const plan = artifacts.find(({ kind }) => kind === 'scaffold_plan')?.content ?? '';
   const { createsIssues } = deps;
   const costUsd = await costOf(deps, due.taskId);
   const text = kickoffText({ ...due, planPath, steps: stepsOf(plan), createsIssues, costUsd });
-  const pull = (await pulls.findOwn(base, branch)) ?? (await pulls.create({ base, head: branch, ...text }));
+  const pull = known ?? (await remote.pulls.create({ base, head: due.branch, ...text }));
   await kickoffs.opened(db, due.councilId, { pullRequest: pull.number, baseBranch: base, planPath });
   return pull;
+}
+
+/**
+ * Commits the artifacts to the branch of the kickoff, and returns the path of the plan.
+ *
+ * @param commit of a pull request that exists already. Its branch may have been deleted after the merge
+ */
+async function ensureBranch(
+  { branches }: ForgeRepository,
+  due: DueKickoff,
+  {
+    base,
+    artifacts,
+    commit,
+  }: { readonly base: string; readonly artifacts: readonly Artifact[]; readonly commit: string | undefined },
+): Promise<string | null> {
+  const { branch, issue } = due;
+  if (base === branch) {
+    throw new Blocked(
+      `Gitea has made ${code(branch)} the default branch, because the repository was empty. Rename that branch to ${code('main')} on Gitea's page of the branches, and WHOOSH opens the pull request.`,
+    );
+  }
+  const [usual, copy] = [kickoffFiles(due, artifacts), kickoffFiles(due, artifacts, '-review')];
+  const has = async ({ files }: typeof usual, ref: string): Promise<boolean> =>
+    (await branches.findFile(files[0]?.path ?? '', ref)) !== undefined;
+  // The branch begins with the commit, so a present branch has the files.
+  if (commit !== undefined || (await branches.exists(branch)))
+    return ((await has(copy, commit ?? branch)) ? copy : usual).planPath;
+  // The base has the files when it is the renamed branch of this kickoff. A person must still agree by a merge, and that needs a change.
+  const { files, planPath } = (await has(usual, base)) ? copy : usual;
+  await branches.create(branch, base, { files, message: `Add the plan of the council for #${issue}` });
+  return planPath;
 }
 
 /**

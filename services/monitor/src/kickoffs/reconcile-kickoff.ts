@@ -5,6 +5,7 @@ import { type Instant } from '@whoosh/stdx';
 import { findOwnIssues } from '../intake/triggers/find-own-issues.ts';
 import { setChorusLabel } from '../intake/triggers/set-chorus-label.ts';
 import { type PullState, pullRequestView } from '../pull-requests/domain/pull-request-state.ts';
+import { findOwnPull } from '../pull-requests/find-own-pull.ts';
 import { WORK_LABEL } from '../repositories/domain/labels.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { currentStep, kickoffComment, progressComment } from './domain/kickoff.ts';
@@ -14,17 +15,25 @@ import { type DueKickoff, type StoredStep } from './store.ts';
 
 /** Returns when to reconcile again; null when nothing is left to do. */
 export async function reconcileKickoff(deps: KickoffDeps, due: DueKickoff): Promise<Instant | null> {
+  const nextAt = await reconcile(deps, due);
+  await deps.setStuck(due, null);
+  return nextAt;
+}
+
+async function reconcile(deps: KickoffDeps, due: DueKickoff): Promise<Instant | null> {
   const { bus, clock, createsIssues, forge, db } = deps;
   const task = { db, service: 'monitor', entityId: due.taskId } as const;
   if (due.mergedAt === null) {
-    // Before any request to Gitea: during an outage, an administrator could add the first coding agent.
-    if (due.pullRequest === null && !(await hasCodingAgent(bus))) return null;
-    const { pulls, branches } = forge.repository(due.giteaId);
+    const remote = forge.repository(due.giteaId);
+    const { pulls, branches } = remote;
     const known = due.pullRequest === null ? undefined : await pulls.find(due.pullRequest);
     if (!due.isNewest) {
-      if (known?.state === 'open') await pulls.close(known.number);
+      const earlier = known ?? (await findOwnPull(forge, remote, due));
+      if (earlier?.state === 'open') await pulls.close(earlier.number);
       return null;
     }
+    // Before any request to Gitea: during an outage, an administrator could add the first coding agent.
+    if (due.pullRequest === null && !(await hasCodingAgent(bus))) return null;
     const pull =
       due.pullRequest === null ? await inTraceOf(task, 'open kickoff', () => openKickoff(deps, due)) : known;
     if (pull === undefined) return null;

@@ -8,6 +8,7 @@ import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
 import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { taskType } from '../tasks/entity.ts';
+import { stuckSetter } from '../tasks/set-stuck.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { kickoffBranch } from './domain/kickoff.ts';
 import { isStepTrigger } from './domain/plan-steps.ts';
@@ -30,12 +31,19 @@ export interface KickoffsSubject extends ChangeListener {
 export function wireKickoffs(service: Service, needs: Needs): KickoffsSubject {
   const { bus, db, writer, clock, log, lockFor, every } = service;
   const kickoffs = new KickoffStore();
-  const deps = { ...needs, bus, db, writer, clock, log, kickoffs, taskType: taskType(new TaskStore()) };
+  const writing = { writer, clock, taskType: taskType(new TaskStore()) };
+  const setStuck = stuckSetter(writing);
+  const deps = { ...needs, ...writing, bus, db, log, kickoffs, setStuck };
   const reconciler: Reconciler<DueKickoff> = {
     due: (now, limit) => kickoffs.due(db, now, limit),
     reconcile: (due) => reconcileKickoff(deps, due),
     reconciled: (due, nextAt) => kickoffs.reconciled(db, due, nextAt),
     failed: ({ councilId }, reason, retryAt) => kickoffs.reconcileFailed(db, councilId, reason, retryAt),
+    stuck: (due, reason) =>
+      setStuck(
+        due,
+        `${due.pullRequest === null ? 'No pull request for the plan yet' : 'The plan cannot go on'}: ${reason}`,
+      ),
   };
   const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-kickoffs') };
   const wake = new WakeSignal();

@@ -21,20 +21,23 @@ import { code, marker } from '../comments/domain/status-comment.ts';
 import { pullRequestComment, secretComment } from '../comments/domain/work-comment.ts';
 import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
 import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
+import { findObstacle } from '../repositories/domain/obstacle.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { type Work } from '../tasks/domain/work.ts';
+import { type SetStuck } from '../tasks/set-stuck.ts';
 import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/work-store.ts';
 import { costOf } from './cost-of.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
 import { shouldBeDraft } from './domain/draft.ts';
 import { type PullState } from './domain/pull-request-state.ts';
 import { pullRequestText, reviewText, roundComment } from './domain/pull-request-text.ts';
-import { presentBranch } from './present-branch.ts';
+import { presentBranch, findOwnPull } from './find-own-pull.ts';
 
 export interface PublishDeps {
   readonly db: Kysely<DB>;
   readonly clock: Clock;
   readonly comments: StatusComments;
+  readonly setStuck: SetStuck;
   readonly bus: Bus;
   readonly log: Log;
   readonly forge: Forge;
@@ -66,8 +69,8 @@ async function requireWanted({ db, work }: PublishDeps, { id: taskId, attempt }:
 }
 
 /**
- * Returns the pull request of the attempt, as it is now. Undefined while no agent has submitted a commit, or another pull request closes the
- * issue. Throws {@link AttemptEnded}.
+ * Returns the pull request of the attempt, as it is now. Undefined while no agent has submitted a commit, or something is in the
+ * way of the pull request. Throws {@link AttemptEnded}.
  */
 export async function publishResults(
   deps: PublishDeps,
@@ -75,13 +78,10 @@ export async function publishResults(
 ): Promise<PullState | undefined> {
   const { due, task, remote, results } = context;
   const done = results.filter(({ outcome, head }) => outcome === 'done' && head !== null);
-  const hasCommit = done.length > 0;
-  let base = task.work.baseBranch;
-  if (due.pullRequest === null && hasCommit) base = await presentBranch(remote, base);
-  let pull = await existing(context, { base, hasCommit });
+  let pull = await findPull(deps, context);
   const newest = done.at(-1);
   const hasNewResult = newest?.isPublished === false;
-  if (hasNewResult) pull ??= await create(deps, context, { base, done });
+  if (hasNewResult) pull ??= await create(deps, context, done);
   if (pull === undefined) return undefined;
   const checks = await readChecks(deps, remote, pull, newest);
   // Results for a closed pull request wait until a person reopens it.
@@ -125,51 +125,62 @@ async function readChecks(
   return { ...checks, missing, state: isWaiting && checks.state !== 'failure' ? 'pending' : checks.state };
 }
 
-async function existing(
-  { due, task, remote: { pulls } }: AttemptContext,
-  { base, hasCommit }: { readonly base: string; readonly hasCommit: boolean },
+/** Undefined while the attempt has no pull request. */
+export async function findPull(
+  { forge }: Pick<PublishDeps, 'forge'>,
+  { due, remote, results }: Omit<AttemptContext, 'task'>,
 ): Promise<PullRequest | undefined> {
-  if (due.pullRequest !== null) return pulls.find(due.pullRequest);
-  if (!hasCommit) return undefined;
-  return pulls.findOwn(base, task.work.branch);
+  if (due.pullRequest !== null) return remote.pulls.find(due.pullRequest);
+  const hasCommit = results.some(({ outcome, head }) => outcome === 'done' && head !== null);
+  return hasCommit ? findOwnPull(forge, remote, due) : undefined;
 }
 
 /** As a draft: nobody merges it before its files are checked. */
 async function create(
   deps: PublishDeps,
-  { due, task, remote: { pulls, issues } }: AttemptContext,
-  { base, done }: { readonly base: string; readonly done: readonly StoredResult[] },
+  context: AttemptContext,
+  done: readonly StoredResult[],
 ): Promise<PullRequest | undefined> {
-  const { branch: head } = task.work;
-  const open = await pulls.listOpen();
-  const closedBy = open.length === 0 ? [] : (await issues.getTimeline(task.number)).closedBy;
-  const other = closingPullRequest(open, task.number, closedBy);
-  if (other !== undefined) {
-    const body = `**No pull request yet** for the branch ${code(head)}: #${other.number} already closes this issue. WHOOSH opens its own when you close that one.`;
-    await deps.comments.ensure(due, { topic: 'pull_request', body });
-    return undefined;
-  }
-  // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
-  const sameBranch = open.find(({ baseBranch, headBranch }) => baseBranch === base && headBranch === head);
-  if (sameBranch !== undefined) {
-    const body = `**No pull request yet** for the branch ${code(head)}: ${code(sameBranch.author?.login ?? 'somebody')} has opened #${sameBranch.number} from it. WHOOSH opens its own when you close that one.`;
-    await deps.comments.ensure(due, { topic: 'pull_request', body });
+  const { due, task, remote } = context;
+  const { branch: head, baseBranch } = task.work;
+  const heading = `**No pull request yet** for the branch ${code(head)}`;
+  const base = await presentBranch(remote, baseBranch);
+  const obstacle = findObstacle(await remote.get()) ?? (await findOtherPull(context, base));
+  if (obstacle !== undefined) {
+    await deps.comments.ensure(due, { topic: 'pull_request', body: `${heading}: ${obstacle}` });
+    await deps.setStuck(due, `No pull request yet: ${obstacle}`);
     return undefined;
   }
   const { title, body } = textOf({ task, done, problems: [], costUsd: 0 });
   await requireWanted(deps, task);
   try {
-    return await pulls.create({ base, head, title, body, isDraft: true });
+    return await remote.pulls.create({ base, head, title, body, isDraft: true });
   } catch (error) {
     // Gitea may respond with an error although the pull request exists.
-    const found = isForgeError(error, 'unreachable', 'server_error', 'conflict')
-      ? await pulls.findOwn(base, head)
-      : undefined;
+    const mayExist = isForgeError(error, 'unreachable', 'server_error', 'conflict');
+    const found = mayExist ? await remote.pulls.findOwn(base, head) : undefined;
     if (found !== undefined) return found;
-    const reported = `**No pull request yet** for the branch ${code(head)}`;
-    await commentOnFailure(deps, due, error, { topic: 'pull_request', body: reported });
+    await commentOnFailure(deps, due, error, { topic: 'pull_request', body: heading });
     throw error;
   }
+}
+
+/** Says which pull request of somebody else is in the way. */
+async function findOtherPull({ task, remote }: AttemptContext, base: string): Promise<string | undefined> {
+  const open = await remote.pulls.listOpen();
+  if (open.length === 0) return undefined;
+  const advice = 'WHOOSH opens its own when you close that one.';
+  const other = closingPullRequest(
+    open,
+    task.number,
+    (await remote.issues.getTimeline(task.number)).closedBy,
+  );
+  if (other !== undefined) return `#${other.number} already closes this issue. ${advice}`;
+  // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
+  const same = open.find(
+    ({ baseBranch, headBranch }) => baseBranch === base && headBranch === task.work.branch,
+  );
+  return same && `${code(same.author?.login ?? 'somebody')} has opened #${same.number} from it. ${advice}`;
 }
 
 async function update(
@@ -187,7 +198,8 @@ async function update(
   if (secrets.length > 0) return withdraw(deps, context, pull, secrets);
   const newest = done.at(-1);
   const isDraft = shouldBeDraft({
-    isDraft: pull.isDraft,
+    // It begins as a draft, also on a server that has not marked it as one.
+    isDraft: pull.isDraft || due.textSha256 === null,
     hasNewResult: newest?.isPublished === false,
     needsPerson: problems.length > 0 || newest?.checks.some(({ status }) => status === 'failed') === true,
     checks,
@@ -205,7 +217,12 @@ async function update(
   if (isOwnText) await deps.work.textWritten(deps.db, key, digest(edited));
   await deps.comments.ensure(
     due,
-    pullRequestComment(pull.number, { isDraft, isChecking: checks === 'pending', missing }),
+    pullRequestComment(pull.number, {
+      isDraft,
+      isMarked: edited.isDraft,
+      isChecking: checks === 'pending',
+      missing,
+    }),
   );
   if (done.length > 1 && newest !== undefined) {
     const feedback = await deps.work.feedback(deps.db, key);
@@ -239,7 +256,7 @@ async function checkFiles(
   number: number,
   tokens: readonly string[],
 ): Promise<CheckedDiff> {
-  const files = (await pulls.listFiles(number)).map(({ path }) => path);
+  const files = await pulls.listFiles(number);
   return checkDiff(files, await pulls.getDiff(number), tokens);
 }
 

@@ -135,7 +135,8 @@ export class FeedbackReader {
     for (const review of await pulls.listReviews(number)) {
       const { id, verdict, body, author: user, hasLineComments, submittedAt } = review;
       const key = `${id}:${submittedAt}`;
-      if (verdict === 'approved' || user === null || this.#knownReviews.has(key)) continue;
+      if (verdict === 'approved' || review.isDismissed || user === null || this.#knownReviews.has(key))
+        continue;
       if ((await this.#isOwn(user.id, body)) || !(await this.#canWrite(giteaId, user.login))) continue;
       const createdAt = isoTime(submittedAt);
       const author = user.login;

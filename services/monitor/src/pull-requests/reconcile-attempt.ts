@@ -12,7 +12,13 @@ import { type TaskStore } from '../tasks/store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
 import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from './domain/feedback.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
-import { AttemptEnded, publishResults, type AttemptContext, type PublishDeps } from './publish-results.ts';
+import {
+  AttemptEnded,
+  publishResults,
+  type AttemptContext,
+  type PublishDeps,
+  findPull,
+} from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
 
 export interface ReconcileDeps extends PublishDeps {
@@ -37,20 +43,34 @@ export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Pr
 }
 
 async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
-  const { db, forge, tasks, work, clock } = deps;
-  const task = await tasks.get(db, due.taskId);
+  const task = await deps.tasks.get(deps.db, due.taskId);
   if (!due.isCurrent) return closeEarlier(deps, due);
   if (!hasWork(task)) return null;
+  const nextAt = await reconcileCurrent(deps, due, task);
+  // Removing an obstacle is no hint.
+  if (nextAt === 'blocked') return deps.clock.now() + OPEN_INTERVAL_MS;
+  if (task.stuck !== null) await deps.setStuck(due, null);
+  return nextAt;
+}
+
+async function reconcileCurrent(
+  deps: ReconcileDeps,
+  due: DueAttempt,
+  task: AttemptContext['task'],
+): Promise<Instant | null | 'blocked'> {
+  const { db, forge, work, clock } = deps;
   const results = await work.results(db, due);
   // Nothing to show and nothing to read: the agents have only begun.
   if (results.length === 0) return null;
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
-  if (hasEnded && due.pullRequest === null) return null;
   const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
   const state = hasEnded
-    ? await readState(context.remote, due.pullRequest ?? 0)
+    ? await readState(context.remote, await findPull(deps, context))
     : await publishNewResults(deps, context);
-  if (state !== undefined) await storePullRequest(deps, task, state);
+  if (state !== undefined) {
+    await closeIssue(context, state.pull);
+    await storePullRequest(deps, task, state);
+  }
   // A person who closes the pull request wants no further change. Reopening it continues the work.
   if (hasEnded) return null;
   if (state?.pull.state === 'closed') {
@@ -61,9 +81,8 @@ async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant 
   if (state !== undefined) await reportFailedRepairs(deps, context, state, known);
   const { found, isChecking } = await deps.feedbackReader.read(context, state, known, clock.now());
   await storeFeedback(deps, task, found);
-  // Another pull request closes the issue, and its end is no hint.
   const isWaiting = results.some(({ outcome, isPublished }) => outcome === 'done' && !isPublished);
-  if (state === undefined) return isWaiting ? clock.now() + OPEN_INTERVAL_MS : null;
+  if (state === undefined) return isWaiting ? 'blocked' : null;
   return clock.now() + (isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
 }
 
@@ -76,11 +95,18 @@ function publishNewResults(deps: ReconcileDeps, context: AttemptContext): Promis
 }
 
 async function readState(
-  { pulls, branches }: ForgeRepository,
-  number: number,
+  { branches }: ForgeRepository,
+  pull: PullRequest | undefined,
 ): Promise<PullState | undefined> {
-  const pull = await pulls.find(number);
-  return pull === undefined ? undefined : { pull, checks: await branches.getChecks(pull.headCommit) };
+  return pull && { pull, checks: await branches.getChecks(pull.headCommit) };
+}
+
+/** A server with other closing words does not understand those of the pull request. The next step of a plan waits for the issue. */
+async function closeIssue({ task, remote: { issues } }: AttemptContext, pull: PullRequest): Promise<void> {
+  const isNewMerge = pull.isMerged && task.work.pullRequest?.state !== 'merged';
+  if (!isNewMerge || task.issueState === 'closed' || !pull.closes.includes(task.number)) return;
+  if (!(await issues.getTimeline(task.number)).closedBy.includes(pull.number))
+    await issues.close(task.number);
 }
 
 /** Agents repair failed checks only a few times. Then a comment asks for a person. */
@@ -122,7 +148,8 @@ export async function readPullRequest(
   const task = await deps.tasks.get(deps.db, taskId);
   const known = task.work?.pullRequest;
   if (known === null || known === undefined || known.state === 'merged') return;
-  const state = await readState(deps.forge.repository(giteaId), known.number);
+  const remote = deps.forge.repository(giteaId);
+  const state = await readState(remote, await remote.pulls.find(known.number));
   if (state !== undefined) await storePullRequest(deps, task, state);
 }
 
@@ -165,11 +192,9 @@ async function storeFeedback(
 }
 
 /** A newer attempt has its own pull request. */
-async function closeEarlier({ forge }: ReconcileDeps, due: DueAttempt): Promise<null> {
-  const { pulls } = forge.repository(due.giteaId);
-  let pull: PullRequest | undefined;
-  if (due.pullRequest === null) pull = await pulls.findOwn(due.baseBranch, due.branch);
-  else pull = await pulls.find(due.pullRequest);
-  if (pull?.state === 'open') await pulls.close(pull.number);
+async function closeEarlier(deps: ReconcileDeps, due: DueAttempt): Promise<null> {
+  const remote = deps.forge.repository(due.giteaId);
+  const pull = await findPull(deps, { due, remote, results: await deps.work.results(deps.db, due) });
+  if (pull?.state === 'open') await remote.pulls.close(pull.number);
   return null;
 }

@@ -8,6 +8,7 @@ import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
 import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
 import { taskType } from '../tasks/entity.ts';
+import { stuckSetter } from '../tasks/set-stuck.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { type DueAttempt, WorkStore } from '../tasks/work-store.ts';
 import { FeedbackReader } from './read-feedback.ts';
@@ -33,23 +34,19 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   const tasks = new TaskStore();
   const work = new WorkStore();
   const feedbackReader = new FeedbackReader(needs);
-  const deps = {
-    ...needs,
-    bus,
-    db,
-    writer,
-    clock,
-    log,
-    tasks,
-    work,
-    taskType: taskType(tasks),
-    feedbackReader,
-  };
+  const writing = { writer, clock, taskType: taskType(tasks) };
+  const setStuck = stuckSetter(writing);
+  const deps = { ...needs, ...writing, bus, db, log, tasks, work, feedbackReader, setStuck };
   const reconciler: Reconciler<DueAttempt> = {
     due: (now, limit) => work.due(db, now, limit),
     reconcile: (due) => reconcileAttempt(deps, due),
     reconciled: (due, nextAt) => work.reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => work.reconcileFailed(db, due, reason, retryAt),
+    stuck: (due, reason) =>
+      setStuck(
+        due,
+        `WHOOSH cannot ${due.pullRequest === null ? 'open' : 'follow'} the pull request: ${reason}`,
+      ),
   };
   const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-pull-requests') };
   const wake = new WakeSignal();

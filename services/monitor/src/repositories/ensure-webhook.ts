@@ -47,9 +47,11 @@ export async function ensureWebhook(deps: WebhookDeps, repository: Repository): 
     for (const { id } of ours) if (id !== webhookId) await webhooks.delete(id);
   } catch (error) {
     if (!isRejection(error)) throw error;
-    if (repository.webhook !== 'refused')
+    // Only administrators of a repository may manage webhooks. For any other bot, polling is the normal mode.
+    const isNormal = error.kind === 'forbidden';
+    if (repository.webhook !== 'refused' && !isNormal)
       log.warn({ err: error, repository: repository.fullName }, 'webhook rejected, the repository is polled');
-    await save(deps, repository, { ...OFF, webhook: 'refused', error: error.message });
+    await save(deps, repository, { ...OFF, webhook: 'refused', error: isNormal ? undefined : error.message });
   }
 }
 

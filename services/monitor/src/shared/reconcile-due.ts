@@ -4,6 +4,7 @@ import { FORGE, type Forge, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
+import { Blocked, isLasting } from './domain/blocked.ts';
 import { RETRY_DELAY } from './domain/planned-time.ts';
 
 export interface ReconcileDueDeps {
@@ -28,10 +29,14 @@ export interface Reconciler<Due extends DueRow> {
   /** Plans the next reconciliation, unless a change has made the row due again meanwhile. */
   reconciled(due: Due, nextAt: Instant | null): Promise<void>;
   failed(due: Due, reason: string, retryAt: Instant): Promise<void>;
+  /** Tells people of a failure that lasts. The reason ends with what happens next. */
+  stuck(due: Due, reason: string): Promise<void>;
 }
 
 const ROWS_PER_ROUND = 50;
 const CONCURRENT_MAX = 4;
+/** An outage counts no failures, so the time decides whether it lasts. */
+const OUTAGE_UNTIL_REPORT_MS = 15_000;
 /** Without them, nothing works. */
 const OWN_DEPENDENCIES = new Set([undefined, 'database', 'nats']);
 
@@ -63,7 +68,12 @@ async function reconcileOne<Due extends DueRow>(
   } catch (error) {
     const { dependency } = classifyFailure(error);
     if (isDependencyUnavailable(error) && OWN_DEPENDENCIES.has(dependency)) throw error;
-    if (dependency === FORGE && (await isUnavailableAfter(forge, error))) {
+    const isOutage = dependency === FORGE && (await isUnavailableAfter(forge, error));
+    if (isOutage ? clock.now() - due.dueAt >= OUTAGE_UNTIL_REPORT_MS : isLasting(error, due)) {
+      const failure = `${storedError(error).replace(/\.$/, '')}. WHOOSH tries again.`;
+      await reconciler.stuck(due, error instanceof Blocked ? error.message : failure);
+    }
+    if (isOutage) {
       log.warn({ err: error }, 'gitea unavailable, all pull requests wait');
       return false;
     }

@@ -1,9 +1,8 @@
-import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { CallError, type Page, tasks as contract, type tasks } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
 import { type DB, type Tasks } from '@whoosh/db';
+import { type PageOptions, readPage } from '@whoosh/entities';
 import { truncateUtf8 } from '@whoosh/stdx';
-import { type Task } from './domain/task.ts';
+import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import {
   attemptRow,
   planOf,
@@ -13,6 +12,7 @@ import {
   workOf,
   type WorkColumns,
 } from './attempt-store.ts';
+import { type Task } from './domain/task.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -206,6 +206,7 @@ export function taskView(task: Task): tasks.TaskView {
     council_id: task.councilId,
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
+    stuck: task.stuck,
     branch: task.work?.branch ?? null,
     pull_request: task.work?.pullRequest ?? task.plan,
     feedback: task.work?.feedback ?? 0,
@@ -244,6 +245,7 @@ function toRow(task: Task): Insertable<Tasks> & { id: string } {
     council_id: task.councilId,
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
+    stuck: task.stuck,
     content_revision: task.contentRevision,
     issue_updated_at: task.sourceUpdatedAt === null ? null : new Date(task.sourceUpdatedAt),
     removed_at: task.removedAt === null ? null : new Date(task.removedAt),
@@ -280,6 +282,7 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     councilId: row.council_id,
     assignedTeamId: row.assigned_team_id,
     notStarted: row.not_started,
+    stuck: row.stuck,
     work: workOf(row),
     plan: planOf(row),
     contentRevision: row.content_revision,

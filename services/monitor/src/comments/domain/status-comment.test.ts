@@ -100,6 +100,7 @@ describe('an issue that starts no work has a comment that says why', () => {
     councilId: null,
     assignedTeamId: null,
     notStarted: null,
+    stuck: null,
     work: null,
     plan: null,
     removedAt: null,

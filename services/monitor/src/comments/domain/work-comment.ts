@@ -1,12 +1,12 @@
 /** The comments about the work of a team on an issue: who works, what the agents ask, and how it ended. */
 import { type teams, type work } from '@whoosh/contracts';
 import { REPAIRS_MAX } from '../../pull-requests/domain/feedback.ts';
-import { sanitizeMarkdown } from './sanitize.ts';
-import { WORK_LABEL } from '../../repositories/domain/labels.ts';
-import { code, type StatusComment, ended, escape, LIST_ITEMS_MAX } from './status-comment.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
+import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
+import { sanitizeMarkdown } from './sanitize.ts';
+import { code, type StatusComment, ended, escape, LIST_ITEMS_MAX } from './status-comment.ts';
 
 /** Belongs to the pull request instead of the issue. */
 export interface PlacedComment extends StatusComment {
@@ -110,19 +110,32 @@ export function resultComment(
   }
 }
 
-/** @param missing required checks that have not reported in time */
+/**
+ * @param isMarked whether the server shows it as a draft, which depends on the server's prefixes for drafts
+ * @param missing required checks that have not reported in time
+ */
 export function pullRequestComment(
   number: number,
   {
     isDraft,
+    isMarked = isDraft,
     isChecking,
     missing,
-  }: { readonly isDraft: boolean; readonly isChecking: boolean; readonly missing: readonly string[] },
+  }: {
+    readonly isDraft: boolean;
+    readonly isMarked?: boolean;
+    readonly isChecking: boolean;
+    readonly missing: readonly string[];
+  },
 ): StatusComment {
-  const draft = isChecking
-    ? 'is a draft while its checks run'
-    : 'is a draft, because it needs your attention';
-  const state = isDraft ? draft : 'is ready for review';
+  const why = isChecking ? ' while its checks run' : ', because it needs your attention';
+  const draft = isMarked
+    ? `is a draft${why}`
+    : `is not ready${why}. Do not merge it yet: this Gitea has other prefixes for drafts, so WHOOSH cannot mark it as one`;
+  const ready = isMarked
+    ? 'is ready for review, but Gitea still shows it as a draft. Remove the prefix of its title'
+    : 'is ready for review';
+  const state = isDraft ? draft : ready;
   const names = missing.slice(0, LIST_ITEMS_MAX).map(code).join(', ');
   const silent = isChecking || names === '' ? '' : ` Required checks have not reported: ${names}.`;
   return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${silent}` };

@@ -1,17 +1,16 @@
 import { type DB } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
-import { type Forge, type ForgeRepository, type PullRequest, type TimelineEvent } from '@whoosh/forge';
+import { type Forge, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Content } from '../../tasks/domain/content.ts';
-import { branchName } from '../../tasks/domain/work.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
-import { closingPullRequest } from './domain/closing-pull-request.ts';
+import { type RepositoryReader, checkRepository, readOnce } from './check-repository.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
   checkTrigger,
@@ -41,11 +40,6 @@ export interface TriggerCheckerDeps {
   readonly issueTexts: IssueTextStore;
   readonly ownTriggers: readonly OwnTrigger[];
   readonly clock: Clock;
-}
-
-interface TriggerReader {
-  readonly remote: ForgeRepository;
-  readonly openPulls: () => Promise<PullRequest[]>;
 }
 
 interface Check {
@@ -95,7 +89,7 @@ export class TriggerChecker {
     const { db, triggerChecks, clock } = this.#deps;
     const waiting = await triggerChecks.waiting(db, repository.id);
     const failed: FailedCheck[] = [];
-    const read = this.#reader(repository);
+    const read = readOnce(this.#deps.forge.repository(repository.giteaId));
     const check = async (reading: IssueReading): Promise<void> => {
       const number = reading.content.number ?? 0;
       if (waiting.has(number)) return;
@@ -134,7 +128,12 @@ export class TriggerChecker {
     try {
       const isAsking = needsTriggerCheck(known, content);
       const trigger = isAsking
-        ? await this.#check(repository, reading, known, this.#reader(repository))
+        ? await this.#check(
+            repository,
+            reading,
+            known,
+            readOnce(this.#deps.forge.repository(repository.giteaId)),
+          )
         : undefined;
       await triggerChecks.remove(db, repository.id, number);
       return trigger;
@@ -144,18 +143,11 @@ export class TriggerChecker {
     }
   }
 
-  /** Reads the open pull requests only once, so use the result for one batch of issues. */
-  #reader({ giteaId }: Repository): TriggerReader {
-    const remote = this.#deps.forge.repository(giteaId);
-    let pulls: Promise<PullRequest[]> | undefined;
-    return { remote, openPulls: () => (pulls ??= remote.pulls.listOpen()) };
-  }
-
   async #check(
     repository: Repository,
     reading: IssueReading,
     task: KnownTask | undefined,
-    read: TriggerReader,
+    read: RepositoryReader,
   ): Promise<Trigger | undefined> {
     const { content, text } = reading;
     const { number, externalId, sourceUpdatedAt } = content;
@@ -186,12 +178,8 @@ export class TriggerChecker {
     }
     const refusals = await this.#refusals(repository, content, events);
     const trigger = await this.#checkText(repository, reading, checkTrigger(content, events, refusals));
-    const other =
-      trigger.kind === 'work' && closingPullRequest(await read.openPulls(), number ?? 0, closedBy);
-    if (other) return { kind: 'other', refused: null, otherPullRequest: other.number };
-    const branch = branchName(number ?? 0, content.title, 1);
-    const rule = trigger.kind === 'work' ? await read.remote.branches.findBlockingRule(branch) : undefined;
-    if (rule !== undefined) return { kind: 'other', refused: null, protectedBranches: rule };
+    const refused = trigger.kind === 'work' ? await checkRepository(read, content, closedBy) : undefined;
+    if (refused !== undefined) return { kind: 'other', refused: null, ...refused };
     remember(trigger);
     return trigger;
   }

@@ -5,9 +5,9 @@
 import { type councils } from '@whoosh/contracts';
 import { sanitizeLine } from '../../comments/domain/sanitize.ts';
 import { type StatusComment } from '../../comments/domain/status-comment.ts';
-import { type PlanStep } from './plan-steps.ts';
 import { costLine } from '../../pull-requests/domain/pull-request-text.ts';
 import { branchName } from '../../tasks/domain/work.ts';
+import { type PlanStep } from './plan-steps.ts';
 
 export type Artifact = Pick<councils.ArtifactWithContent, 'kind' | 'path' | 'content'>;
 
@@ -32,10 +32,11 @@ export function kickoffBranch(issue: number, attempt: number): string {
 export function kickoffFiles(
   { issue, title, attempt }: { readonly issue: number; readonly title: string; readonly attempt: number },
   artifacts: readonly Artifact[],
+  folderSuffix = '',
 ): { readonly files: readonly KickoffFile[]; readonly planPath: string | null } {
   const name = branchName(issue, projectOf(title), attempt).replace('whoosh/', '');
   const pathOf = ({ kind, path }: Artifact): string =>
-    `docs/kickoff/${name}/${kind.replaceAll('_', '-')}${EXTENSION.exec(path)?.[0] ?? '.md'}`;
+    `docs/kickoff/${name}${folderSuffix}/${kind.replaceAll('_', '-')}${EXTENSION.exec(path)?.[0] ?? '.md'}`;
   const plan = artifacts.find(({ kind }) => kind === PLAN);
   return {
     files: artifacts.map((artifact) => ({ path: pathOf(artifact), content: artifact.content })),

@@ -16,7 +16,8 @@ test.each([
   },
   { name: 'a diff that is too large', files: ['a.ts'], diff: undefined, problems: 1, warnings: 0 },
 ])('$name has $problems problems and $warnings warnings', ({ files, diff, problems, warnings }) => {
-  expect(checkDiff(files, diff, [])).toMatchObject({
+  const changed = files.map((path) => ({ path, previousPath: null }));
+  expect(checkDiff(changed, diff, [])).toMatchObject({
     secrets: [],
     problems: { length: problems },
     warnings: { length: warnings },

@@ -1,11 +1,12 @@
 /** What the monitor checks in the files of a pull request before people see it as ready. */
+import { type ChangedFile } from '@whoosh/forge';
 import { secretsIn } from '@whoosh/stdx';
 
 export const DIFF_FILES_MAX = 200;
 
 /** CI runs these files with the repository's secrets, or they decide who must review. */
 const SENSITIVE =
-  /^(\.(forge|github|forgejo)\/workflows\/|\.woodpecker|\.drone|\.gitlab-ci|\.whoosh\.ya?ml$)|(^|\/)CODEOWNERS$/i;
+  /^(\.(gitea|github|forgejo)\/workflows\/|\.woodpecker|\.drone|\.gitlab-ci|\.whoosh\.ya?ml$)|(^|\/)CODEOWNERS$/i;
 
 export interface CheckedDiff {
   /** The kinds of secrets in added lines. With one, the pull request is closed and its branch deleted. */
@@ -21,11 +22,15 @@ export interface CheckedDiff {
  * @param known the tokens of this installation
  */
 export function checkDiff(
-  files: readonly string[],
+  files: readonly ChangedFile[],
   diff: string | undefined,
   known: readonly string[],
 ): CheckedDiff {
-  const sensitive = files.filter((file) => SENSITIVE.test(file));
+  // Renaming a workflow away switches it off.
+  const paths = files.flatMap(({ path, previousPath }) =>
+    previousPath === null ? [path] : [previousPath, path],
+  );
+  const sensitive = paths.filter((path) => SENSITIVE.test(path));
   const problems = [
     diff === undefined && 'The diff is too large to search it for secrets.',
     files.length > DIFF_FILES_MAX &&

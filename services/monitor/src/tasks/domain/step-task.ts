@@ -11,9 +11,9 @@
  * - T6: A merged pull request completes the task. A closed issue without one cancels it, unless there was nothing to change.
  */
 import { unreachable } from '@whoosh/stdx';
-import { type Task, type TaskInput, type TaskStep } from './task.ts';
-import { onCouncil, onPlan, onTeam, onWork } from './task-progress.ts';
+import { onCouncil, onPlan, onTeam, onWork, onStuck } from './task-progress.ts';
 import { onDeletion, onReading } from './task-reading.ts';
+import { type Task, type TaskInput, type TaskStep } from './task.ts';
 
 /** The next state with its event, or undefined when nothing changes. */
 export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | undefined {
@@ -28,6 +28,8 @@ export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | u
       return onTeam(task, input);
     case 'plan':
       return onPlan(task, input);
+    case 'stuck':
+      return onStuck(task, input);
     case 'result':
     case 'pull_request':
     case 'feedback':

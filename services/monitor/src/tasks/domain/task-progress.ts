@@ -10,6 +10,7 @@ import {
   type TaskStep,
   type TeamHappened,
   type WorkInput,
+  hasEnded,
 } from './task.ts';
 import { type Work } from './work.ts';
 
@@ -29,6 +30,18 @@ export function onPlan(
   if (attempt !== task.attempt || task.kind !== 'brief' || isKnown) return undefined;
   const reason = `the pull request ${plan.number} with the plan is ${plan.state}`;
   return changeTask(task, { plan }, tasks.taskChanged, reason, { by: 'monitor', at });
+}
+
+/** A brief counts as completed only while its plan is not stuck. The status of other tasks follows their team. */
+export function onStuck(
+  task: Task,
+  { attempt, reason: stuck, at }: Extract<TaskInput, { type: 'stuck' }>,
+): TaskStep | undefined {
+  if (attempt !== task.attempt || stuck === task.stuck || hasEnded(task) || task.kind === 'other')
+    return undefined;
+  const status = task.kind !== 'brief' ? task.status : stuck === null ? 'completed' : 'waiting';
+  const reason = stuck ?? 'the work goes on';
+  return changeTask(task, { stuck, status }, tasks.taskChanged, reason, { by: 'monitor', at });
 }
 
 function workAfter(work: Work, input: WorkInput): { work: Work; reason: string } {
@@ -63,7 +76,8 @@ const COUNCIL_STATUS: Record<CouncilHappened, TaskStatus> = {
 
 export function onCouncil(task: Task, input: Extract<TaskInput, { type: 'council' }>): TaskStep | undefined {
   if (input.attempt !== task.attempt) return undefined;
-  const status = settled(task, COUNCIL_STATUS[input.happened]);
+  const isStuck = input.happened === 'completed' && task.stuck !== null;
+  const status = settled(task, isStuck ? 'waiting' : COUNCIL_STATUS[input.happened]);
   if (status === task.status && task.councilId === input.councilId) return undefined;
   const { councilId, at } = input;
   const reason = reasonFrom('council', input);

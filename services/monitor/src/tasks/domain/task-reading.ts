@@ -29,6 +29,7 @@ function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): Tas
     councilId: null,
     assignedTeamId: null,
     notStarted: null,
+    stuck: null,
     work: null,
     plan: null,
     removedAt: null,
@@ -105,7 +106,8 @@ function again(task: Task, { content, trigger, formerUpdatedAt, by, at }: Seen):
 /** The work that the task does after this reading. Without a checked trigger, nothing new starts. */
 function kindAfter(task: Task, content: Content, trigger: Trigger | undefined): TaskKind {
   const isOpen = task.issueState === 'open' && task.removedAt === null;
-  const isCouncilActive = task.kind === 'brief' && ['in_progress', 'completed'].includes(task.status);
+  const isCouncilActive =
+    task.kind === 'brief' && (['in_progress', 'completed'].includes(task.status) || task.stuck !== null);
   // A new title does not stop an active council. Only a removed label or a closed issue does.
   if (isOpen && isCouncilActive && tasks.hasLabel(content.labels, BRIEF_LABEL)) return 'brief';
   if (trigger !== undefined) return trigger.kind;
@@ -122,13 +124,13 @@ export function onDeletion(task: Task, input: Extract<TaskInput, { type: 'gone' 
 }
 
 /** The status of a task whose issue was closed. */
-function endOf({ status, work }: Task): TaskStatus {
-  const isDone = work?.pullRequest?.state === 'merged' || work?.result?.outcome === 'no_change';
+function endOf({ status, work, plan }: Task): TaskStatus {
+  const isDone = (work?.pullRequest ?? plan)?.state === 'merged' || work?.result?.outcome === 'no_change';
   return status === 'completed' || isDone ? 'completed' : 'cancelled';
 }
 
 function newAttempt(task: Task, trigger: Trigger | undefined): Task {
-  const none = { councilId: null, assignedTeamId: null, work: null, plan: null };
+  const none = { councilId: null, assignedTeamId: null, work: null, plan: null, stuck: null };
   return { ...task, ...none, attempt: task.attempt + 1, triggerEntry: entryOf(trigger), status: 'open' };
 }
 

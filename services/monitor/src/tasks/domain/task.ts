@@ -1,7 +1,7 @@
 import { type Change, type EventContract, type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type Content } from './content.ts';
 import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
+import { type Content } from './content.ts';
 import { type Work } from './work.ts';
 
 export type TaskStatus = tasks.TaskView['status'];
@@ -16,6 +16,8 @@ export interface Task extends Content {
   readonly assignedTeamId: string | null;
   /** Why its label starts no work, as Markdown. The comment on the issue has the same text. */
   readonly notStarted: string | null;
+  /** Why its pull request or the steps of its plan cannot go on. Null while they can, and after the work has ended. */
+  readonly stuck: string | null;
   /** Of the current attempt. Null while no agent may work on an issue. */
   readonly work: Work | null;
   /** Of a brief: the pull request with the plan of its council. Null before it is open. */
@@ -66,6 +68,7 @@ export type TaskInput =
       readonly attempt: number;
       readonly at: Instant;
     }
+  | { readonly type: 'stuck'; readonly attempt: number; readonly reason: string | null; readonly at: Instant }
   | WorkInput;
 
 /** Results of agents, and what the monitor reads from the pull request. */
@@ -90,6 +93,11 @@ export interface TaskStep {
   readonly change: Change;
 }
 
+/** Whether nobody waits for the work any more. The council of a brief can be completed before that. */
+export function hasEnded({ status, issueState, work }: Task): boolean {
+  return status === 'cancelled' || issueState === 'closed' || work?.pullRequest?.state === 'merged';
+}
+
 export function changeTask(
   before: Task,
   patch: Partial<Task>,
@@ -97,6 +105,7 @@ export function changeTask(
   reason: string,
   { by, at }: { readonly by: string; readonly at: Instant },
 ): TaskStep {
-  const task = { ...before, ...patch, revision: before.revision + 1, updatedAt: at };
+  const changed = { ...before, ...patch, revision: before.revision + 1, updatedAt: at };
+  const task = hasEnded(changed) ? { ...changed, stuck: null } : changed;
   return { task, event, change: { from: before.status, to: task.status, reason, by } };
 }

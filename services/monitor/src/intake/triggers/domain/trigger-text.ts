@@ -22,6 +22,10 @@ export function labelComment(
     const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code('whoosh/')}. Then remove the label and set it again.`;
     return { topic: 'order_refused', body };
   }
+  if (trigger?.obstacle !== undefined) {
+    const body = `**Not started**: ${trigger.obstacle} Then remove the label and set it again.`;
+    return { topic: 'order_refused', body };
+  }
   const hasStopped = before !== undefined && before.kind !== 'other';
   if (hasStopped && (before.status === 'completed' || before.status === 'cancelled')) return undefined;
   if (hasStopped) {

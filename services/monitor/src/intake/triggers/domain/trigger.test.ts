@@ -195,6 +195,7 @@ describe('the timeline is read', () => {
     councilId: null,
     assignedTeamId: null,
     notStarted: null,
+    stuck: null,
     work: null,
     plan: null,
     removedAt: null,

@@ -40,6 +40,8 @@ export interface Trigger {
   readonly otherPullRequest?: number;
   /** The protected branches that WHOOSH may not push to, and among which its branch would be. */
   readonly protectedBranches?: string;
+  /** Why the repository can get no pull request, and what to do. */
+  readonly obstacle?: string;
   /** What triggers the work: the entry for the label, or for reopening the issue with it. */
   readonly given?: { readonly label: string; readonly entry: number; readonly at: Instant };
   /** The text that belongs to the trigger. */

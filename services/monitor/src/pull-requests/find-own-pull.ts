@@ -1,0 +1,25 @@
+import { type ForgeRepository, type Forge, type PullRequest } from '@whoosh/forge';
+
+/**
+ * The branch into which a new pull request goes. A person can rename or delete the planned one while agents work. Then it is the present
+ * default branch.
+ */
+export async function presentBranch(remote: ForgeRepository, planned: string): Promise<string> {
+  return (await remote.branches.exists(planned)) ? planned : (await remote.get()).defaultBranch;
+}
+
+/**
+ * Finds a pull request that WHOOSH has opened, although the monitor stopped before it stored the number. The base can have another name
+ * by now, or a person can have chosen another base.
+ */
+export async function findOwnPull(
+  forge: Forge,
+  remote: ForgeRepository,
+  { baseBranch, branch }: { readonly baseBranch: string; readonly branch: string },
+): Promise<PullRequest | undefined> {
+  const own = await forge.getOwnUser();
+  const open = (await remote.pulls.listOpen()).find(
+    ({ author, headBranch }) => headBranch === branch && own !== undefined && author?.id === own.id,
+  );
+  return open ?? remote.pulls.findOwn(await presentBranch(remote, baseBranch), branch);
+}

@@ -1,0 +1,22 @@
+import { type EntityWriter } from '@whoosh/entities';
+import { type Clock } from '@whoosh/stdx';
+import { type TaskType } from './entity.ts';
+import { type AttemptKey } from './work-store.ts';
+
+/** Stores why the work of an attempt cannot go on, or null when it goes on again. The page and the CLI show it. */
+export type SetStuck = (key: AttemptKey, reason: string | null) => Promise<void>;
+
+export function stuckSetter({
+  writer,
+  clock,
+  taskType,
+}: {
+  readonly writer: EntityWriter;
+  readonly clock: Clock;
+  readonly taskType: TaskType;
+}): SetStuck {
+  return async ({ taskId: id, attempt }, reason) => {
+    const input = { type: 'stuck', attempt, reason, at: clock.now() } as const;
+    await writer.transaction((unit) => unit.change(taskType, { id }, () => input, { by: 'monitor' }));
+  };
+}
