@@ -64,7 +64,12 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
 
 async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: number): Promise<void> {
   const items = await rest.list<Task>('/api/v1/tasks', { kind, limit });
-  const rows = items.map((task) => [nameOf(task), words(task.status), pullRequestOf(task), task.title]);
+  const rows = items.map((task) => [
+    nameOf(task),
+    task.stuck ? 'stuck' : words(task.status),
+    pullRequestOf(task),
+    task.title,
+  ]);
   const empty = `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
   print(
     items,
@@ -72,7 +77,7 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
   );
 }
 
-function nameOf({ repository, number, external_id: other }: Task): string {
+export function nameOf({ repository, number, external_id: other }: Task): string {
   return repository === null || number === null ? other : `${repository}#${number}`;
 }
 
@@ -86,7 +91,8 @@ function taskText(task: Task): string {
     `${nameOf(task)}  ${task.title}`,
     '',
     fields([
-      ['state', words(task.status)],
+      ['state', task.stuck ? 'stuck' : words(task.status)],
+      ['attention', task.stuck ?? task.not_started],
       ['issue', task.url],
       ['attempt', String(task.attempt)],
       ['branch', task.branch],

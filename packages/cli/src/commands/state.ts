@@ -10,6 +10,7 @@ import { fields } from '../domain/table.ts';
 import { count } from '../domain/words.ts';
 import { type RestClient } from '../rest/rest-client.ts';
 import { type Run } from './command.ts';
+import { nameOf } from './issues.ts';
 
 const SHOWN_MAX = 200;
 const REPOSITORIES_MAX = 1_000;
@@ -38,8 +39,9 @@ async function showStatus({ rest, print }: Context): Promise<void> {
   const simulated = running.length - online.length;
   const working = online.filter(({ activity }) => activity === 'working');
   const open = allTasks.filter(({ status }) => !ENDED.has(status));
-  const inReview = open.filter(({ status }) => status === 'in_review');
+  const inReview = open.filter(({ status, stuck }) => status === 'in_review' && !stuck);
   const plans = allTasks.filter((task) => task.kind === 'brief' && task.pull_request?.state === 'open');
+  const stuck = stuckTasks(allTasks);
   const failing = Object.entries(readiness.failing ?? {}).map(([service, why]) => `${service}: ${why}`);
   const tempo = beat.connected
     ? `beat ${beat.beat_index} at ${beat.target_bpm} BPM, ${beat.phase}`
@@ -50,6 +52,7 @@ async function showStatus({ rest, print }: Context): Promise<void> {
       beat,
       agents: { online: online.length, working: working.length, simulated },
       tasks: { open: open.length, in_review: inReview.length, plans_in_review: plans.length },
+      attention: stuck,
     },
     fields([
       ['WHOOSH', `${readiness.status === 'ready' ? 'ready' : 'not ready'} at ${rest.connection.url}`],
@@ -60,11 +63,16 @@ async function showStatus({ rest, print }: Context): Promise<void> {
         `${online.length} online, ${working.length} of them working${simulated === 0 ? '' : `, and ${simulated} simulated`}`,
       ],
       ['tasks', `${open.length} open, ${inReview.length} of them in review`],
+      ...stuck.map(({ issue, reason }): [string, string] => ['attention', `${issue}: ${reason}`]),
       ['plans', plans.map(({ pull_request: pull }) => `review ${pull?.url}`).join('; ')],
     ]),
   );
   if (readiness.status !== 'ready')
     throw new CliError(EXIT.unavailable, 'WHOOSH is not ready. `whoosh doctor` shows what to do.');
+}
+
+function stuckTasks(all: readonly tasks.TaskView[]): { issue: string; reason: string }[] {
+  return all.flatMap((task) => (task.stuck ? [{ issue: nameOf(task), reason: task.stuck }] : []));
 }
 
 async function examine({ rest, print }: Context): Promise<void> {
@@ -77,7 +85,7 @@ async function examine({ rest, print }: Context): Promise<void> {
 async function observe(rest: RestClient) {
   const { url, token } = rest.connection;
   const health = await rest.getHealth<gateway.HealthDetails>('/admin/health/details');
-  const [beat, providers, profiles, all, letters, rights] = await Promise.all([
+  const [beat, providers, profiles, all, letters, rights, newest] = await Promise.all([
     rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
     rest.get<{ items: gateway.ProviderState[] }>('/api/v1/model-providers'),
     // Without the database, these lists are missing. The findings about the database say why.
@@ -85,6 +93,7 @@ async function observe(rest: RestClient) {
     orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
     orEmpty(rest.list<gateway.DeadLetter>('/api/v1/dead-letters', { limit: SHOWN_MAX })),
     orEmpty(rest.get<gitea.GiteaConnectionView>('/api/v1/gitea').then(({ checks }) => checks)),
+    orEmpty(rest.list<tasks.TaskView>('/api/v1/tasks', { limit: SHOWN_MAX })),
   ]);
   return {
     url,
@@ -95,6 +104,7 @@ async function observe(rest: RestClient) {
     profiles,
     repositories: all.filter(({ removed_at: removedAt }) => removedAt === null),
     deadLetters: letters.length,
+    stuck: stuckTasks(newest),
     rights,
   };
 }

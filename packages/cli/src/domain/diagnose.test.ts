@@ -52,6 +52,11 @@ test('finds nothing when everything works', () => {
   expect(diagnose(observed).filter(({ state }) => state !== 'ok')).toEqual([]);
 });
 
+test('polling is a normal mode for a bot that may not create webhooks', () => {
+  const findings = diagnose({ ...observed, repositories: [{ ...repository, webhook: 'refused' }] });
+  expect(findings).toContainEqual({ check: 'acme/orders', state: 'ok', text: 'active, polling for changes' });
+});
+
 const withComponents = (change: Partial<typeof components>) => ({
   health: { ...health, components: { ...components, ...change } },
 });
@@ -98,6 +103,12 @@ test.each<[string, Partial<Observed>, string, string]>([
     'read:organization',
   ],
   ['a missing beat', { beat: { ...beat, connected: false } }, 'problem beat', 'no beat arrives'],
+  [
+    'a stuck task',
+    { stuck: [{ issue: 'acme/orders#1', reason: 'It is a mirror.' }] },
+    'warning acme/orders#1',
+    'mirror',
+  ],
   ['no repository', { repositories: [] }, 'warning repositories', 'none'],
   [
     'a repository that cannot be read',
@@ -107,9 +118,9 @@ test.each<[string, Partial<Observed>, string, string]>([
   ],
   [
     'a rejected webhook',
-    { repositories: [{ ...repository, webhook: 'refused', webhook_error: 'no permission' }] },
+    { repositories: [{ ...repository, webhook: 'refused', webhook_error: 'invalid url' }] },
     'warning acme/orders',
-    'no permission',
+    'invalid url',
   ],
   [
     'an unavailable runtime',

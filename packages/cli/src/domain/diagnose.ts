@@ -27,6 +27,7 @@ export interface Observed {
   readonly rights: readonly gitea.GiteaCheck[];
   readonly providers: readonly gateway.ProviderState[];
   readonly deadLetters: number;
+  readonly stuck?: readonly { readonly issue: string; readonly reason: string }[];
 }
 
 export function diagnose(observed: Observed): Finding[] {
@@ -46,6 +47,11 @@ export function diagnose(observed: Observed): Finding[] {
     ...observed.providers.map(providerFinding),
     ...otherProblems(health),
     ...deadLetterFinding(observed.deadLetters),
+    ...(observed.stuck ?? []).map(({ issue, reason }): Finding => ({
+      check: issue,
+      state: 'warning',
+      text: reason,
+    })),
   ];
 }
 
@@ -157,15 +163,14 @@ function repositoryFindings(all: Observed['repositories']): Finding[] {
         const advice = 'The user of WHOOSH needs write access to it.';
         return { check, state: 'problem', text: error ?? 'cannot be read', advice };
       }
-      if (webhook === 'refused') {
-        const advice =
-          'WHOOSH finds changes by polling. For webhooks, its user must be an administrator of the repository.';
-        return { check, state: 'warning', text: refused ?? 'Gitea rejected the webhook', advice };
+      if (refused !== null) {
+        const advice = 'Check WHOOSH_GITEA_WEBHOOK_URL. Until then, WHOOSH finds changes by polling.';
+        return { check, state: 'warning', text: refused, advice };
       }
       return {
         check,
         state: 'ok',
-        text: `${status}, ${webhook === 'installed' ? 'with a webhook' : 'polled'}`,
+        text: `${status}, ${webhook === 'installed' ? 'with a webhook' : 'polling for changes'}`,
       };
     },
   );

@@ -30,6 +30,12 @@ test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | u
     [],
     [true, `plan waits for your review: ${pull.url}`],
   ],
+  [
+    'fails with the reason when the work is stuck',
+    { status: 'in_review', stuck: 'It is a mirror.' },
+    [],
+    [false, 'mirror'],
+  ],
   ['fails when the work was stopped', { status: 'cancelled' }, [], [false, 'stopped']],
   ['fails with the reason of the team', { status: 'waiting' }, failed, [false, 'no agent could start']],
 ])('%s', (_name, change, history, expected) => {

@@ -5,12 +5,13 @@ export interface End {
   readonly text: string;
 }
 
-type Task = Pick<tasks.TaskView, 'status' | 'kind' | 'url' | 'pull_request' | 'result'>;
+type Task = Pick<tasks.TaskView, 'status' | 'kind' | 'url' | 'pull_request' | 'result' | 'stuck'>;
 type Entry = Pick<history.HistoryEntry, 'entity' | 'to' | 'reason'>;
 
 /** Whether there is nothing more to follow: a person must act, or the work has ended. */
 export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefined {
   const { status, kind, url, pull_request: pull, result } = task;
+  if (task.stuck) return { isSuccess: false, text: `The work is stuck. ${task.stuck}` };
   if (status === 'completed') {
     if (kind !== 'brief' || pull?.state === 'merged')
       return { isSuccess: true, text: 'The task is completed.' };

@@ -32,6 +32,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   blocked: 'wait',
   absent: 'wait',
   failed: 'bad',
+  stuck: 'bad',
   offline: 'bad',
   error: 'bad',
 };

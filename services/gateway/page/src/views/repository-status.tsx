@@ -29,29 +29,14 @@ function scanText({
   return total === null ? `${count} issues read` : `${count} of ${total.toLocaleString('en')} issues read`;
 }
 
-/** Why a repository cannot be read, or why Gitea sends no webhooks for it, and what to do. */
+/** Why a repository cannot be read, or why Gitea has rejected its webhook. Polling alone is a normal mode. */
 export function RepositoryProblems({ repository }: { repository: Repository }) {
   const { sync_error: syncError, webhook, webhook_error: webhookError } = repository;
   return (
     <>
       {syncError && <p class="reason">{syncError}</p>}
-      {webhook === 'refused' && (
-        <p class="reason">
-          Gitea rejected the webhook, so new issues appear later.{' '}
-          {webhookError ?? (
-            <>
-              The token needs the scope <code>write:repository</code>, and its owner must be an administrator
-              of this repository.
-            </>
-          )}
-        </p>
-      )}
-      {webhook === 'off' && (
-        <p class="hint">
-          Webhooks are off, so new issues appear later. Set <code>WHOOSH_GITEA_WEBHOOK_URL</code>, for example{' '}
-          <code>https://whoosh.example.com/webhooks/gitea</code>, and <code>WHOOSH_GITEA_WEBHOOK_TOKEN</code>.
-        </p>
-      )}
+      {webhookError && <p class="reason">Gitea rejected the webhook. {webhookError}</p>}
+      {webhook !== 'installed' && <p class="hint">Polling for changes.</p>}
     </>
   );
 }

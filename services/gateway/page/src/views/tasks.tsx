@@ -111,7 +111,7 @@ function TaskRow({ live, task }: { live: LiveData; task: Task }) {
       </td>
       <td data-label="Kind">{task.kind}</td>
       <td data-label="State">
-        <Chip state={task.status} />
+        <Chip state={task.stuck ? 'stuck' : task.status} />
       </td>
       <td data-label="Waits for" class="waits-for">
         <span>{inline(waitingText(live, task))}</span>

@@ -9,6 +9,7 @@ export interface TaskContext {
 
 /** Says what has to happen next before a task can go on, and who has to do it. Null for a task that has ended. */
 export function waitsFor(task: Task, { council, team }: TaskContext): string | null {
+  if (task.stuck) return `you: ${task.stuck}`;
   const plan = task.kind === 'brief' ? task.pull_request : null;
   if (task.status === 'completed' && plan?.state === 'open')
     return `you: read the plan in pull request #${plan.number}, and merge it if you agree.`;

@@ -116,6 +116,21 @@ test.each([
   expect(attentionOf(live, NOW_MS).map(({ kind }) => kind)).toEqual(kinds);
 });
 
+test.each([
+  { kind: 'brief', status: 'waiting' },
+  { kind: 'work', status: 'in_review' },
+] as const)('a stuck task of the kind $kind shows its reason, and no review', (task) => {
+  const stuck = 'No pull request yet: Pull requests are turned off. Turn them on.';
+  expect(attentionOf(withWork({ ...task, stuck }, { status: 'in_review' }), NOW_MS)).toMatchObject([
+    {
+      kind: 'stuck',
+      urgency: 'stopped',
+      reason: 'No pull request yet: Pull requests are turned off.',
+      advice: 'Turn them on.',
+    },
+  ]);
+});
+
 test('an agent that is late for a moment is only in the list of agents', () => {
   const late = (beats: number) => {
     const live = emptySystem();

@@ -16,12 +16,17 @@ export function workItems(live: LiveData): AttentionItem[] {
     ({ issue_state: state, removed_at: removedAt }) => state === 'open' && removedAt === null,
   );
   return [
-    ...tasks.flatMap((task) => [
-      ...notStarted(task),
-      ...planOf(task),
-      ...councilOf(live.councils.value.get(task.council_id ?? ''), task),
-      ...teamOf(live.teams.value.get(task.assigned_team_id ?? ''), task),
-    ]),
+    // A stuck task has nothing that a person could review.
+    ...tasks.flatMap((task) =>
+      task.stuck
+        ? [stuckItem(task, task.stuck)]
+        : [
+            ...notStarted(task),
+            ...planOf(task),
+            ...councilOf(live.councils.value.get(task.council_id ?? ''), task),
+            ...teamOf(live.teams.value.get(task.assigned_team_id ?? ''), task),
+          ],
+    ),
     ...[...live.deployments.value.values()].flatMap(failedDeployment),
     ...[...live.scaling.value.values()].flatMap(heldScaling),
   ];
@@ -33,6 +38,16 @@ function ofTask({ id, number, title, url }: Task) {
     key: `task-${id}`,
     name: number === null ? title : `#${number} ${title}`,
     link: isLink && url !== null ? { text: 'Open the issue', href: url } : undefined,
+  };
+}
+
+function stuckItem(task: Task, why: string): AttentionItem {
+  return {
+    ...ofTask(task),
+    ...reasonAndAdvice(why),
+    urgency: 'stopped',
+    kind: 'stuck',
+    since: task.updated_at,
   };
 }
 

@@ -37,7 +37,7 @@ export function FollowWork({
     <article class="card follow-work">
       <header>
         <h3>{task ? <IssueLink task={task} /> : `Issue #${number}`}</h3>
-        {task && <Chip state={task.status} />}
+        {task && <Chip state={task.stuck ? 'stuck' : task.status} />}
       </header>
       <ol class="steps" aria-label="Progress">
         {steps.map(({ name, state }) => (
@@ -65,6 +65,7 @@ export function FollowWork({
 
 function Next({ task, text, hasCodingAgent }: { task: Task; text: string | null; hasCodingAgent: boolean }) {
   const { pull_request: pull, status, kind } = task;
+  if (task.stuck) return <p>{inline(task.stuck)}</p>;
   if (status === 'in_review' && pull) {
     return (
       <p>

@@ -8,7 +8,7 @@ export interface WorkStep {
 const TEAM_STEPS = ['issue', 'team', 'work', 'pull request', 'merge'] as const;
 const COUNCIL_STEPS = ['issue', 'council', 'plan', 'merge'] as const;
 
-type Progress = Pick<Task, 'status' | 'pull_request'>;
+type Progress = Pick<Task, 'status' | 'pull_request' | 'stuck'>;
 
 /**
  * The way from the issue to the merge.
@@ -31,9 +31,10 @@ export function workSteps(
 
 function positionOf(
   kind: 'work' | 'brief',
-  { status, pull_request: pull }: Progress,
+  { status, pull_request: pull, stuck }: Progress,
   hasCodingAgent: boolean,
 ): number {
+  if (stuck && kind === 'brief') return COUNCIL_STEPS.indexOf('merge');
   switch (status) {
     case 'assigned':
     case 'in_progress':
