@@ -1,4 +1,6 @@
 export { missingProgram } from './missing-program.ts';
+export { matchesAny } from './path-patterns.ts';
+export { PROTECTED_FILES } from './protected-files.ts';
 export { AgentProfile, profileAgentId, RULES_FILE } from './profile.ts';
 export {
   isKeyRejected,

@@ -65,7 +65,7 @@ test('a dismissed review is no feedback', async () => {
 
 test('a workflow that is renamed away gets the warning', async () => {
   const { dev } = on.environment;
-  const from = '.woodpecker/build.yml';
+  const from = '.github/actions/build/action.yml';
   await dev.commit(REPO, { branch: 'main', files: { [from]: 'name: build\n' } });
   await on.newTask();
   const { sha } = await on.as<{ sha: string }>('dev', 'GET', `/contents/${from}`);

@@ -1,24 +1,5 @@
-import { RULES_FILE } from '@whoosh/agent-profiles';
-import { matchesAny } from './path-patterns.ts';
+import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type RepositoryRules } from './repository-rules.ts';
-
-/**
- * Files that decide what runs with the secrets of the repository, or who must approve a change. A person must change them: CI on the
- * branch of an agent can read the repository's secrets.
- */
-export const HELD_BACK: readonly string[] = [
-  RULES_FILE,
-  'CODEOWNERS',
-  '/.gitea/workflows/',
-  '/.github/workflows/',
-  '/.github/actions/',
-  '/.forgejo/workflows/',
-  '/.woodpecker/',
-  '/.woodpecker.yml',
-  '/.woodpecker.yaml',
-  '/.drone.yml',
-  '/.gitlab-ci.yml',
-];
 
 /** Instructions, hooks and tool servers that coding agents load by themselves. */
 const INSTRUCTIONS = [
@@ -30,7 +11,7 @@ const INSTRUCTIONS = [
 /** Whether an agent must not change this file. */
 export function isHeldBack(path: string, { paths }: Pick<RepositoryRules, 'paths'>): boolean {
   if (matchesAny(path, paths.protected)) return true;
-  return matchesAny(path, HELD_BACK) && !matchesAny(path, paths.allowed);
+  return matchesAny(path, PROTECTED_FILES) && !matchesAny(path, paths.allowed);
 }
 
 /** Whether coding agents read this file as an instruction. It comes from the base branch, never from the working branch. */

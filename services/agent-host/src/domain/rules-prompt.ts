@@ -1,5 +1,5 @@
+import { PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { limited } from './marked.ts';
-import { HELD_BACK } from './protected-files.ts';
 import { type Check, type RepositoryRules } from './repository-rules.ts';
 
 const CHECKS_CHARACTERS_MAX = 20_000;
@@ -13,7 +13,7 @@ export function rulesPrompt({ checks, limits, paths }: RepositoryRules): string 
       ? 'The repository defines no checks. Run the tests that it has.'
       : `These checks run after your turn. Run them yourself before you end it:\n\n\`\`\`sh\n${commands}\n\`\`\``,
     [
-      `- Only a person may change these files, and your changes to them are not committed: ${listOf([...HELD_BACK, ...paths.protected])}.`,
+      `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}.`,
       ...(paths.allowed.length === 0
         ? []
         : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),

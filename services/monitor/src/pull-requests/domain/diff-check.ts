@@ -1,12 +1,9 @@
 /** What the monitor checks in the files of a pull request before people see it as ready. */
+import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type ChangedFile } from '@whoosh/forge';
 import { secretsIn } from '@whoosh/stdx';
 
 export const DIFF_FILES_MAX = 200;
-
-/** CI runs these files with the repository's secrets, or they decide who must review. */
-const SENSITIVE =
-  /^(\.(gitea|github|forgejo)\/workflows\/|\.woodpecker|\.drone|\.gitlab-ci|\.whoosh\.ya?ml$)|(^|\/)CODEOWNERS$/i;
 
 export interface CheckedDiff {
   /** The kinds of secrets in added lines. With one, the pull request is closed and its branch deleted. */
@@ -30,7 +27,7 @@ export function checkDiff(
   const paths = files.flatMap(({ path, previousPath }) =>
     previousPath === null ? [path] : [previousPath, path],
   );
-  const sensitive = paths.filter((path) => SENSITIVE.test(path));
+  const sensitive = paths.filter((path) => matchesAny(path, PROTECTED_FILES));
   const problems = [
     diff === undefined && 'The diff is too large to search it for secrets.',
     files.length > DIFF_FILES_MAX &&
