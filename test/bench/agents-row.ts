@@ -5,7 +5,7 @@ import { addRepository } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { ALONE } from './main-workflow-rows.ts';
 import { distribution, noteOf, percentile, type Row, scaled } from './row.ts';
-import { startFleet } from './start-fleet.ts';
+import { FLEET_STORAGE, startFleet } from './start-fleet.ts';
 import { webhooksToCouncils } from './webhook-to-council.ts';
 
 export const AGENTS = scaled(10_000);
@@ -20,7 +20,7 @@ export const besideAgents: Row = {
   async measure() {
     await using discarding = await startDeliveryRelay();
     await using whoosh = await startWhoosh({
-      env: { ...ALONE, ...discarding.env, DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30' },
+      env: { ...ALONE, ...FLEET_STORAGE, ...discarding.env, DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30' },
     });
     await addRepository(whoosh);
     await webhooksToCouncils(whoosh, SAMPLES / 5);

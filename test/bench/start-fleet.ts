@@ -8,6 +8,9 @@ import { ServiceProcess } from './backbeat/service-process.ts';
 const ONLINE_TIMEOUT_MS = 300_000;
 const CALM = fileURLToPath(new URL('../../services/agent-sim/workloads/calm.yaml', import.meta.url));
 
+/** The default size of the streams is too small for the claims of a large fleet. */
+export const FLEET_STORAGE = { WHOOSH_NATS_STORAGE_MIB: '12544' };
+
 /**
  * Registers the agents by inserting their rows, and resolves when each has sent a claim that is saved.
  *

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { repositoryRoot } from '@whoosh/devkit';
 import { type Figures, type Row } from '../../bench/row.ts';
-import { startFleet } from '../../bench/start-fleet.ts';
+import { FLEET_STORAGE, startFleet } from '../../bench/start-fleet.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { ConstantWork } from '../suite/constant-work.ts';
@@ -35,7 +35,7 @@ export const soak: Row = {
   isTest: true,
   async measure() {
     await using whoosh = await startWhoosh({
-      env: { DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30', ...retentionSettings(RETENTION_S) },
+      env: { DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30', ...FLEET_STORAGE, ...retentionSettings(RETENTION_S) },
     });
     await shortenStreams(whoosh, RETENTION_S);
     await addRepository(whoosh);
