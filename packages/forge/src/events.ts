@@ -44,7 +44,33 @@ export interface ParsedDelivery {
   readonly event: ForgeEvent | undefined;
 }
 
+export interface WebhookRequest {
+  /** Names are compared without case. */
+  header(name: string): string | undefined;
+  readonly body: Uint8Array;
+}
+
+/** A delivery with a valid signature. */
+export interface Delivery extends StoredDelivery {
+  /** A UUID in lower case. */
+  readonly id: string;
+  /** The forge's name of the event. */
+  readonly name: string;
+  /** The signed JSON, unchanged. */
+  readonly body: Uint8Array;
+}
+
+export interface RejectedDelivery {
+  readonly code: 'unauthenticated' | 'unsupported_media_type' | 'invalid_argument';
+  readonly message: string;
+  readonly details?: Readonly<Record<string, unknown>>;
+}
+
 /** How a forge delivers events. It needs no connection. */
 export interface WebhookFormat {
+  /** Checks signature, headers and body. Each of the secrets is valid, so that one can be rotated. */
+  verify(request: WebhookRequest, secrets: readonly string[]): Delivery | RejectedDelivery;
+  /** The name of the event as the sender claims it. Nothing is checked, so it is only for logs. */
+  claimedEvent(request: WebhookRequest): string;
   parse(delivery: StoredDelivery): ParsedDelivery;
 }

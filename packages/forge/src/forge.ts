@@ -7,8 +7,10 @@
  * Retries: reads, edits and deletions are repeated after a failure. A `create…` method is not, because it may have taken effect.
  * Concurrency: all methods may run at the same time. The adapter limits the number of requests.
  */
+import { type CallError } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import {
+  type Attachment,
   type ChangedFile,
   type Checks,
   type Comment,
@@ -165,4 +167,21 @@ export interface Webhooks {
   /** Returns the id. A secret can be neither read nor changed later. */
   create(url: string, secret: string): Promise<number>;
   delete(id: number): Promise<void>;
+}
+
+/** What a forge serves outside of its API. The gateway relays it to agents, so its errors are those of a call, not `ForgeError`s. */
+export interface ForgeContent {
+  /** The address of a repository for git's HTTP protocol, and the header `Authorization` for it. */
+  gitRemote(
+    connection: Connection,
+    fullName: string,
+  ): { readonly url: string; readonly authorization: string };
+  /** Explains a failed response in git's HTTP protocol. */
+  gitError(status: number, fullName: string): CallError;
+  /** Rejects a file whose size is not the expected one. */
+  readAttachment(
+    connection: Connection,
+    attachment: Omit<Attachment, 'createdAt'>,
+    signal: AbortSignal,
+  ): Promise<Uint8Array>;
 }

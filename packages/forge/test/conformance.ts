@@ -1,7 +1,7 @@
 /** The contract of `Forge`. Every implementation and every supported version passes these tests. */
 import { expect, test } from 'vitest';
 import { type MemoryForge } from '../src/memory/index.ts';
-import { type Commit, type Forge, type ForgeErrorKind, type IssuePage } from '../src/index.ts';
+import { type Commit, type Forge, ForgeError, type ForgeErrorKind, type IssuePage } from '../src/index.ts';
 
 type Setup = 'createRepository' | 'editRepository' | 'setRole' | 'setCheck' | 'protect';
 
@@ -153,6 +153,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     const { id, forge, bot } = await openShop(world, { isEmpty: true });
     expect(await bot.get()).toMatchObject({ isEmpty: true, defaultBranch: 'main' });
     expect([await bot.pulls.listOpen(), await bot.branches.exists('main')]).toEqual([[], false]);
+    await expectKind(bot.branches.create('whoosh/1-kickoff', 'main', commitOf('a')), 'not_found');
     expect(await bot.branches.ensureDefault(commitOf('README.md', '# Shop\n'))).toBe(true);
     expect(await bot.branches.ensureDefault(commitOf('README.md', 'Again'))).toBe(false);
     await bot.branches.create('whoosh/1-kickoff', 'main', commitOf('docs/plan ü#1.md', 'Größe'));
@@ -170,7 +171,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
 
   test('a pull request goes from a draft through checks and reviews to its end', async () => {
     await using world = await openWorld();
-    const { id, dev, bot } = await openShop(world);
+    const { id, dev, bot, reader } = await openShop(world);
     await dev.issues.create(issueOf('Retry'));
     await bot.branches.create('whoosh/1-retry', 'main', commitOf('retry.txt', 'three times\n'));
     const wanted = {
@@ -181,6 +182,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
       isDraft: true,
     };
     await expectKind(bot.pulls.create({ ...wanted, head: 'missing' }), 'not_found');
+    await expectKind(reader.pulls.create(wanted), 'forbidden');
     const { number, headCommit, ...draft } = await bot.pulls.create(wanted);
     expect(draft).toMatchObject({
       title: 'Add retry',
@@ -256,7 +258,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     const requiredChecks = ['ci/{build,test}', 'Lint / * (push)'];
     await world.protect(id, '{main,whoosh/*}', { canPush: false, requiredChecks });
     expect(await dev.branches.findBlockingRule('whoosh/1-retry')).toBe('{main,whoosh/*}');
-    await expect(dev.branches.create('whoosh/1-retry', 'main', commitOf('a'))).rejects.toThrow(/protected/);
+    await expect(dev.branches.create('whoosh/1-retry', 'main', commitOf('a'))).rejects.toThrow(ForgeError);
     expect(await dev.branches.findBlockingRule('whoosh/1/retry')).toBeUndefined();
     // Only an administrator may read the rules.
     expect(await bot.branches.findBlockingRule('whoosh/1-retry')).toBeUndefined();

@@ -6,7 +6,6 @@ import { usage } from '@whoosh/contracts';
 import { list, natsEnv, secret, Secret, trustEnv } from '@whoosh/config';
 import { WEBHOOKS_PER_SECOND_MAX } from './domain/rate-class.ts';
 import { tokenProblem } from './domain/identity.ts';
-import { type GiteaAccess } from './git/gitea-git.ts';
 import { type ProviderAccesses } from './model/provider-access.ts';
 import { type Receiver } from './domain/webhook-request.ts';
 import { N8N, receiverList } from './receivers/read-receivers.ts';
@@ -129,7 +128,7 @@ export interface GatewayConfig {
   readonly webhooksPerSecond: number;
   readonly webhookPath: string;
   /** What agents use for git. Undefined: the gateway asks the monitor. */
-  readonly gitea: GiteaAccess | undefined;
+  readonly gitea: { readonly baseUrl: string; readonly token: string } | undefined;
   /** The providers whose models agents may call. */
   readonly providers: ProviderAccesses;
   /** Other programs that get all events as webhooks, and the secret that signs them. */
@@ -177,7 +176,7 @@ export function knownSecrets(config: GatewayConfig): string[] {
   ].filter((one): one is string => one !== undefined && one !== '');
 }
 
-function giteaAccess(env: Env): GiteaAccess | undefined {
+function giteaAccess(env: Env): GatewayConfig['gitea'] {
   const { WHOOSH_GITEA_BASE_URL: baseUrl, WHOOSH_GITEA_GIT_TOKEN: own, WHOOSH_GITEA_TOKEN: shared } = env;
   const token = (own ?? shared)?.reveal();
   return baseUrl === undefined || token === undefined ? undefined : { baseUrl, token };

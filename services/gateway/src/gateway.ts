@@ -1,6 +1,7 @@
 import express, { type Express, type RequestHandler, Router } from 'express';
 import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { type Bus } from '@whoosh/bus';
+import { giteaContent, giteaWebhooks } from '@whoosh/forge/gitea';
 import { LogThrottle } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { type GatewayConfig, knownSecrets } from './config.ts';
@@ -11,7 +12,7 @@ import { EventFeed } from './events/event-feed.ts';
 import { PulseStatusCache } from './events/pulse-status-cache.ts';
 import { HistoryReader } from './history/history-reader.ts';
 import { HealthReporter } from './health/health-reporter.ts';
-import { GiteaCredentials } from './git/gitea-credentials.ts';
+import { ForgeCredentials } from './git/forge-credentials.ts';
 import { errorHandler } from './http/error-handler.ts';
 import { Authenticator } from './http/authenticate.ts';
 import { busCaller } from './http/caller.ts';
@@ -167,8 +168,9 @@ export function buildGateway(options: GatewayOptions): Gateway {
   );
 
   // Before all readers of bodies: a relayed request can be large and take an hour.
-  const gitea = new GiteaCredentials(bus, config.gitea);
-  const relays = serveRelays({ ...options, gitea, authenticator, limit: limits.general, metrics });
+  const credentials = new ForgeCredentials(bus, config.gitea);
+  const git = { content: giteaContent, credentials };
+  const relays = serveRelays({ ...options, ...git, authenticator, limit: limits.general, metrics });
   app.use(relays.router, limitReadTime(config.readTimeoutMs));
   app.use(
     serveHealth({
@@ -179,16 +181,8 @@ export function buildGateway(options: GatewayOptions): Gateway {
   );
   const checks = [authenticate, limits.general];
   app.use(serveStreams({ ...options, feed, beats, metrics, checks }));
-  app.use(
-    serveWebhook({
-      path: config.webhookPath,
-      secrets: config.webhookSecrets,
-      bus,
-      log,
-      metrics,
-      limits,
-    }),
-  );
+  const webhook = { format: giteaWebhooks, path: config.webhookPath, secrets: config.webhookSecrets };
+  app.use(serveWebhook({ ...webhook, bus, log, metrics, limits }));
   app.use(
     serveRoutes(ROUTES, {
       caller: busCaller(bus, config.cluster),
@@ -201,7 +195,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
         ),
         history: new HistoryReader(bus),
         checkProviders: () => checkProviders(config.providers),
-        transcripts: new TranscriptStore(bus, () => [...knownSecrets(config), gitea.lastToken ?? '']),
+        transcripts: new TranscriptStore(bus, () => [...knownSecrets(config), credentials.lastToken ?? '']),
         forwardSpans: spanForwarder(options.collector, log),
       },
       limit: limits.general,

@@ -6,7 +6,7 @@ import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { repositories, tasks } from '@whoosh/contracts';
 import { ACCESS } from '../src/domain/access.ts';
-import { signatureOf } from '../src/domain/delivery.ts';
+import { signatureOf } from '@whoosh/forge/gitea';
 import { ROUTES } from '../src/routes/table.ts';
 import {
   type Answer,

@@ -4,7 +4,7 @@ import { CallError, tasks } from '@whoosh/contracts';
 import { openLog, startTracing, type Tracing } from '@whoosh/telemetry';
 import { OtlpReceiver, type Span, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { signatureOf } from '../src/domain/delivery.ts';
+import { signatureOf } from '@whoosh/forge/gitea';
 import { type RunningGateway, runGateway, SERVICE_TOKEN, WEBHOOK_SECRET } from './running-gateway.ts';
 
 const DELIVERY = '{"action":"opened"}';

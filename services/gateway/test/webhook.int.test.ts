@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { signatureOf } from '../src/domain/delivery.ts';
+import { signatureOf } from '@whoosh/forge/gitea';
 import { EVENT_TYPES, type RecordedDelivery, recordDeliveries } from './gitea-deliveries.ts';
 import { runGateway, WEBHOOK_SECRET, type RunningGateway } from './running-gateway.ts';
 

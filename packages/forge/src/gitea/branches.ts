@@ -1,8 +1,9 @@
 /** Branches and their files, which WHOOSH changes without a clone. */
 import * as z from 'zod';
+import { ForgeError } from '../errors.ts';
 import { type Branches } from '../forge.ts';
 import { type Checks, type Commit, type User } from '../model.ts';
-import { encodePath } from './address.ts';
+import { encodePath } from './domain/address.ts';
 import { readChecks } from './checks.ts';
 import { Text } from './documents.ts';
 import { type Api } from './http/api.ts';
@@ -13,7 +14,7 @@ import {
   type Protection,
   ProtectionDocument,
   RequiredChecksDocument,
-} from './protections.ts';
+} from './domain/protections.ts';
 import { type RepositoryScope } from './scope.ts';
 
 /** In base64. Larger files cannot be read. */
@@ -36,6 +37,9 @@ export class GiteaBranches implements Branches {
   }
 
   async create(name: string, from: string, commit: Commit): Promise<void> {
+    // Gitea would accept the commit, and make the new branch the default one.
+    if ((await this.#scope.get()).isEmpty && (await this.#scope.reload()).isEmpty)
+      throw new ForgeError('not_found', `The repository is empty, so it has no branch ${from}.`);
     await this.#commit({ branch: from, new_branch: name }, commit);
   }
 

@@ -2,7 +2,7 @@ import { type Instant } from '@whoosh/stdx';
 import { isForgeError } from '../errors.ts';
 import { type Connection, type Forge, type ForgeRepository } from '../forge.ts';
 import { type IssuePage, type Repository, type Server, type User } from '../model.ts';
-import { encodePath } from './address.ts';
+import { encodePath } from './domain/address.ts';
 import { GiteaBranches } from './branches.ts';
 import { RepositoryDocument, UserDocument } from './documents.ts';
 import { Api } from './http/api.ts';

@@ -1,4 +1,6 @@
-export { giteaAddress } from './address.ts';
-export { giteaWebhooks } from './deliveries.ts';
+export { giteaAddress } from './domain/address.ts';
+export { giteaContent } from './content.ts';
+export { giteaWebhooks } from './domain/deliveries.ts';
 export { type GiteaOptions } from './http/requests.ts';
 export { openGitea } from './gitea.ts';
+export { signatureOf } from './domain/signatures.ts';

@@ -8,8 +8,8 @@ import {
   type IssuePage,
   type Timeline,
 } from '../model.ts';
-import { encodePath } from './address.ts';
-import { closedIssues } from './closing-words.ts';
+import { encodePath } from './domain/address.ts';
+import { closedIssues } from './domain/closing-words.ts';
 import { Author, Flag, LabelDocument, listOf, OptionalTime, Text, Time, UserDocument } from './documents.ts';
 import { type Api, describeProblem, parse } from './http/api.ts';
 import { giteaError, recover } from './http/errors.ts';

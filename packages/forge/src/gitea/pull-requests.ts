@@ -8,10 +8,10 @@ import {
   type User,
   type Verdict,
 } from '../model.ts';
-import { encodePath } from './address.ts';
-import { closedIssues } from './closing-words.ts';
+import { encodePath } from './domain/address.ts';
+import { closedIssues } from './domain/closing-words.ts';
 import { Author, Flag, OptionalTime, orElse, Text, Time } from './documents.ts';
-import { bareTitle } from './drafts.ts';
+import { bareTitle } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
@@ -103,7 +103,7 @@ export class GiteaPullRequests implements PullRequests {
     if (own === undefined) return undefined;
     const found = await this.#find(`pulls/${encodeURIComponent(base)}/${encodePath(head)}`);
     if (found === undefined || found.author?.id === own.id) return found;
-    // Everybody who can read the repository can open one from a branch of the bot. Of several, Gitea returns the oldest.
+    // Other users can open one from a branch of the bot. Of several, Gitea returns the oldest.
     return (await this.listOpen()).find(
       ({ author, baseBranch, headBranch }) =>
         author?.id === own.id && baseBranch === base && headBranch === head,

@@ -1,7 +1,7 @@
 import { type Repository, type User } from '../model.ts';
-import { encodePath } from './address.ts';
+import { encodePath } from './domain/address.ts';
 import { RepositoryDocument } from './documents.ts';
-import { DraftPrefixes } from './drafts.ts';
+import { DraftPrefixes } from './domain/drafts.ts';
 import { type Api } from './http/api.ts';
 
 /** What the adapter has learned through one connection. */

@@ -1,9 +1,9 @@
 import { sha256Hex } from '@whoosh/stdx';
 import { type Branches, type PullRequests } from '../forge.ts';
 import { summarizeChecks } from '../gitea/checks.ts';
-import { closedIssues } from '../gitea/closing-words.ts';
-import { matchesBranch } from '../gitea/glob.ts';
-import { blockingRule, missingChecks } from '../gitea/protections.ts';
+import { closedIssues } from '../gitea/domain/closing-words.ts';
+import { matchesBranch } from '../gitea/domain/glob.ts';
+import { blockingRule, missingChecks } from '../gitea/domain/protections.ts';
 import { type Commit, type PullRequest } from '../model.ts';
 import { addIssue } from './issues.ts';
 import {
@@ -134,7 +134,7 @@ export function memoryPulls(context: Context): PullRequests {
       ),
     listOpen: () => all().filter(({ state }) => state === 'open' && context.open().facts.hasPullRequests),
     create({ base, head, title, body, isDraft = false }) {
-      const repository = context.open('comment');
+      const repository = context.open('write');
       if (!repository.facts.hasPullRequests) refuse('not_found', 'Pull requests are disabled.');
       for (const name of [base, head]) branch(repository, name);
       if (all().some((pull) => pull.state === 'open' && pull.baseBranch === base && pull.headBranch === head))

@@ -1,5 +1,5 @@
 import { type Issues, type Labels } from '../forge.ts';
-import { closedIssues } from '../gitea/closing-words.ts';
+import { closedIssues } from '../gitea/domain/closing-words.ts';
 import { type Issue, type IssueFilter, type IssuePage } from '../model.ts';
 import {
   type Context,

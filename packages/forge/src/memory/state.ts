@@ -1,6 +1,6 @@
 import { type Instant } from '@whoosh/stdx';
 import { ForgeError, type ForgeErrorKind } from '../errors.ts';
-import { type Protection } from '../gitea/protections.ts';
+import { type Protection } from '../gitea/domain/protections.ts';
 import type * as model from '../model.ts';
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };

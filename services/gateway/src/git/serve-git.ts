@@ -7,7 +7,7 @@ import { HttpError } from '../domain/failure.ts';
 import { pushProblem, rejectedPush } from '../domain/git-push.ts';
 import { passwordOf } from '../domain/identity.ts';
 import { type Authenticator } from '../http/authenticate.ts';
-import { errorHandler, type Log } from '../http/error-handler.ts';
+import { errorHandler } from '../http/error-handler.ts';
 import { stateOf } from '../http/request-state.ts';
 import { noStore } from '../http/security-headers.ts';
 import { routeNotFound, setRouteName } from '../http/serve-routes.ts';
@@ -15,22 +15,18 @@ import { relaySignal } from '../relay/forward.ts';
 import { readAgentWork } from '../relay/read-agent-work.ts';
 import { relayErrors } from '../relay/relay-errors.ts';
 import { RunningRequests } from '../relay/running-requests.ts';
-import { type GiteaCredentials } from './gitea-credentials.ts';
-import { GiteaGit, type GitService } from './gitea-git.ts';
+import { type GitService, type GitUpstreamOptions, sendUpstream } from './git-upstream.ts';
 import { logRejection, logRejections } from './log-rejection.ts';
-import { readAttachment } from './read-attachment.ts';
 import { limitBody, readPush } from './read-push.ts';
 
 /** The maximum bytes of a push, and of a request for objects. */
 const GIT_BODY_BYTES_MAX = 100 * 1024 * 1024;
 
-export interface GitRelayOptions {
+export interface GitRelayOptions extends GitUpstreamOptions {
   readonly bus: Bus;
-  readonly gitea: GiteaCredentials;
   readonly authenticator: Authenticator;
   /** Rejected tokens count towards the rate limit of the sender's address. */
   readonly limit: RequestHandler;
-  readonly log: Log;
   /** Ends the requests that still run. */
   readonly ending: AbortSignal;
 }
@@ -72,12 +68,10 @@ interface GitWork {
 
 class GitRelay {
   readonly #options: GitRelayOptions;
-  readonly #gitea: GiteaGit;
   readonly #running = new RunningRequests('git requests');
 
   constructor(options: GitRelayOptions) {
     this.#options = options;
-    this.#gitea = new GiteaGit(options.gitea, options.log);
   }
 
   /** The first request of each fetch and push: the branches of the repository. */
@@ -90,7 +84,10 @@ class GitRelay {
     const signal = relaySignal(request, response, this.#options.ending);
     const headers = headersOf(request);
     const path = `info/refs?service=${service}`;
-    await answer(response, await this.#gitea.send(repository, path, { method: 'GET', headers, signal }));
+    await answer(
+      response,
+      await sendUpstream(this.#options, repository, path, { method: 'GET', headers, signal }),
+    );
   });
 
   readonly fetch = this.#forAgent(async (request, response, { repository }) =>
@@ -121,8 +118,9 @@ class GitRelay {
       throw new CallError('permission_denied', 'The issue of this agent has no such attachment.');
     }
     const signal = relaySignal(request, response, this.#options.ending);
-    const content = await readAttachment(await this.#options.gitea.read(), wanted, signal);
-    response.type('application/octet-stream').send(content);
+    const { content, credentials } = this.#options;
+    const file = await content.readAttachment(await credentials.read(), wanted, signal);
+    response.type('application/octet-stream').send(file);
   });
 
   async #post(
@@ -135,7 +133,7 @@ class GitRelay {
     const signal = relaySignal(request, response, this.#options.ending);
     const headers = { ...headersOf(request), 'content-length': request.get('content-length') };
     const sent = { method: 'POST', headers, signal, body: limitBody(body, GIT_BODY_BYTES_MAX) };
-    await answer(response, await this.#gitea.send(repository, service, sent));
+    await answer(response, await sendUpstream(this.#options, repository, service, sent));
   }
 
   /** Handles the requests of an agent for the repository of its task. */

@@ -1,6 +1,5 @@
 import express, { type Request, type RequestHandler } from 'express';
 import { BODY_BYTES_MAX, HttpError } from '../domain/failure.ts';
-import { mediaType } from '../domain/delivery.ts';
 
 const parseJson = express.json({ limit: BODY_BYTES_MAX, inflate: false, strict: true, type: () => true });
 
@@ -11,7 +10,7 @@ export const readJsonBody: RequestHandler = (request, response, next) => {
     next();
     return;
   }
-  if (mediaType(request.get('content-type')) !== 'application/json') {
+  if (request.get('content-type')?.split(';', 1)[0]?.trim().toLowerCase() !== 'application/json') {
     next(new HttpError('unsupported_media_type', 'Content-Type must be application/json.'));
     return;
   }

@@ -1,7 +1,8 @@
 import { type RequestHandler, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
+import { type ForgeContent } from '@whoosh/forge';
 import { type GatewayConfig } from '../config.ts';
-import { type GiteaCredentials } from '../git/gitea-credentials.ts';
+import { type ForgeCredentials } from '../git/forge-credentials.ts';
 import { serveGit } from '../git/serve-git.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { type Log } from '../http/error-handler.ts';
@@ -19,20 +20,21 @@ export interface Relays {
 export function serveRelays(options: {
   readonly bus: Bus;
   readonly config: Pick<GatewayConfig, 'providers'>;
-  readonly gitea: GiteaCredentials;
+  readonly content: ForgeContent;
+  readonly credentials: ForgeCredentials;
   readonly authenticator: Authenticator;
   readonly limit: RequestHandler;
   readonly log: Log;
   readonly metrics: GatewayMetrics;
   readonly stopping: AbortSignal;
 }): Relays {
-  const { config, gitea, metrics, stopping, ...others } = options;
+  const { config, content, credentials, metrics, stopping, ...others } = options;
   const relayed = { ...others, ending: endOfRelays(stopping) };
   const models = new ModelRelay({
     ...relayed,
     providers: config.providers,
     onCall: (provider, status) => metrics.modelCalls.inc({ provider, status }),
   });
-  const router = Router().use(serveGit({ ...relayed, gitea }), models.router);
+  const router = Router().use(serveGit({ ...relayed, content, credentials }), models.router);
   return { router, settled: () => models.settled() };
 }

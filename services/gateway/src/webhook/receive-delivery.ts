@@ -1,11 +1,12 @@
 import { type RequestHandler } from 'express';
 import { CallError, INBOX_PREFIX } from '@whoosh/contracts';
 import { PublishRejected, type Bus } from '@whoosh/bus';
+import { type Delivery, type WebhookFormat } from '@whoosh/forge';
 import { describeSpan, inSpan } from '@whoosh/telemetry';
-import { verifyDelivery, type Delivery } from '../domain/delivery.ts';
 import { HttpError } from '../domain/failure.ts';
 
 export interface WebhookOptions {
+  readonly format: WebhookFormat;
   readonly bus: Bus;
   /** The current secret first, then the previous one during a rotation. Without a secret, the endpoint rejects all deliveries. */
   readonly secrets: readonly string[];
@@ -17,28 +18,24 @@ export interface WebhookOptions {
 
 const STORE_TIMEOUT_MS = 4_000;
 const EVENT_CHARACTERS_MAX = 64;
+const DISABLED = {
+  code: 'disabled',
+  message: 'Webhooks are disabled, because WHOOSH_GITEA_WEBHOOK_TOKEN is not set. Polling continues.',
+  details: {},
+} as const;
 
 /** Checks signature, headers and body. Passes a valid delivery to the next handlers in `response.locals`. */
-export function checkDelivery(options: WebhookOptions): RequestHandler {
+export function checkDelivery({ format, secrets, onRejected }: WebhookOptions): RequestHandler {
   return (request, response, next) => {
-    try {
-      response.locals['delivery'] = verifyDelivery(
-        {
-          contentType: request.get('content-type'),
-          signature: request.get('x-gitea-signature'),
-          deliveryId: request.get('x-gitea-delivery'),
-          event: request.get('x-gitea-event'),
-          eventType: request.get('x-gitea-event-type'),
-          body: Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0),
-        },
-        options.secrets,
-      );
-      next();
-    } catch (error) {
-      const code = error instanceof HttpError ? error.code : 'internal';
-      options.onRejected(code, (request.get('x-gitea-event') ?? '').slice(0, EVENT_CHARACTERS_MAX));
-      next(error);
+    const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
+    const received = { header: (name: string) => request.get(name), body };
+    const result = secrets.length === 0 ? DISABLED : format.verify(received, secrets);
+    if ('code' in result) {
+      onRejected(result.code, format.claimedEvent(received).slice(0, EVENT_CHARACTERS_MAX));
+      throw new HttpError(result.code, result.message, result.details);
     }
+    response.locals['delivery'] = result;
+    next();
   };
 }
 
@@ -46,7 +43,7 @@ export function checkDelivery(options: WebhookOptions): RequestHandler {
 export function storeDelivery(options: WebhookOptions): RequestHandler {
   return async (_request, response) => {
     const delivery = response.locals['delivery'] as Delivery;
-    describeSpan({ 'gitea.event': delivery.event });
+    describeSpan({ 'gitea.event': delivery.name });
     const { duplicate } = await inSpan(
       'send WHOOSH_INBOX',
       { kind: 'producer', attributes: messageAttributes(delivery) },
@@ -76,15 +73,10 @@ async function publish(
   delivery: Delivery,
 ): Promise<{ duplicate: boolean }> {
   try {
-    return await bus.publishToStream(`${INBOX_PREFIX}.${delivery.id}`, delivery.payload, {
+    return await bus.publishToStream(`${INBOX_PREFIX}.${delivery.id}`, delivery.body, {
       id: delivery.id,
       timeoutMs: STORE_TIMEOUT_MS,
-      headers: {
-        'Content-Type': 'application/json',
-        'X-Gitea-Delivery': delivery.id,
-        'X-Gitea-Event': delivery.event,
-        'X-Gitea-Event-Type': delivery.eventType,
-      },
+      headers: delivery.headers,
     });
   } catch (cause) {
     onFailed();

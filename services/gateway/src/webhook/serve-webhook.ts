@@ -1,5 +1,6 @@
 import { type ErrorRequestHandler, type RequestHandler, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
+import { type WebhookFormat } from '@whoosh/forge';
 import { LogThrottle } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { readRawBody } from '../http/read-body.ts';
@@ -19,6 +20,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** Serves the webhook endpoint for Gitea. Rejected deliveries count towards the rate limit of the sender's address. */
 export function serveWebhook(options: {
+  format: WebhookFormat;
   path: string;
   secrets: readonly string[];
   bus: Bus;
@@ -26,9 +28,10 @@ export function serveWebhook(options: {
   metrics: GatewayMetrics;
   limits: { general: RequestHandler; webhooks: RequestHandler };
 }): Router {
-  const { path, bus, secrets, log, metrics, limits } = options;
+  const { format, path, bus, secrets, log, metrics, limits } = options;
   const throttle = new LogThrottle(REJECTED_LOGGED_EVERY_MS);
   const webhook: WebhookOptions = {
+    format,
     bus,
     secrets,
     onStored: (result) => metrics.deliveries.inc({ result }),

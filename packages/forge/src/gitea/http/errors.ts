@@ -26,7 +26,7 @@ interface Problem {
 
 export function giteaError({ method, path, status, reason, ...options }: Problem): ForgeError {
   const message = describe(`${method} ${path.split('?')[0]}`, status, reason);
-  // Clients of the REST API get the details. No code of WHOOSH reads them.
+  // The status is only for the metric of requests and for clients of the REST API.
   return new ForgeError(errorKind(status), message, {
     ...options,
     ...(status !== undefined && { details: { status } }),

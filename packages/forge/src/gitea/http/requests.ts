@@ -10,7 +10,7 @@ import { cleanText, type Instant } from '@whoosh/stdx';
 import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/telemetry';
 import { ForgeError } from '../../errors.ts';
 import { type Connection } from '../../forge.ts';
-import { giteaAddress } from '../address.ts';
+import { giteaAddress } from '../domain/address.ts';
 import { giteaError } from './errors.ts';
 import { limitedFetch } from './limited-fetch.ts';
 import { networkProblem } from './network-problem.ts';
@@ -144,7 +144,8 @@ export class GiteaRequests {
         return response;
       } catch (cause) {
         const { error, isRetryable } = this.#explain(cause, method, path);
-        this.#options.requests?.inc({ status: String(error.details?.['status'] ?? 'network') });
+        const status = error.details?.['status'];
+        this.#options.requests?.inc({ status: typeof status === 'number' ? String(status) : 'network' });
         if (!stop.aborted) this.#state.failed(error, { now: performance.now(), firstSentAt, attempt });
         // A POST that got 429 was certainly not carried out.
         const mayRepeat = isRetryable && (method !== 'POST' || error.kind === 'rate_limited');
@@ -211,7 +212,9 @@ export class GiteaRequests {
     }
     const message = (response.data as { message?: unknown } | undefined)?.message;
     const reason =
-      typeof message === 'string' ? cleanText(message).slice(0, REASON_CHARACTERS_MAX) : 'no reason given';
+      typeof message === 'string' && message !== ''
+        ? cleanText(message).slice(0, REASON_CHARACTERS_MAX)
+        : 'no reason given';
     const retryAfter = Number(response.headers?.['retry-after'] ?? Number.NaN);
     const retryAfterMs = Number.isFinite(retryAfter) ? retryAfter * 1_000 : undefined;
     const error = giteaError({ method, path, status, reason, retryAfterMs, cause });

@@ -1,7 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { verifyDelivery, signatureOf, type DeliveryRequest } from './delivery.ts';
-import { HttpError } from './failure.ts';
+import { giteaWebhooks } from './deliveries.ts';
+import { signatureOf } from './signatures.ts';
+
+type DeliveryRequest = Record<keyof typeof HEADERS, string | undefined> & { body: Buffer };
+const HEADERS = {
+  contentType: 'content-type',
+  signature: 'x-gitea-signature',
+  deliveryId: 'x-gitea-delivery',
+  event: 'x-gitea-event',
+  eventType: 'x-gitea-event-type',
+};
 
 const body = Buffer.from('{\n  "action": "opened"\n}');
 const good: DeliveryRequest = {
@@ -12,24 +21,25 @@ const good: DeliveryRequest = {
   eventType: 'issue_label',
   body,
 };
-const verify = (change: Partial<DeliveryRequest>, secrets = ['s3cret']) =>
-  verifyDelivery({ ...good, ...change }, secrets);
-const codeOf = (act: () => unknown) => {
-  try {
-    act();
-  } catch (refusal) {
-    if (refusal instanceof HttpError) return refusal.code;
-    throw refusal;
-  }
-  return 'stored';
-};
+function verify(change: Partial<DeliveryRequest>, secrets = ['s3cret']) {
+  const request = { ...good, ...change };
+  const headers = new Map(
+    Object.entries(HEADERS).map(([key, name]) => [name, request[key as keyof typeof HEADERS]]),
+  );
+  return giteaWebhooks.verify(
+    { header: (name) => headers.get(name.toLowerCase()), body: request.body },
+    secrets,
+  );
+}
 
 test('accepts a signed delivery and keeps its bytes', () => {
+  const id = 'c327e04a-20e0-4a9f-9e83-3df9bbb5f735';
+  const headers = { 'X-Gitea-Delivery': id, 'X-Gitea-Event': 'issues', 'X-Gitea-Event-Type': 'issue_label' };
   expect(verify({})).toEqual({
-    id: 'c327e04a-20e0-4a9f-9e83-3df9bbb5f735',
-    event: 'issues',
-    eventType: 'issue_label',
-    payload: body,
+    id,
+    name: 'issues',
+    headers: { 'Content-Type': 'application/json', ...headers },
+    body,
   });
 });
 
@@ -41,11 +51,11 @@ test('checks the signature of the decoded payload of a form', () => {
     body: form,
     signature: signatureOf('s3cret', Buffer.from(text)),
   });
-  expect(Buffer.from(delivery.payload).toString()).toBe(text);
+  expect(delivery).toMatchObject({ body: Buffer.from(text) });
 });
 
 test('accepts the previous secret during a rotation', () => {
-  expect(verify({}, ['new', 's3cret']).event).toBe('issues');
+  expect(verify({}, ['new', 's3cret'])).toMatchObject({ name: 'issues' });
 });
 
 describe('rejects a delivery', () => {
@@ -54,7 +64,7 @@ describe('rejects a delivery', () => {
     signature: signatureOf('s3cret', Buffer.from(text)),
   });
   test.each<[string, Partial<DeliveryRequest>, string[], string]>([
-    ['when no secret is configured', {}, [], 'disabled'],
+    ['when no secret is configured', {}, [], 'unauthenticated'],
     ['without a signature', { signature: undefined }, ['s3cret'], 'unauthenticated'],
     ['with an empty signature', { signature: '' }, ['s3cret'], 'unauthenticated'],
     ['with another secret', {}, ['other'], 'unauthenticated'],
@@ -76,7 +86,7 @@ describe('rejects a delivery', () => {
     ['when it is signed but no JSON', signed('not json'), ['s3cret'], 'invalid_argument'],
     ['when it is a signed list', signed('[]'), ['s3cret'], 'invalid_argument'],
   ])('%s', (_name, change, secrets, code) => {
-    expect(codeOf(() => verify(change, secrets))).toBe(code);
+    expect(verify(change, secrets)).toMatchObject({ code });
   });
 });
 
@@ -84,7 +94,17 @@ test('returns unauthenticated for every wrong signature', () => {
   fc.assert(
     fc.property(fc.stringMatching(/^[0-9a-f]{64}$/), (signature) => {
       fc.pre(signature !== good.signature);
-      expect(codeOf(() => verify({ signature }))).toBe('unauthenticated');
+      expect(verify({ signature })).toMatchObject({ code: 'unauthenticated' });
     }),
   );
+});
+
+test.each([
+  { name: 'a delivery without a repository', event: 'issues', json: '{"number":1}', label: 'issues' },
+  { name: 'an issue without a number', event: 'issues', json: '{"repository":{"id":1}}', label: 'issues' },
+  { name: 'a body that is no JSON', event: 'push', json: '{', label: 'push' },
+  { name: 'an unknown event', event: 'wiki', json: '{"repository":{"id":1}}', label: 'other' },
+])('$name has no event', ({ event, json, label }) => {
+  const parsed = giteaWebhooks.parse({ headers: { 'X-Gitea-Event': event }, body: Buffer.from(json) });
+  expect(parsed).toEqual({ id: undefined, name: label, event: undefined });
 });

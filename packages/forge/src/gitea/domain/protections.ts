@@ -1,6 +1,6 @@
 /** What the protection of a branch allows and requires. */
 import * as z from 'zod';
-import { Flag, listOf } from './documents.ts';
+import { Flag, listOf } from '../documents.ts';
 import { matchesBranch, matchesCheck } from './glob.ts';
 
 export const ProtectionDocument = z

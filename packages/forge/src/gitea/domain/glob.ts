@@ -5,9 +5,12 @@
  */
 import picomatch from 'picomatch';
 
-/** A character for private use. */
+/** Characters for private use stand in for those that picomatch would interpret. It does not return from a run of backslashes. */
 const SLASH = '\uE000';
-const TOKEN = /\\(.)|\[[^\]]+\]|\*+|[^\w{},\P{ASCII}]/gsu;
+const BACKSLASH = '\uE001';
+/** An alternative that matches nothing. To picomatch, braces without a comma are ordinary text. */
+const NEVER = '\uE002';
+const TOKEN = /\\(.)|\[[^\]]+\]|\*+|[^\w},\P{ASCII}]/gsu;
 const OPTIONS = {
   dot: true,
   posix: true,
@@ -29,16 +32,15 @@ export function matchesCheck(pattern: string, name: string): boolean {
 }
 
 function matches(pattern: string, text: string, wildcards: Readonly<Record<string, string>>): boolean {
-  const glob = pattern
-    .replaceAll('/', SLASH)
-    .replaceAll(TOKEN, (token, quoted: string | undefined) => {
-      if (token.startsWith('**')) return '*';
-      if (token.length > 1 && quoted === undefined) return token;
-      return wildcards[token] ?? quote(quoted ?? token);
-    })
-    // To picomatch, braces without a comma are ordinary text.
-    .replaceAll(/(?<!\\)\{([^{},]*)\}/g, '$1');
-  return glob !== '' && picomatch.makeRe(glob, OPTIONS).test(text.replaceAll('/', SLASH));
+  const hidden = pattern.replaceAll('/', SLASH).replaceAll('\\\\', BACKSLASH);
+  const glob = hidden.replaceAll(TOKEN, (token, quoted: string | undefined) => {
+    if (token.startsWith('**')) return '*';
+    if (token === '{') return `{${NEVER},`;
+    if (token.length > 1 && quoted === undefined) return token;
+    return wildcards[token] ?? quote(quoted ?? token);
+  });
+  const subject = text.replaceAll('/', SLASH).replaceAll('\\', BACKSLASH);
+  return glob !== '' && picomatch.makeRe(glob, OPTIONS).test(subject);
 }
 
 function quote(character: string): string {

@@ -1,0 +1,35 @@
+import { type IncomingMessage } from 'node:http';
+import { type ForgeContent } from '@whoosh/forge';
+import { type Log } from '../http/error-handler.ts';
+import { forward, type Forwarded } from '../relay/forward.ts';
+import { type ForgeCredentials } from './forge-credentials.ts';
+
+export type GitService = 'git-upload-pack' | 'git-receive-pack';
+
+export interface GitUpstreamOptions {
+  readonly content: ForgeContent;
+  readonly credentials: ForgeCredentials;
+  readonly log: Log;
+}
+
+/**
+ * Sends a request of git's HTTP protocol to the forge, as the user of WHOOSH.
+ * @param path below the repository, such as `info/refs?service=git-upload-pack`
+ */
+export async function sendUpstream(
+  { content, credentials, log }: GitUpstreamOptions,
+  repository: string,
+  path: string,
+  request: Omit<Forwarded, 'url'>,
+): Promise<IncomingMessage> {
+  const { url, authorization } = content.gitRemote(await credentials.read(), repository);
+  const headers = { ...request.headers, authorization };
+  const response = await forward({ ...request, url: new URL(`${url}/${path}`), headers });
+  const { statusCode: status = 0 } = response;
+  if (status >= 200 && status < 300) return response;
+  response.destroy();
+  const error = content.gitError(status, repository);
+  if (error.code === 'permission_denied')
+    log.warn({ repository, status }, 'gitea rejected the token of whoosh for git');
+  throw error;
+}
