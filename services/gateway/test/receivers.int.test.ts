@@ -217,3 +217,17 @@ test('a dead letter of a removed receiver stays, because nobody would get its re
   expect([answer.status, answer.body.error]).toEqual([412, expect.stringContaining('receiver old')]);
   expect((await on.fetch('/api/v1/dead-letters', { token: admin })).body.data.items).toHaveLength(1);
 });
+
+test('a receiver gets new events again after NATS has lost its store', async () => {
+  await using receiver = await startReceiver(accept);
+  await using run = await runGateway();
+  await using _ = await startSender(run, [named('other', receiver.url)]);
+  await run.nats.restart({ losesStore: true });
+  const sent: unknown[] = [];
+  const arrives = async () => {
+    sent.push(await publish(run, 'task.opened').catch(() => undefined));
+    return receiver.received.length > 0;
+  };
+  await until(arrives, { everyMs: 500, timeoutMs: 50_000 });
+  expect(sent).toContain(idsOf(receiver)[0]);
+});
