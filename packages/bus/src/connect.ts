@@ -3,7 +3,7 @@ import { NATS_VERSION_MIN, PAYLOAD_BYTES_MAX, type Principal } from '@whoosh/con
 import {
   connectToNats,
   ConnectionReport,
-  type Login,
+  type NatsLogin,
   loginOptions,
   NATS_CHECK,
   type ReadinessChecks,
@@ -29,7 +29,7 @@ export interface BusOptions {
   readonly storageMib?: number | undefined;
   readonly log: Log;
   readonly registry: Registry;
-  readonly auth?: Login | { readonly token: Revealed } | undefined;
+  readonly auth?: NatsLogin | { readonly token: Revealed } | undefined;
   /**
    * The first one signs the identity of calls, and all verify it. Without a secret, every program that reaches NATS can claim any
    * identity.

@@ -17,7 +17,7 @@ export interface DatabaseHealth {
     readonly idle_conns: number;
     /** What the server allows all its clients together. Null while it does not answer. */
     readonly server_max_conns: number | null;
-    /** How many more connections the server allows this user, whoever has the others. */
+    /** How many more connections the server allows this user. The connections of other programs count too. */
     readonly server_free_conns: number | null;
   };
 }

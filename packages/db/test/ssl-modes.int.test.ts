@@ -52,9 +52,11 @@ function settings(mode: string, user: string, ca?: string, host = '127.0.0.1') {
 async function outcomes(env: Record<string, string | undefined>): Promise<string[]> {
   const config = databaseConfig(readEnv(envSchema(databaseEnv), env));
   await using db = openDatabase(config, { service: 'sample', log: quietLog(), registry: new Registry() });
-  const single = connectClient(config.sessionUrl, {}).then((client) =>
-    client.query<{ ssl: boolean }>(IS_ENCRYPTED).finally(() => client.end()),
-  );
+  const single = connectClient(config.sessionUrl, {}).then(async (client) => {
+    const answer = await client.query<{ ssl: boolean }>(IS_ENCRYPTED);
+    await client.end();
+    return answer;
+  });
   const answers = [sql.raw<{ ssl: boolean }>(IS_ENCRYPTED).execute(db), single];
   return await Promise.all(
     answers.map((answer) => answer.then(({ rows }) => (rows[0]?.ssl ? 'TLS' : 'plain'), String)),

@@ -1,5 +1,5 @@
 export { connectToNats, type ConnectToNatsOptions } from './connect-to-nats.ts';
-export { loginOptions, type Login } from './login.ts';
+export { loginOptions, type Login, type NatsLogin } from './login.ts';
 export {
   ConnectionReport,
   type ConnectionLog,

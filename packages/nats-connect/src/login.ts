@@ -6,7 +6,7 @@ import { inboxPrefix } from '@whoosh/contracts';
 type SecretText = string | { reveal(): string };
 
 /** A server gets both the password and the credentials if there are both. An auth callout behind credentials needs that. */
-export interface Login {
+export interface NatsLogin {
   readonly user?: string | undefined;
   readonly password?: SecretText | undefined;
   /** While the password changes, the server accepts one of both. */
@@ -15,8 +15,15 @@ export interface Login {
   readonly credentials?: SecretText | undefined;
 }
 
+/** A login with a password alone. */
+export interface Login {
+  readonly user: string;
+  readonly password: string;
+  readonly previousPassword?: string | undefined;
+}
+
 /** The options of the client for a login. Each attempt to connect takes the other password, if there are two. */
-export function loginOptions(login: Login = {}): NodeConnectionOptions {
+export function loginOptions(login: NatsLogin = {}): NodeConnectionOptions {
   const { user, password = '', previousPassword = password, credentials } = login;
   const authenticators: Authenticator[] = [];
   if (credentials !== undefined) {

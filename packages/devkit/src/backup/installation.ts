@@ -1,7 +1,6 @@
-import { type NatsConnection } from '@nats-io/nats-core';
+import { credsAuthenticator, type NatsConnection } from '@nats-io/nats-core';
 import { connect } from '@nats-io/transport-node';
 import { inboxPrefix } from '@whoosh/contracts';
-import { type Login, loginOptions } from '@whoosh/nats-connect';
 import { type PostgresClient } from './postgres-client.ts';
 import { type StoppedServices } from './stop-services.ts';
 
@@ -22,16 +21,23 @@ export interface Installation extends AsyncDisposable {
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
-export async function connectAsSetup(servers: string, login: Login = {}): Promise<NatsConnection> {
+export async function connectAsSetup(
+  servers: string,
+  login: Partial<Record<'user' | 'password' | 'credentials', string | undefined>> = {},
+): Promise<NatsConnection> {
   try {
     return await connect({
       servers: servers.split(','),
       name: 'backup',
+      inboxPrefix: inboxPrefix('setup'),
       timeout: CONNECT_TIMEOUT_MS,
       maxReconnectAttempts: 5,
       ignoreClusterUpdates: true,
-      ...loginOptions({ ...login, user: login.user || undefined }),
-      inboxPrefix: inboxPrefix('setup'),
+      ...(login.user && { user: login.user }),
+      ...(login.password && { pass: login.password }),
+      ...(login.credentials && {
+        authenticator: credsAuthenticator(Buffer.from(`${login.credentials.replaceAll('\r', '')}\n`)),
+      }),
     });
   } catch (cause) {
     throw new Error('There is no connection to NATS. It needs the user `setup`', { cause });

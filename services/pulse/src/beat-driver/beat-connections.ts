@@ -1,6 +1,6 @@
 import { headers, type Msg, type NatsConnection } from '@nats-io/transport-node';
 import { addSignature, type Signer } from '@whoosh/beat-signatures';
-import { connectToNats, type Login, loginOptions } from '@whoosh/nats-connect';
+import { connectToNats, type NatsLogin, loginOptions } from '@whoosh/nats-connect';
 import { RoundTrip } from './round-trip.ts';
 
 /**
@@ -24,7 +24,7 @@ const ENCODER = new TextEncoder();
 
 export interface BeatConnectionsOptions {
   readonly servers: readonly string[];
-  readonly auth: Login | undefined;
+  readonly auth: NatsLogin | undefined;
   readonly name: string;
   readonly subject: string;
   /** Signs the frames. */

@@ -1,5 +1,5 @@
 import { type DropReason } from '@whoosh/beat-rules';
-import { type Login } from '@whoosh/nats-connect';
+import { type NatsLogin } from '@whoosh/nats-connect';
 import { type RaftOptions } from 'raft-ts/node';
 import { type RampStep } from '../domain/tempo-plan.ts';
 import { type TempoRange } from '../domain/tempo.ts';
@@ -18,7 +18,7 @@ export interface DriverSettings {
   /** The key for frames: its name for other programs, and the private key in PEM. */
   readonly signing?: { readonly keyName: string; readonly privateKey: string } | undefined;
   readonly natsServers: readonly string[];
-  readonly natsAuth: Login | undefined;
+  readonly natsAuth: NatsLogin | undefined;
   readonly subject: string;
   readonly tempoBpm: number;
   readonly barLength: number;
