@@ -19,8 +19,10 @@ const SAMPLES = [
   'https://host/path',
   '/path',
   'postgres://user:password@host/name',
+  '10.0.0.0/8',
+  '019b2d7e-0000-7000-8000-000000000001',
 ];
-const NUMBER_SAMPLES = [1, 10, 100, 1_000, 100_000];
+const NUMBER_SAMPLES = [1, 2, 10, 100, 1_000, 100_000];
 const TEXT_CHARACTERS_MAX = 64;
 
 interface ServiceSpec {
