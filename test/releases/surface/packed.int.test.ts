@@ -40,6 +40,7 @@ const resources = new AsyncDisposableStack();
 let directory = '';
 let project = '';
 let tarballs: string[] = [];
+const contents: string[][] = [];
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'whoosh-packed-'));
@@ -48,12 +49,11 @@ beforeAll(async () => {
   project = join(directory, 'project');
   const modules = join(project, 'node_modules');
   tarballs = (await readdir(packed)).filter((name) => name.endsWith('.tgz'));
-  expect(tarballs).toHaveLength(9);
   for (const tarball of tarballs) {
     const name = tarball.replace(/-\d+\.\d+\.\d+\.tgz$/, '').replace(/^whoosh-/, '@whoosh/');
     await mkdir(join(modules, name), { recursive: true });
     await run('tar', ['-xzf', join(packed, tarball), '-C', join(modules, name), '--strip-components=1']);
-    expect(await readdir(join(modules, name))).toEqual(['LICENSE', 'README.md', 'dist', 'package.json']);
+    contents.push(await readdir(join(modules, name)));
   }
   // An installation would fetch the packages that are not ours.
   for (const name of ['@nats-io', '@types', 'ajv', 'zod', 'undici-types']) {
@@ -69,6 +69,10 @@ async function typeCheck(files: readonly string[]): Promise<void> {
   const options = ['--strict', '--noEmit', '--module', 'nodenext', '--target', 'esnext', '--types', 'node'];
   await run(tool('tsc'), [...options, ...files], { cwd: project });
 }
+
+test('each of the nine tarballs has its licence, README, code and manifest', () => {
+  expect(contents).toEqual(Array.from({ length: 9 }, () => ['LICENSE', 'README.md', 'dist', 'package.json']));
+});
 
 test('the packed libraries type-check and run outside the repository', async () => {
   await typeCheck(['program.ts']);

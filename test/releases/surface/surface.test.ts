@@ -8,7 +8,7 @@ import { extractSurface } from './extract-surface.ts';
 import { parseSurface, readReleases } from './stored-surface.ts';
 
 const ADVICE =
-  'Programs written against this release would break. Restore each part below, or keep it as a deprecated alias. ' +
+  'Restore each part below, or keep it as a deprecated alias. ' +
   'Give a new field or setting a default. Never edit the stored releases. See "Keep the promises of a release" in CONTRIBUTING.md';
 
 const releases = readReleases();
@@ -25,7 +25,7 @@ beforeAll(() => {
 test.each(releases.map(({ commit }) => commit))('nothing of release %s is removed or narrowed', (commit) => {
   const unexplained = findings.get(commit)?.filter(({ contradiction }) => contradiction === undefined);
   const lines = unexplained?.map(({ entry, change }) => `${entry} - ${change}`);
-  expect(lines, ADVICE).toEqual([]);
+  expect(lines, `Programs written against ${commit} would break. ${ADVICE}`).toEqual([]);
 });
 
 test('the newest release has entries of every kind', () => {

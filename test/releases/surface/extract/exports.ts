@@ -159,7 +159,8 @@ class ExportReader {
   }
 }
 
-function withoutLiterals({ enum: _, ...shape }: Shape): Shape {
+function withoutLiterals(constant: Shape): Shape {
+  const { enum: _, ...shape } = constant;
   if (shape.fields === undefined) return shape;
   return {
     ...shape,
