@@ -7,7 +7,8 @@ import { localPostgresClient, startEmbeddedPostgres } from '@whoosh/devkit';
 import { FIXTURES } from './unpack-fixture.ts';
 
 /** The database is stored as a dump. The other files are logs and caches, or each start writes them again. */
-const LEFT_OUT = /^(postgres|cache|logs|agents|admin|prometheus.*|nats\/(ports|nats-server\.conf)|gitea\/(.*\/)?(app\.ini|log|hooks))$/;
+const LEFT_OUT =
+  /^(postgres|cache|logs|agents|admin|prometheus.*|nats\/(ports|nats-server\.conf)|gitea\/(.*\/)?(app\.ini|log|hooks))$/;
 /** Only psql or a newer server would understand these lines. */
 const NOT_PORTABLE = /^(\\(un)?restrict |SET transaction_timeout ).*\n/gm;
 
@@ -18,7 +19,11 @@ const copy = await mkdtemp(join(tmpdir(), 'whoosh-release-'));
 try {
   await cp(folder, copy, { recursive: true, filter: (path) => !LEFT_OUT.test(relative(folder, path)) });
   const password = (await readFile(join(folder, 'secrets', 'database_password'), 'utf8')).trim();
-  await using postgres = await startEmbeddedPostgres({ dataDir: join(folder, 'postgres'), user: 'whoosh', password });
+  await using postgres = await startEmbeddedPostgres({
+    dataDir: join(folder, 'postgres'),
+    user: 'whoosh',
+    password,
+  });
   const client = await localPostgresClient(new URL('whoosh', postgres.url).href);
   const dump = join(copy, 'database.sql');
   await client.run('pg_dump', ['--no-owner', '--rows-per-insert=100', `--file=${dump}`]);

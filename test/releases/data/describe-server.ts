@@ -12,17 +12,23 @@ const FIELDS = [
 const ORDERS = '/repos/acme/orders';
 const PATHS = [
   ...[1, 2, 4, 5, 6].map((id) => `/repositories/${id}`),
-  ...['branches/main', 'branches/notes', 'labels', 'milestones/1', 'commits/notes/status'].map((part) => `${ORDERS}/${part}`),
+  ...['branches/main', 'branches/notes', 'labels', 'milestones/1', 'commits/notes/status'].map(
+    (part) => `${ORDERS}/${part}`,
+  ),
   ...['dev', 'reader'].map((login) => `${ORDERS}/collaborators/${login}/permission`),
   ...[1, 2].map((number) => `${ORDERS}/issues/${number}`),
   ...[2, 3, 4, 5, 6].map((number) => `${ORDERS}/issues/${number}/timeline`),
-  ...[3, 4, 5, 6].flatMap((number) => ['', '/files', '/reviews'].map((part) => `${ORDERS}/pulls/${number}${part}`)),
+  ...[3, 4, 5, 6].flatMap((number) =>
+    ['', '/files', '/reviews'].map((part) => `${ORDERS}/pulls/${number}${part}`),
+  ),
   `${ORDERS}/pulls/4/reviews/1/comments`,
   '/repos/dev/first-name/issues/1',
 ];
 
 /** The answers of a server with the data of `fixtures/old-sample.tar.gz`, in a form that does not depend on its address or time zone. */
-export async function describeServer(get: (path: string) => Promise<unknown>): Promise<Record<string, unknown>> {
+export async function describeServer(
+  get: (path: string) => Promise<unknown>,
+): Promise<Record<string, unknown>> {
   const answers: Record<string, unknown> = {};
   for (const path of PATHS) answers[path] = reduce(await get(path));
   return answers;

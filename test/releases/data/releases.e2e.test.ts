@@ -68,6 +68,28 @@ async function scan({ rest }: RunningWhoosh, repositoryId: string): Promise<void
   expect(await rest.get(path)).toMatchObject({ sync_status: 'active', sync_error: null });
 }
 
+interface JetStreamState {
+  readonly account_details: readonly {
+    readonly stream_detail?: readonly {
+      readonly name: string;
+      readonly consumer_detail?: readonly {
+        readonly num_pending: number;
+        readonly num_ack_pending: number;
+      }[];
+    }[];
+  }[];
+}
+
+/** Whether the services have handled every event, or stored it as a dead letter. The release can have left some unhandled. */
+async function areEventsHandled({ run }: RunningWhoosh): Promise<boolean> {
+  const state = (await (
+    await fetch(`${run.file().nats_monitoring}/jsz?consumers=true`)
+  ).json()) as JetStreamState;
+  const streams = state.account_details.flatMap((account) => account.stream_detail ?? []);
+  const consumers = streams.find(({ name }) => name === 'WHOOSH_EVENTS')?.consumer_detail ?? [];
+  return consumers.length > 0 && consumers.every((one) => one.num_pending + one.num_ack_pending === 0);
+}
+
 /** Work that the demo left unfinished goes on, so its status can change. It must not be given up. */
 const continued = <Row extends Entity>(row: Row) =>
   row.status === 'completed' ? row : { ...row, status: expect.not.stringMatching(/^cancelled$/) as unknown };
@@ -99,11 +121,11 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
     expect.arrayContaining(before.reports),
   );
 
-  // The beat goes on. By its next report, the services have also handled the events of the scan.
   await until(async () => (await list('backbeat/reports?limit=200')).length > reports.length, {
     ...WAIT,
     describe: 'a new report',
   });
+  await until(() => areEventsHandled(whoosh), { ...WAIT, describe: 'the consumers of events' });
   const after = await readStored(database);
   expect(after.tasks).toEqual(before.tasks.map(continued));
   expect(after.councils).toEqual(before.councils.map(continued));
@@ -118,6 +140,11 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
     const markers = comments.map(({ body }) => body.split(':').slice(-2).join());
     expect(markers).toEqual([...new Set(markers)]);
   }
+  // A new stream would number its reports from 1 again.
+  const { rows: repeated } = await database.query(
+    'select stream_sequence from bar_reports group by 1 having count(*) > 1',
+  );
+  expect(repeated).toEqual([]);
   expect(await list('dead-letters')).toEqual([]);
   expect(await hashOldSample(whoosh.directory)).toEqual(oldFiles);
 });

@@ -7,15 +7,27 @@ import { promisify } from 'node:util';
 export const FIXTURES = join(import.meta.dirname, 'fixtures');
 
 export async function unpackFixture(name: string, directory: string): Promise<void> {
-  await promisify(execFile)('tar', ['-xzf', join(FIXTURES, `${name}.tar.gz`), '--no-same-owner', '-C', directory]);
+  await promisify(execFile)('tar', [
+    '-xzf',
+    join(FIXTURES, `${name}.tar.gz`),
+    '--no-same-owner',
+    '-C',
+    directory,
+  ]);
 }
 
 /** The hash of each file of the old sample in this folder. */
 export async function hashOldSample(directory: string): Promise<Record<string, string>> {
   const hashes: Record<string, string> = {};
-  for await (const entry of glob(['gitea.json', 'gitea.json.repositories/**'], { cwd: directory, withFileTypes: true })) {
+  for await (const entry of glob(['gitea.json', 'gitea.json.repositories/**'], {
+    cwd: directory,
+    withFileTypes: true,
+  })) {
     const file = join(entry.parentPath, entry.name);
-    if (entry.isFile()) hashes[file] = createHash('sha256').update(await readFile(file)).digest('hex');
+    if (entry.isFile())
+      hashes[file] = createHash('sha256')
+        .update(await readFile(file))
+        .digest('hex');
   }
   return hashes;
 }
