@@ -205,7 +205,7 @@ test('the webhook is repaired when it was deleted, and replaced when the secret 
   expect(await get(id)).toMatchObject({ webhook: 'installed', webhook_error: null });
 });
 
-test('a rejected webhook names the missing right, and is installed once Gitea allows it', async () => {
+test('a bot that may not create the webhook polls without an error, and creates it once Gitea allows it', async () => {
   await environment.admin.addCollaborator(REPO, 'whoosh', 'write');
   await monitor({ webhook });
   const id = await add();
@@ -225,6 +225,10 @@ test('a label that is renamed to a CHORUS label makes its issues tasks', async (
   await monitor();
   const id = await add();
   expect(await allTasks()).toEqual([]);
+  // A check finds a renamed label by comparing with the check before it.
+  const checks = () => environment.proxy.count('GET /orgs/acme/labels');
+  const wanted = checks() + 2;
+  await until(() => checks() >= wanted, { describe: 'a complete check of the labels' });
   // The monitor has created the standard label meanwhile; the renamed one has the same name.
   await renameLabel('later', 'bzzz-task');
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });

@@ -33,7 +33,7 @@ test.each([
   {
     name: 'a mirror',
     // The test server may not fetch from any address, so it cannot create a mirror through its API.
-    change() {
+    async change() {
       using database = new DatabaseSync(on.environment.gitea.databaseFile, { timeout: 10_000 });
       database.prepare('update repository set is_mirror = 1 where id = ?').run(on.environment.giteaId);
     },
@@ -98,6 +98,27 @@ test('a brief is not completed while Gitea refuses the pull request with its pla
   proxy.setFaults();
   await untilRetried(async () => (await on.task()).stuck === null, 'the end of the refusal');
   expect(await on.task()).toMatchObject({ status: 'completed', pull_request: { state: 'open' } });
+});
+
+test('an outage makes a task stuck only while its pull request is not open', async () => {
+  const { proxy, sql } = on.environment;
+  const makeOverdue = () => sql.query("update task_attempts set due_at = now() - interval '1 minute'");
+  await on.newTask();
+  const head = await on.commit('retry');
+  proxy.setFaults({ status: 503 });
+  await on.submit({ head });
+  await makeOverdue();
+  expect(await until(async () => (await on.task()).stuck)).toContain('503');
+  proxy.setFaults();
+  await untilRetried(async () => (await on.task()).stuck === null, 'the end of the outage');
+
+  proxy.setFaults({ status: 503 });
+  await makeOverdue();
+  // Each round tries three times, and then asks whether the whole server fails.
+  const reads = () => proxy.count('GET /repositories/*');
+  const wanted = reads() + 9;
+  await until(() => reads() >= wanted, { describe: 'several rounds' });
+  expect(await on.task()).toMatchObject({ stuck: null, pull_request: { state: 'open' } });
 });
 
 test('a new attempt closes the pull request on a renamed base that a crash has kept from being stored', async () => {

@@ -76,7 +76,7 @@ export async function publishResults(
   deps: PublishDeps,
   context: AttemptContext,
 ): Promise<PullState | undefined> {
-  const { due, task, remote, results } = context;
+  const { task, remote, results } = context;
   const done = results.filter(({ outcome, head }) => outcome === 'done' && head !== null);
   let pull = await findPull(deps, context);
   const newest = done.at(-1);

@@ -16,6 +16,7 @@ export interface ReconcileDueDeps {
 
 export interface DueRow {
   readonly taskId: string;
+  readonly pullRequest: number | null;
   readonly failures: number;
   /** When the row became due. */
   readonly dueAt: Instant;
@@ -69,7 +70,9 @@ async function reconcileOne<Due extends DueRow>(
     const { dependency } = classifyFailure(error);
     if (isDependencyUnavailable(error) && OWN_DEPENDENCIES.has(dependency)) throw error;
     const isOutage = dependency === FORGE && (await isUnavailableAfter(forge, error));
-    if (isOutage ? clock.now() - due.dueAt >= OUTAGE_UNTIL_REPORT_MS : isLasting(error, due)) {
+    // An outage has its own report, and does not make an open pull request stuck.
+    const isOverdue = due.pullRequest === null && clock.now() - due.dueAt >= OUTAGE_UNTIL_REPORT_MS;
+    if (isOutage ? isOverdue : isLasting(error, due)) {
       const failure = `${storedError(error).replace(/\.$/, '')}. WHOOSH tries again.`;
       await reconciler.stuck(due, error instanceof Blocked ? error.message : failure);
     }
