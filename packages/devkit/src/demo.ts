@@ -50,7 +50,7 @@ try {
     run.operatorToken === undefined
       ? sampleRepository
       : await createEmptyRepository(file.gitea, run.operatorToken);
-  if (needsPlan) print(`created the repository ${repository}`);
+  if (needsPlan) print(`created the empty repository ${repository}`);
   finished = await runMainWorkflow(file, repository, print, stopping);
   if (finished.report !== undefined) task = await runSampleTask(file, print, stopping);
   if (needsPlan && task?.status === 'completed')

@@ -59,12 +59,12 @@ function sampleTask(now: Date): { title: string; body: string } {
   return { title: `Add the notes of the meeting of ${day}, ${time}`, body };
 }
 
-/** Creates a repository, in which `dev` may write. Its name has the time, so each call gets a new one. */
+/** Creates a repository without a commit, in which `dev` may write. Its name has the time, so each call gets a new one. */
 export async function createEmptyRepository(gitea: string, operatorToken: string): Promise<string> {
   const name = `order-history-${new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-')}`;
   const send = (method: string, path: string, body: object) =>
     request(gitea, operatorToken, method, path, body);
-  await send('POST', '/orgs/acme/repos', { name, default_branch: 'main', auto_init: true });
+  await send('POST', '/orgs/acme/repos', { name, default_branch: 'main' });
   await send('PUT', `/repos/acme/${name}/collaborators/dev`, { permission: 'write' });
   await send('POST', `/repos/acme/${name}/labels`, { name: briefLabel, color: '#00aabb' });
   return `acme/${name}`;
