@@ -10,7 +10,7 @@ import { printError } from './dev/print-error.ts';
 import { startDevRun, type DevRun } from './dev/start-dev-run.ts';
 import { deployedCouncilAgents, type BriefProgress } from './dev/brief-progress.ts';
 import { createEmptyRepository, sampleRepository } from './dev/sample-issues.ts';
-import { mergePlan } from './dev/sample-plan.ts';
+import { mergePlan, planProblem } from './dev/sample-plan.ts';
 import { runSampleTask, type FinishedTask } from './dev/sample-task.ts';
 import { runMainWorkflow, type Finished } from './dev/watch-main-workflow.ts';
 import { giteaBinary } from './gitea/gitea-binary.ts';
@@ -29,7 +29,7 @@ const deadlineSeconds = Number(env['DEMO_DEADLINE_SECONDS'] || deadlineSecondsDe
 let run: DevRun | undefined;
 let finished: Finished | undefined;
 let task: FinishedTask | undefined;
-let plan: tasks.PullRequestView | undefined;
+let brief: tasks.TaskView | undefined;
 let needsPlan = true;
 let failure: unknown;
 let directory = stateDirectory;
@@ -54,22 +54,19 @@ try {
   finished = await runMainWorkflow(file, repository, print, stopping);
   if (finished.report !== undefined) task = await runSampleTask(file, print, stopping);
   if (needsPlan && task?.status === 'completed')
-    plan = await mergePlan(file, { repository, number: finished.issue.number }, print, stopping);
+    brief = await mergePlan(file, { repository, number: finished.issue.number }, print, stopping);
 } catch (cause) {
   failure = cause;
 }
 const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
 await run?.[Symbol.asyncDispose]();
 
-const isDone = task?.status === 'completed' && (!needsPlan || plan?.state === 'merged');
+const isDone = task?.status === 'completed' && (!needsPlan || brief?.pull_request?.state === 'merged');
 if (finished === undefined || !isDone) {
   if (failure !== undefined) printError(failure, join(directory, 'logs'), print);
   const why = interrupted.aborted ? 'interrupted' : `not done within ${deadlineSeconds} s`;
   for (const sentence of finished?.missing ?? []) print(`missing (${why}): ${sentence}`);
-  if (task?.status === 'completed')
-    print(
-      `missing (${why}): ${plan === undefined ? 'the plan has no pull request' : `the plan is ${plan.state}, not merged`}`,
-    );
+  if (task?.status === 'completed') print(`missing (${why}): ${planProblem(brief)}`);
   else if (task !== undefined)
     print(`missing (${why}): the task is ${task.status ?? 'unknown'}, not completed`);
 } else {
@@ -84,7 +81,7 @@ function summary({ issue, job, report }: Finished, done: FinishedTask | undefine
     roles: rolesOf(job),
     agents: deployedCouncilAgents(job),
     report,
-    plan: plan?.url,
+    plan: brief?.pull_request?.url,
     task: `${sampleRepository}#${done?.issue.number}`,
     pull_request: done?.pullRequest?.url,
     seconds,

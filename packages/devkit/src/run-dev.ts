@@ -62,13 +62,13 @@ async function followMainJob(devRun: DevRun): Promise<void> {
     );
     await runSampleTask(devRun.file(), print, stopping);
     const brief = { repository: sampleRepository, number: issue.number };
-    const plan = await waitForPlan(
+    const task = await waitForPlan(
       devRun.file(),
       brief,
       AbortSignal.any([stopping, AbortSignal.timeout(PLAN_TIMEOUT_MS)]),
     );
-    if (plan !== undefined)
-      print(`  • the council's plan: ${plan.url}. Merge it, and agents work on its steps`);
+    const plan = task?.pull_request;
+    if (plan) print(`  • the council's plan: ${plan.url}. Merge it, and agents work on its steps`);
   } catch (cause) {
     // The system itself runs. Keep it running, so that the user can find the cause.
     printError(cause, join(directory, 'logs'), print);
