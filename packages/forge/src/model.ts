@@ -177,7 +177,7 @@ export interface Review {
   readonly author: User | null;
   readonly verdict: Verdict;
   readonly body: string;
-  /** A maintainer has dismissed it, or a later verdict of its author has replaced it. */
+  /** A maintainer has dismissed it, or its author has approved since. A second request for changes does not replace the first. */
   readonly isDismissed: boolean;
   readonly hasLineComments: boolean;
   readonly submittedAt: Instant;

@@ -227,6 +227,8 @@ export function testConformance(openWorld: () => Promise<World>): void {
     await expectKind(bot.pulls.createReview(number, { verdict: 'approved', body: 'Mine' }), 'rejected');
     await bot.pulls.createReview(number, { verdict: 'commented', body: 'A note' });
     await dev.pulls.createReview(number, { verdict: 'changes_requested', body: 'Not yet' });
+    await dev.pulls.createReview(number, { verdict: 'changes_requested', body: 'And this' });
+    expect((await bot.pulls.listReviews(number)).filter(({ isDismissed }) => isDismissed)).toEqual([]);
     await dev.pulls.createReview(number, { verdict: 'approved', body: 'Now' });
     expect(await bot.pulls.listReviews(number)).toMatchObject([
       {
@@ -236,6 +238,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
         isDismissed: false,
         hasLineComments: false,
       },
+      { verdict: 'changes_requested', isDismissed: true },
       { verdict: 'changes_requested', isDismissed: true },
       { verdict: 'approved', isDismissed: false },
     ]);

@@ -198,6 +198,13 @@ test('reports a renamed file and a dismissed review, and tells its own pull requ
   expect(await bot.pulls.listReviews(number)).toMatchObject([
     { verdict: 'changes_requested', isDismissed: true },
   ]);
+  await dev.pulls.createReview(number, { verdict: 'changes_requested', body: 'Second' });
+  await dev.pulls.createReview(number, { verdict: 'changes_requested', body: 'Third' });
+  expect((await bot.pulls.listReviews(number)).map(({ isDismissed }) => isDismissed)).toEqual([
+    true,
+    false,
+    false,
+  ]);
 
   await world.gitea.as('reader').send('POST', `/repos/${SHOP}/forks`, {});
   const forked = await reader.pulls.create({ ...PULL, head: 'reader:topic' });

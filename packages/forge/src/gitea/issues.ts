@@ -16,11 +16,9 @@ import { giteaError, recover } from './http/errors.ts';
 import { responseTime } from './http/requests.ts';
 import { GiteaLabels } from './labels.ts';
 import { type RepositoryScope } from './scope.ts';
-import { readTimeline } from './timeline.ts';
+import { DISCUSSION_BYTES_MAX, readTimeline } from './timeline.ts';
 
 const RENAMED = 'the name belongs to another repository now';
-/** Gitea returns all comments of an issue at once, and each can have several megabytes. */
-const DISCUSSION_BYTES_MAX = 32 * 1_048_576;
 
 const Attachments = listOf(
   z
@@ -148,8 +146,7 @@ export class GiteaIssues implements Issues {
   }
 
   async getTimeline(number: number): Promise<Timeline> {
-    const api = this.#api.with({ bytesMax: DISCUSSION_BYTES_MAX });
-    return readTimeline(api, await this.#scope.path(`issues/${number}/timeline`), this.#scope.id);
+    return readTimeline(this.#api, await this.#scope.path(`issues/${number}/timeline`), this.#scope.id);
   }
 
   async listComments(number: number): Promise<Comment[]> {

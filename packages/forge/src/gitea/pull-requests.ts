@@ -15,6 +15,7 @@ import { bareTitle } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
+import { readDismissals } from './timeline.ts';
 
 const DIFF_BYTES_MAX = 8 * 1_048_576;
 /** Enough to try each draft prefix and then none. */
@@ -151,15 +152,24 @@ export class GiteaPullRequests implements PullRequests {
 
   async listReviews(number: number): Promise<Review[]> {
     const documents = await this.#api.list(await this.#scope.path(`pulls/${number}/reviews`), ReviewDocument);
-    return documents.flatMap(({ id, user: author, state, body, dismissed: isDismissed, ...document }) => {
-      const verdict = VERDICTS.get(state);
-      // The list also has requests for a review, and reviews that are not submitted yet.
-      if (verdict === undefined) return [];
-      const hasLineComments = document.comments_count > 0;
-      return [
-        { id, author, verdict, body, isDismissed, hasLineComments, submittedAt: document.submitted_at },
-      ];
-    });
+    const reviews = documents.flatMap(
+      ({ id, user: author, state, body, dismissed: isDismissed, ...document }) => {
+        const verdict = VERDICTS.get(state);
+        // The list also has requests for a review, and reviews that are not submitted yet.
+        if (verdict === undefined) return [];
+        const hasLineComments = document.comments_count > 0;
+        return [
+          { id, author, verdict, body, isDismissed, hasLineComments, submittedAt: document.submitted_at },
+        ];
+      },
+    );
+    // Gitea also marks a request for changes as dismissed when its author sends another one. Only the timeline tells the two apart.
+    const repeated = reviews.filter((review) => review.isDismissed && isFollowedByRequest(review, reviews));
+    if (repeated.length === 0) return reviews;
+    const dismissed = await readDismissals(this.#api, await this.#scope.path(`issues/${number}/timeline`));
+    return reviews.map((review) =>
+      repeated.includes(review) ? { ...review, isDismissed: dismissed.has(review.id) } : review,
+    );
   }
 
   async listLineComments(number: number, reviewId: number): Promise<LineComment[]> {
@@ -224,4 +234,13 @@ export class GiteaPullRequests implements PullRequests {
       closes: closedIssues(title, body),
     };
   }
+}
+
+/** Whether all later verdicts of the review's author request changes, and there is at least one. */
+function isFollowedByRequest(review: Review, all: readonly Review[]): boolean {
+  const later = all.filter(
+    ({ id, author, verdict }) =>
+      id > review.id && author?.id === review.author?.id && verdict !== 'commented',
+  );
+  return later.length > 0 && later.every(({ verdict }) => verdict === 'changes_requested');
 }

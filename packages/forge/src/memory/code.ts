@@ -157,7 +157,8 @@ export function memoryPulls(context: Context): PullRequests {
       if (verdict !== 'commented') {
         if (issue.author?.id === user.id) refuse('rejected', 'The author can only comment.');
         for (const earlier of pull.reviews)
-          earlier.isDismissed ||= earlier.author?.id === user.id && earlier.verdict !== 'commented';
+          earlier.isDismissed ||=
+            verdict === 'approved' && earlier.author?.id === user.id && earlier.verdict !== 'commented';
       }
       const review = { id: context.nextId(), author: user, verdict, body, submittedAt: context.now() };
       pull.reviews.push({ ...review, isDismissed: false, hasLineComments: false });
