@@ -7,7 +7,8 @@ import { ConstantLoad, lostOrRepeated } from './constant-load.ts';
 import { type StackClients } from './stack-clients.ts';
 
 const PULL_REQUEST_TIMEOUT_MS = 400_000;
-const SETTLE_TIMEOUT_MS = 60_000;
+/** All deliveries concern one issue, so the monitor works through those that have waited one by one, and reads Gitea for each. */
+const SETTLE_TIMEOUT_MS = 300_000;
 
 /**
  * @param gateway where the requests go
