@@ -6,9 +6,9 @@ import { scaledContainers, scaleDown, scaleUp } from './scale.ts';
 
 const AGENT = { role: 'sizing-tester', agents: 1 };
 const STACK_MB_MAX = 2_000;
-/** Of one container. NATS and PostgreSQL have caches, and only count in the sum. */
+/** Of one container. NATS, PostgreSQL and Gitea have caches, and only count in the sum. */
 const CONTAINER_MB_MAX = 256;
-const SERVERS = /_(nats|postgres)\./;
+const SERVERS = /_(nats|postgres|gitea)\./;
 const IMAGE_MB_MAX = 1_000;
 const BYTES_PER_MB = 2 ** 20;
 const MB_PER_UNIT: Readonly<Record<string, number>> = { KiB: 1 / 1_024, MiB: 1, GiB: 1_024 };
