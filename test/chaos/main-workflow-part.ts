@@ -3,6 +3,7 @@
  * orchestrator are killed at points that depend on the seed. In one more run nats-server is suspended for 20 s. Each run
  * must leave the same result as an undisturbed one.
  */
+import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { QUIET, runBothJobs } from '../main-workflow/brief-and-task.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
@@ -45,8 +46,14 @@ const undisturbed = await play();
 for (let round = 0; round < KILLS_EACH; round++) {
   const seeds = VICTIMS.map((_, index) => SEED + round * VICTIMS.length + index);
   try {
-    const after = await play((whoosh) =>
-      VICTIMS.forEach((victim, index) => killAt(whoosh, victim, seeds[index] ?? SEED).arm()),
+    let kills: readonly ReturnType<typeof killAt>[] = [];
+    const after = await play((whoosh) => {
+      kills = VICTIMS.map((victim, index) => killAt(whoosh, victim, seeds[index] ?? SEED));
+      for (const kill of kills) kill.arm();
+    });
+    assert.deepEqual(
+      kills.map((kill) => kill.done()),
+      VICTIMS.map(() => true),
     );
     compare(`round ${round + 1} of ${KILLS_EACH}: kill -9 of ${VICTIMS.join(', ')}`, undisturbed, after);
   } catch (cause) {
@@ -55,7 +62,9 @@ for (let round = 0; round < KILLS_EACH; round++) {
   }
 }
 try {
-  const after = await play((whoosh) => void freezeBroker(whoosh));
+  let frozen: ReturnType<typeof freezeBroker> | undefined;
+  const after = await play((whoosh) => void (frozen = freezeBroker(whoosh)));
+  assert.deepEqual(await frozen, { statusWhileAway: 503 });
   compare(`the broker away for ${BROKER_AWAY_MS / 1_000} s`, undisturbed, after);
 } catch (cause) {
   failed += 1;
