@@ -33,7 +33,8 @@ describe('ensureStreams', () => {
     expect(config).toMatchObject({
       retention: 'workqueue',
       discard: 'new',
-      max_bytes: 2 ** 30,
+      // Its share of the 1,024 MiB of a single server.
+      max_bytes: 83 * 2 ** 20,
       num_replicas: 1,
     });
     expect((await bus.jsm.streams.info('BACKBEAT_REPORTS')).config).toMatchObject({
@@ -86,7 +87,7 @@ describe('publishToStream', () => {
     const storing = (at: number) => refusal(bus.publishToStream(`${INBOX_PREFIX}.f${at}`, 'x'.repeat(900)));
     const outcomes = [await storing(1), await storing(2), await storing(3)];
     expect(outcomes.at(-1)).toBe('full');
-    await bus.ensureStreams(['WHOOSH_INBOX']);
+    await bus.resizeStreams();
     expect(await storing(4)).toBe('stored');
   });
 
