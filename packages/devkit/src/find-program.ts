@@ -111,7 +111,8 @@ async function isUsable(
     if (!isNewEnough) rejected.push(`${file} is ${stdout.trim()}, older than ${versionMinimum.join('.')}`);
     return isNewEnough;
   } catch (cause) {
-    const byWhom = user === undefined ? '' : ' by the user nobody';
+    const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    const byWhom = user === undefined || isMissing ? '' : ' by the user nobody';
     rejected.push(
       `${file} cannot be used${byWhom} (${cause instanceof Error ? cause.message : String(cause)})`,
     );

@@ -1,4 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
+import { repositories } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { completeCouncil, playCouncil } from './running-council.ts';
@@ -59,6 +60,16 @@ test.each([
   await on.environment.untilPolled(4);
   expect(await on.comments(1)).toEqual([expect.stringContaining(reason)]);
   expect((await on.environment.sql.query('select 1 from order_checks')).rowCount).toBe(0);
+});
+
+test('the repository names its obstacle before any label is set, until it is gone', async () => {
+  const problem = async () =>
+    (await on.environment.bus.call(repositories.listRepositories, { limit: 1 })).items[0]?.sync_error;
+  await on.restart({ checkIntervalMs: 500 });
+  await setPullRequests(false);
+  expect(await untilInGitea(problem, { describe: 'the obstacle' })).toContain('Pull requests are turned off');
+  await setPullRequests(true);
+  await untilInGitea(async () => (await problem()) === null, { describe: 'no obstacle' });
 });
 
 test('a task is stuck while pull requests are off, and goes on when they are on again', async () => {

@@ -117,6 +117,12 @@ test.each<[string, Partial<Observed>, string, string]>([
     'HTTP 404',
   ],
   [
+    'a repository that is read, but can get no pull request',
+    { repositories: [{ ...repository, sync_error: 'It is a mirror.' }] },
+    'warning acme/orders',
+    'It is a mirror.',
+  ],
+  [
     'a rejected webhook',
     { repositories: [{ ...repository, webhook: 'refused', webhook_error: 'invalid url' }] },
     'warning acme/orders',

@@ -163,6 +163,7 @@ function repositoryFindings(all: Observed['repositories']): Finding[] {
         const advice = 'The user of WHOOSH needs write access to it.';
         return { check, state: 'problem', text: error ?? 'cannot be read', advice };
       }
+      if (error !== null) return { check, state: 'warning', text: error };
       if (refused !== null) {
         const advice = 'Check WHOOSH_GITEA_WEBHOOK_URL. Until then, WHOOSH finds changes by polling.';
         return { check, state: 'warning', text: refused, advice };

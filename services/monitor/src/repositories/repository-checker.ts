@@ -1,6 +1,7 @@
 import { type DB, type AdvisoryLock } from '@whoosh/db';
 import { ForgeError, isForgeError } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { findObstacle } from './domain/obstacle.ts';
 import {
   hasSameNames,
   isReadable,
@@ -62,16 +63,26 @@ export class RepositoryChecker {
     const { forge, repositories, db, clock } = this.#options;
     const { id, giteaId } = repository;
     const remote = forge.repository(giteaId);
+    const present = await remote.get();
     // The scan stores the new names with the repository and its tasks.
-    if (!hasSameNames(repository, toGiteaRepository(await remote.get())))
+    if (!hasSameNames(repository, toGiteaRepository(present)))
       await repositories.requestScan(db, id, clock.now());
+    await this.#storeObstacle(repository, findObstacle(present) ?? null);
     await ensureWebhook(this.#options, repository);
     if (repository.problems.labels !== undefined) await prepareLabels(this.#options, repository);
-    const labels = [...(await remote.labels.list()), ...(await remote.labels.listInherited())];
-    const present = JSON.stringify(labels.map(({ id: labelId, name }) => [labelId, name]));
+    const all = [...(await remote.labels.list()), ...(await remote.labels.listInherited())];
+    const labels = JSON.stringify(all.map(({ id: labelId, name }) => [labelId, name]));
     const former = this.#labels.get(id);
-    this.#labels.set(id, present);
-    if (former !== undefined && former !== present) await repositories.requestScan(db, id, clock.now());
+    this.#labels.set(id, labels);
+    if (former !== undefined && former !== labels) await repositories.requestScan(db, id, clock.now());
+  }
+
+  /** Stores why no task can start, so that the page and `whoosh doctor` say it before somebody sets a label. */
+  async #storeObstacle({ id, problems }: Repository, text: string | null): Promise<void> {
+    if ((problems.work ?? null) === text) return;
+    const { writer, repositoryType, clock } = this.#options;
+    const input = { type: 'problem', topic: 'work', text, at: clock.now() } as const;
+    await writer.transaction((unit) => unit.change(repositoryType, { id }, () => input, { by: 'monitor' }));
   }
 
   async #cleanUp(repository: Repository): Promise<void> {

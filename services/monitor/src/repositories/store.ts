@@ -236,8 +236,8 @@ export function repositoryView(repository: Repository): repositories.RepositoryV
 }
 
 /** Problems of a repository that is read nevertheless. */
-function problemsOf({ problems: { issues, labels } }: Repository): string | null {
-  return [issues, labels].filter((text) => text !== undefined).join(' ') || null;
+function problemsOf({ problems: { issues, labels, work } }: Repository): string | null {
+  return [work, issues, labels].filter((text) => text !== undefined).join(' ') || null;
 }
 
 function scanView({

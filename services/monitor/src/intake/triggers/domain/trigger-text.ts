@@ -6,6 +6,9 @@ import { type Content } from '../../../tasks/domain/content.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type RefusedTrigger, type Trigger } from './trigger.ts';
 
+const AFTER_REPAIR =
+  'After that, the work starts when WHOOSH next reads this issue, unless you remove the label. To start it at once, remove the label and set it again.';
+
 /** Why an issue with a CHORUS label starts no work, or why its work has stopped. Undefined when neither is the case. */
 export function labelComment(
   before: Task | undefined,
@@ -19,11 +22,11 @@ export function labelComment(
     return { topic: 'order_refused', body };
   }
   if (trigger?.protectedBranches !== undefined) {
-    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code('whoosh/')}. Then remove the label and set it again.`;
+    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code('whoosh/')}. ${AFTER_REPAIR}`;
     return { topic: 'order_refused', body };
   }
   if (trigger?.obstacle !== undefined) {
-    const body = `**Not started**: ${trigger.obstacle} Then remove the label and set it again.`;
+    const body = `**Not started**: ${trigger.obstacle} ${AFTER_REPAIR}`;
     return { topic: 'order_refused', body };
   }
   const hasStopped = before !== undefined && before.kind !== 'other';
