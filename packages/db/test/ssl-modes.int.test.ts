@@ -48,7 +48,7 @@ function settings(mode: string, user: string, ca?: string, host = '127.0.0.1') {
   };
 }
 
-/** Of the pool, and of a single connection as locks, listeners and migrations open it. */
+/** Covers the pool, and a single connection as locks, listeners and migrations open it. */
 async function outcomes(env: Record<string, string | undefined>): Promise<string[]> {
   const config = databaseConfig(readEnv(envSchema(databaseEnv), env));
   await using db = openDatabase(config, { service: 'sample', log: quietLog(), registry: new Registry() });

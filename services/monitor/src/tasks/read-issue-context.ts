@@ -17,9 +17,9 @@ export interface IssueContextDeps {
 interface AttemptIssue {
   readonly giteaId: number;
   readonly number: number;
-  /** Of the issue, when the attempt began. */
+  /** Describes the issue as it was when the attempt began. */
   readonly files: readonly work.Attachment[];
-  /** Of the attempt. Later comments do not belong to its instructions. */
+  /** When the attempt began. Later comments do not belong to its instructions. */
   readonly beganAt: Instant;
 }
 

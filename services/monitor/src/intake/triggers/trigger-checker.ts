@@ -45,7 +45,7 @@ export interface TriggerCheckerDeps {
 interface Check {
   /** Undefined when running work has no newer trigger. */
   readonly trigger: Trigger | undefined;
-  /** Of the issue. */
+  /** When the issue was last changed. */
   readonly updatedAt: Instant | null;
   /** Gitea's clock when it returned the timeline. */
   readonly at: Instant;
