@@ -1,3 +1,4 @@
+export { expectedCall } from './known-agents.ts';
 export { missingProgram } from './missing-program.ts';
 export { matchesAny } from './path-patterns.ts';
 export { PROTECTED_FILES } from './protected-files.ts';

@@ -1,6 +1,18 @@
 import * as z from 'zod';
 import { AGENT_CAPABILITIES_MAX, Capability, text, usage } from '@whoosh/contracts';
 
+/** A server of the Model Context Protocol: a program that the agent starts, or an address. */
+const McpServer = z.union([
+  z.strictObject({
+    command: z.array(z.string().min(1)).min(1),
+    variables: z.record(z.string(), z.string()).optional(),
+  }),
+  z.strictObject({
+    url: z.url({ protocol: /^https?$/ }),
+    headers: z.record(z.string(), z.string()).optional(),
+  }),
+]);
+
 /**
  * How to run one coding agent. Texts in `command`, `variables` and `files` may contain `{model_url}` (where the agent finds the
  * API of the provider, without the provider's own path such as `/v1`) and `{model_token}` (the key, which is valid only there). A profile contains no secret.
@@ -22,6 +34,13 @@ export const AgentProfile = z.strictObject({
   agents_max: z.int().min(1).max(1_000),
   /** Where the agent sends its model calls. Null: it calls no model, or logs in by itself. */
   provider: usage.ModelProvider.nullable(),
+  // The optional fields are left out when they are not set, because the agent host in an older image rejects fields that it does not know.
+  /** The name of a server in `WHOOSH_MODEL_ENDPOINTS`. Without it, the server in the settings of the provider. */
+  endpoint: usage.EndpointName.optional(),
+  /** Whether the provider may search the web for the agent. */
+  web_search: z.boolean().optional(),
+  /** By name. */
+  mcp_servers: z.record(z.string().regex(/^[A-Za-z][\w-]{0,31}$/), McpServer).optional(),
   /** `relay`: the agent gets a token of the model relay. `operator`: it uses the login in the operator's home folder. */
   login: z.enum(['relay', 'operator']),
   variables: z.record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/), z.string()),

@@ -1,7 +1,8 @@
 import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import { text, usage } from '@whoosh/contracts';
-import { KNOWN_AGENT_NAMES, knownAgent, PROVIDER_VARIABLES } from './known-agents.ts';
+import { PROVIDER_VARIABLES } from './agents/known-agent.ts';
+import { KNOWN_AGENT_NAMES, knownAgent } from './known-agents.ts';
 import { AgentProfile } from './profile.ts';
 import { splitCommand } from './split-command.ts';
 
@@ -42,6 +43,9 @@ const Entry = z.strictObject({
     .regex(/^[A-Za-z0-9._:/@-]+$/)
     .optional(),
   provider: provider.unwrap().optional(),
+  endpoint: AgentProfile.shape.endpoint,
+  web_search: AgentProfile.shape.web_search,
+  mcp_servers: AgentProfile.shape.mcp_servers,
   login: login.optional(),
   capabilities: capabilities.optional(),
   agents_max: agents_max.optional(),
@@ -170,7 +174,11 @@ function complete(entry: Entry, place: string, problems: string[]): AgentProfile
     return undefined;
   }
   const model = entry.model ?? null;
-  const start = known?.start({ provider: chosen ?? usage.MODEL_PROVIDERS[0], model });
+  const start = known?.start({
+    provider: chosen ?? usage.MODEL_PROVIDERS[0],
+    model,
+    web_search: entry.web_search,
+  });
   const command = commandOf(entry) ?? start?.command ?? [];
   const usesRelay = entry.login !== 'operator';
   const common = start?.variables ?? (chosen === null ? {} : PROVIDER_VARIABLES[chosen]);
@@ -182,6 +190,9 @@ function complete(entry: Entry, place: string, problems: string[]): AgentProfile
     capabilities: entry.capabilities ?? ['*'],
     agents_max: entry.agents_max ?? AGENTS_MAX_DEFAULT,
     provider: chosen,
+    ...(entry.endpoint !== undefined && { endpoint: entry.endpoint }),
+    ...(entry.web_search === true && { web_search: true }),
+    ...(entry.mcp_servers !== undefined && { mcp_servers: entry.mcp_servers }),
     login: entry.login ?? 'relay',
     variables: { ...(usesRelay ? common : withoutRelay(common)), ...entry.variables },
     files: { ...(usesRelay ? start?.files : {}), ...entry.files },

@@ -8,6 +8,27 @@ export const MODEL_PROVIDERS = ['anthropic', 'openai', 'google'] as const;
 export const ModelProvider = z.enum(MODEL_PROVIDERS);
 export type ModelProvider = z.infer<typeof ModelProvider>;
 
+/** The APIs that generate text: Anthropic's Messages, OpenAI's Chat Completions and Responses, and Gemini's. */
+export const ModelApi = z.enum(['messages', 'chat', 'responses', 'gemini']);
+export type ModelApi = z.infer<typeof ModelApi>;
+
+/** Of a server with the API of a provider. The server in the settings of a provider has the provider's name. */
+export const EndpointName = z.string().regex(/^[a-z][a-z0-9-]{0,31}$/);
+
+/** What decides the price of a call. */
+const PricedModel = {
+  provider: ModelProvider,
+  model: text(200).min(1),
+  endpoint: z
+    .strictObject({ name: EndpointName, url: text(500).describe('Without a login and a query') })
+    .optional(),
+};
+
+export const PriceSource = z
+  .enum(['listed', 'configured', 'free', 'unknown'])
+  .describe('`configured` and `free`: by the operator. `unknown`: the cost is an estimate');
+export type PriceSource = z.infer<typeof PriceSource>;
+
 const Count = z.int().min(0).max(1_000_000_000);
 const UsDollars = z.number().min(0);
 
@@ -25,8 +46,7 @@ export const reserveUsage = call('orchestrator', 'usage.reserve', {
     id: Id.describe('Of the model call. The same id again reserves nothing more'),
     task_id: Id,
     repository: z.string().nullable(),
-    provider: ModelProvider,
-    model: text(200).min(1),
+    ...PricedModel,
     tokens: TokenCounts.describe('Estimated'),
   }),
   reply: z.object({
@@ -39,10 +59,25 @@ export const reserveUsage = call('orchestrator', 'usage.reserve', {
 });
 
 export const settleUsage = call('orchestrator', 'usage.settle', {
-  request: z.strictObject({ id: Id, tokens: TokenCounts }),
+  request: z.strictObject({
+    id: Id,
+    tokens: TokenCounts,
+    cache_write_1h: Count.optional().describe('The part of `cache_write` that is stored for an hour'),
+    web_searches: Count.optional().describe('That the provider has run'),
+    served_model: text(200).min(1).optional().describe('The name of the model in the answer'),
+    reported_usd: UsDollars.optional().describe('The cost that the provider has reported'),
+    is_estimate: z.boolean().optional().describe('The provider has not reported all tokens'),
+  }),
   reply: z.object({ cost_usd: UsDollars }),
   errors: ['not_found'],
   description: 'Replaces the reservation of a model call with its cost. Only the first time has an effect',
+});
+
+export const findPrice = call('orchestrator', 'usage.find_price', {
+  request: z.strictObject(PricedModel),
+  reply: z.object({ source: PriceSource }),
+  errors: [],
+  description: 'Whether the price of a model is known',
 });
 
 const USAGE_GROUPS = ['model', 'task', 'repository', 'day'] as const;

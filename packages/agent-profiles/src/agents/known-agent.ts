@@ -1,0 +1,42 @@
+import { type usage } from '@whoosh/contracts';
+import { type AgentProfile } from '../profile.ts';
+
+export type Provider = usage.ModelProvider;
+type Start = Pick<AgentProfile, 'command' | 'variables' | 'files'>;
+
+/** What a person has chosen in a profile. */
+export interface Choice {
+  readonly provider: Provider;
+  readonly model: string | null;
+  readonly web_search?: boolean | undefined;
+}
+
+export interface KnownAgent {
+  readonly protocol: AgentProfile['protocol'];
+  /** The providers whose API this agent can call; the first is the default. Empty: it calls no model. */
+  readonly providers: readonly Provider[];
+  /** How to install the program, for error messages. */
+  readonly install: string;
+  readonly start: (choice: Choice) => Start;
+  /**
+   * What the tested version of the agent calls with this choice. Only checks before the work use it. `make test-agents` compares it with
+   * the real calls.
+   */
+  readonly calls?: (choice: Choice) => { readonly api: usage.ModelApi; readonly model: string };
+}
+
+/** For agents that cannot start without the name of a model. */
+export const DEFAULT_MODELS: Readonly<Record<Provider, string>> = {
+  anthropic: 'claude-sonnet-4-5',
+  openai: 'gpt-5.1',
+  google: 'gemini-2.5-pro',
+};
+
+/** The variables by which most programs find a provider. */
+export const PROVIDER_VARIABLES: Readonly<Record<Provider, Readonly<Record<string, string>>>> = {
+  anthropic: { ANTHROPIC_BASE_URL: '{model_url}', ANTHROPIC_API_KEY: '{model_token}' },
+  openai: { OPENAI_BASE_URL: '{model_url}/v1', OPENAI_API_KEY: '{model_token}' },
+  google: { GOOGLE_GEMINI_BASE_URL: '{model_url}', GEMINI_API_KEY: '{model_token}' },
+};
+
+export const npm = (name: string): string => `npm install --global ${name}`;
