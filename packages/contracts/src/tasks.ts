@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { Id, ListRequest, pageOf, Priority, Revision, Sha256, Timestamp } from './common.ts';
+import { AgentId, Id, ListRequest, pageOf, Priority, Revision, Sha256, Timestamp } from './common.ts';
 import { call, entityEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
@@ -69,6 +69,24 @@ export const RoundResult = z.object({
   feedback: z.int().min(0).describe('The number of the newest feedback that the agent has read'),
 });
 export type RoundResult = z.infer<typeof RoundResult>;
+
+/** The monitor stores this many characters of the reason of a wait. */
+export const WAIT_REASON_CHARACTERS_MAX = 500;
+/** A wait counts as ended when its agent has not repeated the report for this time. */
+export const WAIT_EXPIRES_AFTER_MS = 3 * 60_000;
+
+/** An agent waits for its model provider. */
+export const ProviderWait = z.object({
+  // A report may be longer than what is stored, because secrets are masked before it is truncated.
+  reason: text(8 * WAIT_REASON_CHARACTERS_MAX)
+    .min(1)
+    .describe(
+      `Plain text that can quote the provider. Truncated to ${WAIT_REASON_CHARACTERS_MAX} characters`,
+    ),
+  since: Timestamp,
+  until: Timestamp.nullable().describe('When the limit ends. Null when the end is unknown'),
+});
+export type ProviderWait = z.infer<typeof ProviderWait>;
 
 export const TaskView = z.object({
   id: Id,
@@ -173,6 +191,15 @@ export const cancelTask = call('monitor', 'task.cancel', {
   errors: ['not_found', 'failed_precondition'],
   description:
     'Ends the council or team of a task and its agents. To start again, remove the label of the issue and set it again',
+});
+export const reportWait = call('monitor', 'task.report_wait', {
+  request: z.strictObject({
+    agent_id: AgentId,
+    wait: ProviderWait.nullable().describe('Null when the wait has ended'),
+  }),
+  reply: z.object({}),
+  errors: ['permission_denied'],
+  description: `An agent reports that it waits for its model provider, which its task and its issue then show. Repeat the report each minute: it expires after ${WAIT_EXPIRES_AFTER_MS / 60_000} minutes`,
 });
 export const ingestTask = keyedCall('monitor', 'task.ingest', {
   request: z.strictObject({

@@ -85,6 +85,10 @@ export class Rest {
     const body = { worked_ms: workedMs };
     return (await this.#request<ReplyOf<typeof agents.reportWork>>('PUT', path, body)).total_ms;
   }
+  /** Shows a wait for the model provider on the task and its issue. Repeat the report each minute, and send null at the end. */
+  async reportWait(agentId: string, wait: tasks.ProviderWait | null): Promise<void> {
+    await this.#request('PUT', `/agents/${encodeURIComponent(agentId)}/provider-wait`, { wait });
+  }
   task(id: string): Promise<tasks.TaskWithBody> {
     return this.#request('GET', `/tasks/${id}`);
   }
