@@ -10,6 +10,7 @@ export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/pers
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
 export { OtlpReceiver, type Span } from './otlp-receiver.ts';
+export * from './provider/index.ts';
 export { quietLog } from './quiet-log.ts';
 export { refusedSubjects } from './refused-subjects.ts';
 export { type ModelAnswer, type ScriptedModel, startScriptedModel } from './scripted-model.ts';

@@ -1,0 +1,9 @@
+export { type FailureOptions, providerFailure } from './replies.ts';
+export { startTestProvider, type TestProvider, type TestProviderOptions } from './start-test-provider.ts';
+export {
+  type Answer,
+  FAILURE_KINDS,
+  type FailureName,
+  type ProviderCall,
+  type ProviderReply,
+} from './types.ts';
