@@ -269,7 +269,11 @@ export class TestGateway implements AsyncDisposable {
     }
     const answer = await fetch(`${this.modelUrl}${url.replace(/^\/model\/[a-z]+/, '')}`, {
       method,
-      headers: { 'content-type': 'application/json', authorization: 'Bearer key', 'x-api-key': 'key' },
+      headers: {
+        'content-type': 'application/json',
+        ...Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('anthropic-'))),
+        ...(url.startsWith('/model/google') ? { 'x-goog-api-key': 'key' } : { authorization: 'Bearer key' }),
+      },
       body: body === null ? null : new Uint8Array(body),
     });
     response.writeHead(answer.status, { 'content-type': answer.headers.get('content-type') ?? '' });
