@@ -153,3 +153,19 @@ test('with a second user, the review of an agent approves the pull request', asy
   await untilInGitea(async () => (await reviews()).length > 0, { describe: 'the review' });
   expect(await reviews()).toMatchObject([{ state: 'APPROVED', user: { login: 'checker' } }]);
 });
+
+test('a mention below a long log is feedback, and a mention beyond what is read gets a notice', async () => {
+  const { number } = await on.newPullRequest();
+  for (const lines of [70_000, 10_000])
+    await on.as('dev', 'POST', `/issues/${number}/comments`, {
+      body: `${'log\n'.repeat(lines)}\n@whoosh fix it`,
+    });
+  const notices = async () => (await on.comments(number)).filter((body) => body.startsWith('**'));
+  await untilInGitea(async () => (await notices()).length === 2, { describe: 'both notices' });
+  expect((await notices()).toSorted()).toEqual([
+    expect.stringMatching(/^\*\*Not read\*\*: the comment of `dev` .* has 280,015 characters/),
+    expect.stringMatching(/^\*\*Shortened\*\*: the comment of `dev` .* has 40,015 characters/),
+  ]);
+  await until(async () => (await on.task()).feedback === 1, { describe: 'the feedback' });
+  expect(await feedback()).toMatchObject([{ body: expect.stringMatching(/@whoosh fix it$/) as string }]);
+});

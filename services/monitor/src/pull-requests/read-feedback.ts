@@ -2,11 +2,11 @@ import { type work } from '@whoosh/contracts';
 import { type Comment, type Forge, type LineComment, type PullRequest } from '@whoosh/forge';
 import { type Instant, isoTime } from '@whoosh/stdx';
 import { hasMarker } from '../comments/domain/status-comment.ts';
+import { type StatusComments } from '../comments/status-comments.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { Conflicts } from './domain/conflicts.ts';
 import {
   askedAt,
-  FEEDBACK_CHARACTERS_MAX,
   feedbackOf,
   feedbackOfChecks,
   feedbackOfConflict,
@@ -16,6 +16,7 @@ import {
   type NewFeedback,
   type Remark,
 } from './domain/feedback.ts';
+import { containsMention, longRemarkComment } from './domain/long-remark.ts';
 import { type PullState } from './domain/pull-request-state.ts';
 import { type AttemptContext } from './publish-results.ts';
 
@@ -28,6 +29,7 @@ export interface FeedbackReaderDeps {
   /** The second user, who writes the reviews of agents. */
   readonly reviewer: Forge | undefined;
   readonly access: WriteAccess;
+  readonly comments: StatusComments;
 }
 
 /** Finds what people, CI and Gitea say about the work of an attempt. */
@@ -82,8 +84,11 @@ export class FeedbackReader {
     const names = await this.#names();
     const numbers = pull === undefined ? [task.number] : [task.number, pull.number];
     const remarks: Remark[] = [];
-    for (const number of numbers)
-      remarks.push(...(await this.#comments(context, number, { ...wanted, names })));
+    for (const number of numbers) {
+      const found = await this.#comments(context, number, { ...wanted, names });
+      await this.#reportLong(context, number, found, { isFeedback: true, names });
+      remarks.push(...found);
+    }
     if (pull !== undefined) remarks.push(...(await this.#reviews(context, pull.number, names)));
     return remarks.toSorted((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt) || a.id - b.id);
   }
@@ -95,22 +100,38 @@ export class FeedbackReader {
 
   /** The comments that speak to WHOOSH. After a question, every comment can be the answer. All times are by Gitea's clock. */
   async #comments(
-    { due: { giteaId }, remote }: AttemptContext,
+    context: AttemptContext,
     number: number,
     { since, asked, names }: { since: Instant; asked?: Instant | undefined; names: readonly string[] },
   ): Promise<Remark[]> {
+    const { due, remote } = context;
     const remarks: Remark[] = [];
     for (const comment of await remote.issues.listComments(number)) {
       const remark = ofComment(comment);
       const at = comment.createdAt;
       if (remark === undefined || at < wholeSecond(since)) continue;
       const isAnswer = asked !== undefined && at >= wholeSecond(asked);
-      if (!isAnswer && !remark.body.includes('@')) continue;
+      if (!isAnswer && !containsMention(remark.body, names)) continue;
       if (await this.#isOwn(comment.author?.id, comment.body)) continue;
-      if (!(await this.#canWrite(giteaId, remark.author))) continue;
+      if (!(await this.#canWrite(due.giteaId, remark.author))) continue;
       if (isAnswer || mentions(remark.body, names)) remarks.push(remark);
+      else await this.#reportLong(context, number, [remark], { isFeedback: false, names });
     }
     return remarks;
+  }
+
+  /** @param number of the issue or pull request that has the remarks */
+  async #reportLong(
+    { due, task }: AttemptContext,
+    number: number,
+    remarks: readonly Remark[],
+    reading: Parameters<typeof longRemarkComment>[1],
+  ): Promise<void> {
+    const place = number === task.number ? {} : { pullRequest: number };
+    for (const remark of remarks) {
+      const comment = longRemarkComment(remark, reading);
+      if (comment !== undefined) await this.#deps.comments.ensure(due, { ...comment, ...place });
+    }
   }
 
   /** Whether WHOOSH has written a text. While Gitea does not tell a user of WHOOSH, the marker alone decides. */
@@ -126,11 +147,9 @@ export class FeedbackReader {
     return (await this.#deps.access.refusalOf(giteaId, login)) === undefined;
   }
 
-  async #reviews(
-    { due: { giteaId }, remote: { pulls } }: AttemptContext,
-    number: number,
-    names: readonly string[],
-  ): Promise<Remark[]> {
+  async #reviews(context: AttemptContext, number: number, names: readonly string[]): Promise<Remark[]> {
+    const { giteaId } = context.due;
+    const { pulls } = context.remote;
     const remarks: Remark[] = [];
     for (const review of await pulls.listReviews(number)) {
       const { id, verdict, body, author: user, hasLineComments, submittedAt } = review;
@@ -140,13 +159,12 @@ export class FeedbackReader {
       if ((await this.#isOwn(user.id, body)) || !(await this.#canWrite(giteaId, user.login))) continue;
       const createdAt = isoTime(submittedAt);
       const author = user.login;
-      const whole: Remark[] = [
-        { kind: 'review', id, author, body: truncate(body), path: null, line: null, createdAt },
-      ];
+      const whole: Remark[] = [{ kind: 'review', id, author, body, path: null, line: null, createdAt }];
       if (hasLineComments)
         whole.push(...(await this.#onLines(giteaId, await pulls.listLineComments(number, id), createdAt)));
-      if (isChangeRequest(verdict, whole, names))
-        remarks.push(...whole.filter((remark) => remark.body !== ''));
+      const isFeedback = isChangeRequest(verdict, whole, names);
+      await this.#reportLong(context, number, whole, { isFeedback, names });
+      if (isFeedback) remarks.push(...whole.filter((remark) => remark.body !== ''));
       else this.#ignore(key);
     }
     return remarks;
@@ -176,7 +194,7 @@ function ofComment({ id, author, body, createdAt }: Comment): Remark | undefined
     kind: 'comment',
     id,
     author: author.login,
-    body: truncate(body),
+    body,
     ...place,
     createdAt: isoTime(createdAt),
   };
@@ -184,11 +202,7 @@ function ofComment({ id, author, body, createdAt }: Comment): Remark | undefined
 
 /** All comments of a review count at the time when it was submitted, so they stay together. */
 function ofLine({ id, body, path, line }: LineComment, author: string, createdAt: string): Remark {
-  return { kind: 'line_comment', id, author, body: truncate(body), path, line, createdAt };
-}
-
-function truncate(body: string): string {
-  return body.slice(0, FEEDBACK_CHARACTERS_MAX);
+  return { kind: 'line_comment', id, author, body, path, line, createdAt };
 }
 
 /** Gitea's times have whole seconds. */

@@ -18,6 +18,8 @@ export type CommentTopic =
   | 'secret_found'
   | 'kickoff'
   | 'kickoff_steps'
+  | `provider_wait_${number}`
+  | `long_${string}`
   | `checks_${number}`
   | `round_${number}`;
 

@@ -30,10 +30,10 @@ export interface NewFeedback {
 /** After this many rounds for failed checks in a row, a person has to look. */
 export const REPAIRS_MAX = 2;
 
-/** Longer texts are cut: people do not write them, and agents do not read them. */
+/** An agent gets at most this much of one text. */
 export const FEEDBACK_CHARACTERS_MAX = 16_000;
 /** Everybody who may comment can choose a text, and parsing it takes several hundred times its size in memory. */
-const MENTION_CHARACTERS_MAX = 256 * 1024;
+export const MENTION_CHARACTERS_MAX = 256 * 1024;
 // Quotes are found line by line: people often answer directly below one, which Markdown would count as part of it.
 const parser = new MarkdownIt('zero').enable(['fence', 'code', 'list', 'heading', 'backticks']);
 
@@ -96,7 +96,16 @@ export function lagOfGitea(giteaTime: Instant | undefined, now: Instant): number
 }
 
 export function feedbackOf({ kind, id, author, body, path, line, createdAt }: Remark): NewFeedback {
-  return { kind, sourceId: String(id), author, body, path, line, createdAt };
+  return { kind, sourceId: String(id), author, body: shorten(body), path, line, createdAt };
+}
+
+const LEFT_OUT = '\n\n[The middle of this text is left out.]\n\n';
+
+/** Keeps the end too, because people write their request below a long log. */
+function shorten(body: string): string {
+  if (body.length <= FEEDBACK_CHARACTERS_MAX) return body;
+  const half = Math.floor((FEEDBACK_CHARACTERS_MAX - LEFT_OUT.length) / 2);
+  return `${body.slice(0, half)}${LEFT_OUT}${body.slice(-half)}`.toWellFormed();
 }
 
 /** Returns undefined once the limit of CI fixes is reached, because a person must look then. */
