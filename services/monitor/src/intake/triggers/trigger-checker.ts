@@ -178,7 +178,9 @@ export class TriggerChecker {
     }
     const refusals = await this.#refusals(repository, content, events);
     const trigger = await this.#checkText(repository, reading, checkTrigger(content, events, refusals));
-    const refused = trigger.kind === 'work' ? await checkRepository(read, content, closedBy) : undefined;
+    const { kind } = trigger;
+    const refused =
+      kind === 'other' ? undefined : await checkRepository(read, { ...content, kind }, closedBy);
     if (refused !== undefined) return { kind: 'other', refused: null, ...refused };
     remember(trigger);
     return trigger;
