@@ -17,6 +17,11 @@ export const RepositoryView = z.object({
   chorus_labels_only: z.boolean(),
   sync_status: z.enum(REPOSITORY_STATUSES),
   sync_error: z.string().nullable(),
+  obstacle: z
+    .string()
+    .nullable()
+    .optional()
+    .describe('Why no work can start in it, and what to do. `sync_error` has this text too'),
   webhook: z
     .enum(['installed', 'refused', 'off'])
     .describe('Whether Gitea sends webhooks for it. Otherwise it is only polled'),

@@ -88,6 +88,12 @@ export const ProviderWait = z.object({
 });
 export type ProviderWait = z.infer<typeof ProviderWait>;
 
+/** Of all agents of a task that wait. Reason and end are those of the wait that ends last. */
+export const TaskWait = ProviderWait.extend({
+  roles: z.array(z.string()).describe('Of the agents that wait'),
+});
+export type TaskWait = z.infer<typeof TaskWait>;
+
 export const TaskView = z.object({
   id: Id,
   source_type: z.string().regex(/^[a-z][a-z0-9_-]{0,31}$/),
@@ -122,6 +128,12 @@ export const TaskView = z.object({
     .describe(
       'Why its pull request or the steps of its plan cannot go on, and what to do; null while they can',
     ),
+  provider_wait: TaskWait.nullable()
+    .optional()
+    .describe('Why its agents wait for their model provider; null while none reports a wait'),
+  provider_wait_ended_at: Timestamp.nullable()
+    .optional()
+    .describe('When the last such wait ended. Time limits count from then'),
   branch: z.string().nullable().optional().describe('Where the agents of this attempt push their commits'),
   pull_request: PullRequestView.nullable()
     .optional()
@@ -139,6 +151,15 @@ export const TaskView = z.object({
   updated_at: Timestamp,
 });
 export type TaskView = z.infer<typeof TaskView>;
+
+/** The last moment at which an agent of the task waited for its model provider, in Unix ms. Undefined when none has. */
+export function lastWaitedAt(
+  { provider_wait: wait, provider_wait_ended_at: endedAt }: TaskView,
+  nowMs: number,
+): number | undefined {
+  if (wait) return nowMs;
+  return endedAt ? Math.min(Date.parse(endedAt), nowMs) : undefined;
+}
 
 export const TaskOrder = z.object({ title: z.string(), body: z.string() });
 export type TaskOrder = z.infer<typeof TaskOrder>;
@@ -174,6 +195,12 @@ export const listTasks = call('monitor', 'task.list', {
     number: z.int32().min(1).optional().describe('Of the issue. Use it together with `repository_id`'),
     status: z.enum(TASK_STATUSES).optional(),
     kind: z.enum(TASK_KINDS).optional(),
+    unfinished: z
+      .boolean()
+      .optional()
+      .describe(
+        'Whether its work or the review of its plan has not ended, or it has a reason in `not_started`',
+      ),
   }),
   reply: pageOf(TaskView),
   errors: [],

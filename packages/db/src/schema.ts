@@ -562,6 +562,19 @@ export interface OrderChecks {
   retry_at: Timestamp;
 }
 
+export interface ProviderWaits {
+  attempt: number;
+  generation: number;
+  reason: string;
+  reported_at: Timestamp;
+  role: string;
+  round: number;
+  seat_id: string;
+  since: Timestamp;
+  task_id: string;
+  until: Timestamp | null;
+}
+
 export interface Repositories {
   chorus_labels_only: Generated<boolean>;
   created_at: Timestamp;
@@ -751,6 +764,8 @@ export interface Tasks {
   number: number | null;
   order_entry: Int8 | null;
   priority: Generated<string>;
+  provider_wait: Json | null;
+  provider_wait_ended_at: Timestamp | null;
   removed_at: Timestamp | null;
   repository: string | null;
   repository_id: string | null;
@@ -853,6 +868,7 @@ export interface DB {
   orchestrator_outbox: OrchestratorOutbox;
   orchestrator_processed: OrchestratorProcessed;
   order_checks: OrderChecks;
+  provider_waits: ProviderWaits;
   repositories: Repositories;
   repository_sync_logs: RepositorySyncLogs;
   requested_issues: RequestedIssues;

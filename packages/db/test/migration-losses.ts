@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  45: ['provider_waits', 'tasks.provider_wait', 'tasks.provider_wait_ended_at'],
   44: ['tasks.stuck'],
   43: ['inbox_horizons'],
   42: ['repositories.scan_issues_changed'],

@@ -8,6 +8,7 @@ import {
   type transcripts,
   type work,
 } from '@whoosh/contracts';
+import { cleanText } from '@whoosh/stdx';
 import { inSpan, traceHeaders } from '@whoosh/telemetry';
 
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -87,7 +88,9 @@ export class Rest {
   }
   /** Shows a wait for the model provider on the task and its issue. Repeat the report each minute, and send null at the end. */
   async reportWait(agentId: string, wait: tasks.ProviderWait | null): Promise<void> {
-    await this.#request('PUT', `/agents/${encodeURIComponent(agentId)}/provider-wait`, { wait });
+    // The gateway rejects a text with NUL or with half of a character, and the reason quotes the provider.
+    const body = { wait: cleanText(wait) };
+    await this.#request('PUT', `/agents/${encodeURIComponent(agentId)}/provider-wait`, body);
   }
   task(id: string): Promise<tasks.TaskWithBody> {
     return this.#request('GET', `/tasks/${id}`);

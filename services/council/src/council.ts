@@ -180,7 +180,7 @@ function startJobs(resources: AsyncDisposableStack, options: CouncilOptions, par
     new HttpOpportunities({ bus, metrics: parts.metrics, log, networks: settings.agentNetworks }),
   );
   const offerSeats = opportunitiesJob({ bus, http, roles, lock, ...parts });
-  const advanceRounds = roundsJob({ db, settings, log, ...parts });
+  const advanceRounds = roundsJob({ bus, db, settings, log, ...parts });
   const onDownbeat = async (beat: CouncilBeat): Promise<void> => {
     await advanceRounds(beat);
     await offerSeats();

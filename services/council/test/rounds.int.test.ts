@@ -282,3 +282,13 @@ test('councils are listed newest first, page by page', async () => {
     code: 'invalid_argument',
   });
 });
+
+test('an overdue phase goes on while the task shows a wait for the model provider', async () => {
+  await using running = await RunningCouncil.start({ pulse: true });
+  const wait = { reason: 'Overloaded', since: '2026-01-01T00:00:00Z', until: null, roles: ['eng-lead'] };
+  const task = await running.brief({ provider_wait: wait });
+  await running.activate(await running.formed(task));
+  expect((await running.nextPhase(task.id)).round?.phase).toBe('propose');
+  running.tasks.set(task.id, { ...task, provider_wait: null, provider_wait_ended_at: wait.since });
+  expect((await running.nextPhase(task.id)).round?.phase).toBe('critique');
+});

@@ -42,6 +42,7 @@ import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
 import { spanForwarder } from './spans/span-forwarder.ts';
 import { transcriptOf } from './transcripts/transcript-feed.ts';
+import { secretMask } from './domain/secret-mask.ts';
 import { TranscriptStore } from './transcripts/transcript-store.ts';
 import { serveWebhook } from './webhook/serve-webhook.ts';
 
@@ -183,6 +184,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
   app.use(serveStreams({ ...options, feed, beats, metrics, checks }));
   const webhook = { format: giteaWebhooks, path: config.webhookPath, secrets: config.webhookSecrets };
   app.use(serveWebhook({ ...webhook, bus, log, metrics, limits }));
+  const mask = secretMask(() => [...knownSecrets(config), credentials.lastToken ?? '']);
   app.use(
     serveRoutes(ROUTES, {
       caller: busCaller(bus, config.cluster),
@@ -195,7 +197,8 @@ export function buildGateway(options: GatewayOptions): Gateway {
         ),
         history: new HistoryReader(bus),
         checkProviders: () => checkProviders(config.providers),
-        transcripts: new TranscriptStore(bus, () => [...knownSecrets(config), credentials.lastToken ?? '']),
+        transcripts: new TranscriptStore(bus, mask),
+        mask,
         forwardSpans: spanForwarder(options.collector, log),
       },
       limit: limits.general,

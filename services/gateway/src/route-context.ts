@@ -13,6 +13,8 @@ export interface RouteContext {
   readonly history: HistoryReader;
   checkProviders(): Promise<gateway.ProviderState[]>;
   readonly transcripts: TranscriptStore;
+  /** Masks the secrets that this process knows, and those with a known form. */
+  readonly mask: (text: string) => string;
   /** Sends spans to the collector of traces, without waiting for it. */
   readonly forwardSpans: (spans: object) => void;
 }

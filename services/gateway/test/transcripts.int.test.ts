@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { transcripts } from '@whoosh/contracts';
+import { tasks, transcripts } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AGENT_TRANSCRIPT_BYTES_MAX } from '../src/domain/transcript-limit.ts';
@@ -53,6 +53,25 @@ test('secrets are masked before they are stored', async () => {
   using reader = await readEvents(`${run.url}${path}`, user);
   await until(() => reader.got.length === 1, { describe: 'the part arrives' });
   expect(textsOf(reader.got)).toEqual(['The secret is ••••.', 'curl -H "Authorization: Bearer ••••"']);
+});
+
+test('secrets are masked in the reason of a wait too, which only agents may report', async () => {
+  const reports: unknown[] = [];
+  run.other.serve(tasks.reportWait, async (request) => {
+    reports.push(request);
+    return {};
+  });
+  await run.other.flush();
+  const wait = { reason: `Invalid key ${WEBHOOK_SECRET}.`, since: '2026-01-01T00:00:00Z', until: null };
+  const put = async (json: object, bearer = agent) =>
+    (await run.fetch('/api/v1/agents/agent-1/provider-wait', { method: 'PUT', token: bearer, json })).status;
+  expect([await put({ wait }), await put({ wait: null }), await put({ wait }, user)]).toEqual([
+    200, 200, 403,
+  ]);
+  expect(reports).toEqual([
+    { agent_id: 'agent-1', wait: { ...wait, reason: 'Invalid key ••••.' } },
+    { agent_id: 'agent-1', wait: null },
+  ]);
 });
 
 test('agents write only their own transcript and read none', async () => {

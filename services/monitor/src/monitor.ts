@@ -20,6 +20,7 @@ import { WriteAccess } from './intake/triggers/write-access.ts';
 import { wireIntake } from './intake/wiring.ts';
 import { wireKickoffs } from './kickoffs/wiring.ts';
 import { MonitorMetrics } from './metrics.ts';
+import { wireProviderWaits } from './provider-waits/wiring.ts';
 import { wirePullRequests } from './pull-requests/wiring.ts';
 import { wireRepositories } from './repositories/wiring.ts';
 import { findEntities } from './shared/find-entities.ts';
@@ -128,6 +129,7 @@ export async function wireSubjects(
     reconcileNow: pullRequests.reconcileNow,
     addKickoff: kickoffs.add,
   });
+  wireProviderWaits(service, comments);
   const { problems, scanNow, endTasks } = await wireIntake(service, {
     settings,
     inbox,

@@ -20,6 +20,8 @@ export interface WorkEnvironment extends AsyncDisposable {
   /** The task of issue 1. */
   task(): Promise<tasks.TaskView>;
   newTask(): Promise<tasks.TaskView>;
+  /** What the orchestrator answers, by the id of the deployment. */
+  readonly seats: Map<string, agents.AgentSeat>;
   agentFor(task: tasks.TaskView, slot: number, role?: string): Principal;
   /** Commits a file to the branch of the task, as the agent host does. Returns the commit. */
   commit(content: string, branch?: string): Promise<string>;
@@ -67,6 +69,7 @@ export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkE
       monitor = await environment.startMonitor(options);
     },
     task,
+    seats,
     agentFor,
     async newTask() {
       await dev.createIssue(REPO, { title: 'Add retry', body: 'Retry twice.', labels: ['bzzz-task'] });

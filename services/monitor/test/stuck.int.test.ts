@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
-import { repositories } from '@whoosh/contracts';
+import { repositories, tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { completeCouncil, playCouncil } from './running-council.ts';
@@ -62,6 +62,32 @@ test.each([
   expect((await on.environment.sql.query('select 1 from order_checks')).rowCount).toBe(0);
 });
 
+test.each([
+  { name: 'pull requests off', change: () => setPullRequests(false), reason: 'Pull requests are turned off' },
+  {
+    name: 'a rule against its branch',
+    change: () => on.environment.admin.protect(REPO, 'whoosh/*-kickoff', { enable_push: false }),
+    reason: 'do not let WHOOSH push',
+  },
+])('with $name, a brief starts no council', async ({ change, reason }) => {
+  await change();
+  const { dev, bus } = on.environment;
+  await dev.createIssue(REPO, { title: 'Design Brief: Links', labels: ['chorus-entrypoint'] });
+  const task = await until(() => on.task(), { describe: 'the task' });
+  expect(task).toMatchObject({ kind: 'other', not_started: expect.stringContaining(reason) as string });
+  expect((await bus.call(tasks.listTasks, { limit: 5, unfinished: true })).items).toEqual([task]);
+});
+
+test('a repository that is added has its obstacle at once', async () => {
+  const { admin, bus } = on.environment;
+  await admin.editRepository(REPO, { archived: true });
+  const [known] = (await bus.call(repositories.listRepositories, { limit: 1 })).items;
+  await bus.call(repositories.removeRepository, { id: known!.id });
+  const request = { full_name: REPO, monitor_issues: true, chorus_labels_only: true };
+  const added = await bus.call(repositories.addRepository, request);
+  expect(added.obstacle).toContain('archived');
+});
+
 test('the repository names its obstacle before any label is set, until it is gone', async () => {
   const problem = async () =>
     (await on.environment.bus.call(repositories.listRepositories, { limit: 1 })).items[0]?.sync_error;
@@ -89,8 +115,12 @@ test('a task whose branch is missing is stuck with the answer of Gitea, until it
   expect(await untilRetried(async () => (await on.task()).stuck, 'the reason')).toMatch(
     /cannot open the pull request: Gitea .*pulls.* WHOOSH tries again\.$/,
   );
+  const count = async (unfinished: boolean) =>
+    (await on.environment.bus.call(tasks.listTasks, { limit: 5, unfinished })).items.length;
+  expect([await count(true), await count(false)]).toEqual([1, 0]);
   await on.as('dev', 'PATCH', '/issues/1', { state: 'closed' });
   await until(async () => (await on.task()).issue_state === 'closed');
+  expect([await count(true), await count(false)]).toEqual([0, 1]);
   expect(await on.task()).toMatchObject({ status: 'cancelled', stuck: null });
 });
 

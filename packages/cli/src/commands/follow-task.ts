@@ -3,6 +3,7 @@ import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { endOf } from '../domain/follow.ts';
 import { historyLines } from '../domain/history-text.ts';
+import { waitText } from '../domain/task-state.ts';
 
 /** Three requests each time stay below the limit of 100 per minute. */
 const EVERY_MS = 3_000;
@@ -37,6 +38,8 @@ export async function followTask(context: Context, taskId: string): Promise<void
 
 async function readWaitingFor({ rest }: Context, task: tasks.TaskView): Promise<string | null> {
   const { assigned_team_id: team, council_id: council } = task;
+  if (task.provider_wait) return waitText(task.provider_wait);
+  if (task.kind === 'other') return 'a label: chorus-entrypoint for a council, bzzz-task for a team';
   if (team !== null) return (await rest.get<teams.TeamView>(`/api/v1/teams/${team}`)).waiting_for ?? null;
   if (council === null) return null;
   return (await rest.get<councils.CouncilView>(`/api/v1/councils/${council}`)).waiting_for ?? null;

@@ -1,9 +1,10 @@
 /** `whoosh explain` and `whoosh dead-letters`: what happened, and what could not be handled. */
-import type { gateway, history } from '@whoosh/contracts';
+import type { gateway, history, tasks } from '@whoosh/contracts';
 import { type Command } from 'commander';
 import { type Context } from '../context.ts';
 import { historyLines } from '../domain/history-text.ts';
 import { table } from '../domain/table.ts';
+import { holdOf } from '../domain/task-state.ts';
 import { findEntityId } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
 
@@ -55,8 +56,10 @@ async function explainEntity(
   [name = '']: readonly string[],
   { limit }: { readonly limit: string },
 ): Promise<void> {
-  const path = `/api/v1/history/${await findEntityId(rest, name)}`;
-  const items = await rest.list<history.HistoryEntry>(path, { limit: Number(limit) });
-  print(items, historyLines()(items).join('\n'));
+  const id = await findEntityId(rest, name);
+  const items = await rest.list<history.HistoryEntry>(`/api/v1/history/${id}`, { limit: Number(limit) });
+  const isTask = items.some((entry) => entry.id === id && entry.entity === 'task');
+  const hold = isTask ? holdOf(await rest.get<tasks.TaskView>(`/api/v1/tasks/${id}`)) : undefined;
+  print(items, [...historyLines()(items), ...(hold === undefined ? [] : ['', hold])].join('\n'));
   if (items.length === Number(limit)) terminal.writeError(`Older changes: --limit ${2 * items.length}`);
 }

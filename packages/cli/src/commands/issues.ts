@@ -5,12 +5,14 @@ import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { fields, table } from '../domain/table.ts';
+import { holdOf, nameOf } from '../domain/task-state.ts';
 import { TEMPLATES } from '../domain/templates.ts';
 import { ago, words } from '../domain/words.ts';
 import { findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
 import { readBody } from './read-body.ts';
+import { warnOfObstacle } from './repositories.ts';
 
 type Kind = 'brief' | 'work';
 type Task = tasks.TaskView;
@@ -64,12 +66,7 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
 
 async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: number): Promise<void> {
   const items = await rest.list<Task>('/api/v1/tasks', { kind, limit });
-  const rows = items.map((task) => [
-    nameOf(task),
-    task.stuck ? 'stuck' : words(task.status),
-    pullRequestOf(task),
-    task.title,
-  ]);
+  const rows = items.map((task) => [nameOf(task), stateOf(task), pullRequestOf(task), task.title]);
   const empty = `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
   print(
     items,
@@ -77,8 +74,9 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
   );
 }
 
-export function nameOf({ repository, number, external_id: other }: Task): string {
-  return repository === null || number === null ? other : `${repository}#${number}`;
+function stateOf({ stuck, not_started: reason, status }: Task): string {
+  if (stuck) return 'stuck';
+  return reason && status === 'open' ? 'not started' : words(status);
 }
 
 function pullRequestOf({ pull_request: pull }: Task): string {
@@ -91,8 +89,8 @@ function taskText(task: Task): string {
     `${nameOf(task)}  ${task.title}`,
     '',
     fields([
-      ['state', task.stuck ? 'stuck' : words(task.status)],
-      ['attention', task.stuck ?? task.not_started],
+      ['state', stateOf(task)],
+      ['attention', holdOf(task)],
       ['issue', task.url],
       ['attempt', String(task.attempt)],
       ['branch', task.branch],
@@ -119,6 +117,7 @@ async function createIssue(
 ): Promise<void> {
   const { rest, terminal, isJson, print } = context;
   const repository = await findRepository(rest, repo);
+  warnOfObstacle(terminal, repository);
   const body = await readBody(terminal, bodyFile, TEMPLATES[kind]);
   // With the key, a repeated request creates no second issue.
   const path = `/api/v1/repositories/${repository.id}/issues`;

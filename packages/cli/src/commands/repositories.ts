@@ -53,6 +53,13 @@ async function add(context: Context, [fullName = '']: readonly string[]): Promis
   await waitForScan(context, id);
 }
 
+export function warnOfObstacle(
+  terminal: Context['terminal'],
+  { full_name: name, obstacle }: Repository,
+): void {
+  if (obstacle) terminal.writeError(`Warning: no work can start in ${name}. ${obstacle}`);
+}
+
 /** Prints the progress of a scan until it has ended. */
 async function waitForScan({ rest, terminal, wait, print }: Context, id: string): Promise<void> {
   for (let before = -1; ;) {
@@ -61,10 +68,9 @@ async function waitForScan({ rest, terminal, wait, print }: Context, id: string)
     if (status === 'error')
       throw new CliError(EXIT.failed, `${name} cannot be read: ${error ?? 'unknown reason'}`);
     if (scan === null && status === 'active') {
-      print(
-        repository,
-        `WHOOSH watches ${name}. Create a task with \`whoosh task new TITLE --repo ${name}\`.`,
-      );
+      const next = repository.obstacle ? '' : ` Create a task with \`whoosh task new TITLE --repo ${name}\`.`;
+      print(repository, `WHOOSH watches ${name}.${next}`);
+      warnOfObstacle(terminal, repository);
       return;
     }
     const read = scan?.issues_read ?? 0;

@@ -1,5 +1,5 @@
 /** `whoosh status` and `whoosh doctor`. */
-import type { agents, gateway, gitea, repositories, tasks } from '@whoosh/contracts';
+import type { agents, gateway, gitea, repositories } from '@whoosh/contracts';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { tokenClaims } from '../connection/token-claims.ts';
@@ -7,14 +7,13 @@ import { type Context } from '../context.ts';
 import { diagnose } from '../domain/diagnose.ts';
 import { diagnosisText } from '../domain/diagnosis-text.ts';
 import { fields } from '../domain/table.ts';
+import { attentionOf, countTasks } from '../domain/task-state.ts';
 import { count } from '../domain/words.ts';
-import { type RestClient } from '../rest/rest-client.ts';
+import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
 import { type Run } from './command.ts';
-import { nameOf } from './issues.ts';
 
 const SHOWN_MAX = 200;
 const REPOSITORIES_MAX = 1_000;
-const ENDED = new Set(['completed', 'cancelled']);
 
 export function addStateCommands(program: Command, run: Run): void {
   run(
@@ -27,21 +26,21 @@ export function addStateCommands(program: Command, run: Run): void {
   );
 }
 
-async function showStatus({ rest, print }: Context): Promise<void> {
+async function showStatus({ rest, terminal, print }: Context): Promise<void> {
   const [readiness, beat, allAgents, allTasks] = await Promise.all([
     rest.getHealth<{ status: string; failing?: Record<string, string> }>('/health/ready'),
     rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
     rest.list<agents.AgentView>('/api/v1/agents', { limit: SHOWN_MAX }),
-    rest.list<tasks.TaskView>('/api/v1/tasks', { limit: SHOWN_MAX }),
+    unfinishedTasks({ rest, terminal }),
   ]);
   const running = allAgents.filter(({ status, source }) => status === 'online' && source !== 'profile');
   const online = running.filter(({ role }) => role !== 'simulated');
   const simulated = running.length - online.length;
   const working = online.filter(({ activity }) => activity === 'working');
-  const open = allTasks.filter(({ status }) => !ENDED.has(status));
-  const inReview = open.filter(({ status, stuck }) => status === 'in_review' && !stuck);
+  const counts = countTasks(allTasks);
+  const notStarted = counts.not_started === 0 ? '' : `; ${count(counts.not_started, 'issue')} not started`;
   const plans = allTasks.filter((task) => task.kind === 'brief' && task.pull_request?.state === 'open');
-  const stuck = stuckTasks(allTasks);
+  const attention = attentionOf(allTasks);
   const failing = Object.entries(readiness.failing ?? {}).map(([service, why]) => `${service}: ${why}`);
   const tempo = beat.connected
     ? `beat ${beat.beat_index} at ${beat.target_bpm} BPM, ${beat.phase}`
@@ -51,8 +50,8 @@ async function showStatus({ rest, print }: Context): Promise<void> {
       readiness,
       beat,
       agents: { online: online.length, working: working.length, simulated },
-      tasks: { open: open.length, in_review: inReview.length, plans_in_review: plans.length },
-      attention: stuck,
+      tasks: { ...counts, plans_in_review: plans.length },
+      attention,
     },
     fields([
       ['WHOOSH', `${readiness.status === 'ready' ? 'ready' : 'not ready'} at ${rest.connection.url}`],
@@ -62,8 +61,8 @@ async function showStatus({ rest, print }: Context): Promise<void> {
         'agents',
         `${online.length} online, ${working.length} of them working${simulated === 0 ? '' : `, and ${simulated} simulated`}`,
       ],
-      ['tasks', `${open.length} open, ${inReview.length} of them in review`],
-      ...stuck.map(({ issue, reason }): [string, string] => ['attention', `${issue}: ${reason}`]),
+      ['tasks', `${counts.open} open, ${counts.in_review} of them in review${notStarted}`],
+      ...attention.map(({ issue, reason }): [string, string] => ['attention', `${issue}: ${reason}`]),
       ['plans', plans.map(({ pull_request: pull }) => `review ${pull?.url}`).join('; ')],
     ]),
   );
@@ -71,21 +70,17 @@ async function showStatus({ rest, print }: Context): Promise<void> {
     throw new CliError(EXIT.unavailable, 'WHOOSH is not ready. `whoosh doctor` shows what to do.');
 }
 
-function stuckTasks(all: readonly tasks.TaskView[]): { issue: string; reason: string }[] {
-  return all.flatMap((task) => (task.stuck ? [{ issue: nameOf(task), reason: task.stuck }] : []));
-}
-
-async function examine({ rest, print }: Context): Promise<void> {
-  const findings = diagnose(await observe(rest));
+async function examine({ rest, terminal, print }: Context): Promise<void> {
+  const findings = diagnose(await observe({ rest, terminal }));
   print(findings, diagnosisText(findings));
   const problems = findings.filter(({ state }) => state === 'problem').length;
   if (problems > 0) throw new CliError(EXIT.failed, `${count(problems, 'problem')} found.`);
 }
 
-async function observe(rest: RestClient) {
+async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
   const { url, token } = rest.connection;
   const health = await rest.getHealth<gateway.HealthDetails>('/admin/health/details');
-  const [beat, providers, profiles, all, letters, rights, newest] = await Promise.all([
+  const [beat, providers, profiles, all, letters, rights, unfinished] = await Promise.all([
     rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
     rest.get<{ items: gateway.ProviderState[] }>('/api/v1/model-providers'),
     // Without the database, these lists are missing. The findings about the database say why.
@@ -93,7 +88,7 @@ async function observe(rest: RestClient) {
     orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
     orEmpty(rest.list<gateway.DeadLetter>('/api/v1/dead-letters', { limit: SHOWN_MAX })),
     orEmpty(rest.get<gitea.GiteaConnectionView>('/api/v1/gitea').then(({ checks }) => checks)),
-    orEmpty(rest.list<tasks.TaskView>('/api/v1/tasks', { limit: SHOWN_MAX })),
+    orEmpty(unfinishedTasks({ rest, terminal })),
   ]);
   return {
     url,
@@ -104,7 +99,7 @@ async function observe(rest: RestClient) {
     profiles,
     repositories: all.filter(({ removed_at: removedAt }) => removedAt === null),
     deadLetters: letters.length,
-    stuck: stuckTasks(newest),
+    stuck: attentionOf(unfinished),
     rights,
   };
 }

@@ -36,6 +36,12 @@ test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | u
     [],
     [false, 'mirror'],
   ],
+  [
+    'fails with the reason when the issue was not started',
+    { status: 'open', kind: 'other', not_started: '**Not started**: It is a mirror.' },
+    [],
+    [false, 'Not started: It is a mirror.'],
+  ],
   ['fails when the work was stopped', { status: 'cancelled' }, [], [false, 'stopped']],
   ['fails with the reason of the team', { status: 'waiting' }, failed, [false, 'no agent could start']],
 ])('%s', (_name, change, history, expected) => {

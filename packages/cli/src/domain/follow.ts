@@ -1,17 +1,23 @@
 import type { history, tasks } from '@whoosh/contracts';
+import { notStartedText } from './task-state.ts';
 
 export interface End {
   readonly isSuccess: boolean;
   readonly text: string;
 }
 
-type Task = Pick<tasks.TaskView, 'status' | 'kind' | 'url' | 'pull_request' | 'result' | 'stuck'>;
+type Task = Pick<
+  tasks.TaskView,
+  'status' | 'kind' | 'url' | 'pull_request' | 'result' | 'stuck' | 'not_started'
+>;
 type Entry = Pick<history.HistoryEntry, 'entity' | 'to' | 'reason'>;
 
 /** Whether there is nothing more to follow: a person must act, or the work has ended. */
 export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefined {
   const { status, kind, url, pull_request: pull, result } = task;
   if (task.stuck) return { isSuccess: false, text: `The work is stuck. ${task.stuck}` };
+  const refusal = notStartedText(task);
+  if (refusal !== undefined) return { isSuccess: false, text: refusal };
   if (status === 'completed') {
     if (kind !== 'brief' || pull?.state === 'merged')
       return { isSuccess: true, text: 'The task is completed.' };

@@ -96,6 +96,8 @@ export type CouncilInput =
       readonly barMs: number;
       /** A phase ends after this time, even if answers are missing. */
       readonly phaseMsMax: number;
+      /** The last moment at which a member waited for its model provider. Given only for a phase that is overdue. */
+      readonly lastWaitedAt?: Instant | undefined;
     })
   /** A deadline may have passed. `beat` is null while there is no pulse. */
   | (InputSource & { readonly kind: 'clock'; readonly beat: number | null })

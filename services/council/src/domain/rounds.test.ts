@@ -348,3 +348,15 @@ describe('the end of a round', () => {
     expect(council.rounds.map(({ outcome }) => outcome)).toEqual(['revise', 'revise', 'not_ratified']);
   });
 });
+
+test('a phase does not time out while a member waits for its provider, and has its whole time after the wait', () => {
+  const overdue = downbeat(VOTE_ENDS);
+  const waiting = next(voting(), { ...overdue, lastWaitedAt: overdue.at });
+  expect([waiting.round?.number, waiting.round?.phase, waiting.votes]).toEqual([1, 'vote', []]);
+
+  const lastWaitedAt = downbeat(VOTE_ENDS + BAR).at;
+  const afterWait = next(waiting, { ...downbeat(VOTE_ENDS + PHASE_BEATS), lastWaitedAt });
+  expect(afterWait.round).toMatchObject({ number: 1, phase: 'vote', phaseOpenedAt: lastWaitedAt });
+  const late = next(afterWait, { ...downbeat(VOTE_ENDS + BAR + PHASE_BEATS), lastWaitedAt });
+  expect(late.round).toMatchObject({ number: 2, phase: 'propose' });
+});

@@ -6,6 +6,7 @@
  * 2. A core seat that has not voted at the end of the phase has voted no.
  * 3. A version is ratified when more than half of the claimed core seats vote yes. It cannot change afterwards.
  * 4. An unfinished phase starts again if the council missed the downbeat that would have ended it, for example because no replica ran.
+ * 5. No phase times out while a member waits for its model provider. After the wait, the members have `phaseMsMax` again.
  */
 import { councils, tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
@@ -55,6 +56,12 @@ export function onDownbeat(council: Council, input: InputOf<'downbeat'>): Counci
   if (beat === round.phaseOpenedAtBeat) return unchanged(council);
   if (missingAnswers(council, round, at).length > 0) {
     if (at - round.phaseOpenedAt < input.phaseMsMax) return unchanged(council);
+    const { lastWaitedAt = -Infinity } = input;
+    if (lastWaitedAt === at || at - lastWaitedAt < input.phaseMsMax) {
+      const patch = { round: { ...round, phaseOpenedAtBeat: beat, phaseOpenedAt: lastWaitedAt } };
+      const reason = `${round.phase} gets more time, because of a wait for the model provider`;
+      return accepted(transition(council, 'phase_changed', patch, { at, reason }));
+    }
     if (hasMissedDownbeat(round, input)) {
       const patch = { round: { ...round, phaseOpenedAtBeat: beat, phaseOpenedAt: at } };
       const reason = `${round.phase} starts again: the council missed a downbeat`;
@@ -66,6 +73,13 @@ export function onDownbeat(council: Council, input: InputOf<'downbeat'>): Counci
   const patch = { round: { ...round, phase, phaseOpenedAtBeat: beat, phaseOpenedAt: at } };
   const reason = `round ${round.number} goes from ${round.phase} to ${phase}`;
   return accepted(transition(council, 'phase_changed', patch, { at, reason }));
+}
+
+/** Whether the time of the phase is over although answers are missing. */
+export function isPhaseOverdue(council: Council, { at, phaseMsMax }: InputOf<'downbeat'>): boolean {
+  const { status, round } = council;
+  if (status !== 'active' || round === null || at - round.phaseOpenedAt < phaseMsMax) return false;
+  return missingAnswers(council, round, at).length > 0;
 }
 
 /** Whether the phase should have ended at an earlier downbeat. One bar of tolerance, because downbeats can be late. */

@@ -4,6 +4,7 @@ import { isDependencyUnavailable } from '@whoosh/failures';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
+import { type Council } from '../domain/council.ts';
 import { type CouncilInput } from '../domain/input.ts';
 import { step } from '../domain/step.ts';
 import { type CouncilType } from '../entities.ts';
@@ -20,20 +21,26 @@ export interface ApplyDependencies {
 /**
  * Gives the input of a job to one council, as a part of its trace. Most downbeats change nothing: then the council is not locked, and its
  * trace has no span. A council that cannot be changed does not stop the others.
+ *
+ * @param complete adds to the input what depends on the council. Undefined leaves the council as it is
  */
 export async function applyInput(
   { db, store, writer, councilType, log }: ApplyDependencies,
   id: string,
-  input: CouncilInput,
+  given: CouncilInput,
+  complete?: (council: Council) => Promise<CouncilInput | undefined>,
 ): Promise<void> {
   try {
-    const expected = step(await store.read(db, id), input);
+    const council = await store.read(db, id);
+    const input = complete === undefined ? given : await complete(council);
+    if (input === undefined) return;
+    const expected = step(council, input);
     if ('transitions' in expected && expected.transitions.length === 0) return;
     await inTraceOf({ db, service: 'council', entityId: id }, `council ${input.kind}`, () =>
       writer.transaction((unit) => unit.change(councilType, id, () => input, { by: input.by })),
     );
   } catch (cause) {
     if (isDependencyUnavailable(cause)) throw cause;
-    log.error({ err: cause, council: id, input: input.kind }, 'input not applied to the council');
+    log.error({ err: cause, council: id, input: given.kind }, 'input not applied to the council');
   }
 }

@@ -1,12 +1,18 @@
+import { type Bus } from '@whoosh/bus';
+import { CallError, tasks } from '@whoosh/contracts';
 import { type Clock } from '@whoosh/stdx';
 import { type CouncilSettings } from '../config.ts';
+import { type Council } from '../domain/council.ts';
+import { type InputOf } from '../domain/input.ts';
 import { type CouncilBeat } from '../domain/local-grid.ts';
+import { isPhaseOverdue } from '../domain/rounds.ts';
 import { type CouncilQueries } from '../store/queries.ts';
 import { applyInput, type ApplyDependencies } from './apply-input.ts';
 
 const PAGE_COUNCILS = 100;
 
 interface RoundsDependencies extends ApplyDependencies {
+  readonly bus: Bus;
   readonly queries: CouncilQueries;
   readonly clock: Clock;
   readonly settings: Pick<CouncilSettings, 'phaseMsMax'>;
@@ -26,10 +32,27 @@ export function roundsJob(deps: RoundsDependencies) {
       const ids = await queries.active(after, PAGE_COUNCILS);
       for (const id of ids) {
         const input = { kind: 'downbeat', at: clock.now(), by: 'council', beat, barMs, phaseMsMax } as const;
-        await applyInput(deps, id, input);
+        await applyInput(deps, id, input, (council) => withLastWait(deps, council, input));
       }
       if (ids.length < PAGE_COUNCILS) return;
       after = ids.at(-1);
     }
   };
+}
+
+/** Asks the monitor for waits before a phase times out. Returns undefined without its answer, so that the phase goes on. */
+async function withLastWait(
+  { bus, log }: RoundsDependencies,
+  council: Council,
+  input: InputOf<'downbeat'>,
+): Promise<InputOf<'downbeat'> | undefined> {
+  if (!isPhaseOverdue(council, input)) return input;
+  try {
+    const task = await bus.call(tasks.getTask, { id: council.taskId });
+    return { ...input, lastWaitedAt: tasks.lastWaitedAt(task, input.at) };
+  } catch (cause) {
+    if (cause instanceof CallError && cause.code === 'not_found') return input;
+    log.warn({ err: cause, council: council.id }, 'task not read, the overdue phase goes on');
+    return undefined;
+  }
 }

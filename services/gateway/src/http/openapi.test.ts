@@ -207,6 +207,7 @@ describe('the OpenAPI document', () => {
       'number',
       'status',
       'kind',
+      'unfinished',
     ]);
   });
 

@@ -108,12 +108,13 @@ async function perform(route: Route, input: unknown, scope: RequestScope): Promi
   if (route.answer.by === 'gateway')
     return route.answer.handle(input as never, scope.context, scope.principal);
   const { caller, principal } = scope;
-  const { contract } = route.answer;
+  const { contract, prepare } = route.answer;
+  const request = prepare === undefined ? input : prepare(input as never, scope.context);
   const options = { principal, requestId: stateOf(scope.request).requestId };
-  if (!keepsKey(route)) return callWithFittingPage(caller, contract, input, options);
+  if (!keepsKey(route)) return callWithFittingPage(caller, contract, request, options);
   const key = idempotencyKey(scope.request);
-  if (key === undefined) return callOnce(caller, contract, input, options);
-  return caller.call(contract, input, { ...options, idempotencyKey: key });
+  if (key === undefined) return callOnce(caller, contract, request, options);
+  return caller.call(contract, request, { ...options, idempotencyKey: key });
 }
 
 /** Answers 405 and lists the methods of this path in `Allow`. */

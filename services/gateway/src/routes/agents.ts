@@ -1,4 +1,4 @@
-import { agents, deployments } from '@whoosh/contracts';
+import { agents, deployments, tasks } from '@whoosh/contracts';
 import { callRoute, type Route } from './route.ts';
 
 const agent = { params: { agentID: 'agent_id' }, tag: 'agents' };
@@ -61,6 +61,23 @@ export const AGENT_ROUTES: readonly Route[] = [
       lenient: true,
     },
     agents.reportWork,
+  ),
+  callRoute(
+    {
+      ...agent,
+      method: 'put',
+      path: '/api/v1/agents/{agentID}/provider-wait',
+      who: 'agent',
+      operation: 'reportWait',
+      message: 'Wait stored',
+      lenient: true,
+    },
+    tasks.reportWait,
+    // A provider can repeat its key in an error, and the reason becomes a comment on the issue.
+    ({ wait, ...request }, { mask }) => ({
+      ...request,
+      wait: wait && { ...wait, reason: mask(wait.reason) },
+    }),
   ),
   callRoute(
     {

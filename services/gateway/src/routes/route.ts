@@ -55,17 +55,27 @@ export interface Route extends RouteOptions {
   readonly errors: readonly ErrorCode[];
   /** Either another service answers over NATS, or the gateway itself. */
   readonly answer:
-    | { readonly by: 'call'; readonly contract: CallContract; readonly perCluster: boolean }
+    | {
+        readonly by: 'call';
+        readonly contract: CallContract;
+        readonly perCluster: boolean;
+        readonly prepare?: ((request: never, context: RouteContext) => unknown) | undefined;
+      }
     | {
         readonly by: 'gateway';
         readonly handle: (request: never, context: RouteContext, principal: Principal) => Promise<unknown>;
       };
 }
 
-/** Creates a route that makes one call. The gateway validates the request with the schema of the called service. */
+/**
+ * Creates a route that makes one call. The gateway validates the request with the schema of the called service.
+ *
+ * @param prepare changes the valid request before the call
+ */
 export function callRoute<Request, Reply>(
   form: RouteOptions,
   contract: CallContract<Request, Reply, string>,
+  prepare?: (request: Request, context: RouteContext) => Request,
 ): Route {
   return {
     ...form,
@@ -75,6 +85,7 @@ export function callRoute<Request, Reply>(
       by: 'call',
       contract: contract as CallContract<unknown, unknown>,
       perCluster: contract.subject.pattern.includes('{cluster}'),
+      prepare,
     },
   };
 }

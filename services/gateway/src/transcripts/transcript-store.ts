@@ -1,7 +1,6 @@
 import { type Bus, PublishRejected } from '@whoosh/bus';
 import { CallError, type Principal, STREAMS, transcripts } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
-import { maskSecrets } from '@whoosh/stdx';
 import {
   AGENT_TRANSCRIPT_BYTES_MAX,
   limitTranscript,
@@ -10,8 +9,6 @@ import {
 } from '../domain/transcript-limit.ts';
 
 const STREAM = STREAMS.WHOOSH_TRANSCRIPTS.name;
-/** A shorter secret would be found in ordinary text. */
-const SECRET_CHARACTERS_MIN = 8;
 /** An agent sends one part after another. Only an agent that sends many at once needs more attempts. */
 const ATTEMPTS_MAX = 5;
 const BYTES_HEADER = 'Whoosh-Transcript-Bytes';
@@ -23,12 +20,11 @@ type Part = transcripts.Transcript;
 /** Stores what agents say and do in the stream WHOOSH_TRANSCRIPTS, without secrets. */
 export class TranscriptStore {
   readonly #bus: Bus;
-  readonly #secrets: () => readonly string[];
+  readonly #maskText: (text: string) => string;
 
-  /** @param secrets all that this process knows */
-  constructor(bus: Bus, secrets: () => readonly string[]) {
+  constructor(bus: Bus, mask: (text: string) => string) {
     this.#bus = bus;
-    this.#secrets = secrets;
+    this.#maskText = mask;
   }
 
   async add(part: Part, principal: Principal): Promise<{ id: string }> {
@@ -48,8 +44,7 @@ export class TranscriptStore {
   }
 
   #mask(entries: Part['entries']): Part['entries'] {
-    const secrets = this.#secrets().filter(({ length }) => length >= SECRET_CHARACTERS_MIN);
-    const mask = (text: string) => maskSecrets(text, secrets);
+    const mask = this.#maskText;
     return entries.map(({ title, text, ...entry }) => ({
       ...entry,
       ...(title !== undefined && { title: mask(title) }),

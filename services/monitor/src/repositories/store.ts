@@ -223,6 +223,7 @@ export function repositoryView(repository: Repository): repositories.RepositoryV
     chorus_labels_only: repository.chorusLabelsOnly,
     sync_status: repository.syncStatus,
     sync_error: repository.syncError ?? problemsOf(repository),
+    obstacle: repository.problems.work ?? null,
     webhook: repository.webhook,
     webhook_error: repository.problems.webhook ?? null,
     scan: scanView(repository.scan),

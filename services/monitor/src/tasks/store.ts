@@ -1,7 +1,7 @@
 import { CallError, type Page, tasks as contract, type tasks } from '@whoosh/contracts';
 import { type DB, type Tasks } from '@whoosh/db';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { truncateUtf8 } from '@whoosh/stdx';
+import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import {
   attemptRow,
@@ -30,6 +30,13 @@ export type KnownTask = Pick<
 
 /** More open issues than any repository has. */
 const OPEN_NUMBERS_MAX = 100_000;
+
+/** For {@link selectTasks}. A task that is stuck has not ended, and a brief is completed before its plan is merged. */
+const IS_UNFINISHED = sql<boolean>`(
+  (tasks.kind <> 'other' and tasks.status not in ('completed', 'cancelled'))
+  or (tasks.kind = 'brief' and work.pull_request_state is not distinct from 'open')
+  or (tasks.issue_state = 'open' and (tasks.not_started is not null or tasks.stuck is not null))
+)`;
 
 /** The tasks. The monitor is the only writer of `tasks`. */
 export class TaskStore {
@@ -109,6 +116,7 @@ export class TaskStore {
       number?: number | undefined;
       status?: string | undefined;
       kind?: string | undefined;
+      unfinished?: boolean | undefined;
     },
   ): Promise<Page<Task>> {
     let query = selectTasks(db);
@@ -116,6 +124,7 @@ export class TaskStore {
     if (filter.number !== undefined) query = query.where('number', '=', filter.number);
     if (filter.status !== undefined) query = query.where('status', '=', filter.status);
     if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
+    if (filter.unfinished !== undefined) query = query.where(IS_UNFINISHED, '=', filter.unfinished);
     const { items, nextCursor } = await readPage(query, filter);
     return { items: items.map(fromRow), nextCursor };
   }
@@ -207,6 +216,8 @@ export function taskView(task: Task): tasks.TaskView {
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
     stuck: task.stuck,
+    provider_wait: task.providerWait,
+    provider_wait_ended_at: task.providerWaitEndedAt === null ? null : isoTime(task.providerWaitEndedAt),
     branch: task.work?.branch ?? null,
     pull_request: task.work?.pullRequest ?? task.plan,
     feedback: task.work?.feedback ?? 0,
@@ -246,6 +257,8 @@ function toRow(task: Task): Insertable<Tasks> & { id: string } {
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
     stuck: task.stuck,
+    provider_wait: task.providerWait === null ? null : JSON.stringify(task.providerWait),
+    provider_wait_ended_at: task.providerWaitEndedAt === null ? null : new Date(task.providerWaitEndedAt),
     content_revision: task.contentRevision,
     issue_updated_at: task.sourceUpdatedAt === null ? null : new Date(task.sourceUpdatedAt),
     removed_at: task.removedAt === null ? null : new Date(task.removedAt),
@@ -283,6 +296,9 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     assignedTeamId: row.assigned_team_id,
     notStarted: row.not_started,
     stuck: row.stuck,
+    // Only `toRow` writes this column.
+    providerWait: row.provider_wait as tasks.TaskWait | null,
+    providerWaitEndedAt: row.provider_wait_ended_at?.getTime() ?? null,
     work: workOf(row),
     plan: planOf(row),
     contentRevision: row.content_revision,

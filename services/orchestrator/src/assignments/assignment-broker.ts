@@ -1,3 +1,4 @@
+import { type Bus } from '@whoosh/bus';
 import { isUniqueViolation } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { WakeSignal } from '@whoosh/lifecycle';
@@ -7,9 +8,11 @@ import { isLeased } from './domain/assignment.ts';
 import { type BrokerInput, brokerInputs } from './domain/broker.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type AgentStore } from '../agents/store.ts';
+import { LastWaits } from './last-waits.ts';
 import { type AssignmentStore } from './store.ts';
 
 export interface AssignmentBrokerOptions {
+  readonly bus: Bus;
   readonly assignments: AssignmentStore;
   readonly agents: AgentStore;
   readonly writer: EntityWriter;
@@ -30,9 +33,11 @@ const ACTOR = { by: 'orchestrator' };
 export class AssignmentBroker {
   readonly #options: AssignmentBrokerOptions;
   readonly #wakeSignal = new WakeSignal();
+  readonly #lastWaits: LastWaits;
 
   constructor(options: AssignmentBrokerOptions) {
     this.#options = options;
+    this.#lastWaits = new LastWaits(options.bus);
   }
 
   /** Starts the next pass now. */
@@ -58,7 +63,9 @@ export class AssignmentBroker {
     if (open.length === 0) return;
     const holders = open.flatMap((one) => (isLeased(one) ? one.agentId : one.seat?.candidates[0]) ?? []);
     const known = await agents.acceptingOr([...new Set(holders)]);
-    const view = { assignments: open, agents: known, beatMs: beatMs(), now: clock.now() };
+    const now = clock.now();
+    const lastWaits = await this.#lastWaits.read(open, now);
+    const view = { assignments: open, agents: known, lastWaits, beatMs: beatMs(), now };
     for (const due of brokerInputs(view)) await this.#apply(due);
   }
 

@@ -23,6 +23,16 @@ export function clock(at: string | number): string {
   });
 }
 
+export function dayAndTime(at: string): string {
+  return new Date(at).toLocaleString([], {
+    month: 'short',
+    day: 'numeric',
+    hour: '2-digit',
+    minute: '2-digit',
+    hourCycle: 'h23',
+  });
+}
+
 export function percent(share: number): string {
   return `${Math.round(share * 100)} %`;
 }

@@ -7,6 +7,7 @@ import { Ago, EmptyList, LoadError } from '../parts/bits.tsx';
 import { Chip } from '../parts/chip.tsx';
 import { inline } from '../parts/markdown.ts';
 import { ViewCount } from '../parts/view-count.tsx';
+import { ProviderWait } from './provider-wait.tsx';
 import { RepositoryProblems, RepositoryStatus } from './repository-status.tsx';
 import { IssueLink, PullRequestLink } from './task-links.tsx';
 import { waitsFor } from './waits-for.ts';
@@ -114,7 +115,9 @@ function TaskRow({ live, task }: { live: LiveData; task: Task }) {
         <Chip state={task.stuck ? 'stuck' : task.status} />
       </td>
       <td data-label="Waits for" class="waits-for">
-        <span>{inline(waitingText(live, task))}</span>
+        <span>
+          {task.provider_wait ? <ProviderWait wait={task.provider_wait} /> : inline(waitingText(live, task))}
+        </span>
       </td>
       <td data-label="Cost" title={cost && `${tokensOf(cost).toLocaleString('en')} tokens`}>
         {cost ? dollars(cost.cost_usd) : '–'}

@@ -1,4 +1,4 @@
-import { plain } from '../live/format.ts';
+import { dayAndTime, plain } from '../live/format.ts';
 import type { Council, Task, Team } from '../live/live-data.ts';
 
 /** The entities that belong to the current attempt of a task. */
@@ -18,6 +18,12 @@ export function waitsFor(task: Task, { council, team }: TaskContext): string | n
     return task.not_started ?? 'a label: `chorus-entrypoint` for a council, `bzzz-task` for a team';
   if (task.kind === 'brief') return council === undefined ? 'a council' : waitsForCouncil(council);
   return team === undefined ? 'a team' : waitsForTeam(team);
+}
+
+/** Continues "Waits for". */
+export function waitText({ roles, since, until }: NonNullable<Task['provider_wait']>): string {
+  const end = until === null ? 'end unknown' : `until ${dayAndTime(until)}`;
+  return `the model provider (${roles.join(', ')}), since ${dayAndTime(since)}, ${end}:`;
 }
 
 function waitsForCouncil({ status, waiting_for: waiting }: Council): string {

@@ -101,6 +101,8 @@ describe('an issue that starts no work has a comment that says why', () => {
     assignedTeamId: null,
     notStarted: null,
     stuck: null,
+    providerWait: null,
+    providerWaitEndedAt: null,
     work: null,
     plan: null,
     removedAt: null,

@@ -6,6 +6,7 @@ import { type Forge } from '@whoosh/forge';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { findObstacle } from '../domain/obstacle.ts';
 import { toGiteaRepository } from '../domain/repository.ts';
 import { type RepositoryType } from '../entity.ts';
 import { repositoryView, type RepositoryStore } from '../store.ts';
@@ -28,7 +29,8 @@ export function addRepository(deps: Dependencies) {
     request: RequestOf<typeof contract.addRepository>,
     ctx: CallContext,
   ): Promise<contract.RepositoryView> => {
-    const found = toGiteaRepository(await forge.within(ctx.signal).getRepository(request.full_name));
+    const remote = await forge.within(ctx.signal).getRepository(request.full_name);
+    const found = toGiteaRepository(remote);
     const by = principalName(ctx);
     const input = {
       type: 'added',
@@ -49,7 +51,16 @@ export function addRepository(deps: Dependencies) {
             ? await unit.create(repositoryType, input, actor)
             : former.removedAt !== null &&
               (await unit.change(repositoryType, { id: former.id }, () => input, actor));
-        return added ? repositoryView(added) : null;
+        if (!added) return null;
+        const problem = {
+          type: 'problem',
+          topic: 'work',
+          text: findObstacle(remote) ?? null,
+          at: input.at,
+        } as const;
+        return repositoryView(
+          (await unit.change(repositoryType, { id: added.id }, () => problem, actor)) ?? added,
+        );
       },
       { call },
     );

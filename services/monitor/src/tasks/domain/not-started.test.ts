@@ -55,3 +55,9 @@ test.each<{ name: string; inputs: TaskInput[]; reason: RegExp | null }>([
   if (reason === null) expect(task?.notStarted).toBeNull();
   else expect(task?.notStarted).toMatch(reason);
 });
+
+test('the history of an issue that starts no work has the reason once', () => {
+  const first = stepTask(undefined, seen(WORK, REFUSED));
+  expect(first?.change.reason).toMatch(/^Not started: `reader` set the label/);
+  expect(stepTask(first?.task, seen({ ...WORK, body: 'More' }))?.change.reason).toBe('changed: body');
+});

@@ -11,7 +11,7 @@
  * - T6: A merged pull request completes the task. A closed issue without one cancels it, unless there was nothing to change.
  */
 import { unreachable } from '@whoosh/stdx';
-import { onCouncil, onPlan, onTeam, onWork, onStuck } from './task-progress.ts';
+import { onCouncil, onPlan, onProviderWait, onTeam, onWork, onStuck } from './task-progress.ts';
 import { onDeletion, onReading } from './task-reading.ts';
 import { type Task, type TaskInput, type TaskStep } from './task.ts';
 
@@ -30,6 +30,8 @@ export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | u
       return onPlan(task, input);
     case 'stuck':
       return onStuck(task, input);
+    case 'provider_wait':
+      return onProviderWait(task, input);
     case 'result':
     case 'pull_request':
     case 'feedback':

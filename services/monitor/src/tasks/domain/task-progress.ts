@@ -1,6 +1,7 @@
 /** What councils, teams, agents and pull requests change: rules T3 and T6 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
 import { canonicalJson, unreachable } from '@whoosh/stdx';
+import { describeWait } from '../../provider-waits/domain/wait-text.ts';
 import {
   changeTask,
   type CouncilHappened,
@@ -42,6 +43,17 @@ export function onStuck(
   const status = task.kind !== 'brief' ? task.status : stuck === null ? 'completed' : 'waiting';
   const reason = stuck ?? 'the work goes on';
   return changeTask(task, { stuck, status }, tasks.taskChanged, reason, { by: 'monitor', at });
+}
+
+export function onProviderWait(
+  task: Task,
+  { attempt, wait, at }: Extract<TaskInput, { type: 'provider_wait' }>,
+): TaskStep | undefined {
+  const isKnown = canonicalJson(wait) === canonicalJson(task.providerWait);
+  if (attempt !== task.attempt || isKnown || (wait !== null && hasEnded(task))) return undefined;
+  const patch = { providerWait: wait, ...(wait === null && { providerWaitEndedAt: at }) };
+  const reason = wait === null ? 'no agent waits for the model provider any more' : describeWait(wait);
+  return changeTask(task, patch, tasks.taskChanged, reason, { by: 'monitor', at });
 }
 
 function workAfter(work: Work, input: WorkInput): { work: Work; reason: string } {

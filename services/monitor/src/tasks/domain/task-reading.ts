@@ -30,6 +30,8 @@ function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): Tas
     assignedTeamId: null,
     notStarted: null,
     stuck: null,
+    providerWait: null,
+    providerWaitEndedAt: null,
     work: null,
     plan: null,
     removedAt: null,
@@ -130,7 +132,14 @@ function endOf({ status, work, plan }: Task): TaskStatus {
 }
 
 function newAttempt(task: Task, trigger: Trigger | undefined): Task {
-  const none = { councilId: null, assignedTeamId: null, work: null, plan: null, stuck: null };
+  const none = {
+    councilId: null,
+    assignedTeamId: null,
+    work: null,
+    plan: null,
+    stuck: null,
+    providerWait: null,
+  };
   return { ...task, ...none, attempt: task.attempt + 1, triggerEntry: entryOf(trigger), status: 'open' };
 }
 
@@ -159,7 +168,10 @@ function withReason(
   const { task } = step;
   const known = trigger === undefined && hasSameTrigger(before, task) ? before.notStarted : null;
   const notStarted = labelComment(before, task, trigger)?.body ?? known;
-  return { ...step, task: { ...task, notStarted } };
+  const isNew = notStarted !== null && notStarted !== before?.notStarted && task.status === 'open';
+  // The history is plain text.
+  const change = isNew ? { ...step.change, reason: notStarted.replace(/^\*\*(.+?)\*\*/, '$1') } : step.change;
+  return { ...step, change, task: { ...task, notStarted } };
 }
 
 function hasSameTrigger(before: Task | undefined, { kind, issueState, labels, title }: Task): before is Task {

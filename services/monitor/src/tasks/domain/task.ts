@@ -18,6 +18,9 @@ export interface Task extends Content {
   readonly notStarted: string | null;
   /** Why its pull request or the steps of its plan cannot go on. Null while they can, and after the work has ended. */
   readonly stuck: string | null;
+  /** Why its agents wait for their model provider. Null while none does, and after the work has ended. */
+  readonly providerWait: tasks.TaskWait | null;
+  readonly providerWaitEndedAt: Instant | null;
   /** Of the current attempt. Null while no agent may work on an issue. */
   readonly work: Work | null;
   /** Of a brief: the pull request with the plan of its council. Null before it is open. */
@@ -69,6 +72,12 @@ export type TaskInput =
       readonly at: Instant;
     }
   | { readonly type: 'stuck'; readonly attempt: number; readonly reason: string | null; readonly at: Instant }
+  | {
+      readonly type: 'provider_wait';
+      readonly attempt: number;
+      readonly wait: tasks.TaskWait | null;
+      readonly at: Instant;
+    }
   | WorkInput;
 
 /** Results of agents, and what the monitor reads from the pull request. */
@@ -106,6 +115,6 @@ export function changeTask(
   { by, at }: { readonly by: string; readonly at: Instant },
 ): TaskStep {
   const changed = { ...before, ...patch, revision: before.revision + 1, updatedAt: at };
-  const task = hasEnded(changed) ? { ...changed, stuck: null } : changed;
+  const task = hasEnded(changed) ? { ...changed, stuck: null, providerWait: null } : changed;
   return { task, event, change: { from: before.status, to: task.status, reason, by } };
 }

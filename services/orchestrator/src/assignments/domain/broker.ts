@@ -11,7 +11,7 @@ const ACCEPT_WITHIN: Limit = { msMin: 30_000, beats: 3 };
 /** A team for which an agent can be started does not wait longer for a running one. */
 const WAIT_FOR_IDLE: Limit = { msMin: 60_000, beats: 3 };
 
-/** An agent that works longer than this loses its lease, even if it sends StatusClaims. */
+/** An agent that works longer than this loses its lease, even if it sends StatusClaims. After a wait for its model provider, it has this time again. */
 const LEASE_MS_MAX = 24 * 3_600_000;
 
 export interface BrokerView {
@@ -19,6 +19,8 @@ export interface BrokerView {
   readonly assignments: readonly Assignment[];
   /** All agents that accept assignments, those with a lease, and the holders of seats. */
   readonly agents: readonly Agent[];
+  /** By the id of an assignment: the last moment at which its agent is known to have waited for its model provider. */
+  readonly lastWaits?: ReadonlyMap<string, Instant>;
   readonly beatMs: number | undefined;
   readonly now: Instant;
 }
@@ -28,13 +30,14 @@ export interface BrokerInput {
   readonly input: AssignmentInput;
 }
 
-export function brokerInputs({ assignments, agents, beatMs, now }: BrokerView): BrokerInput[] {
+export function brokerInputs(view: BrokerView): BrokerInput[] {
+  const { assignments, agents, beatMs, now } = view;
   const byId = new Map(agents.map((agent) => [agent.agentId, agent]));
   const busy = new Set(assignments.filter(isLeased).map(({ agentId }) => agentId));
   return assignments.flatMap((assignment): BrokerInput[] => {
     const { id: assignmentId, epoch } = assignment;
     if (isLeased(assignment)) {
-      const reason = lossOf(assignment, byId.get(assignment.agentId ?? ''), beatMs, now);
+      const reason = lossOf(assignment, byId.get(assignment.agentId ?? ''), view);
       return reason === undefined
         ? []
         : [{ assignmentId, input: { type: 'revoked', at: now, epoch, reason } }];
@@ -53,16 +56,21 @@ export function brokerInputs({ assignments, agents, beatMs, now }: BrokerView): 
   });
 }
 
+export function isLeaseOverdue(
+  assignment: Assignment,
+  { lastWaits, now }: Pick<BrokerView, 'lastWaits' | 'now'>,
+): boolean {
+  const since = Math.max(assignment.updatedAt, lastWaits?.get(assignment.id) ?? 0);
+  return isLeased(assignment) && now - since >= LEASE_MS_MAX;
+}
+
 /** Why the agent loses its lease. It may be silent for as long as it promised. */
-function lossOf(
-  { agentId, acceptUntil, updatedAt }: Assignment,
-  agent: Agent | undefined,
-  beatMs: number | undefined,
-  now: Instant,
-): string | undefined {
+function lossOf(assignment: Assignment, agent: Agent | undefined, view: BrokerView): string | undefined {
+  const { agentId, acceptUntil } = assignment;
+  const { beatMs, now } = view;
   if (agent === undefined || agent.removedAt !== null) return `${agentId} has left`;
   if (acceptUntil !== null && acceptUntil <= now) return `${agentId} did not accept in time`;
-  if (now - updatedAt >= LEASE_MS_MAX) return `${agentId} did not finish within a day`;
+  if (isLeaseOverdue(assignment, view)) return `${agentId} did not finish within a day`;
   return isSilent(agent, beatMs, now) ? `${agentId} is silent` : undefined;
 }
 

@@ -12,6 +12,9 @@ const LISTED_MAX = 20;
 export function agentItems(live: LiveData, nowMs: number): AttentionItem[] {
   const beatMs = beatMsOfTempo(live.beats.value);
   const late = [...live.agents.value.values()].flatMap((agent) => {
+    // The item of its task has the reason for the delay.
+    const isWaiting = live.tasks.value.get(agent.last_claim?.task_id ?? '')?.provider_wait;
+    if (isWaiting && agent.status === 'online') return [];
     const lateness = latenessOf(agent, { nowMs, beatMs });
     return lateness !== undefined && lateness.lateMs >= LATE_MS_MIN ? [{ agent, lateness }] : [];
   });

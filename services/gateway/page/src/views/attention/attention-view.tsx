@@ -36,7 +36,9 @@ export function AttentionList({ live, items }: { live: LiveData; items: readonly
           <p class="kind">{item.kind}</p>
           <div>
             <h3>{item.name}</h3>
-            <p class="why">{inline(item.reason)}</p>
+            <p class="why">
+              {inline(item.reason)} {item.quote && <q class="foreign">{item.quote}</q>}
+            </p>
             <p class="advice">
               {inline(item.advice)} {item.link && <ItemLink {...item.link} />}
             </p>

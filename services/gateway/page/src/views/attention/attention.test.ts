@@ -167,3 +167,21 @@ test('a lost connection replaces the errors that it causes', () => {
   live.connection.set('lost');
   expect(attentionOf(live, NOW_MS).map(({ kind }) => kind)).toEqual(['disconnected', 'council failed']);
 });
+
+test('a wait for the model provider shows with its reason as a quote, and its agent is not called late', () => {
+  const wait = { reason: '**Overloaded**', since: AT, until: null, roles: ['executor'] };
+  const live = withWork({ provider_wait: wait }, { status: 'working' });
+  const [task] = live.tasks.value.values();
+  const claim = { beat_index: 900, due_beat: 1, beats_left: 0, progress: null, at: AT };
+  live.agents.put([agentView({ last_claim: { ...claim, state: 'executing', task_id: task!.id } })]);
+  expect(attentionOf(live, NOW_MS)).toMatchObject([
+    {
+      kind: 'model provider',
+      quote: '**Overloaded**',
+      since: AT,
+      reason: expect.stringContaining('end unknown') as string,
+    },
+  ]);
+  live.tasks.put([{ ...task!, provider_wait: null, revision: task!.revision + 1 }]);
+  expect(attentionOf(live, NOW_MS)).toMatchObject([{ kind: 'agent late' }]);
+});

@@ -17,6 +17,8 @@ export interface AttentionItem {
   readonly name: string;
   /** What happened. Can contain `code` and **strong** as in Markdown. */
   readonly reason: string;
+  /** Follows the reason as plain text. */
+  readonly quote?: string;
   readonly advice: string;
   readonly link?: { readonly text: string; readonly href: string } | undefined;
   readonly since: string | null;

@@ -1,4 +1,5 @@
 import type { Council, Deployment, LiveData, ScalingOperation, Task, Team } from '../../live/live-data.ts';
+import { waitText } from '../waits-for.ts';
 import type { AttentionItem } from './attention.ts';
 
 const RESTART = 'To start again, remove the label of the issue and set it again.';
@@ -10,7 +11,7 @@ function reasonAndAdvice(text: string): Pick<AttentionItem, 'reason' | 'advice'>
   return sentences.length === 0 ? { reason: text, advice: RESTART } : { reason: sentences.join(' '), advice };
 }
 
-/** Work that does not go on without a person. */
+/** Work that does not go on without a person, or waits for its model provider. */
 export function workItems(live: LiveData): AttentionItem[] {
   const tasks = [...live.tasks.value.values()].filter(
     ({ issue_state: state, removed_at: removedAt }) => state === 'open' && removedAt === null,
@@ -22,6 +23,7 @@ export function workItems(live: LiveData): AttentionItem[] {
         ? [stuckItem(task, task.stuck)]
         : [
             ...notStarted(task),
+            ...providerWait(task),
             ...planOf(task),
             ...councilOf(live.councils.value.get(task.council_id ?? ''), task),
             ...teamOf(live.teams.value.get(task.assigned_team_id ?? ''), task),
@@ -55,6 +57,23 @@ function notStarted(task: Task): AttentionItem[] {
   const { kind, not_started: why, updated_at: since } = task;
   if (kind !== 'other' || !why) return [];
   return [{ ...ofTask(task), ...reasonAndAdvice(why), urgency: 'stopped', kind: 'issue not started', since }];
+}
+
+function providerWait(task: Task): AttentionItem[] {
+  const { provider_wait: wait } = task;
+  if (!wait) return [];
+  return [
+    {
+      ...ofTask(task),
+      key: `wait-${task.id}`,
+      urgency: 'late',
+      kind: 'model provider',
+      reason: `Waits for ${waitText(wait)}`,
+      quote: wait.reason,
+      advice: 'WHOOSH tries again by itself.',
+      since: wait.since,
+    },
+  ];
 }
 
 /** The agents start with the steps of a plan after its merge. */

@@ -3,6 +3,7 @@ import { useObservable } from '../../live/observable.ts';
 import { AgentLink } from '../../parts/agent-link.tsx';
 import { Chip } from '../../parts/chip.tsx';
 import { inline } from '../../parts/markdown.ts';
+import { ProviderWait } from '../provider-wait.tsx';
 import { StopButton } from '../stop-button.tsx';
 import { IssueLink } from '../task-links.tsx';
 import { waitsFor } from '../waits-for.ts';
@@ -66,6 +67,12 @@ export function FollowWork({
 function Next({ task, text, hasCodingAgent }: { task: Task; text: string | null; hasCodingAgent: boolean }) {
   const { pull_request: pull, status, kind } = task;
   if (task.stuck) return <p>{inline(task.stuck)}</p>;
+  if (task.provider_wait)
+    return (
+      <p>
+        Waits for <ProviderWait wait={task.provider_wait} />
+      </p>
+    );
   if (status === 'in_review' && pull) {
     return (
       <p>

@@ -196,6 +196,8 @@ describe('the timeline is read', () => {
     assignedTeamId: null,
     notStarted: null,
     stuck: null,
+    providerWait: null,
+    providerWaitEndedAt: null,
     work: null,
     plan: null,
     removedAt: null,

@@ -1,0 +1,41 @@
+import { taskView } from '@whoosh/contracts/testing';
+import { expect, test } from 'vitest';
+import { attentionOf, countTasks, waitText } from './task-state.ts';
+
+const wait = {
+  roles: ['eng-lead', 'qa-lead'],
+  reason: 'Overloaded',
+  since: '2026-01-01T23:50:00Z',
+  until: null,
+};
+const issue = (number: number, more: Parameters<typeof taskView>[0]) =>
+  taskView({ repository: 'acme/orders', number, kind: 'work', labels: ['Bzzz-Task'], ...more });
+const ALL = [
+  issue(1, { status: 'in_progress', provider_wait: wait }),
+  issue(2, { status: 'in_review' }),
+  issue(3, { status: 'in_review', stuck: 'It is archived.' }),
+  issue(4, { kind: 'other', status: 'open', not_started: '**Not started**: `{a,**}` is protected.' }),
+  issue(5, { kind: 'other', status: 'cancelled', labels: [], not_started: '**Work stopped**: no label.' }),
+  issue(6, { kind: 'other', status: 'open', labels: [] }),
+];
+
+test('an issue that starts no work does not count as an open task', () => {
+  expect(countTasks(ALL)).toEqual({ open: 3, in_review: 1, not_started: 1 });
+});
+
+test('waiting, stuck and refused tasks need attention, and one whose label was removed does not', () => {
+  expect(attentionOf(ALL)).toEqual([
+    { issue: 'acme/orders#1', reason: `Waits for ${waitText(wait)}` },
+    { issue: 'acme/orders#3', reason: 'It is archived.' },
+    { issue: 'acme/orders#4', reason: 'Not started: `{a,**}` is protected.' },
+  ]);
+});
+
+test.each([
+  [null, 'end unknown'],
+  ['2026-01-02T08:00:00Z', 'until 2026-01-02 09:00'],
+])('a wait until %s has its times in the zone of the user', (until, end) => {
+  expect(waitText({ ...wait, until }, 'Europe/Berlin')).toBe(
+    `the model provider (eng-lead, qa-lead), since 2026-01-02 00:50, ${end}: Overloaded`,
+  );
+});

@@ -1,0 +1,55 @@
+/** Why a task does not go on, and the numbers of `whoosh status`. */
+import type { tasks } from '@whoosh/contracts';
+import { unixMs } from '../unix-ms.ts';
+
+type Task = tasks.TaskView;
+
+export interface Attention {
+  readonly issue: string;
+  readonly reason: string;
+}
+
+export function nameOf({ repository, number, external_id: other }: Task): string {
+  return repository === null || number === null ? other : `${repository}#${number}`;
+}
+
+/** The monitor writes the reason as Markdown, for the comment on the issue. */
+export function notStartedText({ not_started: reason }: Pick<Task, 'not_started'>): string | undefined {
+  return reason?.replace(/^\*\*(.+?)\*\*/, '$1');
+}
+
+export function waitText({ roles, since, until, reason }: tasks.TaskWait, timeZone?: string): string {
+  const format = new Intl.DateTimeFormat('sv', { dateStyle: 'short', timeStyle: 'short', timeZone });
+  const end = until === null ? 'end unknown' : `until ${format.format(unixMs(until))}`;
+  return `the model provider (${roles.join(', ')}), since ${format.format(unixMs(since))}, ${end}: ${reason}`;
+}
+
+/** Undefined while nothing holds the task up. */
+export function holdOf(task: Task): string | undefined {
+  const { stuck, provider_wait: wait } = task;
+  return stuck ?? notStartedText(task) ?? (wait ? `Waits for ${waitText(wait)}` : undefined);
+}
+
+/** Leaves out an issue whose label was removed, because that is how people stop work. */
+export function attentionOf(all: readonly Task[]): Attention[] {
+  return all.flatMap((task) => {
+    const reason = task.kind !== 'other' || isRefused(task) ? holdOf(task) : undefined;
+    return reason === undefined ? [] : [{ issue: nameOf(task), reason }];
+  });
+}
+
+function isRefused({ not_started: reason, labels }: Task): boolean {
+  const hasLabel = labels.some((label) => /^(chorus-entrypoint|bzzz-task)$/i.test(label));
+  return hasLabel && Boolean(reason);
+}
+
+export function countTasks(all: readonly Task[]): { open: number; in_review: number; not_started: number } {
+  const open = all.filter(
+    ({ kind, status }) => kind !== 'other' && status !== 'completed' && status !== 'cancelled',
+  );
+  return {
+    open: open.length,
+    in_review: open.filter(({ status, stuck }) => status === 'in_review' && !stuck).length,
+    not_started: all.filter(isRefused).length,
+  };
+}
