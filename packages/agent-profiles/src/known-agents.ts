@@ -9,7 +9,8 @@ import { opencode } from './agents/opencode.ts';
 import { openhands } from './agents/openhands.ts';
 import { pi } from './agents/pi.ts';
 import { qwen } from './agents/qwen.ts';
-import { type KnownAgent, type Provider } from './agents/known-agent.ts';
+import { type KnownAgent, OPENAI_APIS, type Provider } from './agents/known-agent.ts';
+import { USUAL_APIS } from './agents/model-api.ts';
 import { type AgentProfile } from './profile.ts';
 
 const KNOWN_AGENTS = { claude, codex, gemini, qwen, opencode, pi, goose, openhands, aider, builtin } as const;
@@ -22,8 +23,9 @@ export function knownAgent(name: string): KnownAgent | undefined {
 }
 
 function agentOf({ command }: Pick<AgentProfile, 'command'>): KnownAgent | undefined {
+  const program = command[0]?.split('/').at(-1);
   return Object.values(KNOWN_AGENTS).find(
-    ({ start }) => start({ provider: 'openai', model: null }).command[0] === command[0],
+    ({ start }) => start({ provider: 'openai', model: null }).command[0] === program,
   );
 }
 
@@ -32,18 +34,15 @@ export function installHint(profile: Pick<AgentProfile, 'command'>): string | un
   return agentOf(profile)?.install;
 }
 
-const USUAL_APIS: Readonly<Record<Provider, usage.ModelApi>> = {
-  anthropic: 'messages',
-  openai: 'chat',
-  google: 'gemini',
-};
+/** Holds the `api` of a profile. It is a variable and no field, because the agent host in an older image rejects unknown fields. */
+export const API_VARIABLE = 'WHOOSH_MODEL_API';
 
 /** The API and the model that the agent of a profile calls. The model is null when a program that WHOOSH does not know chooses it. */
 export function expectedCall(
   profile: AgentProfile,
   provider: Provider,
 ): { readonly api: usage.ModelApi; readonly model: string | null } {
-  return (
-    agentOf(profile)?.calls?.({ ...profile, provider }) ?? { api: USUAL_APIS[provider], model: profile.model }
-  );
+  const api = OPENAI_APIS.find((one) => one === profile.variables[API_VARIABLE]);
+  const called = agentOf(profile)?.calls?.({ ...profile, provider, api });
+  return called ?? { api: api ?? USUAL_APIS[provider], model: profile.model };
 }

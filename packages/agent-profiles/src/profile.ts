@@ -1,21 +1,24 @@
 import * as z from 'zod';
 import { AGENT_CAPABILITIES_MAX, Capability, text, usage } from '@whoosh/contracts';
 
-/** A server of the Model Context Protocol: a program that the agent starts, or an address. */
-const McpServer = z.union([
-  z.strictObject({
-    command: z.array(z.string().min(1)).min(1),
-    variables: z.record(z.string(), z.string()).optional(),
-  }),
-  z.strictObject({
-    url: z.url({ protocol: /^https?$/ }),
-    headers: z.record(z.string(), z.string()).optional(),
-  }),
-]);
+export const McpServerName = z.string().regex(/^[A-Za-z][\w-]{0,31}$/);
+
+/** A server of the Model Context Protocol that the agent starts. */
+export const McpProgram = z.strictObject({
+  command: z.array(z.string().min(1)).min(1),
+  variables: z.record(z.string(), z.string()).optional(),
+});
+
+/** A server of the Model Context Protocol that runs elsewhere. */
+export const McpAddress = z.strictObject({
+  url: z.url({ protocol: /^https?$/ }),
+  headers: z.record(z.string(), z.string()).optional(),
+});
 
 /**
  * How to run one coding agent. Texts in `command`, `variables` and `files` may contain `{model_url}` (where the agent finds the
  * API of the provider, without the provider's own path such as `/v1`) and `{model_token}` (the key, which is valid only there). A profile contains no secret.
+ * They may also contain `{checkout}` and `{home}`, the folder with the `files`, which is not `$HOME` with the operator's login.
  */
 export const AgentProfile = z.strictObject({
   /** `claude`; its id among the agents is `profile:claude`. */
@@ -27,7 +30,8 @@ export const AgentProfile = z.strictObject({
   command: z.array(z.string().min(1)).min(1),
   /** `acp`: the Agent Client Protocol over stdio. `command`: one process per turn. */
   protocol: z.enum(['acp', 'command']),
-  model: text(100).nullable(),
+  /** The agent host in an older image rejects a name of more than 100 characters. */
+  model: text(200).nullable(),
   /** `*` covers every skill. */
   capabilities: z.array(Capability).min(1).max(AGENT_CAPABILITIES_MAX),
   /** The maximum number of agents with this profile that run at the same time. */
@@ -39,12 +43,12 @@ export const AgentProfile = z.strictObject({
   endpoint: usage.EndpointName.optional(),
   /** Whether the provider may search the web for the agent. */
   web_search: z.boolean().optional(),
-  /** By name. */
-  mcp_servers: z.record(z.string().regex(/^[A-Za-z][\w-]{0,31}$/), McpServer).optional(),
+  /** The servers that the host sends over ACP, by name. Some known agents get theirs in `files` instead. */
+  mcp_servers: z.record(McpServerName, z.union([McpProgram, McpAddress])).optional(),
   /** `relay`: the agent gets a token of the model relay. `operator`: it uses the login in the operator's home folder. */
   login: z.enum(['relay', 'operator']),
   variables: z.record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/), z.string()),
-  /** Files in the agent's home folder, by relative path, written before it starts. */
+  /** Files in the agent's home folder, by relative path, written before it starts. A file that begins with `#!` is executable. */
   files: z.record(z.string().regex(/^[A-Za-z0-9._-][A-Za-z0-9._/-]*$/), z.string()),
   image: z.string().nullable(),
   limits: z.strictObject({

@@ -19,8 +19,8 @@ test.each(KNOWN_AGENT_NAMES)('WHOOSH_AGENT=%s creates a valid profile', (name) =
 });
 
 test('without settings there is no profile', () => {
-  expect(readProfiles({})).toEqual({ profiles: [], problems: [] });
-  expect(readProfiles({ WHOOSH_AGENT: ' ' }, EXAMPLE)).toEqual({ profiles: [], problems: [] });
+  expect(readProfiles({})).toEqual({ profiles: [], problems: [], warnings: [] });
+  expect(readProfiles({ WHOOSH_AGENT: ' ' }, EXAMPLE)).toEqual({ profiles: [], problems: [], warnings: [] });
 });
 
 test.each<{ name: string; settings: ProfileSettings; expected: Partial<AgentProfile> }>([

@@ -1,10 +1,10 @@
 import { parseDocument } from 'yaml';
 import * as z from 'zod';
-import { text, usage } from '@whoosh/contracts';
-import { PROVIDER_VARIABLES } from './agents/known-agent.ts';
+import { entryProblems, entryWarnings } from './check-entry.ts';
+import { completeProfile } from './complete-profile.ts';
+import { Entry } from './entry.ts';
 import { KNOWN_AGENT_NAMES, knownAgent } from './known-agents.ts';
-import { AgentProfile } from './profile.ts';
-import { splitCommand } from './split-command.ts';
+import { type AgentProfile } from './profile.ts';
 
 /** The settings that create one profile without a file. */
 export interface ProfileSettings {
@@ -22,39 +22,17 @@ export interface ProfilesRead {
   readonly profiles: readonly AgentProfile[];
   /** One sentence per error. Profiles with errors are missing in `profiles`. */
   readonly problems: readonly string[];
+  /** One sentence per setting without effect. The profiles can be used. */
+  readonly warnings: readonly string[];
+}
+
+interface Findings {
+  readonly problems: string[];
+  readonly warnings: string[];
 }
 
 const PROFILES_MAX = 100;
 const FILE_CHARACTERS_MAX = 256 * 1024;
-const AGENTS_MAX_DEFAULT = 4;
-const TURN_MINUTES_DEFAULT = 30;
-const TASK_MINUTES_DEFAULT = 240;
-
-const { id, provider, login, protocol, image, capabilities, agents_max, variables, files, limits } =
-  AgentProfile.shape;
-
-/** One profile as a person writes it. */
-const Entry = z.strictObject({
-  id,
-  agent: z.enum(KNOWN_AGENT_NAMES).optional(),
-  command: z.union([z.string().min(1), z.array(z.string().min(1)).min(1)]).optional(),
-  protocol: protocol.optional(),
-  model: text(100)
-    .regex(/^[A-Za-z0-9._:/@-]+$/)
-    .optional(),
-  provider: provider.unwrap().optional(),
-  endpoint: AgentProfile.shape.endpoint,
-  web_search: AgentProfile.shape.web_search,
-  mcp_servers: AgentProfile.shape.mcp_servers,
-  login: login.optional(),
-  capabilities: capabilities.optional(),
-  agents_max: agents_max.optional(),
-  variables: variables.optional(),
-  files: files.optional(),
-  image: image.optional(),
-  limits: limits.partial().optional(),
-});
-type Entry = z.infer<typeof Entry>;
 
 /**
  * Reads the profiles from the settings and from the text of the profiles file (`WHOOSH_AGENTS_FILE`).
@@ -66,24 +44,44 @@ export function readProfiles(
   fileText?: string,
   fileName = 'WHOOSH_AGENTS_FILE',
 ): ProfilesRead {
-  const problems: string[] = [];
-  const inFile = fileText === undefined ? [] : readFile(fileText, fileName, problems);
-  const wanted = settings.WHOOSH_AGENT?.trim();
-  const named = inFile.find((profile) => profile.id === wanted);
-  if (named !== undefined && settings.WHOOSH_AGENT_COMMAND === undefined) {
-    return { profiles: [named, ...inFile.filter((profile) => profile !== named)], problems };
-  }
-  const own = readSettings(settings, problems);
-  return {
-    profiles: own === undefined ? inFile : [own, ...inFile.filter((profile) => profile.id !== own.id)],
-    problems,
-  };
-}
-
-function readSettings(settings: ProfileSettings, problems: string[]): AgentProfile | undefined {
+  const findings: Findings = { problems: [], warnings: [] };
+  const inFile = fileText === undefined ? [] : readFile(fileText, fileName, findings);
   const name = settings.WHOOSH_AGENT?.trim() || undefined;
   const command = settings.WHOOSH_AGENT_COMMAND?.trim() || undefined;
-  if (name === undefined && command === undefined) return undefined;
+  const named = inFile.find((profile) => profile.id === name);
+  const hasOwn = command !== undefined || (name !== undefined && named === undefined);
+  if (!hasOwn) findings.warnings.push(...unusedSettings(settings, named, fileName));
+  const first = hasOwn ? readSettings(settings, { name, command }, findings) : named;
+  const others = inFile.filter((profile) => profile.id !== first?.id);
+  if (hasOwn && others.length < inFile.length) {
+    findings.warnings.push(`WHOOSH_AGENT_COMMAND replaces the profile ${first?.id} of ${fileName}`);
+  }
+  return { profiles: first === undefined ? others : [first, ...others], ...findings };
+}
+
+/** The settings of one profile do not change the profiles in the file. */
+function unusedSettings(
+  settings: ProfileSettings,
+  named: AgentProfile | undefined,
+  fileName: string,
+): string[] {
+  return (['model', 'provider', 'login'] as const).flatMap((field) => {
+    const value = settings[SETTING_OF[field]];
+    if (!value || value === (named ?? { model: null, provider: null, login: 'relay' })[field]) return [];
+    const cure =
+      named === undefined
+        ? `without WHOOSH_AGENT or WHOOSH_AGENT_COMMAND. A profile in ${fileName} has its own "${field}"`
+        : `on the profile ${named.id} of ${fileName}. Set "${field}" there`;
+    return [`${SETTING_OF[field]} has no effect ${cure}`];
+  });
+}
+
+function readSettings(
+  settings: ProfileSettings,
+  { name, command }: Readonly<Record<'name' | 'command', string | undefined>>,
+  findings: Findings,
+): AgentProfile | undefined {
+  const { problems } = findings;
   if (command === undefined && knownAgent(name ?? '') === undefined) {
     problems.push(
       `WHOOSH_AGENT names no known agent. Use one of ${KNOWN_AGENT_NAMES.join(', ')}, the id of a profile in WHOOSH_AGENTS_FILE, or set WHOOSH_AGENT_COMMAND`,
@@ -99,20 +97,21 @@ function readSettings(settings: ProfileSettings, problems: string[]): AgentProfi
   });
   if (!read.success) {
     for (const issue of read.error.issues) {
-      const key = String(issue.path[0] ?? 'id');
-      problems.push(`${SETTING_OF[key] ?? 'WHOOSH_AGENT'}: ${issue.message}`);
+      const [, setting = 'WHOOSH_AGENT'] =
+        Object.entries(SETTING_OF).find(([field]) => field === issue.path[0]) ?? [];
+      problems.push(`${setting}: ${issue.message}`);
     }
     return undefined;
   }
-  return complete(read.data, 'WHOOSH_AGENT', problems);
+  return accept(read.data, command === undefined ? 'WHOOSH_AGENT' : 'WHOOSH_AGENT_COMMAND', findings);
 }
 
-const SETTING_OF: Readonly<Record<string, string>> = {
+const SETTING_OF = {
   command: 'WHOOSH_AGENT_COMMAND',
   model: 'WHOOSH_AGENT_MODEL',
   provider: 'WHOOSH_AGENT_PROVIDER',
   login: 'WHOOSH_AGENT_LOGIN',
-};
+} as const;
 
 /** `./bin/My-Agent.js --acp` becomes `my-agent-js`. */
 function idOfCommand(command: string): string {
@@ -121,7 +120,8 @@ function idOfCommand(command: string): string {
   return words.replace(/^[^a-z]+/, '').slice(0, 32) || 'custom';
 }
 
-function readFile(source: string, fileName: string, problems: string[]): AgentProfile[] {
+function readFile(source: string, fileName: string, findings: Findings): AgentProfile[] {
+  const { problems } = findings;
   if (source.length > FILE_CHARACTERS_MAX) {
     problems.push(`${fileName} is larger than ${FILE_CHARACTERS_MAX} characters`);
     return [];
@@ -150,7 +150,7 @@ function readFile(source: string, fileName: string, problems: string[]): AgentPr
       );
       continue;
     }
-    const profile = complete(read.data, place, problems);
+    const profile = accept(read.data, place, findings);
     if (profile === undefined) continue;
     if (profiles.has(profile.id)) problems.push(`${place}: the id ${profile.id} is used twice`);
     else profiles.set(profile.id, profile);
@@ -158,63 +158,10 @@ function readFile(source: string, fileName: string, problems: string[]): AgentPr
   return [...profiles.values()];
 }
 
-/** Adds what is known about the agent, and the defaults. What the person wrote has priority. */
-function complete(entry: Entry, place: string, problems: string[]): AgentProfile | undefined {
-  const known = knownAgent(entry.agent ?? (entry.command === undefined ? entry.id : ''));
-  if (known === undefined && entry.command === undefined) {
-    problems.push(
-      `${place}: the profile ${entry.id} needs a "command", or an "agent": ${KNOWN_AGENT_NAMES.join(', ')}`,
-    );
-    return undefined;
-  }
-  const chosen = entry.provider ?? known?.providers[0] ?? null;
-  if (known !== undefined && chosen !== null && !known.providers.includes(chosen)) {
-    const possible = known.providers.join(', ') || 'none';
-    problems.push(`${place}: this agent cannot call the provider ${chosen}. Possible: ${possible}`);
-    return undefined;
-  }
-  const model = entry.model ?? null;
-  const start = known?.start({
-    provider: chosen ?? usage.MODEL_PROVIDERS[0],
-    model,
-    web_search: entry.web_search,
-  });
-  const command = commandOf(entry) ?? start?.command ?? [];
-  const usesRelay = entry.login !== 'operator';
-  const common = start?.variables ?? (chosen === null ? {} : PROVIDER_VARIABLES[chosen]);
-  return {
-    id: entry.id,
-    command: [...command],
-    protocol: entry.protocol ?? known?.protocol ?? (hasPromptArgument(command) ? 'command' : 'acp'),
-    model,
-    capabilities: entry.capabilities ?? ['*'],
-    agents_max: entry.agents_max ?? AGENTS_MAX_DEFAULT,
-    provider: chosen,
-    ...(entry.endpoint !== undefined && { endpoint: entry.endpoint }),
-    ...(entry.web_search === true && { web_search: true }),
-    ...(entry.mcp_servers !== undefined && { mcp_servers: entry.mcp_servers }),
-    login: entry.login ?? 'relay',
-    variables: { ...(usesRelay ? common : withoutRelay(common)), ...entry.variables },
-    files: { ...(usesRelay ? start?.files : {}), ...entry.files },
-    image: entry.image ?? null,
-    limits: {
-      turn_minutes: entry.limits?.turn_minutes ?? TURN_MINUTES_DEFAULT,
-      task_minutes: entry.limits?.task_minutes ?? TASK_MINUTES_DEFAULT,
-    },
-  };
-}
-
-function commandOf({ command }: Entry): readonly string[] | undefined {
-  return typeof command === 'string' ? splitCommand(command) : command;
-}
-
-function hasPromptArgument(command: readonly string[]): boolean {
-  return command.some((argument) => /\{prompt(?:_file)?\}/.test(argument));
-}
-
-/** An agent with the operator's login keeps its own address and key of the provider. */
-function withoutRelay(variables: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(variables).filter(([, value]) => !/\{model_(?:url|token)\}/.test(value)),
-  );
+function accept(entry: Entry, place: string, findings: Findings): AgentProfile | undefined {
+  const problems = entryProblems(entry);
+  findings.problems.push(...problems.map((problem) => `${place}: ${problem}`));
+  if (problems.length > 0) return undefined;
+  findings.warnings.push(...entryWarnings(entry).map((warning) => `${place}: ${warning}`));
+  return completeProfile(entry);
 }

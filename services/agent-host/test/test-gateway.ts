@@ -65,7 +65,7 @@ export class TestGateway implements AsyncDisposable {
   /** @param files of the first commit on `main` */
   static async start(
     task: Pick<work.TaskWork, 'title' | 'body'> & Partial<work.TaskWork>,
-    files: Readonly<Record<string, string>> = { 'README.md': '# Shop\n' },
+    files: Readonly<Record<string, string | Buffer>> = { 'README.md': '# Shop\n' },
   ): Promise<TestGateway> {
     const root = mkdtempSync(join(tmpdir(), 'whoosh-gateway-'));
     const gateway = new TestGateway(root, {
@@ -109,7 +109,7 @@ export class TestGateway implements AsyncDisposable {
   }
 
   /** Adds a commit to a branch, as a person would. The branch begins at `main`. */
-  commit(branch: string, files: Readonly<Record<string, string>>): string {
+  commit(branch: string, files: Readonly<Record<string, string | Buffer>>): string {
     const env = { GIT_INDEX_FILE: join(this.#root, 'index') };
     const parent = [branch, 'main'].find((name) => this.#hasBranch(name));
     if (parent === undefined) this.#git(['read-tree', '--empty'], { env });
@@ -151,7 +151,7 @@ export class TestGateway implements AsyncDisposable {
 
   #git(
     words: readonly string[],
-    { env, input }: { env?: Record<string, string>; input?: string } = {},
+    { env, input }: { env?: Record<string, string>; input?: string | Buffer } = {},
     isTrimmed = true,
   ): string {
     const output = execFileSync('git', words, {

@@ -68,7 +68,8 @@ await runService({
     const docker = new DockerClient(dockerAddress(env));
     const metrics = new DockerMetrics(registry);
     const runtime = await chooseRuntime(env, { docker, installation, metrics, log });
-    const { profiles } = agentProfiles(env);
+    const { profiles, warnings } = agentProfiles(env);
+    for (const warning of warnings) log.warn({ warning }, 'a setting of a coding agent has no effect');
     const orchestrator = await startOrchestrator({
       bus,
       db,

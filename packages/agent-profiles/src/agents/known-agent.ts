@@ -2,13 +2,26 @@ import { type usage } from '@whoosh/contracts';
 import { type AgentProfile } from '../profile.ts';
 
 export type Provider = usage.ModelProvider;
-type Start = Pick<AgentProfile, 'command' | 'variables' | 'files'>;
+
+/** With the operator's login, WHOOSH leaves out each variable and file that contains `{model_url}` or `{model_token}`. */
+export interface Start extends Pick<AgentProfile, 'command' | 'variables' | 'files'> {
+  /** The files name the MCP servers of the profile, so the host must not send them over ACP too. */
+  readonly hasMcpServers?: boolean;
+}
+
+/** The two APIs of the provider `openai`. */
+export const OPENAI_APIS = ['chat', 'responses'] as const;
+export type OpenAiApi = (typeof OPENAI_APIS)[number];
 
 /** What a person has chosen in a profile. */
 export interface Choice {
   readonly provider: Provider;
   readonly model: string | null;
+  /** Set only together with a model and the provider `openai`. An agent that cannot follow it says so through `calls`. */
+  readonly api?: OpenAiApi | undefined;
+  readonly login?: AgentProfile['login'] | undefined;
   readonly web_search?: boolean | undefined;
+  readonly mcp_servers?: AgentProfile['mcp_servers'];
 }
 
 export interface KnownAgent {
@@ -17,6 +30,8 @@ export interface KnownAgent {
   readonly providers: readonly Provider[];
   /** How to install the program, for error messages. */
   readonly install: string;
+  /** What a profile cannot ask of this agent. */
+  readonly lacks?: readonly ('web_search' | 'mcp_servers')[];
   readonly start: (choice: Choice) => Start;
   /**
    * What the tested version of the agent calls with this choice. Only checks before the work use it. `make test-agents` compares it with

@@ -19,14 +19,17 @@ const TIMEOUT_MS = 5_000;
 /** One sentence per problem. */
 export async function setupProblems(env: Env): Promise<string[]> {
   const { WHOOSH_AGENTS_FILE: file } = env;
-  const { profiles } = readProfiles(env, file ? await readFile(file, 'utf8') : env['WHOOSH_AGENTS']);
+  const { profiles, warnings } = readProfiles(
+    env,
+    file ? await readFile(file, 'utf8') : env['WHOOSH_AGENTS'],
+  );
   const relayed = profiles.filter(({ login }) => login === 'relay').map(({ provider }) => provider);
   const providers = new Set(relayed.filter((provider) => provider !== null));
   const programs = profiles.map((profile) =>
     programProblem(profile, (program) => isInstalled(program, env['PATH'])),
   );
   const keys = await Promise.all(Array.from(providers, async (provider) => keyProblem(provider, env)));
-  return [...programs, ...keys].filter((problem) => problem !== undefined);
+  return [...warnings, ...programs, ...keys].filter((problem) => problem !== undefined);
 }
 
 async function keyProblem(

@@ -15,6 +15,7 @@ const PASSED =
 export interface AgentPlace {
   readonly profile: AgentProfile;
   readonly home: string;
+  readonly checkout: string;
   /** Marks all processes of this agent: `<task>.<attempt>.<role>`. */
   readonly run: string;
   /** Where the agent sends its model calls, and with which key. Undefined: it calls no model, or finds its provider by itself. */
@@ -28,8 +29,10 @@ export interface PreparedAgent {
 
 /** Writes the files of the profile into the agent's home folder, and returns its command and environment. */
 export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
-  const { profile, home, run, model } = place;
+  const { profile, home, checkout, run, model } = place;
   const values = {
+    home,
+    checkout,
     node: process.execPath,
     builtin: BUILTIN,
     compile_cache: process.env['NODE_COMPILE_CACHE'] ?? '',
@@ -39,7 +42,7 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
     const path = join(home, name);
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
     await writeFile(path, fill(content, values), { mode: 0o600 });
-    await chmod(path, 0o600);
+    await chmod(path, content.startsWith('#!') ? 0o700 : 0o600);
   }
   const variables = Object.entries(profile.variables).map(([name, value]) => [name, fill(value, values)]);
   return {

@@ -38,7 +38,7 @@ export async function startAgent(
     calls = resources.use(await ModelCalls.start(relay));
     await checkProvider(provider, calls, signal);
   }
-  const prepared = await prepareAgent({ profile, home, run, model: calls });
+  const prepared = await prepareAgent({ profile, home, checkout, run, model: calls });
   const onUpdate: CodingAgentOptions['onUpdate'] = (update) => transcript.read(update);
   const options = { ...prepared, ...agent, onUpdate, profile, checkout, home, log };
   const started = profile.protocol === 'acp' ? await AcpAgent.start(options) : new CommandAgent(options);

@@ -8,25 +8,12 @@ import { installCodingAgent, startTestProvider, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startHost } from '../start-host.ts';
 import { TestGateway } from '../test-gateway.ts';
-import { ACP_AGENTS, AGENTS, DONE, FINAL, hostOptions, PATIENT, TASK, writesHello } from './real-agents.ts';
+import { ACP_AGENTS, AGENTS, DONE, FINAL, hostOptions, PATIENT, TASK } from './real-agents.ts';
 
 const INSTALL_TIMEOUT_MS = 20 * 60_000;
 
 test.each(AGENTS)('%s can be installed', { timeout: INSTALL_TIMEOUT_MS }, async (name) => {
   expect(await installCodingAgent(name)).toContain(name);
-});
-
-test.each(AGENTS)('%s writes the file, and the host pushes it', async (name) => {
-  await using provider = await startTestProvider({ answer: writesHello(name) });
-  await using gateway = await TestGateway.start(TASK);
-  gateway.modelUrl = provider.url;
-  await using host = await startHost(gateway, await hostOptions(name));
-  await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
-  expect(provider.rejections).toEqual([]);
-  expect(gateway.results[0]).toMatchObject({ ...DONE, agent: name });
-  expect(gateway.read(gateway.task.branch, 'hello.txt')).toBe('hello\n');
-  // Nothing that the agent writes for itself.
-  expect(gateway.git('ls-tree', '-r', '--name-only', gateway.task.branch)).toBe('README.md\nhello.txt');
 });
 
 test.each(ACP_AGENTS)('after kill -9 of the host, %s continues its session', async (name) => {

@@ -4,6 +4,8 @@ import { truncateUtf8 } from '@whoosh/stdx';
 import { type Profile } from '../../agents/domain/agent.ts';
 import { type Owner, type Seat } from './seats.ts';
 
+const MODEL_LABEL_MAX = 100;
+
 /** The agent reads a longer text over REST. */
 export const DESCRIPTION_BYTES_MAX = 16 * 1024;
 
@@ -29,11 +31,16 @@ export function seatEnvironment(
     CHORUS_CAPABILITIES: (profile?.capabilities ?? [seat.role]).join(','),
     ...(owner.project === null ? {} : { CHORUS_PROJECT: owner.project }),
     ...(task.url === null ? {} : { CHORUS_EXTERNAL_URL: task.url }),
-    ...(profile?.model == null ? {} : { CHORUS_MODEL: profile.model }),
+    ...(profile?.model == null ? {} : { CHORUS_MODEL: modelLabel(profile.model) }),
   };
 }
 
 /** The operating system cannot start a process or container with a NUL in its environment. */
 function withoutNul(text: string): string {
   return text.replaceAll('\0', '\u{fffd}');
+}
+
+/** An agent registers with this name, which has a limit. The end of a long name, such as an ARN, shows the model. */
+function modelLabel(model: string): string {
+  return model.length > MODEL_LABEL_MAX ? `...${model.slice(3 - MODEL_LABEL_MAX)}` : model;
 }
