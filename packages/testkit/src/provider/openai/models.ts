@@ -12,7 +12,6 @@ export interface GptModel {
 const LEVELS = ['low', 'medium', 'high'];
 const GPT_4O: GptModel = { outputMax: 16_384, efforts: [] };
 const GPT_4_1: GptModel = { outputMax: 32_768, efforts: [] };
-const GPT_5: GptModel = { outputMax: 128_000, efforts: ['minimal', ...LEVELS], reasonsByDefault: true };
 const GPT_5_1: GptModel = { outputMax: 128_000, efforts: ['none', ...LEVELS] };
 const GPT_5_2: GptModel = { outputMax: 128_000, efforts: ['none', ...LEVELS, 'xhigh'] };
 const GPT_5_4: GptModel = { ...GPT_5_2, refusesChatTools: 'with_effort' };
@@ -23,7 +22,12 @@ const GPT_5_6: GptModel = {
   refusesChatTools: 'with_reasoning',
 };
 const ALWAYS_REASONING: GptModel = { ...GPT_5_6, efforts: [...LEVELS, 'xhigh', 'max'] };
-const PRO: GptModel = { ...GPT_5, efforts: ['medium', 'high', 'xhigh'], isResponsesOnly: true };
+const PRO: GptModel = {
+  outputMax: 128_000,
+  efforts: ['medium', 'high', 'xhigh'],
+  reasonsByDefault: true,
+  isResponsesOnly: true,
+};
 
 const FAMILIES: readonly (readonly [GptModel, string])[] = [
   [ALWAYS_REASONING, 'gpt-6.2-astra gpt-6.2-sol gpt-6.1-sol gpt-6-astra'],
@@ -34,12 +38,11 @@ const FAMILIES: readonly (readonly [GptModel, string])[] = [
   [{ ...GPT_5_2, isResponsesOnly: true }, 'gpt-5.3-codex'],
   [GPT_5_2, 'gpt-5.2 gpt-5.2-2025-12-11'],
   [GPT_5_1, 'gpt-5.1 gpt-5.1-2025-11-13'],
-  [GPT_5, 'gpt-5 gpt-5-mini gpt-5-nano'],
   [GPT_4_1, 'gpt-4.1 gpt-4.1-2025-04-14 gpt-4.1-mini gpt-4.1-mini-2025-04-14'],
   [GPT_4O, 'gpt-4o gpt-4o-2024-08-06 gpt-4o-2024-11-20 gpt-4o-mini gpt-4o-mini-2024-07-18'],
 ];
 
-/** From the catalogues of pi 1.9.1 and LiteLLM 1.114.2. OpenAI's SDK also lists retired models. */
+/** From the catalogue of pi 1.9.1, without the models that LiteLLM 1.114.2 lists as ended by December 2026. */
 export const GPT_MODELS: ReadonlyMap<string, GptModel> = new Map(
   FAMILIES.flatMap(([model, names]) => names.split(' ').map((name) => [name, model] as const)),
 );
