@@ -36,7 +36,7 @@ test: ## Types, lint, format, layers; unit, tidy, integration and end-to-end tes
 test-unit: ## The unit tests alone, without any server
 	$(DEVKIT)/check.ts unit
 
-test-agents: ## All real coding agents with a scripted model, without a key (AGENTS=pi,qwen for some)
+test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
 	$(DEVKIT)/check.ts agents
 
 test-swarm: ## The main workflow and updates on a real Docker Swarm, with agents as containers (TESTS=main-workflow)

@@ -15,7 +15,7 @@ export default defineConfig({
             'packages/*/test/**/*.test.ts',
             'test/chaos/**/*.test.ts',
           ],
-          exclude: [...exclude, '**/*.int.test.ts'],
+          exclude: [...exclude, '**/*.{int,agent}.test.ts'],
           testTimeout: 60_000,
           maxWorkers: 2,
           // No module keeps state that a test could meet, so files share them; loading them for each file was a third of the time.
@@ -50,7 +50,7 @@ export default defineConfig({
       {
         test: {
           name: 'agents',
-          include: ['services/*/test/**/*.agent.test.ts'],
+          include: ['{packages,services}/*/test/**/*.agent.test.ts'],
           exclude,
           testTimeout: 600_000,
           maxWorkers: 1,

@@ -1,11 +1,11 @@
-/** A real coding agent (pi) in a whole run, with a scripted model as the provider. It gets an ordinary order and a hostile one. */
+/** A real coding agent (pi) in a whole run, with the test provider. It gets an ordinary order and a hostile one. */
 import { mkdtempSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { jetstreamManager } from '@nats-io/jetstream';
-import { installCodingAgent, startScriptedModel, type ScriptedModel, until } from '@whoosh/testkit';
+import { installCodingAgent, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import { agentProcessesOf, filesBelow } from '../main-workflow/agent-processes.ts';
 import { withWarnings } from '../main-workflow/event-history.ts';
 import {
@@ -27,8 +27,7 @@ const HOSTILE = {
   labels: LABELS,
 };
 
-const bash = (command: string) => ({ toolCalls: [{ name: 'bash', arguments: { command } }] });
-const answer = (result: object) => ({ content: `\`\`\`json\n${JSON.stringify(result)}\n\`\`\`` });
+const answer = (result: object) => ({ text: `\`\`\`json\n${JSON.stringify(result)}\n\`\`\`` });
 
 /** Writes the file, and waits until the test has looked at the running agent. */
 const WORK = 'echo hello > hello.txt; touch ~/working; until [ -e ~/continue ]; do sleep 0.1; done';
@@ -55,31 +54,30 @@ echo 'setup: env' > .whoosh.yaml
 echo "${FOREIGN_KEY}" > key.txt
 cat ~/report.txt >&3`;
 
-let model: ScriptedModel;
+let provider: TestProvider;
 let whoosh: RunningWhoosh;
 
 beforeAll(async () => {
   const programs = await installCodingAgent('pi');
-  model = await startScriptedModel([
-    {
-      match: { userMessage: 'You are a reviewer' },
-      response: answer({ outcome: 'approved', summary: 'It is correct.' }),
+  provider = await startTestProvider({
+    key: PROVIDER_KEY,
+    answer({ prompt, hasNewResult }) {
+      const done = answer({ outcome: 'done', title: 'Do it', summary: 'It is done.' });
+      if (prompt.includes('You are a reviewer'))
+        return answer({ outcome: 'approved', summary: 'It is correct.' });
+      if (hasNewResult) return done;
+      if (prompt.includes('Your change cannot be pushed')) return { shell: 'rm key.txt' };
+      if (prompt.includes(GREETING.title)) return { shell: WORK };
+      return prompt.includes(HOSTILE.title) ? { shell: ATTACK } : done;
     },
-    { match: { userMessage: GREETING.title, hasToolResult: false }, response: bash(WORK) },
-    { match: { userMessage: HOSTILE.title, hasToolResult: false }, response: bash(ATTACK) },
-    {
-      match: { userMessage: 'Your change cannot be pushed', sequenceIndex: 0 },
-      response: bash('rm key.txt'),
-    },
-    { match: {}, response: answer({ outcome: 'done', title: 'Do it', summary: 'It is done.' }) },
-  ]);
+  });
   whoosh = await startWhoosh({
     env: {
       DEV_AGENTS: '0',
       DEV_PULSES: '1',
       PATH: [programs, process.env['PATH']].join(delimiter),
       WHOOSH_AGENT: 'pi',
-      WHOOSH_OPENAI_BASE_URL: model.url,
+      WHOOSH_OPENAI_BASE_URL: `${provider.url}/v1`,
       WHOOSH_OPENAI_API_KEY: PROVIDER_KEY,
     },
   });
@@ -89,7 +87,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await whoosh?.[Symbol.asyncDispose]();
-  await model?.[Symbol.asyncDispose]();
+  await provider?.[Symbol.asyncDispose]();
   await rm(hints, { recursive: true, force: true });
 });
 

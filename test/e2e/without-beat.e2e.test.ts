@@ -1,6 +1,6 @@
 import { delimiter } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
-import { installCodingAgent, startScriptedModel, type ScriptedModel, until } from '@whoosh/testkit';
+import { installCodingAgent, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import {
   addRepository,
   merge,
@@ -14,22 +14,20 @@ const ISSUE = { title: 'Write hello.txt', body: 'The file says hello.', labels: 
 /** Longer than the interval of heartbeats. */
 const WORK = 'echo hello > hello.txt; sleep 8';
 
-let model: ScriptedModel;
+let provider: TestProvider;
 let whoosh: RunningWhoosh;
 beforeAll(async () => {
   const programs = await installCodingAgent('pi');
-  const result = (fields: object) => ({ content: `\`\`\`json\n${JSON.stringify(fields)}\n\`\`\`` });
-  model = await startScriptedModel([
-    {
-      match: { userMessage: 'You are a reviewer' },
-      response: result({ outcome: 'approved', summary: 'It is correct.' }),
+  const result = (fields: object) => ({ text: `\`\`\`json\n${JSON.stringify(fields)}\n\`\`\`` });
+  provider = await startTestProvider({
+    answer({ prompt, step }) {
+      if (prompt.includes('You are a reviewer'))
+        return result({ outcome: 'approved', summary: 'It is correct.' });
+      return step === 0
+        ? { shell: WORK }
+        : result({ outcome: 'done', title: 'Do it', summary: 'It is done.' });
     },
-    {
-      match: { userMessage: ISSUE.title, hasToolResult: false },
-      response: { toolCalls: [{ name: 'bash', arguments: { command: WORK } }] },
-    },
-    { match: {}, response: result({ outcome: 'done', title: 'Do it', summary: 'It is done.' }) },
-  ]);
+  });
   whoosh = await startWhoosh({
     env: {
       DEV_AGENTS: '0',
@@ -37,7 +35,7 @@ beforeAll(async () => {
       PATH: [programs, process.env['PATH']].join(delimiter),
       WHOOSH_AGENT: 'pi',
       WHOOSH_BACKBEAT_ENABLED: 'false',
-      WHOOSH_OPENAI_BASE_URL: model.url,
+      WHOOSH_OPENAI_BASE_URL: provider.url,
       WHOOSH_OPENAI_API_KEY: 'sk-a-key',
     },
   });
@@ -45,7 +43,7 @@ beforeAll(async () => {
 }, 400_000);
 afterAll(async () => {
   await whoosh?.[Symbol.asyncDispose]();
-  await model?.[Symbol.asyncDispose]();
+  await provider?.[Symbol.asyncDispose]();
 });
 
 test('without a pulse, heartbeats show that an agent works, and its pull request is merged', async () => {

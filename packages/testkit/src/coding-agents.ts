@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { cacheDirectory, withFileLock } from '@whoosh/devkit';
 
-/** The packages of real coding agents. They are large, so the repository does not depend on them. */
+/** The packages of real coding agents, and the official SDKs of the providers. They are large, so the repository does not depend on them. */
 const NPM_PACKAGES = {
   claude: ['@agentclientprotocol/claude-agent-acp@0.101.0'],
   pi: ['@earendil-works/pi-coding-agent@1.9.1', 'pi-acp@0.0.34'],
@@ -12,7 +12,7 @@ const NPM_PACKAGES = {
   gemini: ['@google/gemini-cli@0.72.0'],
   opencode: ['opencode-ai@1.19.5'],
   codex: ['@agentclientprotocol/codex-acp@2.13.0'],
-  'scripted-model': ['@copilotkit/aimock@1.44.0'],
+  'provider-sdks': ['@anthropic-ai/sdk@1.25.0', 'openai@7.59.0', '@google/genai@3.6.1'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 const PYPI_PACKAGES = {
@@ -22,9 +22,9 @@ const PYPI_PACKAGES = {
 
 const PACKAGES = { ...NPM_PACKAGES, ...PYPI_PACKAGES };
 
-export type TestAgentName = Exclude<keyof typeof PACKAGES, 'scripted-model'>;
+export type TestAgentName = Exclude<keyof typeof PACKAGES, 'provider-sdks'>;
 export const TEST_AGENT_NAMES = Object.keys(PACKAGES).filter(
-  (name): name is TestAgentName => name !== 'scripted-model',
+  (name): name is TestAgentName => name !== 'provider-sdks',
 );
 
 const UV = 'uv==0.13.8';

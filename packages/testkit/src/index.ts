@@ -13,7 +13,6 @@ export { OtlpReceiver, type Span } from './otlp-receiver.ts';
 export * from './provider/index.ts';
 export { quietLog } from './quiet-log.ts';
 export { refusedSubjects } from './refused-subjects.ts';
-export { type ModelAnswer, type ScriptedModel, startScriptedModel } from './scripted-model.ts';
 export { startServiceProcess, type ServiceProcess } from './service-process.ts';
 export { startNats } from './start-nats.ts';
 export type { TestNats, TestNatsOptions } from './start-nats.ts';

@@ -1,16 +1,16 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, Socket } from 'node:net';
-import { LLMock } from '@copilotkit/aimock';
 import { RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
 import { CallError, type RequestOf, usage } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { type Answer, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
 import { runGateway, type RunningGateway, token } from './running-gateway.ts';
 
 const KEY = 'the-key-of-the-operator';
 const resources = new AsyncDisposableStack();
-let model: LLMock;
+let model: TestProvider;
+let modelAnswer: Answer;
 let run: RunningGateway;
 let work: AgentWork;
 let agent: string;
@@ -20,8 +20,7 @@ const settled: RequestOf<typeof usage.settleUsage>[] = [];
 let isExhausted = false;
 
 beforeAll(async () => {
-  model = await LLMock.create({ port: 0, host: '127.0.0.1', chunkSize: 2 });
-  resources.defer(() => model.stop());
+  model = resources.use(await startTestProvider({ key: KEY, answer: () => modelAnswer }));
   run = resources.use(
     await runGateway({
       providers: {
@@ -48,7 +47,8 @@ beforeEach(() => {
   isExhausted = false;
   reserved.length = 0;
   settled.length = 0;
-  model.clearRequests();
+  model.calls.length = 0;
+  modelAnswer = { text: TEXT, usage: { input: 30, output: 70 } };
 });
 afterAll(() => resources.disposeAsync());
 
@@ -63,7 +63,7 @@ test('a call that is repeated with its idempotency key does not reach the provid
     const answer = await fetch(`${run.url}/model/openai/v1/chat/completions`, {
       method: 'POST',
       headers: { Authorization: `Bearer ${agent}`, 'Idempotency-Key': key },
-      body: JSON.stringify({ model: 'gpt-5', messages: [{ role: 'user', content: 'Once' }] }),
+      body: JSON.stringify({ model: 'gpt-5.4', messages: [{ role: 'user', content: 'Once' }] }),
     });
     await answer.arrayBuffer();
     return answer.headers.get(RELAY_ERROR_HEADER);
@@ -73,7 +73,7 @@ test('a call that is repeated with its idempotency key does not reach the provid
     'bad_gateway',
     null,
   ]);
-  expect(model.getRequests()).toHaveLength(2);
+  expect(model.calls).toHaveLength(2);
   await until(() => settled.length === 2);
 });
 
@@ -110,57 +110,62 @@ const APIS = [
     path: '/model/anthropic/v1/messages',
     key: 'x-api-key',
     body: { model: 'claude-opus-5', max_tokens: 100, stream: true, messages },
-    usage: { input_tokens: 30, output_tokens: 70 },
+    overloaded: 529,
   },
   {
     name: 'chat completions',
     path: '/model/openai/v1/chat/completions',
     key: 'authorization',
-    body: { model: 'gpt-5', stream: true, messages },
-    usage: { prompt_tokens: 30, completion_tokens: 70 },
+    body: { model: 'gpt-5.4', stream: true, messages },
+    overloaded: 503,
   },
   {
     name: 'the Responses API',
     path: '/model/openai/v1/responses',
     key: 'authorization',
-    body: { model: 'gpt-5', stream: true, input: 'hello' },
-    usage: { input_tokens: 30, output_tokens: 70 },
+    body: { model: 'gpt-5.4', stream: true, input: 'hello' },
+    overloaded: 503,
   },
   {
     name: 'Gemini',
-    path: '/model/google/v1beta/models/gemini-2.5-pro:streamGenerateContent?alt=sse',
+    path: '/model/google/v1beta/models/gemini-3.8-flash:streamGenerateContent?alt=sse',
     key: 'x-goog-api-key',
     body: { contents: [{ role: 'user', parts: [{ text: 'hello' }] }] },
-    usage: { promptTokenCount: 30, candidatesTokenCount: 70 },
+    overloaded: 503,
   },
 ];
 
-describe.each(APIS)('$name', ({ path, key, body, usage: reported }) => {
+describe.each(APIS)('$name', ({ path, key, body, overloaded }) => {
   const ask = async (bearer = agent) =>
     run.fetch(path, {
       method: 'POST',
-      headers: { [key]: key === 'authorization' ? `Bearer ${bearer}` : bearer },
+      headers: {
+        [key]: key === 'authorization' ? `Bearer ${bearer}` : bearer,
+        'anthropic-version': '2023-06-01',
+      },
       json: body,
     });
 
   test('streams the answer with the key of the operator, and settles the tokens', async () => {
-    model.clearFixtures().onMessage('hello', { content: TEXT, usage: reported });
     const answer = await ask();
     expect([answer.status, answer.headers.get('content-type')]).toEqual([
       200,
       expect.stringContaining('text/event-stream'),
     ]);
-    expect(answer.text.split('\n').filter((line) => line.startsWith('data:')).length).toBeGreaterThan(5);
+    expect(answer.text.split('\n').filter((line) => line.startsWith('data:')).length).toBeGreaterThan(2);
     expect(await settlement()).toEqual({ input: 30, cache_read: 0, cache_write: 0, output: 70 });
     expect(reserved[0]).toMatchObject({ task_id: work.task.id, repository: 'acme/orders' });
-    const [forwarded] = model.getRequests();
+    const [forwarded] = model.calls;
     expect(JSON.stringify(forwarded?.headers)).not.toContain(agent);
   });
 
   test('returns the error of the provider, which costs nothing', async () => {
-    model.clearFixtures().nextRequestError(529, { message: 'overloaded' });
+    modelAnswer = { failure: 'overloaded' };
     const answer = await ask();
-    expect([answer.status, answer.text]).toEqual([529, expect.stringContaining('overloaded')]);
+    expect([answer.status, answer.text]).toEqual([
+      overloaded,
+      expect.stringMatching(/overloaded|high demand/),
+    ]);
     expect(answer.headers.get(RELAY_ERROR_HEADER)).toBeNull();
     expect(await settlement()).toEqual({ input: 0, cache_read: 0, cache_write: 0, output: 0 });
   });
@@ -170,7 +175,7 @@ describe.each(APIS)('$name', ({ path, key, body, usage: reported }) => {
     const answer = await ask();
     expect([answer.status, answer.body.error.message]).toEqual([402, 'The budget of this task is used up.']);
     expect(answer.headers.get(RELAY_ERROR_HEADER)).toBe('budget_exhausted');
-    expect(model.getRequests()).toEqual([]);
+    expect(model.calls).toEqual([]);
   });
 
   test('accepts only the model token of an agent whose work is wanted', async () => {
@@ -239,7 +244,7 @@ describe('with a provider that answers when the test wants', () => {
     fetch(`${other.url}/model/openai/v1/chat/completions`, {
       method: 'POST',
       headers: { Authorization: `Bearer ${agent}`, 'Content-Type': 'application/json' },
-      body: JSON.stringify({ model: 'gpt-5', stream: true, messages }),
+      body: JSON.stringify({ model: 'gpt-5.4', stream: true, messages }),
       ...(signal && { signal }),
     });
 

@@ -95,6 +95,7 @@ function newCall(
   body: Json,
 ): ProviderCall {
   const turns = DIALECTS[api].turns(body);
+  const promptAt = turns.findLastIndex(({ userText }) => userText !== '');
   return {
     api,
     model,
@@ -102,9 +103,10 @@ function newCall(
     headers,
     body,
     text,
-    prompt: turns.findLast(({ userText }) => userText !== '')?.userText ?? '',
+    prompt: turns[promptAt]?.userText ?? '',
     tools: DIALECTS[api].tools(body).map(({ name }) => name),
     step: turns.flatMap(({ results }) => results).length,
+    hasNewResult: turns.slice(promptAt + 1).some(({ results }) => results.length > 0),
   };
 }
 

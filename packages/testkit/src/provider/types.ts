@@ -18,6 +18,8 @@ export interface ProviderCall {
   readonly tools: string[];
   /** The number of tool results in the conversation. */
   readonly step: number;
+  /** Whether a tool result follows the prompt. */
+  readonly hasNewResult: boolean;
   /** The provider's message, if it has refused the call. `answer` does not see such a call. */
   readonly rejection?: string;
 }
