@@ -23,6 +23,7 @@ export {
 } from './variable-groups.ts';
 export { bypassProxyForLoopback } from './loopback-proxy.ts';
 export { nearestName } from './nearest-name.ts';
+export { isYamlContent, readPathOrContent } from './path-or-content.ts';
 export {
   duration,
   flag,

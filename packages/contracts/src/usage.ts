@@ -75,13 +75,34 @@ export const settleUsage = call('orchestrator', 'usage.settle', {
 
 export const findPrice = call('orchestrator', 'usage.find_price', {
   request: z.strictObject(PricedModel),
-  reply: z.object({ source: PriceSource }),
+  reply: z.object({
+    source: PriceSource,
+    fix: z.string().optional().describe('How to set an unknown price'),
+  }),
   errors: [],
   description: 'Whether the price of a model is known',
 });
 
 const USAGE_GROUPS = ['model', 'task', 'repository', 'day'] as const;
-const Usage = z.object({ calls: Count, tokens: TokenCounts, cost_usd: UsDollars });
+/** The sum of many calls exceeds the limit of one call: a month of cached prompts has billions of tokens. */
+const Sum = z.int().min(0);
+const Usage = z.object({
+  calls: Count.describe('Without those that the provider did not serve'),
+  tokens: TokenCounts.extend({ input: Sum, cache_read: Sum, cache_write: Sum, output: Sum }),
+  cost_usd: UsDollars,
+  estimated_calls: Count.optional().describe('The calls with an unknown price or without reported tokens'),
+  estimated_usd: UsDollars.optional().describe('The part of `cost_usd` that these calls have'),
+});
+
+export const UNKNOWN_PRICES_MAX = 20;
+
+const UnknownPrice = z.object({
+  endpoint: z.string(),
+  model: z.string(),
+  calls: Count,
+  cost_usd: UsDollars.describe('Estimated'),
+  fix: z.string().describe('How to set the price'),
+});
 
 export const BUDGET_SCOPES = ['total', 'day', 'repository', 'task'] as const;
 
@@ -106,6 +127,11 @@ export const usageSummary = call('orchestrator', 'usage.summary', {
       .array(Usage.extend({ name: z.string() }))
       .max(LIST_ITEMS_MAX)
       .describe('The most expensive first'),
+    unknown_prices: z
+      .array(UnknownPrice)
+      .max(UNKNOWN_PRICES_MAX)
+      .optional()
+      .describe('The models that had no price when they were called, the most expensive first'),
     budgets: z
       .array(BudgetView)
       .describe('Of the present day and month, and of the given task and repository'),

@@ -423,6 +423,10 @@ export interface ModelCalls {
   cache_read_tokens: Generated<Int8>;
   cache_write_tokens: Generated<Int8>;
   cost: Generated<Int8>;
+  endpoint: string | null;
+  endpoint_url: string | null;
+  has_estimated_tokens: Generated<boolean>;
+  has_unknown_price: Generated<boolean>;
   id: string;
   input_tokens: Generated<Int8>;
   model: string;

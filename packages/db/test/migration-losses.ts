@@ -8,6 +8,12 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  46: [
+    'model_calls.endpoint',
+    'model_calls.endpoint_url',
+    'model_calls.has_estimated_tokens',
+    'model_calls.has_unknown_price',
+  ],
   45: ['provider_waits', 'tasks.provider_wait', 'tasks.provider_wait_ended_at'],
   44: ['tasks.stuck'],
   43: ['inbox_horizons'],

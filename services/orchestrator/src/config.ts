@@ -26,7 +26,7 @@ import { DISCOVERY_METHODS, type DiscoverySettings } from './discovery/agent-dis
 import { dockerEnv, registryProblems } from './docker/docker-env.ts';
 import { proxyEnvironment } from './runtime/swarm/domain/proxy-environment.ts';
 import { isAccountSeed } from './nats-auth/account-key.ts';
-import { budget, PRICES_FILE } from './usage/settings.ts';
+import { budget } from './usage/settings.ts';
 
 const JWT_SECRET_CHARACTERS_MIN = 32;
 const AGENT_HOST = fileURLToPath(new URL('../../agent-host/src/main.ts', import.meta.url));
@@ -158,8 +158,8 @@ export const Env = z.object({
   WHOOSH_MODEL_PRICES: z
     .string()
     .min(1)
-    .default(PRICES_FILE)
-    .describe('A YAML file with prices of models, or its content'),
+    .default('{}')
+    .describe('A YAML file with prices that have priority over the list prices of models, or its content'),
 });
 export type Env = z.infer<typeof Env>;
 

@@ -115,7 +115,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   await startAgents({ ...writing, deployments, profiles, tokens, onChanged: presence.track.bind(presence) });
   const withLastClaim = presence.withLastClaim.bind(presence);
   resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim }));
-  resources.use(startUsage({ ...base, db, retention, usage: options.usage }));
+  resources.use(startUsage({ ...base, db, retention, usage: options.usage, profiles: options.profiles }));
   bus.serve(
     history.listOrchestratorHistory,
     listHistory({ ...options, service, findEntities: findEntities(db) }),

@@ -11,7 +11,7 @@ import { type DiscoverySettings } from '../src/discovery/agent-discovery.ts';
 import { DockerClient } from '../src/docker/docker-client.ts';
 import { startOrchestrator } from '../src/orchestrator.ts';
 import { type AgentRuntime } from '../src/runtime/agent-runtime.ts';
-import { PRICES_FILE, readPrices } from '../src/usage/settings.ts';
+import { readPrices } from '../src/usage/price-files.ts';
 import { CLUSTER, JWT_SECRET, type TestEnvironment } from './test-environment.ts';
 
 export class MovableClock implements Clock {
@@ -48,6 +48,8 @@ export async function startComposition(
     instance?: string;
     signatures?: SignaturePolicy;
     profiles?: readonly AgentProfile[];
+    /** The value of `WHOOSH_MODEL_PRICES`. */
+    prices?: string;
     docker?: DockerClient;
     discovery?: DiscoverySettings;
   } = {},
@@ -67,7 +69,7 @@ export async function startComposition(
     discovery: over.discovery ?? { method: 'swarm', service: 'chorus', network: 'chorus_net' },
     image: 'agent:test',
     profiles: over.profiles ?? [],
-    usage: { limits: {}, prices: readPrices(PRICES_FILE) },
+    usage: { limits: {}, prices: readPrices(over.prices ?? '') },
     jwtSecret: new Secret(JWT_SECRET),
     instance: over.instance ?? 'one',
     log: quietLog(),

@@ -9,7 +9,7 @@ import { cloneDatabase, quietLog } from '@whoosh/testkit';
 import { type Kysely } from 'kysely';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BudgetLimits, fromUsd } from '../src/usage/domain/budgets.ts';
-import { UsageLedger } from '../src/usage/ledger.ts';
+import { type Settlement, UsageLedger } from '../src/usage/ledger.ts';
 import { readSummary } from '../src/usage/summary.ts';
 
 const resources = new AsyncDisposableStack();
@@ -44,6 +44,15 @@ const newCall = (taskId: string, cost: number, repository = `acme/${taskId}`) =>
   provider: 'anthropic' as const,
   model: 'claude-opus-5',
   cost,
+  hasUnknownPrice: false,
+  isFree: false,
+});
+
+const costing = (cost: number, more: Partial<Settlement> = {}): Settlement => ({
+  tokens: TOKENS,
+  hasEstimatedTokens: false,
+  charge: () => ({ cost, hasUnknownPrice: false }),
+  ...more,
 });
 
 async function summary(limits: BudgetLimits, taskId: string, now = NOW) {
@@ -74,7 +83,7 @@ describe('50 agents that call models at once', () => {
             }
             // The real cost is lower or higher than the estimate.
             const cost = random.int(0, 60_000);
-            await ledger.settle(call.id, () => cost, TOKENS, NOW);
+            await ledger.settle(call.id, costing(cost), NOW);
             served += cost;
             largest = Math.max(largest, cost);
           }
@@ -100,10 +109,10 @@ test('a call that one budget rejects reserves nothing in the others', async () =
 });
 
 test.each(['total', 'day', 'repository', 'task'] as const)(
-  'with a %s limit of 0, no call is allowed',
+  'with a %s limit of 0, not even a free call is allowed',
   async (scope) => {
     const ledger = new UsageLedger(db, { ...NO_LIMITS, [scope]: 0 });
-    await expect(ledger.reserve(newCall(newId(), 0), NOW)).rejects.toThrow(
+    await expect(ledger.reserve({ ...newCall(newId(), 0), isFree: true }, NOW)).rejects.toThrow(
       `WHOOSH_BUDGET_${scope.toUpperCase()}`,
     );
   },
@@ -116,10 +125,7 @@ test('repeated requests reserve and settle once', async () => {
   const areNew = await Promise.all([ledger.reserve(call, NOW), ledger.reserve(call, NOW)]);
   expect(areNew.filter(Boolean)).toEqual([true]);
   expect((await summary(NO_LIMITS, taskId)).budgets['task']?.reserved_usd).toBe(0.001);
-  await Promise.all([
-    ledger.settle(call.id, () => 700, TOKENS, NOW),
-    ledger.settle(call.id, () => 700, TOKENS, NOW),
-  ]);
+  await Promise.all([ledger.settle(call.id, costing(700), NOW), ledger.settle(call.id, costing(700), NOW)]);
   expect(await summary(NO_LIMITS, taskId)).toMatchObject({
     calls: 1,
     cost_usd: 0.0007,
@@ -127,7 +133,7 @@ test('repeated requests reserve and settle once', async () => {
     items: [{ name: '2026-03-31', calls: 1 }],
     budgets: { task: { spent_usd: 0.0007, reserved_usd: 0 } },
   });
-  await expect(ledger.settle(newId(), () => 1, TOKENS, NOW)).rejects.toMatchObject({ code: 'not_found' });
+  await expect(ledger.settle(newId(), costing(1), NOW)).rejects.toMatchObject({ code: 'not_found' });
 });
 
 test('a call counts in the day and month in which it began', async () => {
@@ -135,7 +141,7 @@ test('a call counts in the day and month in which it began', async () => {
   const ledger = new UsageLedger(db, NO_LIMITS);
   const call = newCall(taskId, 1_000);
   await ledger.reserve(call, NOW);
-  await ledger.settle(call.id, () => 500, TOKENS, NOW + HOUR_MS);
+  await ledger.settle(call.id, costing(500), NOW + HOUR_MS);
   const april = await summary(NO_LIMITS, taskId, NOW + HOUR_MS);
   expect(april.budgets['repository']).toMatchObject({ period: '2026-04', spent_usd: 0 });
   expect(april.budgets['task']).toMatchObject({ spent_usd: 0.0005 });
@@ -154,8 +160,9 @@ test('a reservation that was never settled counts in full', async () => {
     spent_usd: 0.001,
     reserved_usd: 0,
   });
+  expect(await summary(NO_LIMITS, taskId)).toMatchObject({ estimated_calls: 1, estimated_usd: 0.001 });
   // A settlement that arrives later changes nothing.
-  expect(await ledger.settle(call.id, () => 5, TOKENS, NOW)).toBe(1_000);
+  expect(await ledger.settle(call.id, costing(5), NOW)).toBe(1_000);
 });
 
 test('a budget stays used up when its calls are deleted', async () => {
@@ -163,9 +170,41 @@ test('a budget stays used up when its calls are deleted', async () => {
   const ledger = new UsageLedger(db, { task: 100 });
   const call = newCall(taskId, 100);
   await ledger.reserve(call, NOW);
-  await ledger.settle(call.id, () => 100, TOKENS, NOW);
+  await ledger.settle(call.id, costing(100), NOW);
   const later = NOW + 100 * 24 * HOUR_MS;
   await ledger.deleteBefore(later - HOUR_MS, later);
   expect((await summary(NO_LIMITS, taskId)).calls).toBe(0);
   await expect(ledger.reserve(newCall(taskId, 1), later)).rejects.toMatchObject({ code: 'budget_exhausted' });
+});
+
+test('a free call passes a budget that is exceeded', async () => {
+  const taskId = newId();
+  const ledger = new UsageLedger(db, { task: 100 });
+  const call = newCall(taskId, 100);
+  await ledger.reserve(call, NOW);
+  await ledger.settle(call.id, costing(150), NOW);
+  await expect(ledger.reserve(newCall(taskId, 0), NOW)).rejects.toMatchObject({ code: 'budget_exhausted' });
+  const free = { ...newCall(taskId, 0), isFree: true };
+  expect(await ledger.reserve(free, NOW)).toBe(true);
+  await ledger.settle(free.id, costing(0), NOW);
+  expect(await summary(NO_LIMITS, taskId)).toMatchObject({ calls: 2, cost_usd: 0.00015 });
+});
+
+test('a call that was not served does not count, is recognised when it is repeated, and is deleted soon', async () => {
+  const taskId = newId();
+  const ledger = new UsageLedger(db, NO_LIMITS);
+  const [refused, free] = [newCall(taskId, 1_000), newCall(taskId, 0)];
+  for (const call of [refused, free]) await ledger.reserve(call, NOW);
+  const tokens = { input: 0, cache_read: 0, cache_write: 0, output: 0 };
+  await ledger.settle(refused.id, costing(0, { tokens }), NOW);
+  await ledger.settle(free.id, costing(0), NOW);
+  expect(await summary(NO_LIMITS, taskId)).toMatchObject({
+    calls: 1,
+    budgets: { task: { spent_usd: 0, reserved_usd: 0 } },
+  });
+  await ledger.deleteBefore(0, NOW + HOUR_MS);
+  expect(await ledger.reserve(refused, NOW + HOUR_MS)).toBe(false);
+  await ledger.deleteBefore(0, NOW + 3 * HOUR_MS);
+  const rows = await db.selectFrom('model_calls').select('id').where('task_id', '=', taskId).execute();
+  expect(rows).toEqual([{ id: free.id }]);
 });

@@ -1,5 +1,6 @@
 /** `make stack-deploy`: writes the secrets, deploys WHOOSH to a Docker Swarm, and waits until it runs. */
 import { readFile } from 'node:fs/promises';
+import { readPathOrContent } from '@whoosh/config';
 import { messageOf } from '../dev/print-error.ts';
 import { loadEnvironment } from '../load-environment.ts';
 import { dockerCommand } from './docker-command.ts';
@@ -29,7 +30,7 @@ try {
   if (unused.length > 0) print(`these settings have no effect in a stack: ${unused.join(', ')}`);
   const agentsFile = env['WHOOSH_AGENTS_FILE'];
   const roleFiles = env['WHOOSH_ROLES_FILES'];
-  const pricesFile = env['WHOOSH_MODEL_PRICES'];
+  const prices = env['WHOOSH_MODEL_PRICES'];
   const caFile = env['WHOOSH_DATABASE_SSL_CA_FILE'];
   // These files are on this machine only.
   const variables = {
@@ -37,7 +38,7 @@ try {
     ...(agentsFile && { WHOOSH_AGENTS: await readFile(agentsFile, 'utf8') }),
     ...(roleFiles && { WHOOSH_ROLES: await readRoleFiles(roleFiles) }),
     ...(caFile && { WHOOSH_DATABASE_SSL_CA: await readFile(caFile, 'utf8') }),
-    ...(pricesFile && { WHOOSH_MODEL_PRICES: await readFile(pricesFile, 'utf8') }),
+    ...(prices && { WHOOSH_MODEL_PRICES: readPathOrContent(prices) }),
   };
   await rollOut({ ...options, variables, env, ...(natsServers && { natsServers }), docker, print });
   print(`${options.name} runs: http://localhost:${env['STACK_PORT'] || 8080}`);

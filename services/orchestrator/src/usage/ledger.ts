@@ -4,19 +4,32 @@ import { type Instant } from '@whoosh/stdx';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { toDate } from '../time/convert.ts';
 import { type Budget, type BudgetLimits, budgetsOf, exhaustedText } from './domain/budgets.ts';
+import { type CalledModel, type Charge } from './domain/prices.ts';
 
 /** After the last call. An issue can wait for months until somebody asks for a change. */
 const BUDGETS_KEPT_MS = 366 * 24 * 3_600_000;
 
-export interface NewCall {
+/**
+ * A call that the provider did not serve is no call. Its row stays this long, so that its id is recognised when it is repeated.
+ * That is longer than any relayed call lasts.
+ */
+const UNSERVED_KEPT_MS = 2 * 3_600_000;
+
+/** The index `idx_model_calls_unserved` has the same condition. */
+export const IS_UNSERVED = sql<boolean>`(status = 'settled' and cost + input_tokens + cache_read_tokens + cache_write_tokens + output_tokens = 0)`;
+
+/** Its cost is estimated from the request. */
+export interface NewCall extends CalledModel, Charge {
   readonly id: string;
   readonly agentId: string;
   readonly taskId: string;
   readonly repository: string | null;
-  readonly provider: usage.ModelProvider;
-  readonly model: string;
-  /** Estimated, in millionths of a US dollar. */
-  readonly cost: number;
+}
+
+export interface Settlement {
+  readonly tokens: usage.TokenCounts;
+  readonly hasEstimatedTokens: boolean;
+  readonly charge: (call: CalledModel, reservedAt: Instant) => Omit<Charge, 'isFree'>;
 }
 
 /** What one model call has cost, in millionths of a US dollar. Without tokens, nobody reported them. */
@@ -41,7 +54,7 @@ export class UsageLedger {
     this.#onSpent = onSpent;
   }
 
-  /** Returns false if the call was reserved before. Throws `budget_exhausted` when a budget has too little left. */
+  /** Returns false if the call was reserved before. Throws `budget_exhausted` when a budget has too little left. Only a limit of 0 stops a free call. */
   async reserve(call: NewCall, at: Instant): Promise<boolean> {
     return transaction(this.#db, async (trx) => {
       const inserted = await trx
@@ -53,6 +66,9 @@ export class UsageLedger {
           repository: call.repository,
           provider: call.provider,
           model: call.model,
+          endpoint: call.endpoint?.name ?? null,
+          endpoint_url: call.endpoint?.url ?? null,
+          has_unknown_price: call.hasUnknownPrice,
           status: 'reserved',
           reserved_cost: call.cost,
           reserved_at: toDate(at),
@@ -67,12 +83,17 @@ export class UsageLedger {
         .values(budgets.map(({ scope, name }) => ({ scope, name, updated_at: toDate(at) })))
         .onConflict((conflict) => conflict.columns(['scope', 'name']).doNothing())
         .execute();
-      for (const budget of budgets) await this.#reserveIn(trx, budget, call.cost, at);
+      for (const budget of budgets) await this.#reserveIn(trx, budget, call, at);
       return true;
     });
   }
 
-  async #reserveIn(trx: Transaction<DB>, { scope, name }: Budget, cost: number, at: Instant): Promise<void> {
+  async #reserveIn(
+    trx: Transaction<DB>,
+    { scope, name }: Budget,
+    { cost, isFree }: Charge,
+    at: Instant,
+  ): Promise<void> {
     const limit = this.#limits[scope];
     const reserved =
       limit === 0
@@ -82,7 +103,9 @@ export class UsageLedger {
             .set({ reserved: sql`reserved + ${cost}`, updated_at: toDate(at) })
             .where('scope', '=', scope)
             .where('name', '=', name)
-            .$if(limit !== undefined, (query) => query.where(sql`spent + reserved + ${cost}`, '<=', limit))
+            .$if(limit !== undefined && !isFree, (query) =>
+              query.where(sql`spent + reserved + ${cost}`, '<=', limit),
+            )
             .returning('name')
             .executeTakeFirst();
     // The error rolls back the reservations in the budgets before this one.
@@ -90,12 +113,7 @@ export class UsageLedger {
   }
 
   /** Replaces the reservation with the cost. Returns the stored cost, because only the first time counts. */
-  async settle(
-    id: string,
-    costOf: (call: { provider: usage.ModelProvider; model: string }) => number,
-    tokens: usage.TokenCounts,
-    at: Instant,
-  ): Promise<number> {
+  async settle(id: string, { tokens, hasEstimatedTokens, charge }: Settlement, at: Instant): Promise<number> {
     let provider: string | undefined;
     const stored = await transaction(this.#db, async (trx) => {
       provider = undefined;
@@ -107,12 +125,17 @@ export class UsageLedger {
         .executeTakeFirst();
       if (call === undefined) throw new CallError('not_found', `No model call has the id ${id}.`);
       if (call.status !== 'reserved') return Number(call.cost);
-      const cost = costOf({ provider: call.provider as usage.ModelProvider, model: call.model });
+      const { model, endpoint: name, endpoint_url: url } = call;
+      const endpoint = name === null ? undefined : { name, url: url ?? undefined };
+      const called = { provider: call.provider as usage.ModelProvider, model, endpoint };
+      const { cost, hasUnknownPrice } = charge(called, call.reserved_at.getTime());
       await trx
         .updateTable('model_calls')
         .set({
           status: 'settled',
           cost,
+          has_unknown_price: hasUnknownPrice,
+          has_estimated_tokens: hasEstimatedTokens,
           input_tokens: tokens.input,
           cache_read_tokens: tokens.cache_read,
           cache_write_tokens: tokens.cache_write,
@@ -134,7 +157,12 @@ export class UsageLedger {
     const expired = await transaction(this.#db, async (trx) => {
       const calls = await trx
         .updateTable('model_calls')
-        .set({ status: 'expired', cost: sql`reserved_cost`, settled_at: toDate(at) })
+        .set({
+          status: 'expired',
+          cost: sql`reserved_cost`,
+          has_estimated_tokens: true,
+          settled_at: toDate(at),
+        })
         .where('id', 'in', (query) =>
           query
             .selectFrom('model_calls')
@@ -160,6 +188,11 @@ export class UsageLedger {
       .deleteFrom('model_calls')
       .where('reserved_at', '<', toDate(before))
       .where('status', '<>', 'reserved')
+      .execute();
+    await this.#db
+      .deleteFrom('model_calls')
+      .where(IS_UNSERVED)
+      .where('reserved_at', '<', toDate(now - UNSERVED_KEPT_MS))
       .execute();
     await this.#db
       .deleteFrom('model_budgets')

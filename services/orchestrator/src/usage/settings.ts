@@ -1,12 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { usage } from '@whoosh/contracts';
-import { parse } from 'yaml';
 import * as z from 'zod';
 import { type BudgetLimits, fromUsd } from './domain/budgets.ts';
-import { type PriceList } from './domain/prices.ts';
-
-export const PRICES_FILE = fileURLToPath(new URL('../../../../deploy/models.yaml', import.meta.url));
+import { type PriceFiles } from './domain/prices.ts';
+import { readPrices } from './price-files.ts';
 
 /** US dollars, or `off` for no limit. */
 export const budget = (byDefault: string) =>
@@ -23,7 +18,7 @@ type UsageEnv = Readonly<
 
 export interface UsageSettings {
   readonly limits: BudgetLimits;
-  readonly prices: PriceList;
+  readonly prices: PriceFiles;
 }
 
 export function usageSettings(env: UsageEnv): UsageSettings {
@@ -36,31 +31,4 @@ export function usageSettings(env: UsageEnv): UsageSettings {
     },
     prices: readPrices(env.WHOOSH_MODEL_PRICES),
   };
-}
-
-const Price = z.number().min(0);
-const Prices = z.record(
-  usage.ModelProvider,
-  z.record(
-    z.string(),
-    z.strictObject({
-      input: Price,
-      cache_read: Price.optional(),
-      cache_write: Price.optional(),
-      output: Price,
-    }),
-  ),
-);
-
-/** Reads the prices from a file, or from its content. Throws an error that names the file and the invalid entry. */
-export function readPrices(pathOrText: string): PriceList {
-  // Each entry of the content has a colon with a space after it.
-  const isText = /:\s/.test(pathOrText);
-  try {
-    return Prices.parse(parse(isText ? pathOrText : readFileSync(pathOrText, 'utf8')));
-  } catch (cause) {
-    const reason = cause instanceof z.ZodError ? z.prettifyError(cause) : String(cause);
-    const place = isText ? 'WHOOSH_MODEL_PRICES' : pathOrText;
-    throw new Error(`Cannot read the prices of models in ${place}: ${reason}`, { cause });
-  }
 }

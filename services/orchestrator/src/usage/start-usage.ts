@@ -1,3 +1,4 @@
+import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
 import { CallError, usage } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
@@ -7,9 +8,11 @@ import { type Clock } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { toUsd } from './domain/budgets.ts';
-import { costOf, priceOf } from './domain/prices.ts';
-import { UsageLedger } from './ledger.ts';
+import { priceAdvice } from './domain/price-overrides.ts';
+import { chargeOf, endpointName, priceSource } from './domain/prices.ts';
+import { type Settlement, UsageLedger } from './ledger.ts';
 import { UsageMetrics } from './metrics.ts';
+import { priceWarnings } from './price-warnings.ts';
 import { type UsageSettings } from './settings.ts';
 import { readSummary } from './summary.ts';
 
@@ -24,6 +27,7 @@ export interface UsageOptions {
   readonly log: Log;
   readonly registry: Registry;
   readonly usage: UsageSettings;
+  readonly profiles: readonly AgentProfile[];
   readonly retention?: Retention | undefined;
 }
 
@@ -35,22 +39,33 @@ export function startUsage({
   log,
   registry,
   usage: settings,
+  profiles,
   retention,
 }: UsageOptions): AsyncDisposable {
   const { limits, prices } = settings;
   const metrics = new UsageMetrics(registry);
   const ledger = new UsageLedger(db, limits, (spent) => metrics.add(spent));
+  for (const warning of priceWarnings(prices, profiles, clock.now())) log.warn(warning);
 
   bus.serve(usage.reserveUsage, async ({ task_id: taskId, tokens, ...call }, { principal }) => {
     if (principal?.kind !== 'agent') throw new CallError('permission_denied', 'Only agents call models.');
-    const cost = costOf(priceOf(prices, call.provider, call.model), tokens);
-    const isNew = await ledger.reserve({ ...call, taskId, agentId: principal.id, cost }, clock.now());
-    return { reserved_usd: toUsd(cost), is_repeated: !isNew };
+    const now = clock.now();
+    const charge = chargeOf(prices, call, { tokens }, now);
+    const isNew = await ledger.reserve({ ...call, ...charge, taskId, agentId: principal.id }, now);
+    return { reserved_usd: toUsd(charge.cost), is_repeated: !isNew };
   });
-  bus.serve(usage.settleUsage, async ({ id, tokens }) => {
-    const price = ({ provider, model }: { provider: usage.ModelProvider; model: string }) =>
-      costOf(priceOf(prices, provider, model), tokens);
-    return { cost_usd: toUsd(await ledger.settle(id, price, tokens, clock.now())) };
+  bus.serve(usage.settleUsage, async ({ id, is_estimate: hasEstimatedTokens = false, ...report }) => {
+    const settlement: Settlement = {
+      tokens: report.tokens,
+      hasEstimatedTokens,
+      charge: (call, reservedAt) => chargeOf(prices, call, report, reservedAt),
+    };
+    return { cost_usd: toUsd(await ledger.settle(id, settlement, clock.now())) };
+  });
+  bus.serve(usage.findPrice, async (call) => {
+    const source = priceSource(prices, call, clock.now());
+    const fix = priceAdvice(endpointName(call), call.model);
+    return Promise.resolve({ source, ...(source === 'unknown' && { fix }) });
   });
   bus.serve(usage.usageSummary, async (filter) => readSummary(db, limits, filter, clock.now()));
 
