@@ -73,7 +73,7 @@ export const settleUsage = call('orchestrator', 'usage.settle', {
   description: 'Replaces the reservation of a model call with its cost. Only the first time has an effect',
 });
 
-export const findPrice = call('orchestrator', 'usage.find_price', {
+export const findPrice = call('orchestrator', 'usage.get_price', {
   request: z.strictObject(PricedModel),
   reply: z.object({
     source: PriceSource,
