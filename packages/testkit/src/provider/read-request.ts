@@ -7,7 +7,7 @@ import { jsonReply, providerError } from './replies.ts';
 import { findRoute, type Route } from './routes.ts';
 import { type ApiError, type ProviderCall, type ProviderReply } from './types.ts';
 
-const ANTHROPIC_VERSIONS = ['2023-06-01', '2023-01-01'];
+const ANTHROPIC_VERSIONS = ['2026-10-21', '2023-06-01', '2023-01-01'];
 const BYTES_PER_TOKEN = 4;
 
 export interface Account {

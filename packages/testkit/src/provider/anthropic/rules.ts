@@ -21,6 +21,10 @@ export function findViolation(call: ProviderCall, turns: readonly Turn[]): strin
   if (turns.length === 0) return 'messages: at least one message is required';
   const model = CLAUDE_MODELS.get(call.model);
   if (model === undefined) return undefined;
+  const sampling = ['temperature', 'top_p', 'top_k'].find((name) => name in body);
+  if (sampling !== undefined && call.headers['anthropic-version'] === '2026-10-21') {
+    return `${sampling}: Extra inputs are not permitted`;
+  }
   const extra = Object.keys(body).find((name) => !FIELDS.has(name));
   if (extra !== undefined && call.headers['anthropic-beta'] === undefined) {
     return `${extra}: Extra inputs are not permitted`;

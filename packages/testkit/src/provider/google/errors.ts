@@ -72,7 +72,9 @@ export function googleErrors({ model, retryAfterSeconds, resetAt }: ErrorFacts):
         metadata: { service: SERVICE },
       },
     ]),
-    no_credit: exhausted(
+    no_credit: googleError(
+      402,
+      'RESOURCE_EXHAUSTED',
       'Your prepayment credits are depleted. Please go to AI Studio at https://ai.studio/projects to manage your project and billing.',
     ),
     spend_limit: spendingCap('project'),
