@@ -232,7 +232,7 @@ describe('in a browser', () => {
     await page.locator('.tabs a[href="#/agents"]').click();
     await page.getByRole('link', { name: AGENT }).click();
     await page.locator('.entry.message', { hasText: HOSTILE }).waitFor();
-    await page.locator('.facts', { hasText: '$1.50 of $5.00' }).waitFor();
+    await page.locator('.facts', { hasText: '$1.50 ($0.50 estimated) of $5.00' }).waitFor();
     await say([
       { kind: 'tool', id: 'a', title: 'cat', status: 'failed', text: `@@ a @@\n+${'x'.repeat(500)}` },
     ]);
@@ -241,6 +241,9 @@ describe('in a browser', () => {
     expect(await page.locator('.entry').count()).toBe(2);
     expect(await page.locator('img').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await page.getByRole('link', { name: 'estimated' }).click();
+    const unknown = await page.locator('.estimates .reason').textContent();
+    expect(unknown).toBe(`${HOSTILE} at local had no price: $0.50. Set its price.`);
     expect(complaints).toEqual([]);
   });
 });
@@ -286,7 +289,11 @@ function serveAgents({ other }: RunningGateway, decisions: string[]): void {
   );
   const spent = { calls: 3, cost_usd: 1.5, tokens: { input: 10, cache_read: 2, cache_write: 0, output: 5 } };
   const budget = { scope: 'task', period: null, spent_usd: 1.5, reserved_usd: 0, limit_usd: 5 } as const;
-  other.serve(usage.usageSummary, async () => Promise.resolve({ ...spent, items: [], budgets: [budget] }));
+  const unknown = { endpoint: 'local', model: HOSTILE, calls: 1, cost_usd: 0.5, fix: 'Set its price.' };
+  const estimates = { estimated_calls: 1, estimated_usd: 0.5, unknown_prices: [unknown] };
+  other.serve(usage.usageSummary, async () =>
+    Promise.resolve({ ...spent, ...estimates, items: [], budgets: [budget] }),
+  );
 }
 
 function heldOperation(): scaling.ScalingOperationView {

@@ -67,8 +67,8 @@ async function open(deps: KickoffDeps, due: DueKickoff): Promise<PullRequest | u
   const planPath = await ensureBranch(remote, due, { base, artifacts, commit: known?.headCommit });
   const plan = artifacts.find(({ kind }) => kind === 'scaffold_plan')?.content ?? '';
   const { createsIssues } = deps;
-  const costUsd = await costOf(deps, due.taskId);
-  const text = kickoffText({ ...due, planPath, steps: stepsOf(plan), createsIssues, costUsd });
+  const cost = await costOf(deps, due.taskId);
+  const text = kickoffText({ ...due, planPath, steps: stepsOf(plan), createsIssues, cost });
   const pull = known ?? (await remote.pulls.create({ base, head: due.branch, ...text }));
   await kickoffs.opened(db, due.councilId, { pullRequest: pull.number, baseBranch: base, planPath });
   return pull;

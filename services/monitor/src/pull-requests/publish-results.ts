@@ -30,7 +30,7 @@ import { costOf } from './cost-of.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
 import { shouldBeDraft } from './domain/draft.ts';
 import { type PullState } from './domain/pull-request-state.ts';
-import { pullRequestText, reviewText, roundComment } from './domain/pull-request-text.ts';
+import { pullRequestText, type TaskCost, reviewText, roundComment } from './domain/pull-request-text.ts';
 import { presentBranch, findOwnPull } from './find-own-pull.ts';
 
 export interface PublishDeps {
@@ -151,7 +151,7 @@ async function create(
     await deps.setStuck(due, `No pull request yet: ${obstacle}`);
     return undefined;
   }
-  const { title, body } = textOf({ task, done, problems: [], costUsd: 0 });
+  const { title, body } = textOf({ task, done, problems: [], cost: { cost_usd: 0 } });
   await requireWanted(deps, task);
   try {
     return await remote.pulls.create({ base, head, title, body, isDraft: true });
@@ -206,9 +206,9 @@ async function update(
   });
   // A title and text that a person has changed stay. Only the prefix of drafts changes.
   const isOwnText = due.textSha256 === null || [due.textSha256, due.nextTextSha256].includes(digest(pull));
-  const costUsd = await costOf(deps, task.id);
+  const cost = await costOf(deps, task.id);
   const found = [...problems, ...warnings];
-  const text = isOwnText ? textOf({ task, done, problems: found, costUsd }) : { title: pull.title };
+  const text = isOwnText ? textOf({ task, done, problems: found, cost }) : { title: pull.title };
   const key = { taskId: task.id, attempt: task.attempt };
   await requireWanted(deps, task);
   // Before and after: a crash in between must not turn the text into one of a person, and Gitea may shorten the title.
@@ -244,7 +244,7 @@ function textOf({
   readonly task: AttemptContext['task'];
   readonly done: readonly StoredResult[];
   readonly problems: readonly string[];
-  readonly costUsd: number;
+  readonly cost: TaskCost;
 }): { title: string; body: string } {
   const [first, newest] = [done[0], done.at(-1)];
   if (first === undefined || newest === undefined) throw new TypeError('a pull request needs a result');

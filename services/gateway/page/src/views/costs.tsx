@@ -2,6 +2,7 @@ import { compact, dollars } from '../live/format.ts';
 import type { LiveData } from '../live/live-data.ts';
 import { tokensOf, type Usage, type UsageSummary, useUsage } from '../live/usage.ts';
 import { Empty, Meter } from '../parts/bits.tsx';
+import { Cost } from '../parts/cost.tsx';
 
 const SCOPES = { total: 'This month', day: 'Today', repository: 'Repository', task: 'Task' } as const;
 
@@ -26,6 +27,7 @@ export function CostsView({ live }: { live: LiveData }) {
         </p>
       )}
       <Budgets budgets={days.budgets} />
+      <Estimates summary={days} />
       {days.calls === 0 ? (
         <Empty title="No costs yet">
           The calls of coding agents to language models appear here. Agents with a login of their own do not
@@ -66,6 +68,27 @@ function Budgets({ budgets }: { budgets: UsageSummary['budgets'] }) {
   );
 }
 
+function Estimates({ summary }: { summary: UsageSummary }) {
+  const { cost_usd: cost, estimated_usd: estimated = 0, unknown_prices: unknown = [] } = summary;
+  if (estimated === 0) return null;
+  return (
+    <section class="card estimates">
+      <header>
+        <h3>Estimates</h3>
+      </header>
+      <p>
+        Of {dollars(cost)}, {dollars(estimated)} is estimated and counts in the budgets. WHOOSH estimates a
+        call when its model has no known price, or when the provider does not report its tokens.
+      </p>
+      {unknown.map(({ endpoint, model, cost_usd: usd, fix }) => (
+        <p key={`${endpoint}/${model}`} class="reason">
+          <code>{model}</code> at <code>{endpoint}</code> had no price: {dollars(usd)}. {fix}
+        </p>
+      ))}
+    </section>
+  );
+}
+
 function UsageTable({ title, head, items }: { title: string; head: string; items: readonly Usage[] }) {
   return (
     <section class="card">
@@ -86,7 +109,9 @@ function UsageTable({ title, head, items }: { title: string; head: string; items
           {items.map((item) => (
             <tr key={item.name}>
               <td class="main">{item.name || 'no repository'}</td>
-              <td data-label="Cost">{dollars(item.cost_usd)}</td>
+              <td data-label="Cost">
+                <Cost usage={item} />
+              </td>
               <td data-label="Tokens">{compact(tokensOf(item))}</td>
               <td data-label="Cached">{compact(item.tokens.cache_read)}</td>
               <td data-label="Calls">{item.calls.toLocaleString('en')}</td>

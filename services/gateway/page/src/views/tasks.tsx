@@ -1,10 +1,11 @@
-import { compact, dollars } from '../live/format.ts';
+import { compact } from '../live/format.ts';
 import type { Deployment, LiveData, Task } from '../live/live-data.ts';
 import { useObservable } from '../live/observable.ts';
 import { tokensOf } from '../live/usage.ts';
 import { AgentLink } from '../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../parts/bits.tsx';
 import { Chip } from '../parts/chip.tsx';
+import { Cost } from '../parts/cost.tsx';
 import { inline } from '../parts/markdown.ts';
 import { ViewCount } from '../parts/view-count.tsx';
 import { ProviderWait } from './provider-wait.tsx';
@@ -120,7 +121,7 @@ function TaskRow({ live, task }: { live: LiveData; task: Task }) {
         </span>
       </td>
       <td data-label="Cost" title={cost && `${tokensOf(cost).toLocaleString('en')} tokens`}>
-        {cost ? dollars(cost.cost_usd) : '–'}
+        {cost ? <Cost usage={cost} /> : '–'}
         {cost && <small> {compact(tokensOf(cost))} tokens</small>}
       </td>
       <td data-label="Labels" class="labels">

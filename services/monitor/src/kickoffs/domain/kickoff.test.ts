@@ -27,11 +27,16 @@ describe('the pull request', () => {
     planPath: 'docs/plan.md',
     steps: [{ step: 1, title: 'Add it', body: '' }],
     createsIssues: true,
-    costUsd: 0,
+    cost: { cost_usd: 0 },
   };
   test.each([
     { name: 'names the consent', more: {}, has: 'If you merge', hasNot: 'Cost' },
-    { name: 'names the cost', more: { costUsd: 1.234 }, has: 'Cost: $1.23', hasNot: 'no further work' },
+    {
+      name: 'names the cost',
+      more: { cost: { cost_usd: 1.234 } },
+      has: 'Cost: $1.23',
+      hasNot: 'no further work',
+    },
     {
       name: 'without issues',
       more: { createsIssues: false },
@@ -51,7 +56,7 @@ describe('the pull request', () => {
 
 test('the title of the plan keeps letters of all languages', () => {
   const title = 'Design Brief: Übersicht';
-  const given = { issue: 7, title, planPath: null, steps: [], createsIssues: true, costUsd: 0 };
+  const given = { issue: 7, title, planPath: null, steps: [], createsIssues: true, cost: { cost_usd: 0 } };
   expect(kickoffText(given).title).toBe('Plan for Übersicht');
 });
 

@@ -5,7 +5,7 @@
 import { type councils } from '@whoosh/contracts';
 import { sanitizeLine } from '../../comments/domain/sanitize.ts';
 import { type StatusComment } from '../../comments/domain/status-comment.ts';
-import { costLine } from '../../pull-requests/domain/pull-request-text.ts';
+import { costLine, type TaskCost } from '../../pull-requests/domain/pull-request-text.ts';
 import { branchName } from '../../tasks/domain/work.ts';
 import { type PlanStep } from './plan-steps.ts';
 
@@ -56,10 +56,10 @@ export interface KickoffText {
   readonly steps: readonly PlanStep[];
   /** Off by `WHOOSH_COUNCIL_CREATE_ISSUES=false`. */
   readonly createsIssues: boolean;
-  readonly costUsd: number;
+  readonly cost: TaskCost;
 }
 
-export function kickoffText({ issue, title, planPath, steps, createsIssues, costUsd }: KickoffText): {
+export function kickoffText({ issue, title, planPath, steps, createsIssues, cost }: KickoffText): {
   readonly title: string;
   readonly body: string;
 } {
@@ -69,7 +69,7 @@ export function kickoffText({ issue, title, planPath, steps, createsIssues, cost
     `The documents that the council wrote for #${issue}.`,
     createsIssues && steps.length > 0 ? consent : 'Merging it starts no further work.',
     list,
-    costLine(costUsd),
+    costLine(cost),
   ];
   return {
     title: `Plan for ${sanitizeLine(projectOf(title), TITLE_CHARACTERS_MAX)}`,

@@ -26,7 +26,7 @@ const text = (newest: Partial<ResultText> = {}, problems: string[] = []) =>
     first: RESULT,
     newest: { ...RESULT, ...newest },
     problems,
-    costUsd: 0,
+    cost: { cost_usd: 0 },
   });
 
 describe('the pull request', () => {
@@ -54,14 +54,14 @@ describe('the pull request', () => {
   test.each(['WIP: Add retry', '[WIP] wip: Add retry'])(
     'a title of the agent "%s" makes no draft',
     (title) => {
-      const parts = { first: { ...RESULT, title }, newest: RESULT, problems: [], costUsd: 0 };
+      const parts = { first: { ...RESULT, title }, newest: RESULT, problems: [], cost: { cost_usd: 0 } };
       expect(pullRequestText({ issue: { number: 7, title: '' }, ...parts }).title).toBe('Add retry');
     },
   );
 
   test('folds the rest of a long summary, and keeps code blocks whole', () => {
     const summary = `${'a\n'.repeat(7)}\`\`\`\nx\n\ny\n\`\`\`\n\nlast`;
-    const parts = { first: { ...RESULT, summary }, newest: RESULT, problems: [], costUsd: 0 };
+    const parts = { first: { ...RESULT, summary }, newest: RESULT, problems: [], cost: { cost_usd: 0 } };
     const { body } = pullRequestText({ issue: { number: 7, title: 'x' }, ...parts });
     expect(body).toContain('x\n\ny\n```\n\n<details><summary>More</summary>\n\nlast\n\n</details>');
   });
@@ -95,5 +95,19 @@ test.each([
   [0.001, 'Cost: less than $0.01'],
   [2, 'Cost: $2.00'],
 ])('a cost of %d', (cost, line) => {
-  expect(costLine(cost)).toBe(line);
+  expect(costLine({ cost_usd: cost })).toBe(line);
+});
+
+test('an estimated cost says why, and names the models without a price as text', () => {
+  expect(costLine({ cost_usd: 2, estimated_usd: 0.5 })).toBe(
+    'Cost: $2.00, of which $0.50 is an estimate. The provider did not report the tokens of every call.',
+  );
+  const unknown = [{ model: 'qwen3' }, { model: 'a`\n# b' }];
+  expect(costLine({ cost_usd: 2, estimated_usd: 2, unknown_prices: unknown })).toMatch(
+    /^Cost: \$2\.00, an estimate\. WHOOSH has no price for `qwen3`, `a'[^`\n]*b`\. .*`WHOOSH_MODEL_PRICES`\.$/,
+  );
+});
+
+test('a cost that could not be read is not taken for zero', () => {
+  expect(costLine('unknown')).toMatch(/^Cost: unknown/);
 });

@@ -24,6 +24,15 @@ const IN_PROGRESS = /^((wip:|\[wip\]:?)\s*)+/i;
 const SUMMARY_LINES_MAX = 8;
 const NOTICES_MAX = 10;
 
+/** What the agents of a task have spent on models, in US dollars. */
+export type TaskCost =
+  | 'unknown'
+  | {
+      readonly cost_usd: number;
+      readonly estimated_usd?: number | undefined;
+      readonly unknown_prices?: readonly { readonly model: string }[] | undefined;
+    };
+
 export interface PullRequestParts {
   readonly issue: { readonly number: number; readonly title: string };
   /** With this result the pull request began: it explains the whole change. */
@@ -31,17 +40,16 @@ export interface PullRequestParts {
   readonly newest: ResultText;
   /** What the monitor found in the files. */
   readonly problems: readonly string[];
-  /** What the agents of the task have spent on models. */
-  readonly costUsd: number;
+  readonly cost: TaskCost;
 }
 
-export function pullRequestText({ issue, first, newest, problems, costUsd }: PullRequestParts) {
+export function pullRequestText({ issue, first, newest, problems, cost }: PullRequestParts) {
   const title = sanitizeLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
   const parts = [
     warningList([...problems, ...newest.notices]),
     folded(sanitizeMarkdown(first.summary)),
     checkText(newest),
-    costLine(costUsd),
+    costLine(cost),
     `Written by ${code(newest.agent)} for this issue: closes #${issue.number}`,
   ];
   return {
@@ -59,9 +67,23 @@ export function warningList(warnings: readonly string[]): string {
 }
 
 /** Empty when nothing was spent. */
-export function costLine(costUsd: number): string {
-  if (costUsd <= 0) return '';
-  return costUsd < 0.01 ? 'Cost: less than $0.01' : `Cost: $${costUsd.toFixed(2)}`;
+export function costLine(cost: TaskCost): string {
+  if (cost === 'unknown')
+    return 'Cost: unknown, because WHOOSH could not read it. The page of WHOOSH shows it in the tab *tasks*.';
+  const { cost_usd: all, estimated_usd: estimated = 0, unknown_prices: unknown = [] } = cost;
+  if (all <= 0) return '';
+  if (estimated <= 0) return `Cost: ${dollars(all)}`;
+  const part = estimated < all ? `of which ${dollars(estimated)} is an estimate` : 'an estimate';
+  const models = [...new Set(unknown.map(({ model }) => code(model)))].join(', ');
+  const reason =
+    models === ''
+      ? 'The provider did not report the tokens of every call.'
+      : `WHOOSH has no price for ${models}. An operator can set one, or declare a model free, in \`WHOOSH_MODEL_PRICES\`.`;
+  return `Cost: ${dollars(all)}, ${part}. ${reason}`;
+}
+
+function dollars(amount: number): string {
+  return amount < 0.01 ? 'less than $0.01' : `$${amount.toFixed(2)}`;
 }
 
 /** What a person can rely on, and what not. */

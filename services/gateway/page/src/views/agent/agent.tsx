@@ -10,6 +10,7 @@ import { AgentLink } from '../../parts/agent-link.tsx';
 import { beatMsOf } from '../../parts/beat-marks.ts';
 import { Ago, Empty } from '../../parts/bits.tsx';
 import { Chip } from '../../parts/chip.tsx';
+import { Cost } from '../../parts/cost.tsx';
 import { StopButton } from '../stop-button.tsx';
 import { IssueLink, PullRequestLink } from '../task-links.tsx';
 import { Transcript } from './transcript.tsx';
@@ -42,7 +43,7 @@ export function AgentView({ live, agentId }: { live: LiveData; agentId: string }
             <dd class="who">{agentId}</dd>
           </div>
           {agent && !hasEnded(deployment) && <State live={live} agent={agent} />}
-          {deployment?.task_id && <Cost live={live} taskId={deployment.task_id} />}
+          {deployment?.task_id && <TaskCost live={live} taskId={deployment.task_id} />}
         </dl>
         {deployment && <Colleagues deployments={deployments} deployment={deployment} />}
         {deployment && !hasEnded(deployment) && <Stop live={live} deployment={deployment} />}
@@ -165,7 +166,7 @@ function State({ live, agent }: { live: LiveData; agent: Agent }) {
 }
 
 /** What all agents of the task have spent, because they share one budget. */
-function Cost({ live, taskId }: { live: LiveData; taskId: string }) {
+function TaskCost({ live, taskId }: { live: LiveData; taskId: string }) {
   const { summary } = useUsage(live, { by: 'model', task_id: taskId });
   if (summary === undefined || summary.calls === 0) return null;
   const limit = summary.budgets.find(({ scope }) => scope === 'task')?.limit_usd ?? null;
@@ -173,7 +174,7 @@ function Cost({ live, taskId }: { live: LiveData; taskId: string }) {
     <div>
       <dt>Cost of the task</dt>
       <dd>
-        {dollars(summary.cost_usd)}
+        <Cost usage={summary} />
         <small>
           {limit !== null && ` of ${dollars(limit)}`} · {compact(tokensOf(summary))} tokens
         </small>
