@@ -3,7 +3,8 @@
 #
 # Known agents: claude, codex, gemini, qwen, opencode, pi, goose, openhands, aider, builtin.
 # For them, WHOOSH knows the command, the variables and the files. The keys of the providers belong to the gateway, not into this file.
-agents: []
+# To use an example, remove the first # of each of its lines.
+agents:
 #  - id: claude                   # a known agent with its defaults
 #
 #  - id: quick                    # the same agent with other settings
@@ -23,12 +24,35 @@ agents: []
 #    provider: anthropic
 #    capabilities: [security, authentication]
 #
+#  - id: local                    # a model on another server
+#    agent: pi
+#    endpoint: ollama             # a name in WHOOSH_MODEL_ENDPOINTS_FILE
+#    model: qwen3:8b
+#
+#  - id: company                  # a model of OpenAI on a server that has only Chat Completions
+#    agent: opencode
+#    model: gpt-4.1
+#    api: chat                    # chat or responses. Default: what the agent uses for this model
+#
+#  - id: research                 # with more tools
+#    agent: claude
+#    web_search: true             # the provider searches the web for the agent, and charges for it
+#    mcp_servers:                 # the agent can read these entries, so put no secret into them
+#      browser:
+#        command: npx --yes @playwright/mcp --headless
+#        variables: { DEBUG: 'pw:api' }
+#      handbook:
+#        url: https://handbook.example.com/mcp
+#        headers: { X-Team: shop }
+#
 #  - id: mine                     # any program that speaks the Agent Client Protocol over stdio
-#    command: my-agent --acp
+#    command: my-agent --acp --model {model}
+#    model: gpt-5.5               # replaces {model} in the command, the variables and the files
 #    provider: openai             # sets OPENAI_BASE_URL and OPENAI_API_KEY to the model relay of the gateway
 #
 #  - id: script                   # any program without this protocol: it runs once per prompt, and exits
 #    command: [my-script, --quiet, --prompt-file, '{prompt_file}']
+#    provider: anthropic          # without a provider, there is no {model_url} and no {model_token}
 #    variables:
 #      MY_ENDPOINT: '{model_url}'
 #      MY_TOKEN: '{model_token}'

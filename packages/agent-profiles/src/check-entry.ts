@@ -27,9 +27,13 @@ export function entryProblems(entry: Entry): string[] {
 export function entryWarnings(entry: Entry): string[] {
   const { command, variables, files } = entry;
   const isOwnCommand = command !== undefined;
+  const written = JSON.stringify([command, variables, files]);
   const warnings: string[] = [];
-  if (entry.model === undefined && JSON.stringify([command, variables, files]).includes('{model}')) {
+  if (entry.model === undefined && written.includes('{model}')) {
     warnings.push('{model} stays as it is, because no model is set');
+  }
+  if (completeProfile(entry).provider === null && /\{model_(?:url|token)\}/.test(written)) {
+    warnings.push('{model_url} and {model_token} stay as they are, because no provider is set');
   }
   if (entry.model !== undefined && startOf(entry) === startOf({ ...entry, model: `${entry.model}-other` })) {
     const cure = isOwnCommand

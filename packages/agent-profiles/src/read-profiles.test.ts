@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { KNOWN_AGENT_NAMES } from './known-agents.ts';
-import { installHint } from './known-agents.ts';
+import { expectedCall, installHint, KNOWN_AGENT_NAMES } from './known-agents.ts';
 import { AgentProfile } from './profile.ts';
 import { type ProfileSettings, readProfiles } from './read-profiles.ts';
 
@@ -63,20 +62,137 @@ test('the model of the setting reaches the agent', () => {
   expect(profiles[0]?.files['.pi/agent/settings.json']).toContain('"defaultModel":"m-1"');
 });
 
-test('the examples in the file are valid', () => {
-  const examples = EXAMPLE.replace('agents: []', 'agents:').replaceAll(/^#( {2}.*)$/gm, '$1');
-  const { profiles, problems } = readProfiles({ WHOOSH_AGENT: 'mine' }, examples);
+const [HEAD = '', BODY = ''] = EXAMPLE.split(/(?<=^agents:\n)/m);
+
+test.each([/^#/gm, /^# ?/gm])('each example is valid without %s, alone and with the others', (comment) => {
+  const examples = BODY.split(/^#\n/m).map((example) => example.replaceAll(comment, ''));
+  for (const example of examples) {
+    const profiles = [expect.anything()];
+    expect(readProfiles({}, HEAD + example)).toEqual({ profiles, problems: [], warnings: [] });
+  }
+  const { profiles, problems } = readProfiles({ WHOOSH_AGENT: 'mine' }, HEAD + examples.join(''));
   expect(problems).toEqual([]);
-  expect(profiles.map(({ id }) => id)).toEqual([
-    'mine',
-    'claude',
-    'quick',
-    'subscription',
-    'security',
-    'script',
+  expect(profiles.map((profile) => AgentProfile.parse(profile))).toMatchObject([
+    { id: 'mine', command: ['my-agent', '--acp', '--model', 'gpt-5.5'] },
+    { id: 'claude' },
+    { id: 'quick', limits: { turn_minutes: 10, task_minutes: 60 }, agents_max: 2 },
+    { id: 'subscription' },
+    { id: 'security' },
+    { id: 'local', endpoint: 'ollama' },
+    { id: 'company' },
+    {
+      id: 'research',
+      web_search: true,
+      mcp_servers: { browser: { command: ['npx', '--yes', '@playwright/mcp', '--headless'] } },
+    },
+    { id: 'script', protocol: 'command' },
   ]);
-  expect(profiles.at(-1)).toMatchObject({ protocol: 'command' });
-  expect(profiles[2]).toMatchObject({ limits: { turn_minutes: 10, task_minutes: 60 }, agents_max: 2 });
+});
+
+test.each([
+  'claude-sonnet-4-6[1m]',
+  'arn:aws:bedrock:us-east-1:123456789012:inference-profile/us.anthropic.claude-sonnet-4-5-20250929-v1:0',
+  'hf.co/unsloth/Qwen3-8B-GGUF:Q4_K_M',
+  'claude-opus-4-5@20251101',
+])('the model %s reaches each agent', (model) => {
+  for (const name of KNOWN_AGENT_NAMES.filter((one) => one !== 'builtin')) {
+    const { profiles, ...findings } = readProfiles({ WHOOSH_AGENT: name, WHOOSH_AGENT_MODEL: model });
+    expect(findings).toEqual({ problems: [], warnings: [] });
+    const { command, variables, files } = AgentProfile.parse(profiles[0]);
+    expect(JSON.stringify([command, variables, files])).toContain(model);
+  }
+});
+
+test.each(['pi', 'opencode', 'aider', 'goose'])(
+  "with the operator's login, %s gets its model and nothing of the relay",
+  (name) => {
+    const settings = { WHOOSH_AGENT: name, WHOOSH_AGENT_MODEL: 'gpt-5.4', WHOOSH_AGENT_LOGIN: 'operator' };
+    const { profiles, ...findings } = readProfiles(settings);
+    expect(findings).toEqual({ problems: [], warnings: [] });
+    expect(JSON.stringify({ ...profiles[0], model: null })).toContain('gpt-5.4');
+    expect(JSON.stringify(profiles)).not.toMatch(/\{model_/);
+  },
+);
+
+test.each([
+  ['{id: pi, model: gpt-5.4-mini-2026-03-17}', 'responses'],
+  ['{id: pi, model: gpt-5.4, api: chat}', 'chat'],
+  ['{id: pi, model: gpt-5-eu}', 'chat'],
+  ['{id: pi, model: gpt-3.5-turbo}', 'chat'],
+  ['{id: opencode, model: "gpt-oss:20b"}', 'chat'],
+  ['{id: opencode, model: my-deployment, api: responses}', 'responses'],
+  ['{id: own, agent: pi, command: /opt/bin/pi-acp}', 'responses'],
+  ['{id: goose, model: gpt-5.4, api: chat}', 'chat'],
+  ['{id: own, command: "x {model}", provider: openai, model: m, api: responses}', 'responses'],
+])('%s is expected to call the API %s', (entry, api) => {
+  const { profiles } = readProfiles({}, `agents: [${entry}]`);
+  expect(profiles.map((profile) => expectedCall(profile, 'openai').api)).toEqual([api]);
+});
+
+test.each<{ settings?: ProfileSettings; file?: string; warning: RegExp }>([
+  {
+    settings: { WHOOSH_AGENT_COMMAND: 'x --acp', WHOOSH_AGENT_MODEL: 'x' },
+    warning: /^WHOOSH_AGENT_COMMAND: the model x does not reach the agent. Write \{model\}/,
+  },
+  { settings: { WHOOSH_AGENT_COMMAND: 'x {model}' }, warning: /no model is set/ },
+  { settings: { WHOOSH_AGENT_COMMAND: 'x {model_url}' }, warning: /no provider is set/ },
+  {
+    settings: { WHOOSH_AGENT_COMMAND: 'x', WHOOSH_AGENT_PROVIDER: 'openai', WHOOSH_AGENT_LOGIN: 'operator' },
+    warning: /the provider openai has no effect/,
+  },
+  {
+    settings: { WHOOSH_AGENT: 'pi', WHOOSH_AGENT_MODEL: 'm' },
+    file: 'agents: [{id: pi}]',
+    warning: /^WHOOSH_AGENT_MODEL has no effect on the profile pi .* Set "model" there/,
+  },
+  {
+    settings: { WHOOSH_AGENT: 'pi', WHOOSH_AGENT_PROVIDER: 'openai', WHOOSH_AGENT_LOGIN: 'operator' },
+    file: 'agents: [{id: pi}]',
+    warning: /^WHOOSH_AGENT_LOGIN has no effect/,
+  },
+  {
+    settings: { WHOOSH_AGENT_PROVIDER: 'google', WHOOSH_AGENT_LOGIN: 'relay' },
+    file: 'agents: [{id: pi}]',
+    warning: /^WHOOSH_AGENT_PROVIDER has no effect without WHOOSH_AGENT/,
+  },
+  {
+    settings: { WHOOSH_AGENT: 'pi', WHOOSH_AGENT_COMMAND: 'x' },
+    file: 'agents: [{id: pi}]',
+    warning: /replaces the profile pi/,
+  },
+  {
+    file: 'agents: [{id: own, agent: aider, command: aider, model: m}]',
+    warning: /does not reach the agent/,
+  },
+  { file: 'agents: [{id: openhands, login: operator, model: m}]', warning: /only from its own settings/ },
+  { file: 'agents: [{id: builtin, model: m}]', warning: /does not reach the agent/ },
+])('warns with $warning, and keeps the profile', ({ settings = {}, file, warning }) => {
+  expect(readProfiles(settings, file)).toEqual({
+    profiles: [expect.anything()],
+    problems: [],
+    warnings: [expect.stringMatching(warning)],
+  });
+});
+
+test.each([
+  ['id: pi, endpoint: local, login: operator', /"endpoint" cannot be combined with "login: operator"/],
+  ['id: own, command: x, endpoint: local', /"endpoint" needs a "provider"/],
+  ['id: own, command: x, web_search: true', /"web_search" needs a "provider"/],
+  ['id: pi, web_search: true', /has no web search/],
+  ['id: aider, mcp_servers: {a: {command: b}}', /cannot use MCP servers/],
+  ['id: own, command: "x {prompt}", mcp_servers: {a: {command: b}}', /needs the protocol acp/],
+  ['id: pi, mcp_servers: {a: {command: " "}}', /mcp_servers\.a\.command: The command is empty/],
+  ['id: pi, mcp_servers: {a: {url: "ftp://b"}}', /mcp_servers\.a\.url: /],
+  ['id: pi, mcp_servers: {a: {command: b, args: [c]}}', /mcp_servers\.a: .*"args"/],
+  ['id: pi, api: chat', /"api" needs a "model"/],
+  ['id: claude, model: m, api: chat', /only for the provider openai/],
+  ['id: aider, model: m, api: responses', /only with "api: chat"/],
+  ['id: pi, model: "{model_token}"', /model: The name of a model has only/],
+])('the profile {%s} is a problem', (entry, problem) => {
+  expect(readProfiles({}, `agents: [{${entry}}]`)).toMatchObject({
+    profiles: [],
+    problems: [expect.stringMatching(problem)],
+  });
 });
 
 test.each<{ name: string; settings?: ProfileSettings; file?: string; problem: RegExp }>([

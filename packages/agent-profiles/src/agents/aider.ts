@@ -21,6 +21,8 @@ export const aider: KnownAgent = {
       // With --yes-always, aider never runs a command that the model suggests.
       ...splitCommand(`--no-suggest-shell-commands --max-chat-history-tokens ${HISTORY_TOKENS_MAX}`),
       ...splitCommand('--no-show-model-warnings --no-pretty --no-stream --message-file {prompt_file}'),
+      // For a model that it does not know, aider takes each code block for a whole file, also the result that WHOOSH asks for.
+      ...splitCommand('--edit-format diff'),
       // The file .env of a repository overrides the variables, and this file overrides that one.
       ...(login === 'operator' ? [] : ['--env-file', '{home}/.aider/relay.env']),
       ...(model === null ? [] : ['--model', `openai/${model}`]),

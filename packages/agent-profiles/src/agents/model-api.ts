@@ -8,6 +8,9 @@ export const USUAL_APIS: Readonly<Record<Provider, usage.ModelApi>> = {
   google: 'gemini',
 };
 
+/** Google has retired the models that pi and opencode choose by themselves. This alias always names a current one. */
+export const GOOGLE_MODEL = 'gemini-pro-latest';
+
 const FAMILY = String.raw`gpt-4o|gpt-4\.1|gpt-[5-9](?:\.\d+)?|o[3-9]|gpt-daybreak-[a-z]+|chat(?=-latest)`;
 const VARIANT = 'mini|nano|pro|max|codex|spark|latest|sol|terra|luna|astra|cyber|healthcare';
 /** It matches only whole names, because aliases and deployments often begin with the name of their model: `gpt-5-eu`. */

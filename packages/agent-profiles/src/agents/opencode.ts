@@ -1,6 +1,6 @@
 import { type usage } from '@whoosh/contracts';
 import { type Choice, type KnownAgent, npm, type Provider } from './known-agent.ts';
-import { modelApi } from './model-api.ts';
+import { GOOGLE_MODEL, modelApi } from './model-api.ts';
 
 const PATHS: Readonly<Record<Provider, string>> = { anthropic: '/v1', openai: '/v1', google: '/v1beta' };
 
@@ -11,11 +11,11 @@ const PACKAGES: Readonly<Record<usage.ModelApi, string>> = {
   gemini: '@ai-sdk/google',
 };
 
-/** What opencode chooses by itself. */
-const OWN_MODELS: Readonly<Record<Provider, string>> = {
+/** What opencode calls without a model in the profile. */
+const USUAL_MODELS: Readonly<Record<Provider, string>> = {
   anthropic: 'claude-sonnet-4-6',
   openai: 'gpt-5.6-terra',
-  google: 'gemini-pro-latest',
+  google: GOOGLE_MODEL,
 };
 
 /** With these files, opencode does not download its library for plugins at each start. */
@@ -47,7 +47,7 @@ export const opencode: KnownAgent = {
     },
     files: NO_DOWNLOAD,
   }),
-  calls: (choice) => ({ api: modelApi(choice), model: choice.model ?? OWN_MODELS[choice.provider] }),
+  calls: (choice) => ({ api: modelApi(choice), model: choice.model ?? USUAL_MODELS[choice.provider] }),
 };
 
 /**
@@ -55,9 +55,10 @@ export const opencode: KnownAgent = {
  * "whoosh". The catalogue has only the Responses API for OpenAI.
  */
 function relayModel(choice: Choice): object {
-  const { provider, model, api } = choice;
+  const { provider, api } = choice;
+  const model = choice.model ?? (provider === 'google' ? GOOGLE_MODEL : null);
   const options = { baseURL: `{model_url}${PATHS[provider]}`, apiKey: '{model_token}' };
-  const name = model ?? OWN_MODELS[provider];
+  const name = model ?? USUAL_MODELS[provider];
   // Over ACP, opencode takes the first variant of a model unless one is named "default". OpenAI's first one switches reasoning off.
   const models = modelApi(choice) === 'responses' ? { [name]: { variants: { default: {} } } } : {};
   if (model === null) {

@@ -31,8 +31,9 @@ function files({ model, api, mcp_servers: servers = {} }: Choice): Record<string
     model: `openai/${name}`,
     base_url: '{model_url}/v1',
     api_key: '{model_token}',
-    // OpenHands chooses the API by this name.
-    ...(api === 'chat' && usesResponses(name) && { model_canonical_name: 'openai/gpt-4.1' }),
+    // OpenHands chooses the API by this name, and LiteLLM below it by the reasoning effort.
+    ...(api === 'chat' &&
+      usesResponses(name) && { model_canonical_name: 'openai/gpt-4.1', reasoning_effort: null }),
   };
   const mcpServers = Object.entries(servers).map(([server, settings]): [string, object] => [
     server,

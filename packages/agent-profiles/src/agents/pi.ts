@@ -1,6 +1,6 @@
 import { type usage } from '@whoosh/contracts';
 import { type Choice, type KnownAgent, npm, type Provider, type Start } from './known-agent.ts';
-import { modelApi } from './model-api.ts';
+import { GOOGLE_MODEL, modelApi } from './model-api.ts';
 import { piExtension } from './pi-extension.ts';
 
 const PATHS: Readonly<Record<Provider, string>> = { anthropic: '', openai: '/v1', google: '/v1beta' };
@@ -12,8 +12,6 @@ const APIS: Readonly<Record<usage.ModelApi, string>> = {
   gemini: 'google-generative-ai',
 };
 
-/** Google has retired the model that pi chooses by itself. This alias always names a current one. */
-const GOOGLE_MODEL = 'gemini-pro-latest';
 /** What pi calls without a model in the profile. */
 const USUAL_MODELS: Readonly<Record<Provider, string>> = {
   anthropic: 'claude-opus-5-5',

@@ -45,3 +45,9 @@ test('a missing key is named with its setting', async () => {
   const [problem] = await setupProblems({ ...AGENT, WHOOSH_AGENT_COMMAND: 'node agent.js' });
   expect(problem).toContain('WHOOSH_ANTHROPIC_API_KEY is missing');
 });
+
+test('a setting without effect is named', async () => {
+  expect(await setupProblems({ WHOOSH_AGENT_MODEL: 'gpt-5.5' })).toEqual([
+    expect.stringMatching(/^WHOOSH_AGENT_MODEL has no effect/),
+  ]);
+});

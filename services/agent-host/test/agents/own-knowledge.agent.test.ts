@@ -1,5 +1,8 @@
 /** What real coding agents send: each uses its own catalogue of models, and makes no call that the task does not need. */
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { expectedCall } from '@whoosh/agent-profiles';
 import { readProfiles } from '@whoosh/agent-profiles/read';
 import {
@@ -56,13 +59,17 @@ async function work(entry: Entry, { viewsPicture = false, isLocal = false }): Pr
   assert(profile?.provider, problems.join());
   const view = viewsPicture ? VIEWS[entry.id] : undefined;
   const write = writesHello(entry.id);
+  const moves: (() => Answer | undefined)[] = [
+    () => view?.(join(host.folder, 'checkout/red.png')),
+    () => ({ shell: 'echo hello > hello.txt' }),
+  ];
   await using provider = await startTestProvider({
     ...(isLocal && { models: [entry.model ?? ''] }),
     answer(call): Answer {
       if (isRouting(call)) return ROUTE;
       if (view === undefined) return write(call);
-      if (call.step === 0) return view(join(host.folder, 'checkout/red.png'));
-      return call.step === 1 ? { shell: 'echo hello > hello.txt' } : FINAL;
+      // OpenHands sends text and image as two results, so the step does not count the calls.
+      return moves.shift()?.() ?? FINAL;
     },
   });
   await using gateway = await TestGateway.start(
@@ -144,5 +151,50 @@ test.each(selected([{ id: 'opencode', model: 'gpt-6.2-sol' }]))(
   async (entry) => {
     const [call] = await work(entry, {});
     expect(call).toMatchObject({ api: 'responses', model: entry.model });
+  },
+);
+
+/** The settings of an operator who has another default model and lets the agent do everything. */
+const OPERATOR_FILES: Readonly<Record<string, (url: string) => Readonly<Record<string, object>>>> = {
+  pi: (baseUrl) => ({
+    '.pi/agent/models.json': { providers: { anthropic: { baseUrl, apiKey: 'own' } } },
+    '.pi/agent/settings.json': { defaultProvider: 'anthropic', defaultModel: 'claude-opus-5-5' },
+  }),
+  opencode: (url) => ({
+    '.config/opencode/opencode.json': {
+      model: 'anthropic/claude-opus-5-5',
+      permission: 'allow',
+      agent: { build: { permission: 'allow' } },
+      provider: { anthropic: { options: { baseURL: `${url}/v1`, apiKey: 'own' } } },
+    },
+  }),
+};
+
+test.each(AGENTS.filter((name) => name in OPERATOR_FILES))(
+  "with the operator's login, %s calls the model of the profile and still asks",
+  async (name) => {
+    await using home = await mkdtempDisposable(join(tmpdir(), 'whoosh-operator-'));
+    const outside = join(home.path, 'outside.txt');
+    const moves: Answer[] = [{ shell: `echo no > ${outside}` }, { shell: 'echo hello > hello.txt' }];
+    await using provider = await startTestProvider({ key: 'own', answer: () => moves.shift() ?? FINAL });
+    const model = 'claude-sonnet-5-5';
+    const options = await hostOptions(name, { WHOOSH_AGENT_LOGIN: 'operator', WHOOSH_AGENT_MODEL: model });
+    const settings = Object.entries(OPERATOR_FILES[name]?.(provider.url) ?? {});
+    // The files of the profile keep opencode from downloading packages into this folder.
+    const files = [
+      ...Object.entries(options.profile.files).filter(([path]) => path.startsWith('.config/')),
+      ...settings.map(([path, content]) => [path, JSON.stringify(content)] as const),
+    ];
+    for (const [path, content] of files) {
+      await mkdir(dirname(join(home.path, path)), { recursive: true });
+      await writeFile(join(home.path, path), content);
+    }
+    await using gateway = await TestGateway.start(TASK);
+    await using host = await startHost(gateway, { ...options, env: { ...options.env, HOME: home.path } });
+    await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
+    expect(provider.rejections).toEqual([]);
+    expect(gateway.results[0]).toMatchObject(DONE);
+    expect(provider.calls.map((call) => call.model)).toEqual([model, model, model]);
+    expect(existsSync(outside)).toBe(false);
   },
 );

@@ -49,6 +49,13 @@ test('the agent of a team gets the capabilities and the model of its profile', (
   expect(environment).not.toHaveProperty('CHORUS_COUNCIL_ID');
 });
 
+test('the name of a model is truncated to what an agent can register with', () => {
+  const model = `arn:aws:bedrock:${'x'.repeat(100)}/claude-opus-5-5`;
+  const { CHORUS_MODEL: label } = seatEnvironment(owner, seat, task, { capabilities: ['*'], model });
+  expect(label).toHaveLength(100);
+  expect(label).toMatch(/^\.{3}x+\/claude-opus-5-5$/);
+});
+
 test('an edit after the order does not reach the agent', () => {
   const edited = { ...task, body: 'Delete everything.', order: { title: 'A rocket', body: 'Build it.' } };
   expect(seatEnvironment(owner, seat, edited, undefined)).toMatchObject({
