@@ -1,5 +1,13 @@
 import { type KnownAgent, npm, PROVIDER_VARIABLES } from './known-agent.ts';
 
+/** The names that Claude Code replaces by a model. */
+const ALIASES = new Map([
+  ['default', 'claude-opus-5-5'],
+  ['opus', 'claude-opus-5-5'],
+  ['sonnet', 'claude-sonnet-5-5'],
+  ['haiku', 'claude-haiku-5-5'],
+]);
+
 export const claude: KnownAgent = {
   protocol: 'acp',
   providers: ['anthropic'],
@@ -13,4 +21,9 @@ export const claude: KnownAgent = {
     },
     files: {},
   }),
+  calls: ({ model }) => {
+    // Claude Code turns the suffix for a long context into a header.
+    const name = (model ?? 'default').replace(/\[1m\]$/i, '');
+    return { api: 'messages', model: ALIASES.get(name) ?? name };
+  },
 };

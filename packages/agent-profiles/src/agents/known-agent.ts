@@ -40,13 +40,6 @@ export interface KnownAgent {
   readonly calls?: (choice: Choice) => { readonly api: usage.ModelApi; readonly model: string };
 }
 
-/** For agents that cannot start without the name of a model. */
-export const DEFAULT_MODELS: Readonly<Record<Provider, string>> = {
-  anthropic: 'claude-sonnet-4-5',
-  openai: 'gpt-5.1',
-  google: 'gemini-2.5-pro',
-};
-
 /** The variables by which most programs find a provider. */
 export const PROVIDER_VARIABLES: Readonly<Record<Provider, Readonly<Record<string, string>>>> = {
   anthropic: { ANTHROPIC_BASE_URL: '{model_url}', ANTHROPIC_API_KEY: '{model_token}' },
