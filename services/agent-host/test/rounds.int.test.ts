@@ -157,6 +157,7 @@ test('people can read what the agent said, changed and checked, although the gat
   // A check that runs while the host sends the transcript has two entries.
   const entries = gateway.transcript.filter(({ status }) => status !== 'running');
   expect(entries).toMatchObject([
+    { kind: 'message', text: expect.stringContaining('cannot make this coding agent ask') },
     { kind: 'prompt', text: expect.stringContaining('Greet the reader.') },
     { kind: 'message', text: expect.stringContaining('I wrote a greeting.') },
     { kind: 'diff', title: 'greeting +1 −0', text: expect.stringContaining('+hello') },

@@ -20,6 +20,7 @@ const connection = agent({ name: 'scripted' })
   .onRequest(methods.agent.initialize, () => ({
     protocolVersion: PROTOCOL_VERSION,
     agentCapabilities: { loadSession: true },
+    agentInfo: { name: process.env['ANNOUNCED_NAME'] ?? 'scripted', version: '1' },
   }))
   .onRequest(methods.agent.session.new, ({ params }) => {
     folder = params.cwd;
@@ -69,6 +70,7 @@ const connection = agent({ name: 'scripted' })
       });
       writeFileSync(join(home, 'permission'), JSON.stringify(answer));
     }
+    if (step.stops !== undefined) return { stopReason: step.stops };
     if (step.hangs) {
       writeFileSync(join(home, 'hanging'), '');
       await wait(3_600_000, undefined, { signal: cancelled.signal }).catch(() => undefined);

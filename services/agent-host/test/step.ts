@@ -12,6 +12,8 @@ export interface Step {
   readonly repeatsCalls?: boolean;
   /** Ends the turn with this error. */
   readonly fails?: string;
+  /** Ends the turn for this reason, without a message. */
+  readonly stops?: 'cancelled' | 'end_turn' | 'max_tokens' | 'max_turn_requests';
   /** Waits after everything else, until it is cancelled or killed. */
   readonly hangs?: boolean;
   /** The last message: a text, or an object for the JSON block. */

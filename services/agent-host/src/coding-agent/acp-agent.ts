@@ -1,22 +1,29 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import {
   client,
   type ClientConnection,
   methods,
   ndJsonStream,
-  type NewSessionRequest,
   PROTOCOL_VERSION,
-  type SessionUpdate,
 } from '@agentclientprotocol/sdk';
-import { decidePermission } from '../domain/permission.ts';
+import { type Adapter } from '../domain/adapters/adapter.ts';
+import { adapterNamed, adapterOfCommand, askingNotice } from '../domain/adapters/adapters.ts';
+import { decidePermission } from '../domain/permission/permission.ts';
+import { type Hook, serveHook } from './acp/codex-hook.ts';
+import { openSession, type Session } from './acp/open-session.ts';
+import { Permissions } from './acp/permissions.ts';
+import { UpdateReader } from './acp/update-reader.ts';
 import { AgentUnusable, type CodingAgent, type CodingAgentOptions, type TurnEnd } from './coding-agent.ts';
 import { type Program, startProgram } from './program.ts';
 
 /** Some agents load a large program first, on a busy machine. */
 const START_MINUTES_MAX = 5;
 const CANCEL_TIMEOUT_MS = 2_000;
-const MESSAGE_CHARACTERS_MAX = 200_000;
 const DETAILS_CHARACTERS_MAX = 1_000;
+/** How often one prompt continues after a rejection has ended the agent's turn. */
+const CONTINUATIONS_MAX = 20;
 /** JSON-RPC code of ACP: the agent needs a login. */
 const AUTH_REQUIRED = -32_000;
 
@@ -25,43 +32,93 @@ export class AcpAgent implements CodingAgent {
   readonly #program: Program;
   readonly #connection: ClientConnection;
   readonly #updates: UpdateReader;
-  #session: { readonly id: string; readonly isResumed: boolean } = { id: '', isResumed: false };
+  readonly #permissions: Permissions;
+  readonly #hook: Hook | undefined;
+  #session: Session = { id: '', isResumed: false };
 
-  private constructor(program: Program, connection: ClientConnection, updates: UpdateReader) {
+  private constructor(options: CodingAgentOptions, program: Program, permissions: Permissions, hook?: Hook) {
     this.#program = program;
-    this.#connection = connection;
-    this.#updates = updates;
-  }
-
-  static async start(options: CodingAgentOptions): Promise<AcpAgent> {
-    const { checkout, home, log } = options;
-    const program = await startProgram(options);
-    const updates = new UpdateReader(options);
-    const connection = client({ name: 'whoosh' })
-      .onRequest(methods.client.session.requestPermission, ({ params }) => {
-        const outcome = decidePermission(params.toolCall, params.options, { checkout, home });
-        const { title, kind } = params.toolCall;
-        log.info({ tool: title, kind, outcome: outcome.outcome }, 'permission request answered');
-        return { outcome };
+    this.#permissions = permissions;
+    this.#hook = hook;
+    this.#updates = new UpdateReader(options);
+    this.#connection = client({ name: 'whoosh' })
+      .onRequest(methods.client.session.requestPermission, ({ params }) => ({
+        outcome: decidePermission(permissions.judge(params.toolCall) === undefined, params.options),
+      }))
+      .onNotification(methods.client.session.update, ({ params }) => {
+        permissions.read(params.update);
+        this.#updates.read(params.update);
       })
-      .onNotification(methods.client.session.update, ({ params }) => updates.read(params.update))
       .connect(
         ndJsonStream(
           Writable.toWeb(program.child.stdin),
           Readable.toWeb(program.child.stdout) as ReadableStream<Uint8Array>,
         ),
       );
-    const agent = new AcpAgent(program, connection, updates);
+  }
+
+  static start(options: CodingAgentOptions): Promise<AcpAgent> {
+    return AcpAgent.#start(options, adapterOfCommand(options.command), false);
+  }
+
+  /** A command such as `npx …` or a script shows only by its answer which program it starts. Then it starts again, with what this one needs. */
+  static async #start(
+    options: CodingAgentOptions,
+    expected: Adapter | undefined,
+    isAgain: boolean,
+  ): Promise<AcpAgent> {
+    const started = await AcpAgent.#launch(options, expected);
+    const { agent } = started.#connection;
     const timeout = AbortSignal.timeout(START_MINUTES_MAX * 60_000);
+    const limit = { cancellationSignal: timeout, stopWaitingOnCancel: true };
+    let adapter: Adapter | undefined;
     try {
-      await agent.#open(options, timeout);
-      return agent;
+      const announced = await agent.request(
+        methods.agent.initialize,
+        {
+          protocolVersion: PROTOCOL_VERSION,
+          clientCapabilities: { fs: { readTextFile: false, writeTextFile: false }, terminal: false },
+          clientInfo: { name: 'whoosh', version: '0.1.0' },
+        },
+        limit,
+      );
+      adapter = adapterNamed(announced.agentInfo?.name) ?? expected;
+      if (adapter === expected || isAgain) {
+        started.#session = await openSession({ agent, announced, adapter, limit }, options);
+        reportLimits(options, adapter, isAgain);
+        return started;
+      }
     } catch (cause) {
       const late = `The coding agent has not answered within ${START_MINUTES_MAX} minutes of its start. An old version may be the reason: install the newest one, with Node 22 or newer.`;
-      const error = timeout.aborted ? new AgentUnusable(late, { cause }) : await unusable(cause, program);
-      await agent[Symbol.asyncDispose]();
+      const error = timeout.aborted
+        ? new AgentUnusable(late, { cause })
+        : await unusable(cause, started.#program);
+      await started[Symbol.asyncDispose]();
       throw error;
     }
+    await started[Symbol.asyncDispose]();
+    return AcpAgent.#start(options, adapter, true);
+  }
+
+  static async #launch(options: CodingAgentOptions, adapter: Adapter | undefined): Promise<AcpAgent> {
+    const { arguments: added = [], variables, files = {} } = adapter?.launch?.(options) ?? {};
+    for (const [path, content] of Object.entries(files)) {
+      await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+      await writeFile(path, content, { mode: 0o600 });
+    }
+    const permissions = new Permissions(options, adapter);
+    using resources = new DisposableStack();
+    const hook = adapter?.hasHook
+      ? resources.use(await serveHook((call) => permissions.judge(call)))
+      : undefined;
+    const program = await startProgram({
+      command: [...options.command, ...added],
+      environment: { ...options.environment, ...variables, ...hook?.variables },
+      checkout: options.checkout,
+    });
+    // The agent closes the hook from now on.
+    resources.move();
+    return new AcpAgent(options, program, permissions, hook);
   }
 
   get sessionId(): string {
@@ -72,7 +129,23 @@ export class AcpAgent implements CodingAgent {
     return this.#session.isResumed;
   }
 
+  /** Some agents end their turn at a rejection, because they expect a person to say what to do instead. They get the reason and continue. */
   async prompt(text: string, signal: AbortSignal): Promise<TurnEnd> {
+    this.#permissions.endTurn();
+    let next = text;
+    for (let count = 0; count <= CONTINUATIONS_MAX; count += 1) {
+      const end = await this.#turn(next, signal);
+      const rejection = this.#permissions.endTurn();
+      if (rejection === undefined || signal.aborted || end.stop === 'refused' || end.stop === 'limit')
+        return end;
+      next = rejection;
+    }
+    throw new AgentUnusable(
+      `The coding agent stopped at a rejected request more than ${CONTINUATIONS_MAX} times. The transcript shows the requests.`,
+    );
+  }
+
+  async #turn(text: string, signal: AbortSignal): Promise<TurnEnd> {
     const { agent } = this.#connection;
     const sessionId = this.#session.id;
     this.#updates.begin(text);
@@ -96,6 +169,7 @@ export class AcpAgent implements CodingAgent {
       return { stop: end.stopReason === 'end_turn' ? 'ended' : 'limit', message };
     } catch (cause) {
       if (signal.aborted) return { stop: 'cancelled', message: this.#updates.message };
+      if (isCutAnswer(cause)) return { stop: 'limit', message: this.#updates.message };
       throw await unusable(cause, this.#program);
     } finally {
       signal.removeEventListener('abort', cancel);
@@ -104,82 +178,31 @@ export class AcpAgent implements CodingAgent {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#connection.close();
+    this.#hook?.[Symbol.dispose]();
     const { child } = this.#program;
     child.stdin.destroy();
     child.kill('SIGTERM');
   }
-
-  async #open({ checkout, resume }: CodingAgentOptions, timeout: AbortSignal): Promise<void> {
-    const { agent } = this.#connection;
-    const options = { cancellationSignal: timeout, stopWaitingOnCancel: true };
-    const { agentCapabilities } = await agent.request(
-      methods.agent.initialize,
-      {
-        protocolVersion: PROTOCOL_VERSION,
-        clientCapabilities: { fs: { readTextFile: false, writeTextFile: false }, terminal: false },
-        clientInfo: { name: 'whoosh', version: '0.1.0' },
-      },
-      options,
-    );
-    const place: NewSessionRequest = { cwd: checkout, mcpServers: [] };
-    if (resume !== undefined && agentCapabilities?.loadSession === true) {
-      const isLoaded = await agent
-        .request(methods.agent.session.load, { sessionId: resume, ...place }, options)
-        .then(() => true)
-        .catch(() => false);
-      if (isLoaded) {
-        this.#session = { id: resume, isResumed: true };
-        return;
-      }
-    }
-    const { sessionId } = await agent.request(methods.agent.session.new, place, options);
-    this.#session = { id: sessionId, isResumed: false };
-  }
 }
 
-/** Collects the last message of the agent, and the tools that run. */
-class UpdateReader {
-  readonly #options: Pick<CodingAgentOptions, 'onEvent' | 'onUpdate'>;
-  readonly #tools = new Map<string, string>();
-  #message = '';
-  #isNewMessage = true;
-  /** An agent that loads a session repeats its whole conversation first. */
-  #isLoading = true;
+/** Says in the transcript when the agent may not ask. */
+function reportLimits(options: CodingAgentOptions, adapter: Adapter | undefined, isWrapped: boolean): void {
+  // The built-in agent writes one file into its checkout, and has no tools.
+  if (options.profile.command.includes('{builtin}')) return;
+  const added = isWrapped ? adapter?.launch?.(options).arguments : undefined;
+  const text =
+    added === undefined
+      ? askingNotice(adapter, options)
+      : `The coding agent asks before each tool only if the command of its profile passes on these arguments: ${added.join(' ')}`;
+  if (text === undefined) return;
+  options.log.warn({ notice: text }, 'the coding agent may not ask');
+  options.onUpdate({ sessionUpdate: 'agent_message_chunk', content: { type: 'text', text } });
+}
 
-  constructor(options: Pick<CodingAgentOptions, 'onEvent' | 'onUpdate'>) {
-    this.#options = options;
-  }
-
-  begin(prompt: string): void {
-    this.#message = '';
-    this.#tools.clear();
-    this.#isLoading = false;
-    this.#options.onUpdate({ sessionUpdate: 'user_message_chunk', content: { type: 'text', text: prompt } });
-  }
-
-  get message(): string {
-    return this.#message;
-  }
-
-  read(update: SessionUpdate): void {
-    // Some agents repeat the prompt.
-    if (!this.#isLoading && update.sessionUpdate !== 'user_message_chunk') this.#options.onUpdate(update);
-    if (update.sessionUpdate === 'agent_message_chunk') {
-      if (update.content.type === 'text') this.#add(update.content.text);
-    } else if (update.sessionUpdate === 'tool_call' || update.sessionUpdate === 'tool_call_update') {
-      const { toolCallId, status } = update;
-      if (status === 'completed' || status === 'failed') this.#tools.delete(toolCallId);
-      else this.#tools.set(toolCallId, update.title ?? this.#tools.get(toolCallId) ?? 'tool');
-      this.#isNewMessage = true;
-    }
-    this.#options.onEvent({ tool: [...this.#tools.values()].at(-1) });
-  }
-
-  /** A text after a tool call is a new message. */
-  #add(text: string): void {
-    this.#message = (this.#isNewMessage ? text : this.#message + text).slice(-MESSAGE_CHARACTERS_MAX);
-    this.#isNewMessage = false;
-  }
+/** Claude Code continues a cut answer three times by itself. Then it reports an error instead of the stop reason `max_tokens`. */
+function isCutAnswer(cause: unknown): boolean {
+  const { data } = cause as { readonly data?: { readonly errorKind?: unknown } | null };
+  return data?.errorKind === 'max_output_tokens';
 }
 
 async function unusable(cause: unknown, { errors }: Program): Promise<AgentUnusable> {

@@ -1,0 +1,104 @@
+import { existsSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import {
+  type ClientConnection,
+  type InitializeResponse,
+  type LoadSessionResponse,
+  type McpServer,
+  methods,
+  type NewSessionRequest,
+  type SendRequestOptions,
+} from '@agentclientprotocol/sdk';
+import { type Adapter } from '../../domain/adapters/adapter.ts';
+import { askingMode } from '../../domain/adapters/adapters.ts';
+import { AgentUnusable, type CodingAgentOptions } from '../coding-agent.ts';
+import { trustHook } from './codex-hook.ts';
+
+export interface Session {
+  readonly id: string;
+  readonly isResumed: boolean;
+}
+
+export interface Peer {
+  readonly agent: ClientConnection['agent'];
+  readonly announced: InitializeResponse;
+  readonly adapter: Adapter | undefined;
+  readonly limit: SendRequestOptions;
+}
+
+/** Loads the earlier session or begins a new one, and puts it into the mode in which the agent asks. */
+export async function openSession(peer: Peer, options: CodingAgentOptions): Promise<Session> {
+  const { agent, announced, adapter, limit } = peer;
+  const { checkout, resume, log } = options;
+  const meta = adapter?.meta?.(options);
+  const place: NewSessionRequest = {
+    cwd: checkout,
+    mcpServers: mcpServersOf(options, announced),
+    ...(meta && { _meta: meta }),
+  };
+  if (adapter?.hasHook) await trustHook((method, params) => agent.request(method, params, limit), checkout);
+  if (resume !== undefined && announced.agentCapabilities?.loadSession === true) {
+    const loaded = await agent
+      .request(methods.agent.session.load, { sessionId: resume, ...place }, limit)
+      .then((answer): LoadSessionResponse => answer ?? {})
+      .catch(() => undefined);
+    if (loaded !== undefined) {
+      await setMode(peer, resume, loaded);
+      return { id: resume, isResumed: true };
+    }
+  }
+  const { sessionId, ...created } = await agent.request(methods.agent.session.new, place, limit);
+  await setMode(peer, sessionId, created);
+  if (adapter?.hasHook) {
+    // Without a title, Codex lets a model write one.
+    await agent
+      .request('session/set_title', { sessionId, title: 'WHOOSH' }, limit)
+      .catch((cause: unknown) => log.warn({ err: cause }, 'session title not set'));
+  }
+  return { id: sessionId, isResumed: false };
+}
+
+async function setMode(
+  { agent, adapter, limit }: Peer,
+  sessionId: string,
+  { modes }: LoadSessionResponse,
+): Promise<void> {
+  const modeId = askingMode(adapter, modes?.availableModes.map(({ id }) => id) ?? []);
+  if (modeId === undefined || modeId === modes?.currentModeId) return;
+  await agent.request(methods.agent.session.setMode, { sessionId, modeId }, limit).catch((cause: unknown) => {
+    throw new AgentUnusable(
+      `The coding agent refused the mode "${modeId}", which it needs to ask WHOOSH before each tool. Install its newest version.`,
+      { cause },
+    );
+  });
+}
+
+/** Agents continue without a server that they cannot start, and say nothing. So the host checks what it can. */
+function mcpServersOf(
+  { profile, environment, checkout }: CodingAgentOptions,
+  { agentCapabilities }: InitializeResponse,
+): McpServer[] {
+  const pairs = (values: Readonly<Record<string, string>> = {}): { name: string; value: string }[] =>
+    Object.entries(values).map(([name, value]) => ({ name, value }));
+  return Object.entries(profile.mcp_servers ?? {}).map(([name, server]): McpServer => {
+    if ('url' in server) {
+      if (agentCapabilities?.mcpCapabilities?.http !== true) {
+        throw new AgentUnusable(
+          `This coding agent cannot connect to the MCP server "${name}" by its address. Give the server a "command" in the profile, or remove it.`,
+        );
+      }
+      return { type: 'http', name, url: server.url, headers: pairs(server.headers) };
+    }
+    const [program = '', ...args] = server.command;
+    const path = server.variables?.['PATH'] ?? environment['PATH'] ?? '';
+    const folders = program.includes('/') ? [''] : path.split(delimiter);
+    // ACP asks for an absolute path.
+    const command = folders.map((folder) => resolve(checkout, folder, program)).find(existsSync);
+    if (command === undefined) {
+      throw new AgentUnusable(
+        `The program "${program}" of the MCP server "${name}" is not installed where the agent runs.`,
+      );
+    }
+    return { name, command, args, env: pairs(server.variables) };
+  });
+}

@@ -1,0 +1,39 @@
+import { type AgentProfile } from '@whoosh/agent-profiles';
+
+export interface AdapterPlace {
+  readonly profile: Pick<AgentProfile, 'web_search' | 'files'>;
+  readonly environment: Readonly<Record<string, string>>;
+  readonly checkout: string;
+  readonly home: string;
+}
+
+/** What the host adds to the start of a program. */
+export interface Launch {
+  readonly arguments?: readonly string[];
+  readonly variables?: Readonly<Record<string, string>>;
+  /** By absolute path. */
+  readonly files?: Readonly<Record<string, string>>;
+}
+
+/**
+ * How to make one program with ACP ask before it uses a tool. This belongs to the host and not to a profile, because it must also hold for
+ * the operator's login and for a command of the operator's own.
+ */
+export interface Adapter {
+  /** The name that it announces. */
+  readonly name: string;
+  /** The usual name of its program. */
+  readonly program: string;
+  readonly mode?: string;
+  readonly launch?: (place: AdapterPlace) => Launch;
+  /** The `_meta` of a new or loaded session. */
+  readonly meta?: (place: AdapterPlace) => Readonly<Record<string, unknown>>;
+  /** It asks through the hook of Codex, and not through ACP. */
+  readonly hasHook?: boolean;
+  /** Where it stores long outputs that the model reads later. With the operator's login, this is outside the folders of the task. */
+  readonly outputFolder?: (place: AdapterPlace) => string;
+  /** The file with which a repository can add folders to each search. */
+  readonly settingsFile?: string;
+  /** For a program that asks only with the settings of its known agent. */
+  readonly agent?: { readonly name: string; readonly isUsed: (place: AdapterPlace) => boolean };
+}

@@ -1,0 +1,32 @@
+import { type Adapter } from './adapter.ts';
+
+/** System settings have priority over those of the repository, and a rule that asks has priority over one that allows. */
+const SETTINGS = {
+  permissions: { ask: ['Bash', 'Read', 'Edit', 'zoom_image'] },
+  disableAllHooks: true,
+  tools: {
+    disabled: ['web_fetch', 'ask_user_question', 'enter_plan_mode', 'exit_plan_mode', 'enter_worktree'],
+  },
+  // Each of these calls a model after a turn, for a person's next prompt or next session.
+  ui: { enableFollowupSuggestions: false },
+  memory: { enableManagedAutoMemory: false, enableManagedAutoDream: false, enableAutoSkill: false },
+  experimental: { emitToolUseSummaries: false },
+};
+
+export const qwen: Adapter = {
+  name: 'qwen-code',
+  program: 'qwen',
+  mode: 'default',
+  settingsFile: '.qwen/settings.json',
+  launch: ({ home }) => {
+    const path = `${home}/.whoosh/qwen-settings.json`;
+    return {
+      variables: {
+        QWEN_CODE_SYSTEM_SETTINGS_PATH: path,
+        QWEN_DISABLE_AUTO_TITLE: '1',
+        ENABLE_WEB_SEARCH: 'false',
+      },
+      files: { [path]: JSON.stringify(SETTINGS) },
+    };
+  },
+};
