@@ -24,6 +24,13 @@ anthropic:
   claude-mythos-5-2: { input: 8, cache_read: 0.2, cache_write: 10, output: 40, web_searches: 10 }
 
 openai:
+  gpt-6.2-sol:
+    input: 2
+    cache_read: 0.1
+    cache_write: 2.5
+    output: 10
+    web_searches: 10
+    long_context: { above: 272000, input: 4, cache_read: 0.2, cache_write: 5, output: 15 }
   gpt-6.1-terra:
     input: 1
     cache_read: 0.05

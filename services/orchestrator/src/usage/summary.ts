@@ -33,7 +33,7 @@ export async function readSummary(
   const calls = db
     .selectFrom('model_calls')
     .where('status', '<>', 'reserved')
-    .where(({ not }) => not(IS_UNSERVED))
+    .where((call) => call.not(IS_UNSERVED))
     .$if(taskId !== undefined, (query) => query.where('task_id', '=', taskId ?? ''))
     .$if(repository !== undefined, (query) => query.where('repository', '=', repository ?? ''))
     .$if(day !== undefined, (query) => query.where(DAY, '=', day ?? ''))

@@ -7,6 +7,7 @@ import {
   type PriceCalculation,
 } from '@pydantic/genai-prices';
 import { type Instant } from '@whoosh/stdx';
+import { toDate } from '../../time/convert.ts';
 import { FREE, type Price } from './cost.ts';
 import { modelKey, withoutVersion } from './model-name.ts';
 
@@ -49,7 +50,7 @@ export function loosePrice(
 }
 
 function lookUp(providerId: string | undefined, model: string, { at }: PriceConditions) {
-  return calcPrice({}, model, { timestamp: new Date(at), ...(providerId !== undefined && { providerId }) });
+  return calcPrice({}, model, { timestamp: toDate(at), ...(providerId !== undefined && { providerId }) });
 }
 
 /** The library matches many names by their start, so it takes `gemini-3.8-flash-lite` for `gemini-3.8-flash`. */
