@@ -35,7 +35,7 @@ beforeAll(async () => {
       PATH: [programs, process.env['PATH']].join(delimiter),
       WHOOSH_AGENT: 'pi',
       WHOOSH_BACKBEAT_ENABLED: 'false',
-      WHOOSH_OPENAI_BASE_URL: provider.url,
+      WHOOSH_OPENAI_BASE_URL: `${provider.url}/v1`,
       WHOOSH_OPENAI_API_KEY: 'sk-a-key',
     },
   });
