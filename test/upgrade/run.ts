@@ -20,6 +20,7 @@ import { startEngine } from '../swarm/engine.ts';
 import { runWithResources } from '../swarm/run-with-resources.ts';
 import { type StackClients } from '../swarm/stack-clients.ts';
 import { underLoad } from '../swarm/under-load.ts';
+import { assertWorkIsKept, complete, doEarlierWork } from './earlier-work.ts';
 
 /** Every version since this one can be updated. */
 const FIRST_SUPPORTED = '9d4e5a184b';
@@ -59,6 +60,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   const connect = async () => await deployedStack({ STACK }, join(folder, 'deploy', 'secrets'));
   await using stack = await connect();
   await addRepository(stack);
+  const earlier = await doEarlierWork(stack);
   const backup = join(directory, 'backup');
   await make('backup', `TO=${backup}`);
 
@@ -69,7 +71,11 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     await make('stack-deploy');
     return resources.use(await connect());
   });
-  const events = await eachChangeHasOneEvent(resources.use(await connect()));
+  const updated = resources.use(await connect());
+  await assertWorkIsKept(updated, earlier);
+  await complete(updated, earlier.open);
+  print('The tasks, issues, comments and pull requests of the older version are kept, and its work goes on.');
+  const events = await eachChangeHasOneEvent(updated);
   print(
     `The stack has been updated. Nothing accepted is lost, nothing was done twice, and all ${events} events are there.`,
   );
@@ -83,6 +89,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     describe: 'the stack answers',
   });
   await pullRequestReady(restored, await openTask(restored, 'src/returned.ts'), RETURN_TIMEOUT_MS);
+  await assertWorkIsKept(restored, earlier);
   print('The older version works again with the data of its backup.');
   return 0;
 }
