@@ -8,6 +8,7 @@ export { maskSecrets, secretsIn } from './secrets-in.ts';
 export { sha256Hex } from './hash.ts';
 export { isoTime } from './iso-time.ts';
 export { LogThrottle } from './log-throttle.ts';
+export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
 export { Random } from './random.ts';
 export { relevantProse } from './relevant-prose.ts';
 export { topicsIn } from './topics-in.ts';

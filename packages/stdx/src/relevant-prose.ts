@@ -1,16 +1,13 @@
 /** The prose of a Markdown text that says what is wanted: without code, comments, links, and topics that the author excludes. */
+import { type Heading, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
 
-const CODE_BLOCK =
-  /^([ \t]*)(```|~~~)[^\n]*\n(?:[\s\S]*?\n)??[ \t]*\2[^\n]*$|^[ \t]*(?:```|~~~)[\s\S]*$(?![\s\S])/gm;
 const COMMENT = /<!--[\s\S]*?(?:-->|$(?![\s\S]))/g;
 const LINK = /\bhttps?:\/\/\S+/g;
 const STRUCK_OUT = /~~[^~\n]+~~/g;
 
-/** `## Heading`, `**Heading**` or `Heading:` on a line of its own. Group 2, 3 or 4 is the text. */
-const HEADING =
-  /^ {0,3}(?:(#{1,6})[ \t]+(.+?)[ \t]*#*|(?:\*\*|__)([^*_\n]+?)(?:\*\*|__)[ \t]*:?|([^\s#>*|-][^:.\n]{0,60}):)[ \t]*$/;
-/** A line below the text of a heading makes it one. */
-const UNDERLINE = /^ {0,3}(=+|-{2,})[ \t]*$/;
+/** People also write `**Heading**` or `Heading:` on a line of its own. */
+const INFORMAL_HEADING =
+  /^ {0,3}(?:(?:\*\*|__)([^*_\n]+?)(?:\*\*|__)[ \t]*:?|([^\s#>*|-][^:.\n]{0,60}):)[ \t]*$/;
 /** `Out of scope: payments` on one line, also as a list item. */
 const INLINE_LABEL = /^\s*(?:[-*+]\s+|\d+[.)]\s+)?(?:\*\*|__)?([^:\n]{1,60}?)(?:\*\*|__)?:(?:\*\*|__)?\s+\S/;
 
@@ -26,16 +23,15 @@ const DECORATION = /^[^\p{L}]+|[\s:.!]+$/gu;
  * line breaks of what remains.
  */
 export function relevantProse(markdown: string): string {
-  const text = markdown
-    .replace(CODE_BLOCK, ' ')
+  const text = withoutFencedBlocks(markdown)
     .replace(COMMENT, ' ')
     .replace(LINK, ' ')
     .replace(STRUCK_OUT, ' ');
-  const lines = text.split('\n');
+  const headings = headingsByLine(text);
   const kept: string[] = [];
   let excludedLevel: number | undefined;
-  for (const [index, line] of lines.entries()) {
-    const heading = headingOf(line, lines[index + 1]);
+  for (const [index, line] of text.split('\n').entries()) {
+    const heading = headings.get(index) ?? informalHeading(line);
     if (heading !== undefined) {
       if (excludedLevel !== undefined && heading.level <= excludedLevel) excludedLevel = undefined;
       if (excludedLevel === undefined && isExcluding(heading.text)) excludedLevel = heading.level;
@@ -51,16 +47,10 @@ export function relevantProse(markdown: string): string {
 const BOLD_LEVEL = 7;
 const COLON_LEVEL = 8;
 
-function headingOf(line: string, next: string | undefined): { level: number; text: string } | undefined {
-  const match = HEADING.exec(line);
-  if (match) {
-    const [, marks, text, bold, colon] = match;
-    if (marks !== undefined) return { level: marks.length, text: text ?? '' };
-    return bold === undefined ? { level: COLON_LEVEL, text: colon ?? '' } : { level: BOLD_LEVEL, text: bold };
-  }
-  const underline = next === undefined ? undefined : UNDERLINE.exec(next)?.[1];
-  if (underline === undefined || line.trim() === '' || /^\s*[-*+>|]/.test(line)) return undefined;
-  return { level: underline.startsWith('=') ? 1 : 2, text: line };
+function informalHeading(line: string): Heading | undefined {
+  const [, bold, colon] = INFORMAL_HEADING.exec(line) ?? [];
+  if (bold !== undefined) return { level: BOLD_LEVEL, text: bold };
+  return colon === undefined ? undefined : { level: COLON_LEVEL, text: colon };
 }
 
 function isExcluding(heading: string): boolean {

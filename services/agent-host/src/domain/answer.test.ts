@@ -11,6 +11,9 @@ test.each([
     block({ outcome: 'question', summary: 'Which?' }) + block(DONE) + block({ a: 1 }),
   ],
   ['an object without a code block', `Ready.\n${JSON.stringify(DONE)}`],
+  ['a code block that begins within a line', `Ready.\`\`\`json\n${JSON.stringify(DONE)}\n\`\`\`\nBye.`],
+  ['a code block after one of another language', `\`\`\`c++\nint a;\n\`\`\`\n${block(DONE)}Bye.`],
+  ['a code block of tildes', `~~~json\n${JSON.stringify(DONE)}\n~~~`],
   ['only the object', JSON.stringify(DONE)],
   ['a title that is too long', block({ ...DONE, title: 'x'.repeat(500) })],
 ])('reads %s', (_, message) => {

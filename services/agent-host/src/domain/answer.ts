@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { text, work } from '@whoosh/contracts';
+import { fencedBlocks } from '@whoosh/stdx';
 
 /** The end of the last message of an executor: one JSON object in a code block. */
 const ExecutorAnswer = z.object({
@@ -42,9 +43,10 @@ export function lastObject<Schema extends z.ZodType>(
   message: string,
   schema: Schema,
 ): z.infer<Schema> | undefined {
-  const blocks = [...message.matchAll(/```[a-z]*\s*\n([\s\S]*?)\n\s*```/gi)].map(([, block = '']) => block);
-  const start = message.lastIndexOf('\n{');
-  const candidates = [...blocks.toReversed(), message.slice(Math.max(0, start))];
+  const blocks = fencedBlocks(message).map(({ content }) => content);
+  // Models also open a block in the middle of a line, where Markdown sees none.
+  const [bare = ''] = message.slice(Math.max(0, message.lastIndexOf('\n{'))).split('\n```', 1);
+  const candidates = [...blocks.toReversed(), bare];
   for (const candidate of candidates) {
     const read = schema.safeParse(parsed(candidate));
     if (read.success) return read.data;

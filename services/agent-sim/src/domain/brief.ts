@@ -2,6 +2,8 @@
  * Reads goals, requirements and exclusions from the text of a Design Brief. The text comes from an issue, so it is cut to limits and
  * control characters are removed.
  */
+import { headingsByLine, withoutFencedBlocks } from '@whoosh/stdx';
+
 export interface Brief {
   readonly title: string;
   readonly summary: string;
@@ -116,18 +118,21 @@ function titleOf(title: string): string {
   return clip(bare === '' ? 'Untitled project' : bare, TITLE_CHARACTERS_MAX);
 }
 
+const BOLD_LINE = /^\s*\*\*([^*]{2,80})\*\*:?\s*$/;
+const UNDERLINE = /^\s*(?:=+|-+)\s*$/;
+
 function sectionsOf(text: string): Section[] {
   const sections: Section[] = [{ topic: undefined, items: [], prose: [] }];
   let paragraph: string[] = [];
-  let isCode = false;
   const endParagraph = () => {
     if (paragraph.length > 0) sections.at(-1)?.prose.push(paragraph.join(' '));
     paragraph = [];
   };
-  for (const line of text.split('\n')) {
-    if (/^\s*(```|~~~)/.test(line)) isCode = !isCode;
-    if (isCode || /^\s*(```|~~~)/.test(line)) continue;
-    const heading = headingOf(line);
+  const prose = withoutFencedBlocks(text);
+  const headings = headingsByLine(prose);
+  for (const [index, line] of prose.split('\n').entries()) {
+    if (UNDERLINE.test(line)) continue;
+    const heading = headings.get(index)?.text ?? BOLD_LINE.exec(line)?.[1];
     const item = /^\s*(?:[-*+]|\d{1,3}[.)])\s+(?:\[[ xX]\]\s*)?(.+)$/.exec(line)?.[1];
     if (heading !== undefined || item !== undefined || line.trim() === '') endParagraph();
     if (heading !== undefined) sections.push({ topic: topicOf(heading), items: [], prose: [] });
@@ -136,10 +141,6 @@ function sectionsOf(text: string): Section[] {
   }
   endParagraph();
   return sections;
-}
-
-function headingOf(line: string): string | undefined {
-  return /^\s{0,3}#{1,6}\s+(.+?)\s*#*$/.exec(line)?.[1] ?? /^\s*\*\*([^*]{2,80})\*\*:?\s*$/.exec(line)?.[1];
 }
 
 function topicOf(heading: string): Topic | undefined {

@@ -1,4 +1,5 @@
 import type { transcripts } from '@whoosh/contracts';
+import { finalCodeBlock } from '../parts/markdown.ts';
 
 /** An entry of a transcript. `at` is the time of its first version, and `changedAt` the time of the newest one. */
 export interface ShownEntry extends transcripts.TranscriptEntry {
@@ -31,14 +32,13 @@ export interface AgentResult {
 
 /** Separates the result at the end of a message: a JSON object in a code block. Undefined when there is none. */
 export function splitResult(text: string): { readonly before: string; readonly result?: AgentResult } {
-  const lines = text.trimEnd().split('\n');
-  const start = lines.findLastIndex((line, index) => index < lines.length - 1 && line.startsWith('```'));
-  if (start < 0 || lines.at(-1)?.trim() !== '```') return { before: text };
+  const block = finalCodeBlock(text);
+  if (block === undefined) return { before: text };
   try {
-    const value = JSON.parse(lines.slice(start + 1, -1).join('\n')) as Partial<Record<string, unknown>>;
+    const value = JSON.parse(block.code) as Partial<Record<string, unknown>>;
     const { outcome, title = '', summary } = value;
     if (typeof outcome === 'string' && typeof title === 'string' && typeof summary === 'string') {
-      return { before: lines.slice(0, start).join('\n').trim(), result: { outcome, title, summary } };
+      return { before: block.before.trim(), result: { outcome, title, summary } };
     }
   } catch {
     // The agent still writes, or this block is something else.

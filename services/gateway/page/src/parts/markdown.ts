@@ -26,6 +26,13 @@ export function inline(text: string): ComponentChildren {
   return toElements(parser.parseInline(text, {})) ?? text;
 }
 
+/** The code block that ends a text, and the text before it. */
+export function finalCodeBlock(text: string): { readonly before: string; readonly code: string } | undefined {
+  const last = parser.parse(text, {}).at(-1);
+  if (last?.type !== 'fence' || last.map === null) return undefined;
+  return { before: text.split(/\r\n?|\n/, last.map[0]).join('\n'), code: last.content };
+}
+
 function toElements(tokens: readonly Token[]): ComponentChildren[] | undefined {
   const parents: { readonly opening: Token; readonly siblings: ComponentChildren[] }[] = [];
   let children: ComponentChildren[] = [];
