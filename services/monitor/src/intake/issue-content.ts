@@ -1,4 +1,6 @@
-import { type Issue } from '@whoosh/forge';
+/** Which issues a scan reads from the forge, and what the rules learn of each. */
+import { type Forge, type Issue, type IssuePage, isUnavailableAfter } from '@whoosh/forge';
+import { isChorusLabel } from '../repositories/domain/labels.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { normalise, type Content } from '../tasks/domain/content.ts';
 import { issueText, type IssueText } from './triggers/domain/issue-text.ts';
@@ -8,6 +10,32 @@ import { type ReadText } from './triggers/issue-text-store.ts';
 export interface IssueReading {
   readonly content: Content;
   readonly text: IssueText;
+}
+
+/**
+ * All issues, or with the eager filter those with a CHORUS label: one list per label, with the label's name as Gitea has it, because
+ * the filter is case-sensitive and ignores unknown names. When Gitea cannot list the labels, all issues are read.
+ */
+export async function* listIssues(
+  { forge, eagerFilter }: { forge: Forge; eagerFilter: boolean },
+  { giteaId, chorusLabelsOnly }: Repository,
+): AsyncGenerator<IssuePage> {
+  const remote = forge.repository(giteaId);
+  if (!eagerFilter || !chorusLabelsOnly) {
+    yield* remote.issues.list();
+    return;
+  }
+  const labels = await remote.labels.list().catch(async (error: unknown) => {
+    if (await isUnavailableAfter(forge, error)) throw error;
+    return undefined;
+  });
+  if (labels === undefined) {
+    yield* remote.issues.list();
+    return;
+  }
+  const shared = await remote.labels.listInherited();
+  const names = new Set([...labels, ...shared].map(({ name }) => name).filter(isChorusLabel));
+  for (const label of names) yield* remote.issues.list({ label });
 }
 
 export function toReading(issue: Issue, repository: Parameters<typeof toContent>[1]): IssueReading {

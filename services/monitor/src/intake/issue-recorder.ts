@@ -10,14 +10,14 @@ import { type StatusComments } from '../comments/status-comments.ts';
 import { type MonitorMetrics } from '../metrics.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryType } from '../repositories/entity.ts';
-import { asksForWork, type Content } from '../tasks/domain/content.ts';
+import { type Content } from '../tasks/domain/content.ts';
 import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
 import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.ts';
 import { type KnownTask, type TaskStore } from '../tasks/store.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
 import { labelComment } from './triggers/domain/trigger-text.ts';
-import { isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
+import { asksForWork, isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
 import { type IssueTextStore } from './triggers/issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
 

@@ -1,4 +1,4 @@
-import { type Forge, type IssuePage, isForgeError, isUnavailableAfter } from '@whoosh/forge';
+import { isForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
 import { isChorusLabel } from '../repositories/domain/labels.ts';
 import {
@@ -10,10 +10,9 @@ import {
 } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
-import { hasChorusLabel } from '../tasks/domain/content.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
-import { toReadTexts } from './issue-content.ts';
+import { listIssues, toReadTexts } from './issue-content.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { readAhead } from './read-ahead.ts';
@@ -127,13 +126,13 @@ async function readIssues(
   const seen = new Set<number>();
   const invalid: IssueProblem[] = [];
   let [changed, chorus, serverTime]: [number, number, Instant | undefined] = [0, 0, undefined];
-  for await (const page of readAhead(pagesOf(deps, repository))) {
+  for await (const page of readAhead(listIssues(deps, repository))) {
     stopping.throwIfAborted();
     serverTime ??= page.serverTime;
     // Pages shift when an issue is created meanwhile, so an issue can come twice.
     const issues = page.issues.filter(({ number }) => !seen.has(number));
     for (const { number } of issues) seen.add(number);
-    chorus += issues.filter(({ labels }) => hasChorusLabel(labels)).length;
+    chorus += issues.filter(({ labels }) => labels.some(isChorusLabel)).length;
     const recorded = await recorder.recordAll(repository, issues, operation);
     changed += recorded.changed;
     invalid.push(...page.invalid, ...recorded.problems);
@@ -186,32 +185,6 @@ async function readOne(
     if (await isUnavailableAfter(forge, error)) throw error;
     return false;
   }
-}
-
-/**
- * All issues, or with the eager filter those with a CHORUS label: one list per label, with the label's name as Gitea has it, because
- * the filter is case-sensitive and ignores unknown names. When Gitea cannot list the labels, all issues are read.
- */
-async function* pagesOf(
-  { forge, eagerFilter }: { forge: Forge; eagerFilter: boolean },
-  { giteaId, chorusLabelsOnly }: Repository,
-): AsyncGenerator<IssuePage> {
-  const remote = forge.repository(giteaId);
-  if (!eagerFilter || !chorusLabelsOnly) {
-    yield* remote.issues.list();
-    return;
-  }
-  const labels = await remote.labels.list().catch(async (error: unknown) => {
-    if (await isUnavailableAfter(forge, error)) throw error;
-    return undefined;
-  });
-  if (labels === undefined) {
-    yield* remote.issues.list();
-    return;
-  }
-  const shared = await remote.labels.listInherited();
-  const names = new Set([...labels, ...shared].map(({ name }) => name).filter(isChorusLabel));
-  for (const label of names) yield* remote.issues.list({ label });
 }
 
 async function storeFailure(

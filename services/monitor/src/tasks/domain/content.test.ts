@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { kindOf, priorityOf } from './content.ts';
+import { kindOf } from '../../intake/triggers/domain/trigger.ts';
+import { priorityOf } from './content.ts';
 
 test.each([
   ['Design Brief: x', ['chorus-entrypoint'], 'brief'],
@@ -9,7 +10,7 @@ test.each([
   ['Designs, briefly', ['chorus-entrypoint'], 'other'],
   ['x', ['Bzzz-Task'], 'work'],
 ])('%j with %j is %s', (title, labels, kind) => {
-  expect(kindOf(title, labels)).toBe(kind);
+  expect(kindOf({ title, labels })).toBe(kind);
 });
 
 test.each([

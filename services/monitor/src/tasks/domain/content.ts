@@ -1,22 +1,20 @@
 import { type tasks, type Priority, tasks as contract } from '@whoosh/contracts';
 import { canonicalJson, sha256Hex, truncateUtf8 } from '@whoosh/stdx';
-import { BRIEF_LABEL, isChorusLabel, WORK_LABEL } from '../../repositories/domain/labels.ts';
+import { kindOf, type TriggerFacts } from '../../intake/triggers/domain/trigger.ts';
 
 export type TaskKind = tasks.TaskView['kind'];
 
 /** The content of an issue, or of a task from another source, in the form that the rules read. */
-export interface Content {
+export interface Content extends TriggerFacts {
   readonly sourceType: string;
   readonly externalId: string;
   readonly repositoryId: string | null;
   readonly repository: string | null;
   readonly number: number | null;
-  readonly title: string;
   readonly body: string;
   readonly bodySha256: string;
   readonly bodyTruncated: boolean;
   readonly url: string | null;
-  readonly labels: readonly string[];
   readonly assignees: readonly string[];
   readonly author: string | null;
   readonly issueState: 'open' | 'closed';
@@ -53,7 +51,7 @@ export function normalise(raw: RawContent): Content {
     assignees,
     bodySha256: sha256Hex(raw.body),
     bodyTruncated: truncated,
-    kind: kindOf(title, labels),
+    kind: kindOf({ ...raw, title }),
     priority: raw.priority ?? priorityOf(labels),
     contentRevision: sha256Hex(canonicalJson([title, raw.body, raw.issueState, labels, assignees])),
   };
@@ -67,22 +65,6 @@ function truncateBody(whole: string): { body: string; truncated: boolean } {
   if (!truncated) return { body: text, truncated };
   const bytes = contract.TASK_BODY_BYTES_MAX - CUT_NOTICE.length;
   return { body: truncateUtf8(whole, bytes).text + CUT_NOTICE, truncated };
-}
-
-/** A brief needs its label and "Design Brief" in the title. With both labels, the brief has priority. Case does not matter. */
-export function kindOf(title: string, labels: readonly string[]): TaskKind {
-  if (contract.hasLabel(labels, BRIEF_LABEL) && contract.isBriefTitle(title)) return 'brief';
-  return contract.hasLabel(labels, WORK_LABEL) ? 'work' : 'other';
-}
-
-/** Also true for a request that is incomplete, so that its task can say what is missing. */
-export function asksForWork({ kind, labels }: Content): boolean {
-  return kind !== 'other' || hasChorusLabel(labels);
-}
-
-/** Whether an issue has a label that asks for a council or a team. */
-export function hasChorusLabel(labels: readonly string[]): boolean {
-  return labels.some(isChorusLabel);
 }
 
 const PRIORITY_WORDS: readonly [Priority, RegExp][] = [

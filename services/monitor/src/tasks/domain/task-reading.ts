@@ -1,9 +1,9 @@
 /** What a reading of the issue changes: rules T1, T2, T4 and T5 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
 import { labelComment, reasonToStop } from '../../intake/triggers/domain/trigger-text.ts';
-import { isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
+import { asksForWork, isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
-import { type Content, type TaskKind, asksForWork } from './content.ts';
+import { type Content, type TaskKind } from './content.ts';
 import { changeTask, type Task, type TaskInput, type TaskStatus, type TaskStep } from './task.ts';
 import { newWork } from './work.ts';
 

@@ -6,7 +6,7 @@ import { tasks } from '@whoosh/contracts';
 import { type TimelineEvent } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { BRIEF_LABEL, isChorusLabel, WORK_LABEL } from '../../../repositories/domain/labels.ts';
-import { kindOf, type Content, type TaskKind } from '../../../tasks/domain/content.ts';
+import { type Content, type TaskKind } from '../../../tasks/domain/content.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { isFromBefore, type IssueText, type KnownText } from './issue-text.ts';
 
@@ -46,6 +46,23 @@ export interface Trigger {
   readonly given?: { readonly label: string; readonly entry: number; readonly at: Instant };
   /** The text that belongs to the trigger. */
   readonly text?: IssueText;
+}
+
+/** The part of an issue that says which work it asks for. */
+export interface TriggerFacts {
+  readonly title: string;
+  readonly labels: readonly string[];
+}
+
+/** A brief needs its label and "Design Brief" in the title. With both labels, the brief has priority. Case does not matter. */
+export function kindOf({ title, labels }: TriggerFacts): TaskKind {
+  if (tasks.hasLabel(labels, BRIEF_LABEL) && tasks.isBriefTitle(title)) return 'brief';
+  return tasks.hasLabel(labels, WORK_LABEL) ? 'work' : 'other';
+}
+
+/** Also true for a request that is incomplete, so that its task can say what is missing. */
+export function asksForWork({ kind, labels }: Content): boolean {
+  return kind !== 'other' || labels.some(isChorusLabel);
 }
 
 /** What the monitor knows of a task when it reads the issue again. */
@@ -101,7 +118,7 @@ export function checkTrigger(
     if (problem !== undefined) refused.push(problem);
     return problem === undefined;
   });
-  const kind = kindOf(content.title, accepted);
+  const kind = kindOf({ ...content, labels: accepted });
   const given = newestTrigger(kind, accepted, timeline);
   return { kind, refused: kind === content.kind ? null : (refused[0] ?? null), ...(given && { given }) };
 }
