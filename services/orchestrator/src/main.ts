@@ -95,6 +95,7 @@ await runService({
       profiles,
       usage: usageSettings(env),
       instance,
+      stopping,
       log,
       registry,
     });

@@ -74,6 +74,8 @@ export interface OrchestratorOptions {
   readonly kachingUrl?: string | undefined;
   readonly jwtSecret: Secret;
   readonly instance: string;
+  /** Ends a start that waits for the database. */
+  readonly stopping: AbortSignal;
   /** The system clock, unless a test passes its own. */
   readonly clock?: Clock;
   /** The wall clock minus the monotonic clock: those of the system, unless a test passes its own. */
@@ -112,7 +114,8 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
     { ...writing, deployments, cluster, signatures, self, beat, beatMs, clockOffsetMs },
     resources,
   );
-  await startAgents({ ...writing, deployments, profiles, tokens, onChanged: presence.track.bind(presence) });
+  const onChanged = presence.track.bind(presence);
+  await startAgents({ ...writing, deployments, profiles, tokens, onChanged, stopping: options.stopping });
   const withLastClaim = presence.withLastClaim.bind(presence);
   resources.use(startDiscovery({ ...base, agents, docker, discovery, withLastClaim }));
   resources.use(startUsage({ ...base, db, retention, usage: options.usage, profiles: options.profiles }));

@@ -72,6 +72,7 @@ export async function startComposition(
     usage: { limits: {}, prices: readPrices(over.prices ?? '') },
     jwtSecret: new Secret(JWT_SECRET),
     instance: over.instance ?? 'one',
+    stopping: new AbortController().signal,
     log: quietLog(),
     registry,
     ...(over.clock && { clock: over.clock, clockOffsetMs: () => over.clock?.offsetMs() ?? 0 }),
