@@ -15,8 +15,8 @@ import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
 import { newRegistry } from '@whoosh/telemetry';
-import { quietLog, startNats, until } from '@whoosh/testkit';
-import { expect, test } from 'vitest';
+import { INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
+import { assert, expect, test } from 'vitest';
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
 const CLUSTER = 'fleet-test';
@@ -24,7 +24,7 @@ const CLUSTER = 'fleet-test';
 function startFleetProcess(natsUrl: string, cluster: string, ...flags: string[]): ChildProcess {
   return spawn(process.execPath, [MAIN, '--cluster', cluster, '--nats', natsUrl, ...flags], {
     env: {
-      PATH: process.env['PATH'],
+      ...INHERITED_VARIABLES,
       BACKBEAT_ADMIN_PORT: '0',
       LOG_LEVEL: 'info',
       WHOOSH_OPENTELEMETRY_ENABLED: 'false',
@@ -121,6 +121,19 @@ test('a fleet sends signed claims on every beat, misbehaves like its workload, a
 });
 
 test('two fleets with the same seed and beats send the same bytes', async () => {
+  // A fleet that gets too little processor time holds claims back, and reports that. Then longer beats are needed.
+  const claims = (await runTwoFleets(120)) ?? (await runTwoFleets(40)) ?? (await runTwoFleets(12));
+  assert(claims !== undefined, 'the fleets have held claims back at every tempo');
+  const [first, second] = claims;
+  for (let beat = 0; beat < 5; beat += 1) {
+    const said = first.get(beat) ?? '';
+    expect(said.split('\n').length).toBeGreaterThan(250);
+    expect(second.get(beat)).toBe(said);
+  }
+});
+
+/** The claims of each fleet in six beats. Undefined when a fleet has held any back. */
+async function runTwoFleets(tempoBpm: number) {
   await using nats = await startNats();
   await using bus = await connectBus({
     servers: nats.url,
@@ -135,19 +148,21 @@ test('two fleets with the same seed and beats send the same bytes', async () => 
     const flags = ['--agents', '300', '--seed', '11', '--workload', workloadFile('restless')];
     return startFleetProcess(nats.url, cluster, ...flags);
   });
-  const exits = fleets.map((fleet) => once(fleet, 'exit'));
+  const exits = fleets.map((fleet) => once(fleet, 'close'));
+  let log = '';
+  for (const fleet of fleets) fleet.stdout?.on('data', (chunk) => (log += String(chunk)));
   try {
     // The simulation begins with the first beat, so both fleets must receive it.
     await Promise.all(fleets.map((fleet) => started(fleet)));
     using pulses = new DisposableStack();
     for (const clusterId of clusters) {
-      const pulse = pulses.use(new TestPulse({ connection: bus.connection, clusterId, tempoBpm: 60 }));
+      const pulse = pulses.use(new TestPulse({ connection: bus.connection, clusterId, tempoBpm }));
       pulse.start();
     }
     await until(
       async () => (await claimsOf(bus, 'fleet-a')).has(5) && (await claimsOf(bus, 'fleet-b')).has(5),
       {
-        timeoutMs: 30_000,
+        timeoutMs: 60_000,
         everyMs: 200,
         describe: 'six beats of claims',
       },
@@ -159,13 +174,14 @@ test('two fleets with the same seed and beats send the same bytes', async () => 
     [0, null],
     [0, null],
   ]);
-  const [first, second] = [await claimsOf(bus, 'fleet-a'), await claimsOf(bus, 'fleet-b')];
-  for (let beat = 0; beat < 5; beat += 1) {
-    const said = first.get(beat) ?? '';
-    expect(said.split('\n').length).toBeGreaterThan(250);
-    expect(second.get(beat)).toBe(said);
-  }
-});
+  const held = log
+    .split('\n')
+    .filter((line) => line.includes('fleet ended'))
+    .map((line) => (JSON.parse(line) as { held: number }).held);
+  expect(held).toEqual([expect.any(Number), expect.any(Number)]);
+  if (held.some((count) => count > 0)) return undefined;
+  return [await claimsOf(bus, 'fleet-a'), await claimsOf(bus, 'fleet-b')] as const;
+}
 
 /** Resolves when the fleet handles beats. After the subscription alone, it could miss the first one. */
 async function started(fleet: ChildProcess): Promise<void> {
@@ -197,7 +213,7 @@ async function claimsOf(bus: Bus, cluster: string): Promise<Map<number, string>>
 
 test('an invalid workload is rejected at the start, with file and line', async () => {
   const fleet = spawn(process.execPath, [MAIN, '--workload', workloadFile('broken'), '--admin-port', '0'], {
-    env: { PATH: process.env['PATH'], WHOOSH_OPENTELEMETRY_ENABLED: 'false' },
+    env: { ...INHERITED_VARIABLES, WHOOSH_OPENTELEMETRY_ENABLED: 'false' },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const said: string[] = [];

@@ -36,7 +36,8 @@ test('agents that submit to one address at the same time get different versions'
       running.bus.call(
         slurp.submit,
         { ucxl_address, content: `# ${at}`, media_type: 'text/plain' },
-        { principal: SERVICE },
+        // The calls take turns, so the last one waits for all others.
+        { principal: SERVICE, timeoutMs: 30_000 },
       ),
     ),
   );

@@ -5,6 +5,8 @@ import { until } from '@whoosh/testkit';
 import { openIntakeEnvironment, type IntakeEnvironment, REPO } from './running-monitor.ts';
 
 const ADA: Principal = { kind: 'user', id: 'ada', role: 'admin' };
+/** An order makes several requests to Gitea. After 30 s, the monitor would count it as interrupted. */
+const ORDER_TIMEOUT_MS = 25_000;
 
 let environment: IntakeEnvironment;
 let monitor: AsyncDisposable;
@@ -13,8 +15,8 @@ let repositoryId: string;
 beforeEach(async () => {
   environment = await openIntakeEnvironment();
   monitor = await environment.startMonitor();
-  const added = { full_name: REPO, monitor_issues: true, chorus_labels_only: true };
-  repositoryId = (await environment.bus.call(repositories.addRepository, added)).id;
+  // An order would otherwise compete with the creation of the labels and with the first scan.
+  repositoryId = await environment.addRepository();
 });
 afterEach(async () => {
   await monitor[Symbol.asyncDispose]();
@@ -25,7 +27,7 @@ const order = async (kind: 'work' | 'brief' = 'work', idempotencyKey: string = r
   environment.bus.call(
     repositories.createIssue,
     { id: repositoryId, kind, title: 'Add a greeting', body: 'Please.' },
-    { principal: ADA, idempotencyKey },
+    { principal: ADA, idempotencyKey, timeoutMs: ORDER_TIMEOUT_MS },
   );
 const issues = () => environment.admin.issues(REPO);
 const taskOf = async (number: number) =>
