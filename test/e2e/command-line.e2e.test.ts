@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { giteaProblems, repositoryRoot } from '@whoosh/devkit';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
@@ -37,7 +37,7 @@ afterAll(async () => {
 
 /** Runs the command in the folder of the suite, with `input` as standard input. */
 async function whoosh(args: readonly string[], input = ''): Promise<Result> {
-  const env = { PATH: process.env['PATH'], HOME: suite.directory };
+  const env = { ...INHERITED_VARIABLES, HOME: suite.directory };
   const main = join(repositoryRoot, 'packages/cli/src/main.ts');
   return await new Promise((resolve) => {
     const child = execFile(

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { readProfiles } from '@whoosh/agent-profiles/read';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type agents, type assignments, type ReplyOf, type scaling } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import {
   addRepository,
   deploymentsOf,
@@ -76,7 +76,7 @@ async function startAgentHost(agentId: string) {
   const folder = await mkdtemp(join(tmpdir(), 'whoosh-agent-'));
   const child = spawn(process.execPath, [AGENT_HOST], {
     env: {
-      PATH: process.env['PATH'],
+      ...INHERITED_VARIABLES,
       HOME: folder,
       CHORUS_AGENT_ID: agentId,
       CHORUS_AGENT_NAME: 'developer',

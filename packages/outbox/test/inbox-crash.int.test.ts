@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { transaction } from '@whoosh/db';
-import { until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { sql } from 'kysely';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ensureInboxConsumer, READER_GROUP } from '../src/inbox/inbox-consumer.ts';
@@ -25,7 +25,7 @@ afterEach(async () => {
 
 async function start(): Promise<ChildProcess> {
   const env = {
-    PATH: process.env['PATH'],
+    ...INHERITED_VARIABLES,
     DATABASE_URL: environment.databaseUrl,
     NATS_URL: environment.nats.url,
   };

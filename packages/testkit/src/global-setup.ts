@@ -17,6 +17,7 @@ import {
 } from '@whoosh/devkit';
 import pg from 'pg';
 import { type TestProject } from 'vitest/node';
+import { INHERITED_VARIABLES } from './inherited-variables.ts';
 
 declare module 'vitest' {
   export interface ProvidedContext {
@@ -76,7 +77,7 @@ async function makeTemplate(adminUrl: string): Promise<void> {
 async function migrateUp(url: string): Promise<void> {
   const command = join(repositoryRoot, 'packages', 'db', 'src', 'main.ts');
   // The process must not reach a database of the developer.
-  const env = { PATH: process.env['PATH'], WHOOSH_DATABASE_URL: url };
+  const env = { ...INHERITED_VARIABLES, WHOOSH_DATABASE_URL: url };
   await run(process.execPath, [command, 'up'], { env });
 }
 

@@ -9,6 +9,7 @@ export { GiteaPerson, GiteaRefusal } from './gitea/person.ts';
 export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/person.ts';
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
+export { INHERITED_VARIABLES } from './inherited-variables.ts';
 export { OtlpReceiver, type Span } from './otlp-receiver.ts';
 export * from './provider/index.ts';
 export { quietLog } from './quiet-log.ts';

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { INHERITED_VARIABLES } from './inherited-variables.ts';
 import { until } from './until.ts';
 
 const READY_TIMEOUT_MS = 60_000;
@@ -30,7 +31,7 @@ export async function startServiceProcess(
   const portsFile = join(directory, 'admin.json');
   const own = { WHOOSH_ADMIN_PORTS_FILE: portsFile, WHOOSH_OPENTELEMETRY_ENABLED: 'false' };
   const child = spawn(process.execPath, [main], {
-    env: { PATH: process.env['PATH'], ...own, ...env },
+    env: { ...INHERITED_VARIABLES, ...own, ...env },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const exited = once(child, 'exit') as Promise<[number | null, NodeJS.Signals | null]>;

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { readProfiles } from '@whoosh/agent-profiles/read';
 import { killProcessesWith } from '@whoosh/lifecycle';
+import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import { type Step } from './step.ts';
 import { type TestGateway } from './test-gateway.ts';
 
@@ -33,7 +34,7 @@ export function builtinProfile(): AgentProfile {
 /** An agent that does these steps, one per prompt. */
 export function scriptedProfile(steps: readonly Step[], change: Partial<AgentProfile> = {}): AgentProfile {
   const command = ['{node}', SCRIPTED_AGENT];
-  const variables = { SCRIPT: JSON.stringify({ steps }) };
+  const variables = { ...builtinProfile().variables, SCRIPT: JSON.stringify({ steps }) };
   return { ...builtinProfile(), id: 'scripted', command, variables, ...change };
 }
 
@@ -44,7 +45,7 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
   const workFolder = options.workFolder ?? join(directory, 'work');
   const child = spawn(process.execPath, [MAIN], {
     env: {
-      PATH: process.env['PATH'],
+      ...INHERITED_VARIABLES,
       HOME: directory,
       WHOOSH_ADMIN_PORT: '0',
       WHOOSH_AGENT_HOST_ADMIN_PORT: '0',

@@ -10,7 +10,7 @@ import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { councils } from '@whoosh/contracts';
 import { newRegistry } from '@whoosh/telemetry';
-import { quietLog, startNats, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
@@ -22,7 +22,7 @@ async function startProcess(flags: readonly string[], env: Record<string, string
   const portsFile = join(directory, 'admin.json');
   const child = spawn(process.execPath, [MAIN, ...flags], {
     env: {
-      PATH: process.env['PATH'],
+      ...INHERITED_VARIABLES,
       BACKBEAT_ADMIN_PORT: '0',
       WHOOSH_ADMIN_PORTS_FILE: portsFile,
       WHOOSH_OPENTELEMETRY_ENABLED: 'false',

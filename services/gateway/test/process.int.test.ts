@@ -9,12 +9,12 @@ import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/beat-signatur
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { connectBus } from '@whoosh/bus';
 import { newRegistry } from '@whoosh/telemetry';
-import { quietLog, startNats, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { SERVICE_TOKEN, token } from './running-gateway.ts';
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
 const ENVIRONMENT = {
-  PATH: process.env['PATH'],
+  ...INHERITED_VARIABLES,
   WHOOSH_AUTH_JWT_SECRET: 'a-secret-of-at-least-32-characters!',
   WHOOSH_AUTH_SERVICE_TOKENS: `another, ${SERVICE_TOKEN}`,
   WHOOSH_SERVER_LISTEN_ADDR: '127.0.0.1:0',

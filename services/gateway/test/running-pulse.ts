@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePort } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, freePort } from '@whoosh/testkit';
 
 const MAIN = fileURLToPath(new URL('../../pulse/src/main.ts', import.meta.url));
 
@@ -38,7 +38,7 @@ export async function runPulses(
       'raft-peers': peers,
     };
     const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
-    const env = { PATH: process.env['PATH'], WHOOSH_OPENTELEMETRY_ENABLED: 'false' };
+    const env = { ...INHERITED_VARIABLES, WHOOSH_OPENTELEMETRY_ENABLED: 'false' };
     const child = spawn(process.execPath, [MAIN, ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => {

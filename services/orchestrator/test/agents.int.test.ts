@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { agents, backbeat, deployments } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startOrchestratorProcess } from './orchestrator-process.ts';
 import { startTestGateway, SERVICE_TOKEN } from './test-gateway.ts';
@@ -187,7 +187,7 @@ test('a fleet registers, sends claims, and is offline after its end', { timeout:
     [AGENT_SIM, '--agents', '5', '--cluster', CLUSTER, '--nats', environment.natsUrl],
     {
       env: {
-        PATH: process.env['PATH'],
+        ...INHERITED_VARIABLES,
         BACKBEAT_ADMIN_PORT: '0',
         LOG_LEVEL: 'warn',
         WHOOSH_OPENTELEMETRY_ENABLED: 'false',

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import { CLUSTER, JWT_SECRET, type TestEnvironment } from './test-environment.ts';
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
@@ -76,7 +77,7 @@ function processVariables(
   stateDirectory: string,
 ): NodeJS.ProcessEnv {
   return {
-    PATH: process.env['PATH'],
+    ...INHERITED_VARIABLES,
     HOME: process.env['HOME'],
     NATS_URL: environment.natsUrl,
     WHOOSH_DATABASE_URL: environment.databaseUrl,

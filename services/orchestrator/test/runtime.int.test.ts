@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { newId, processesWith } from '@whoosh/lifecycle';
-import { quietLog, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type AgentSpec } from '../src/runtime/agent-runtime.ts';
 import { ProcessRuntime } from '../src/runtime/process/process-runtime.ts';
@@ -32,7 +32,7 @@ function open(program = AGENT_SIM): Promise<ProcessRuntime> {
     workDirectory: join(stateDirectory, 'work'),
     // Without a gateway, an agent waits for one. For the runtime, it runs.
     environment: {
-      PATH: process.env['PATH'] ?? '',
+      ...INHERITED_VARIABLES,
       WHOOSH_ENDPOINT: 'http://127.0.0.1:9',
       BACKBEAT_ADMIN_PORT: '0',
       WHOOSH_OPENTELEMETRY_ENABLED: 'false',

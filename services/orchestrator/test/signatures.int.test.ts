@@ -20,7 +20,7 @@ import { TestSigner } from '@whoosh/beat-signatures/testing';
 import { Secret } from '@whoosh/config';
 import { agents, backbeat, deployments } from '@whoosh/contracts';
 import { newRegistry } from '@whoosh/telemetry';
-import { quietLog, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { AgentKeys } from '../src/credentials/agent-keys.ts';
 import { ClaimVerifier } from '../src/presence/claim-verifier.ts';
@@ -290,7 +290,7 @@ function startReverb(environment: TestEnvironment, trust: Readonly<Record<string
     [REVERB, '--cluster', CLUSTER, '--nats', environment.natsUrl, '--admin-port', '0', '--node', 'r'],
     {
       env: {
-        PATH: process.env['PATH'] ?? '',
+        ...INHERITED_VARIABLES,
         ...trust,
         WHOOSH_OPENTELEMETRY_ENABLED: 'false',
         LOG_LEVEL: 'warn',

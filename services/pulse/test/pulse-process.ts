@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type backbeat } from '@whoosh/contracts';
-import { freePort, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
 const START_TIMEOUT_MS = 60_000;
@@ -61,7 +61,7 @@ export class PulseProcess implements AsyncDisposable {
     };
     const args = Object.entries(all).flatMap(([name, value]) => [`--${name}`, value]);
     const env = {
-      PATH: process.env['PATH'],
+      ...INHERITED_VARIABLES,
       WHOOSH_OPENTELEMETRY_ENABLED: 'false',
       WHOOSH_ADMIN_PORTS_FILE: portsFile,
       ...options.env,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Fleet } from '@whoosh/backbeat-sdk';
 import { backbeat } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { CLUSTER, Stage } from './stage.ts';
 
@@ -30,7 +30,7 @@ class Process implements AsyncDisposable {
       [MAIN, '-cluster', CLUSTER, '--nats', natsUrl, '--admin-port', '0', '--node', 'r1'],
       {
         env: {
-          PATH: process.env['PATH'] ?? '',
+          ...INHERITED_VARIABLES,
           WHOOSH_ADMIN_PORTS_FILE: portsFile,
           WHOOSH_OPENTELEMETRY_ENABLED: 'false',
           LOG_LEVEL: process.env['WHOOSH_TEST_LOG'] ?? 'silent',

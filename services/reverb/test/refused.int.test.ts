@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 
 const MAIN = join(import.meta.dirname, '../src/main.ts');
@@ -9,7 +10,7 @@ const MAIN = join(import.meta.dirname, '../src/main.ts');
 /** Runs reverb until it ends. */
 async function run(...flags: string[]): Promise<{ code: number | null; said: string[] }> {
   const child = spawn(process.execPath, [MAIN, ...flags], {
-    env: { PATH: process.env['PATH'] ?? '', LOG_LEVEL: 'silent', WHOOSH_OPENTELEMETRY_ENABLED: 'false' },
+    env: { ...INHERITED_VARIABLES, LOG_LEVEL: 'silent', WHOOSH_OPENTELEMETRY_ENABLED: 'false' },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let said = '';

@@ -25,6 +25,8 @@ const ANSWER_TIMEOUT_MS = 5_000;
 const POLL_EVERY_MS = 50;
 const PORT_ATTEMPTS_MAX = 5;
 const OUTPUT_KEPT_CHARS = 8_000;
+/** Each push starts Gitea's program again for each hook. With more memory, these starts need less processor time. */
+const FEWER_COLLECTIONS = { GOGC: '400' };
 
 export interface GiteaOptions {
   /** Created when missing, and kept. Without it, the data is temporary and is deleted with the server. */
@@ -84,6 +86,7 @@ export async function startGitea(options: GiteaOptions = {}): Promise<GiteaServe
     let output = '';
     const server = await OwnedProcess.start({
       ...program,
+      env: { ...program.env, ...FEWER_COLLECTIONS },
       onOutput: (chunk) => void (output = (output + chunk.toString()).slice(-OUTPUT_KEPT_CHARS)),
     });
     // Temporary data needs no orderly shutdown.
