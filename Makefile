@@ -8,7 +8,7 @@ DEVKIT := $(NODE) packages/devkit/src
 MIGRATE := $(DEVKIT)/migrate.ts
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo status logs reset test test-unit test-agents check dev ci build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -30,11 +30,16 @@ reset: ## Forget the data of the dev run
 	$(DEVKIT)/reset.ts
 
 test: export AGENTS ?= pi
-test: ## Types, lint, format, layers; unit, tidy, integration and end-to-end tests; one real coding agent
+test: export TEST_SUITE = quick
+test: ## Types, lint, format, layers; unit and tidy tests, the quick integration and end-to-end tests; one real coding agent
 	$(DEVKIT)/check.ts checks unit tidy integration agents e2e
 
 test-unit: ## The unit tests alone, without any server
 	$(DEVKIT)/check.ts unit
+
+test-slow: export TEST_SUITE = slow
+test-slow: ## The other integration and end-to-end tests: kills and outages, details of Gitea, backups
+	$(DEVKIT)/check.ts integration e2e
 
 test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
 	$(DEVKIT)/check.ts agents

@@ -1,6 +1,13 @@
 import { defineConfig } from 'vitest/config';
+import { filesOfSuite } from './packages/devkit/src/checks/slow-tests.ts';
 
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
+
+/** `make test` sets `TEST_SUITE` to `quick`, and `make test-slow` to `slow`. */
+function suiteFiles(ending: string, all: readonly string[]) {
+  const files = filesOfSuite(process.env['TEST_SUITE'], ending, all);
+  return { include: files.include, exclude: [...exclude, ...files.exclude] };
+}
 
 export default defineConfig({
   test: {
@@ -34,11 +41,10 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          include: [
+          ...suiteFiles('.int.test.ts', [
             '{packages,services}/*/test/**/*.int.test.ts',
             'test/{integration,releases}/**/*.int.test.ts',
-          ],
-          exclude,
+          ]),
           globalSetup: ['packages/testkit/src/global-setup.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
@@ -91,8 +97,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          include: ['test/{e2e,releases}/**/*.e2e.test.ts'],
-          exclude,
+          ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
           testTimeout: 240_000,
           hookTimeout: 240_000,
           // Most of a run is waiting for beats: two at a time fit on two cores.

@@ -1,8 +1,8 @@
 /**
- * `make check`, `make test` and `make test-unit`: runs the steps that the arguments name, and ends with a summary. `checks` stands for
+ * `make check`, `make test` and its parts: runs the steps that the arguments name, and ends with a summary. `checks` stands for
  * types, lint, format and layers. Every other argument is a project of vitest. Each step runs even when one before it has failed.
  */
-import { checkSteps, type StepResult } from './checks/check-steps.ts';
+import { type CheckStep, checkSteps, type StepResult } from './checks/check-steps.ts';
 import { runStep } from './checks/run-step.ts';
 import { reportResults, runTests } from './checks/run-tests.ts';
 import { natsServerBinary } from './nats-server-binary.ts';
@@ -17,13 +17,18 @@ const { signal } = stop;
 const results: StepResult[] = [];
 for (const name of process.argv.slice(2)) {
   if (!WITHOUT_SERVERS.has(name)) process.env['NATS_SERVER_BIN'] = await natsServerBinary();
-  const steps =
-    name === 'checks'
-      ? checkSteps.map((step) => () => runStep(step, { signal }))
-      : [() => runTests(name, { signal })];
-  for (const step of steps) {
-    if (!signal.aborted) results.push(await step());
-    if (signal.aborted) process.exit(INTERRUPTED);
-  }
+  if (name === 'checks') results.push(...(await runChecks()));
+  else if (!signal.aborted) results.push(await runTests(name, { signal }));
+  if (signal.aborted) process.exit(INTERRUPTED);
 }
 process.exit(reportResults(results));
+
+async function runChecks(): Promise<StepResult[]> {
+  const inTurn = async (steps: readonly CheckStep[]) => {
+    const done: StepResult[] = [];
+    for (const step of steps) if (!signal.aborted) done.push(await runStep(step, { signal }));
+    return done;
+  };
+  const lanes = Map.groupBy(checkSteps, ({ isConcurrent }) => isConcurrent);
+  return (await Promise.all(lanes.values().map(inTurn))).flat();
+}

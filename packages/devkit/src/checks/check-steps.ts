@@ -1,10 +1,12 @@
-/** What `make check` and `make test` run, in this order; every step runs even when one before it failed. */
+/** What `make check` and `make test` run. Every step runs even when another one has failed. */
 
 export interface CheckStep {
   readonly name: string;
   readonly command: readonly [file: string, ...args: string[]];
   /** The output must match this. It proves that the check looked at files: a check of nothing does not pass. */
   readonly proof?: RegExp;
+  /** It uses one core only, so it runs beside the other steps. */
+  readonly isConcurrent?: true;
 }
 
 /** tsc stores its result in this file, so that the next check only looks at changed files. */
@@ -21,7 +23,11 @@ export const checkSteps: readonly CheckStep[] = [
     command: ['tsc', '-p', 'services/gateway/page', ...incremental('page-types')],
   },
   { name: 'lint', command: ['oxlint', '--type-aware', '.'], proof: /on [1-9]\d* files/ },
-  { name: 'format', command: ['prettier', '--check', '.'] },
+  {
+    name: 'format',
+    command: ['prettier', '--check', '.', '--cache', '--cache-location', '.whoosh/cache/prettier.json'],
+    isConcurrent: true,
+  },
   { name: 'layers', command: ['turbo', 'boundaries'], proof: /Checked [1-9]\d* files/ },
 ];
 

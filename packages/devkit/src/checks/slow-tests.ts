@@ -1,0 +1,76 @@
+/** The integration and end-to-end tests that `make test-slow` runs and `make test` leaves out. */
+
+const integration = (folder: string, names: readonly string[]) =>
+  names.map((name) => `${folder}/${name}.int.test.ts`);
+
+const KILLS_AND_OUTAGES = [
+  ...integration('packages/db/test', ['connection-pool', 'transaction-pooler']),
+  ...integration('packages/outbox/test', ['inbox', 'inbox-crash']),
+  ...integration('services/gateway/test', ['process', 'receivers-process']),
+  ...integration('services/orchestrator/test', ['agents', 'assignments', 'crash', 'scaling']),
+  ...integration('services/pulse/test', ['brokers', 'five', 'lost-log', 'refused', 'single', 'tempo']),
+  ...integration('services/reverb/test', ['process']),
+];
+
+const DETAILS_OF_GITEA = [
+  ...integration('packages/forge/test', ['gitea', 'settings', 'versions']),
+  ...integration('services/monitor/test', [
+    'comments',
+    'gitea-connection',
+    'kickoffs',
+    'one-bad-object',
+    'pull-request-checks',
+    'pull-request-feedback',
+    'repositories',
+    'requested-issues',
+    'server-settings',
+    'stuck',
+  ]),
+];
+
+const LONG_WORK_OF_AGENTS = [
+  ...integration('services/agent-host/test', ['council', 'rounds', 'stop-and-resume']),
+  ...integration('services/agent-sim/test', ['fleet-runner']),
+  ...integration('services/gateway/test', ['transcripts']),
+  ...integration('test/integration', ['own-role']),
+];
+
+const INSTALLATION_AND_BACKUP = [
+  ...integration('packages/devkit/test', [
+    'embedded-postgres',
+    'gitea',
+    'nats-server-sources',
+    'postgres-sources',
+  ]),
+  ...integration('test/integration', ['backup', 'backup-receivers', 'backup-sample']),
+];
+
+/** Each of them starts all services. */
+const END_TO_END = [
+  'backup',
+  'claimed-seats',
+  'command-line',
+  'rest-fuzz',
+  'running-agents',
+  'trace',
+  'without-beat',
+].map((name) => `test/e2e/${name}.e2e.test.ts`);
+
+export const SLOW_TESTS: readonly string[] = [
+  ...KILLS_AND_OUTAGES,
+  ...DETAILS_OF_GITEA,
+  ...LONG_WORK_OF_AGENTS,
+  ...INSTALLATION_AND_BACKUP,
+  ...END_TO_END,
+];
+
+/** The files of a project of vitest. Without a suite, it has all of them. */
+export function filesOfSuite(
+  suite: string | undefined,
+  ending: string,
+  all: readonly string[],
+): { readonly include: string[]; readonly exclude: string[] } {
+  const slow = SLOW_TESTS.filter((file) => file.endsWith(ending));
+  if (suite === 'slow') return { include: slow, exclude: [] };
+  return { include: [...all], exclude: suite === 'quick' ? slow : [] };
+}
