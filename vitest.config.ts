@@ -33,7 +33,7 @@ export default defineConfig({
         test: {
           name: 'tidy',
           include: ['test/tidy/**/*.test.ts', 'test/releases/surface/*.test.ts'],
-          exclude,
+          exclude: [...exclude, '**/*.int.test.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
