@@ -120,7 +120,7 @@ test('a fleet sends signed claims on every beat, misbehaves like its workload, a
   expect([...verdicts]).toEqual(['ok']);
 });
 
-test('two fleets with the same seed and beats send the same bytes', async () => {
+test('two fleets with the same seed and beats send the same bytes', { timeout: 240_000 }, async () => {
   // A fleet that gets too little processor time holds claims back, and reports that. Then longer beats are needed.
   const claims = (await runTwoFleets(120)) ?? (await runTwoFleets(40)) ?? (await runTwoFleets(12));
   assert(claims !== undefined, 'the fleets have held claims back at every tempo');
