@@ -29,6 +29,6 @@ async function runChecks(): Promise<StepResult[]> {
     for (const step of steps) if (!signal.aborted) done.push(await runStep(step, { signal }));
     return done;
   };
-  const lanes = Map.groupBy(checkSteps, ({ isConcurrent }) => isConcurrent);
-  return (await Promise.all(lanes.values().map(inTurn))).flat();
+  const groups = Map.groupBy(checkSteps, ({ isConcurrent }) => isConcurrent);
+  return (await Promise.all(groups.values().map(inTurn))).flat();
 }

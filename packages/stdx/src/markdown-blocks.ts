@@ -1,7 +1,5 @@
 /** Where a Markdown text has code blocks and headings. Lines are counted from 0. */
-// oxlint-disable-next-line no-restricted-imports -- It only loads a module, as an import does.
-import { createRequire } from 'node:module';
-import type MarkdownIt from 'markdown-it';
+import MarkdownIt from 'markdown-it';
 
 export interface FencedBlock {
   /** The line of the opening fence. */
@@ -18,22 +16,15 @@ export interface Heading {
 
 const LINE_BREAK = /\r\n?|\n/;
 
-let parser: InstanceType<typeof MarkdownIt> | undefined;
-
-/** Every process imports this package and few read Markdown, so the parser is loaded at its first use. */
-function parse(markdown: string) {
-  if (parser === undefined) {
-    const Parser = createRequire(import.meta.url)('markdown-it') as typeof MarkdownIt;
-    parser = new Parser('commonmark', { html: false }).disable(['inline', 'reference']);
-  }
-  return parser.parse(markdown, {});
-}
+const parser = new MarkdownIt('commonmark', { html: false }).disable(['inline', 'reference']);
 
 /** Includes the blocks in lists and quotes, and a last one that is not closed. */
 export function fencedBlocks(markdown: string): FencedBlock[] {
-  return parse(markdown).flatMap(({ type, map, content }) =>
-    type === 'fence' && map !== null ? [{ start: map[0], end: map[1], content }] : [],
-  );
+  return parser
+    .parse(markdown, {})
+    .flatMap(({ type, map, content }) =>
+      type === 'fence' && map !== null ? [{ start: map[0], end: map[1], content }] : [],
+    );
 }
 
 /** Replaces each line of a fenced block by an empty one. */
@@ -45,7 +36,7 @@ export function withoutFencedBlocks(markdown: string): string {
 
 /** The headings outside of lists and quotes, by their line. Of an underlined paragraph, only the last line counts. */
 export function headingsByLine(markdown: string): Map<number, Heading> {
-  const tokens = parse(markdown);
+  const tokens = parser.parse(markdown, {});
   const headings = new Map<number, Heading>();
   for (const [index, { type, map, tag, level }] of tokens.entries()) {
     if (type !== 'heading_open' || map === null || level > 0) continue;

@@ -56,7 +56,7 @@ beforeAll(async () => {
     contents.push(await readdir(join(modules, name)));
   }
   // An installation would fetch the packages that are not ours.
-  for (const name of ['@nats-io', '@types', 'ajv', 'zod', 'undici-types']) {
+  for (const name of ['@nats-io', '@types', 'ajv', 'markdown-it', 'zod', 'undici-types']) {
     await symlink(join(repositoryRoot, 'node_modules', name), join(modules, name));
   }
   await writeFile(join(project, 'package.json'), '{ "type": "module" }');
