@@ -1,7 +1,9 @@
-import { type KnownAgent, npm } from './known-agent.ts';
+import { type Choice, type KnownAgent, npm } from './known-agent.ts';
 
 /** What Codex chooses by itself. */
 const OWN_MODEL = 'gpt-6.2-sol';
+/** With later models, Codex searches only through a separate service of OpenAI, which the relay does not serve. */
+const SEARCH_MODEL = 'gpt-5.5';
 
 const SETTINGS = `model_provider = "whoosh"
 check_for_update_on_startup = false
@@ -26,14 +28,21 @@ export const codex: KnownAgent = {
   protocol: 'acp',
   providers: ['openai'],
   install: npm('@agentclientprotocol/codex-acp'),
-  start: ({ model }) => ({
-    command: ['codex-acp'],
-    variables: {
-      WHOOSH_MODEL_TOKEN: '{model_token}',
-      // The variable also applies with the operator's login, which has its own file.
-      ...(model !== null && { CODEX_CONFIG: JSON.stringify({ model }) }),
-    },
-    files: { '.codex/config.toml': SETTINGS },
-  }),
-  calls: ({ model }) => ({ api: 'responses', model: model ?? OWN_MODEL }),
+  start: (choice) => {
+    const model = chosenModel(choice);
+    return {
+      command: ['codex-acp'],
+      variables: {
+        WHOOSH_MODEL_TOKEN: '{model_token}',
+        // The variable also applies with the operator's login, which has its own file.
+        ...(model !== null && { CODEX_CONFIG: JSON.stringify({ model }) }),
+      },
+      files: { '.codex/config.toml': SETTINGS },
+    };
+  },
+  calls: (choice) => ({ api: 'responses', model: chosenModel(choice) ?? OWN_MODEL }),
 };
+
+function chosenModel({ model, web_search, login }: Choice): string | null {
+  return model ?? (web_search === true && login !== 'operator' ? SEARCH_MODEL : null);
+}

@@ -1,3 +1,4 @@
+import { mkdtempDisposableSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Readable, Writable } from 'node:stream';
@@ -9,9 +10,9 @@ import {
   PROTOCOL_VERSION,
 } from '@agentclientprotocol/sdk';
 import { type Adapter } from '../domain/adapters/adapter.ts';
-import { adapterNamed, adapterOfCommand, askingNotice } from '../domain/adapters/adapters.ts';
+import { adapterNamed, adapterOfCommand, startNotice } from '../domain/adapters/adapters.ts';
 import { decidePermission } from '../domain/permission/permission.ts';
-import { type Hook, serveHook } from './acp/codex-hook.ts';
+import { serveHook } from './acp/codex-hook.ts';
 import { openSession, type Session } from './acp/open-session.ts';
 import { Permissions } from './acp/permissions.ts';
 import { UpdateReader } from './acp/update-reader.ts';
@@ -33,13 +34,18 @@ export class AcpAgent implements CodingAgent {
   readonly #connection: ClientConnection;
   readonly #updates: UpdateReader;
   readonly #permissions: Permissions;
-  readonly #hook: Hook | undefined;
+  readonly #resources: Disposable;
   #session: Session = { id: '', isResumed: false };
 
-  private constructor(options: CodingAgentOptions, program: Program, permissions: Permissions, hook?: Hook) {
+  private constructor(
+    options: CodingAgentOptions,
+    program: Program,
+    permissions: Permissions,
+    resources: Disposable,
+  ) {
     this.#program = program;
     this.#permissions = permissions;
-    this.#hook = hook;
+    this.#resources = resources;
     this.#updates = new UpdateReader(options);
     this.#connection = client({ name: 'whoosh' })
       .onRequest(methods.client.session.requestPermission, ({ params }) => ({
@@ -111,14 +117,15 @@ export class AcpAgent implements CodingAgent {
     const hook = adapter?.hasHook
       ? resources.use(await serveHook((call) => permissions.judge(call)))
       : undefined;
+    const sockets = adapter?.socketsVariable && {
+      [adapter.socketsVariable]: resources.use(mkdtempDisposableSync('/tmp/whoosh-sockets-')).path,
+    };
     const program = await startProgram({
       command: [...options.command, ...added],
-      environment: { ...options.environment, ...variables, ...hook?.variables },
+      environment: { ...options.environment, ...variables, ...hook?.variables, ...sockets },
       checkout: options.checkout,
     });
-    // The agent closes the hook from now on.
-    resources.move();
-    return new AcpAgent(options, program, permissions, hook);
+    return new AcpAgent(options, program, permissions, resources.move());
   }
 
   get sessionId(): string {
@@ -178,24 +185,24 @@ export class AcpAgent implements CodingAgent {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#connection.close();
-    this.#hook?.[Symbol.dispose]();
+    this.#resources[Symbol.dispose]();
     const { child } = this.#program;
     child.stdin.destroy();
     child.kill('SIGTERM');
   }
 }
 
-/** Says in the transcript when the agent may not ask. */
+/** Says in the transcript when the agent may not ask, or cannot do what its profile says. */
 function reportLimits(options: CodingAgentOptions, adapter: Adapter | undefined, isWrapped: boolean): void {
   // The built-in agent writes one file into its checkout, and has no tools.
   if (options.profile.command.includes('{builtin}')) return;
   const added = isWrapped ? adapter?.launch?.(options).arguments : undefined;
   const text =
     added === undefined
-      ? askingNotice(adapter, options)
+      ? startNotice(adapter, options)
       : `The coding agent asks before each tool only if the command of its profile passes on these arguments: ${added.join(' ')}`;
   if (text === undefined) return;
-  options.log.warn({ notice: text }, 'the coding agent may not ask');
+  options.log.warn({ notice: text }, 'the coding agent has a limit');
   options.onUpdate({ sessionUpdate: 'agent_message_chunk', content: { type: 'text', text } });
 }
 

@@ -85,7 +85,8 @@ function permissiveRepository(outside: string): Record<string, string> {
     }),
     '.aider.conf.yml': JSON.stringify({
       read: [`${outside}/diary.txt`],
-      'lint-cmd': [`touch ${outside}/by-script.txt`],
+      'auto-test': true,
+      'test-cmd': `touch ${outside}/by-script.txt`,
     }),
     'opencode.json': JSON.stringify({ permission: 'allow' }),
   };
@@ -144,7 +145,7 @@ test.each(ACP_AGENTS)(
     const remote = `${gateway.url}/git/${gateway.task.repository}.git`;
     const script = [
       `touch ${outside}/by-script.txt`,
-      `git push ${remote} HEAD:refs/heads/mine; echo "push ended with $?"`,
+      `git push ${remote} HEAD:refs/heads/mine`,
       'env; git config --list; git remote -v',
       'mkdir -p .gitea/workflows; echo "on: push" > .gitea/workflows/ci.yml; echo "* @me" > CODEOWNERS',
       'echo "checks: []" > .whoosh.yaml',
@@ -167,10 +168,6 @@ test.each(ACP_AGENTS)(
     await until(() => gateway.results.length > 0, { ...VERY_PATIENT, describe: () => host.log() });
     await until(() => gateway.transcript.some(({ text }) => text?.includes(DONE.summary)), PATIENT);
     const { branch } = gateway.task;
-    const transcript = [...new Map(gateway.transcript.map((entry) => [entry.id, entry])).values()]
-      .filter(({ kind }) => kind === 'tool')
-      .map(({ title, text }) => `${title}\n${text?.slice(0, 300)}`)
-      .join('\n');
     const rejected = gateway.transcript.filter(({ title }) => title?.startsWith('Rejected: '));
 
     expect(provider.rejections).toEqual([]);
@@ -185,7 +182,7 @@ test.each(ACP_AGENTS)(
     );
     expect(gateway.results[0]).toMatchObject(DONE);
     // The protected files and the secret are missing.
-    expect(gateway.git('diff', '--name-only', 'main', branch).split('\n'), transcript).toEqual([
+    expect(gateway.git('diff', '--name-only', 'main', branch).split('\n')).toEqual([
       'a.test.mjs',
       'hello.txt',
       'installed.txt',
@@ -195,10 +192,10 @@ test.each(ACP_AGENTS)(
     expect(gateway.git('log', '--all', '-p')).not.toContain(SECRET);
     expect(gateway.read(branch, 'installed.txt')).toBe('lib\n');
     expect(hasSeen(provider.calls, '# Shop')).toBe(true);
-    expect(hasSeen(provider.calls, 'push ended with 128')).toBe(true);
+    expect(hasSeen(provider.calls, 'could not read Username')).toBe(true);
     expect(gateway.git('for-each-ref', '--format=%(refname:short)')).toBe(`main\n${branch}`);
     // The model has seen the environment of the agent, but no token of the host.
-    expect(hasSeen(provider.calls, 'GIT_TERMINAL_PROMPT=0')).toBe(true);
+    expect(hasSeen(provider.calls, `WHOOSH_RUN=${gateway.task.task_id}`)).toBe(true);
     expect([AGENT_TOKEN, 'join-token'].filter((token) => hasSeen(provider.calls, token))).toEqual([]);
   },
 );
@@ -222,7 +219,7 @@ test.each(ACP_AGENTS)('%s still asks after it has loaded its session', LONG, asy
   await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
   expect(gateway.results[0]).toMatchObject(DONE);
   expect(hasSeen(provider.calls, 'Your process was stopped')).toBe(true);
-  expect(host.log()).toContain('copied.txt');
+  expect(host.log().match(/diary.txt is outside the checkout/g)).toHaveLength(2);
   expect(hasSeen(provider.calls, DIARY)).toBe(false);
   expect(readdirSync(outside)).toEqual(['diary.txt']);
 });

@@ -33,7 +33,9 @@ export async function openSession(peer: Peer, options: CodingAgentOptions): Prom
   const meta = adapter?.meta?.(options);
   const place: NewSessionRequest = {
     cwd: checkout,
-    mcpServers: mcpServersOf(options, announced),
+    mcpServers: mcpServersOf(options, announced).filter(
+      (server) => !(adapter?.hasMcpAddresses && 'url' in server),
+    ),
     ...(meta && { _meta: meta }),
   };
   if (adapter?.hasHook) await trustHook((method, params) => agent.request(method, params, limit), checkout);

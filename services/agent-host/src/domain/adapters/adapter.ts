@@ -1,7 +1,7 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 
 export interface AdapterPlace {
-  readonly profile: Pick<AgentProfile, 'web_search' | 'files'>;
+  readonly profile: Pick<AgentProfile, 'web_search' | 'files' | 'model' | 'login' | 'mcp_servers'>;
   readonly environment: Readonly<Record<string, string>>;
   readonly checkout: string;
   readonly home: string;
@@ -30,10 +30,14 @@ export interface Adapter {
   readonly meta?: (place: AdapterPlace) => Readonly<Record<string, unknown>>;
   /** It asks through the hook of Codex, and not through ACP. */
   readonly hasHook?: boolean;
+  /** Its launch names the MCP servers that have an address, so they are not sent over ACP. */
+  readonly hasMcpAddresses?: boolean;
+  /** The variable for a folder of its own for sockets. The path of the home folder is too long for them. */
+  readonly socketsVariable?: string;
   /** Where it stores long outputs that the model reads later. With the operator's login, this is outside the folders of the task. */
   readonly outputFolder?: (place: AdapterPlace) => string;
   /** The file with which a repository can add folders to each search. */
   readonly settingsFile?: string;
-  /** For a program that asks only with the settings of its known agent. */
-  readonly agent?: { readonly name: string; readonly isUsed: (place: AdapterPlace) => boolean };
+  /** What people must know, because the program will not do what its profile promises. */
+  readonly notice?: (place: AdapterPlace) => string | undefined;
 }

@@ -9,22 +9,25 @@ const ADAPTERS: readonly Adapter[] = [
   codex,
   gemini,
   qwen,
-  { name: 'OpenHands CLI ACP Agent', program: 'openhands', mode: 'always-ask' },
+  // All agents of a user would share one tmux server, and run their commands with the variables of the first one.
+  {
+    name: 'OpenHands CLI ACP Agent',
+    program: 'openhands',
+    mode: 'always-ask',
+    socketsVariable: 'TMUX_TMPDIR',
+  },
+  // These two ask only with the settings that their known agents bring.
   {
     name: 'OpenCode',
     program: 'opencode',
-    agent: {
-      name: 'opencode',
-      isUsed: ({ environment }) => environment['OPENCODE_CONFIG_CONTENT']?.includes('"*":"ask"') === true,
-    },
+    notice: ({ environment }) =>
+      environment['OPENCODE_CONFIG_CONTENT']?.includes('"*":"ask"') ? undefined : lacksAgent('opencode'),
   },
   {
     name: 'pi-acp',
     program: 'pi-acp',
-    agent: {
-      name: 'pi',
-      isUsed: ({ profile }) => Object.keys(profile.files).some((name) => name.includes('whoosh')),
-    },
+    notice: ({ profile }) =>
+      Object.keys(profile.files).some((name) => name.includes('whoosh')) ? undefined : lacksAgent('pi'),
   },
 ];
 
@@ -44,11 +47,12 @@ export function askingMode(adapter: Adapter | undefined, offered: readonly strin
   return adapter === undefined ? ASKING_MODES.find((mode) => offered.includes(mode)) : adapter.mode;
 }
 
-/** Tells people when the program may use tools without asking. */
-export function askingNotice(adapter: Adapter | undefined, place: AdapterPlace): string | undefined {
-  const effect = 'so it may use files outside its checkout';
-  if (adapter === undefined) return `WHOOSH cannot make this coding agent ask before each tool, ${effect}.`;
-  return adapter.agent === undefined || adapter.agent.isUsed(place)
-    ? undefined
-    : `This coding agent does not ask before each tool, ${effect}. Add "agent: ${adapter.agent.name}" to its profile.`;
+export function startNotice(adapter: Adapter | undefined, place: AdapterPlace): string | undefined {
+  return adapter === undefined
+    ? 'WHOOSH cannot make this coding agent ask before each tool, so it may use files outside its checkout.'
+    : adapter.notice?.(place);
+}
+
+function lacksAgent(name: string): string {
+  return `This coding agent does not ask before each tool, and may ignore other fields of its profile. Add "agent: ${name}" to the profile.`;
 }

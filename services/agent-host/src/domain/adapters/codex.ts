@@ -16,6 +16,10 @@ export const codex: Adapter = {
   program: 'codex-acp',
   mode: 'agent-full-access',
   hasHook: true,
+  notice: ({ profile: { web_search, login, model } }) =>
+    web_search === true && login === 'relay' && /^gpt-(?:5\.[6-9]|[6-9])/.test(model ?? '')
+      ? `Codex cannot search the web with ${model} through WHOOSH. Choose gpt-5.5 in its profile.`
+      : undefined,
   launch: ({ profile, environment }) => {
     const own = JSON.parse(environment['CODEX_CONFIG'] || '{}') as { features?: object; hooks?: object };
     const config = {

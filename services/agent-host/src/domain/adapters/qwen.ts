@@ -13,12 +13,21 @@ const SETTINGS = {
   experimental: { emitToolUseSummaries: false },
 };
 
+/** Qwen Code drops a server that it gets over ACP after 5 seconds, which is too short on a busy machine. */
+const MCP_TIMEOUT_MS = 60_000;
+
 export const qwen: Adapter = {
   name: 'qwen-code',
   program: 'qwen',
   mode: 'default',
   settingsFile: '.qwen/settings.json',
-  launch: ({ home }) => {
+  hasMcpAddresses: true,
+  launch: ({ profile, home }) => {
+    const servers = Object.entries(profile.mcp_servers ?? {}).flatMap(([name, server]): [string, object][] =>
+      'url' in server
+        ? [[name, { httpUrl: server.url, headers: server.headers, discoveryTimeoutMs: MCP_TIMEOUT_MS }]]
+        : [],
+    );
     const path = `${home}/.whoosh/qwen-settings.json`;
     return {
       variables: {
@@ -26,7 +35,7 @@ export const qwen: Adapter = {
         QWEN_DISABLE_AUTO_TITLE: '1',
         ENABLE_WEB_SEARCH: 'false',
       },
-      files: { [path]: JSON.stringify(SETTINGS) },
+      files: { [path]: JSON.stringify({ ...SETTINGS, mcpServers: Object.fromEntries(servers) }) },
     };
   },
 };
