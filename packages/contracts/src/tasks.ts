@@ -158,6 +158,7 @@ export function lastWaitedAt(
   nowMs: number,
 ): number | undefined {
   if (wait) return nowMs;
+  // oxlint-disable-next-line no-restricted-globals -- this only parses a time, and reads no clock
   return endedAt ? Math.min(Date.parse(endedAt), nowMs) : undefined;
 }
 
