@@ -225,6 +225,7 @@ services:
       WHOOSH_ANTHROPIC_API_KEY_FILE: ${WHOOSH_ANTHROPIC_API_KEY_FILE:-}
       WHOOSH_OPENAI_API_KEY_FILE: ${WHOOSH_OPENAI_API_KEY_FILE:-}
       WHOOSH_GOOGLE_API_KEY_FILE: ${WHOOSH_GOOGLE_API_KEY_FILE:-}
+      WHOOSH_MODEL_ENDPOINTS_FILE: ${WHOOSH_MODEL_ENDPOINTS_FILE:-}
       WHOOSH_RECEIVERS_FILE: ${WHOOSH_RECEIVERS_FILE:-}
       WHOOSH_RECEIVERS_SECRET_FILE: ${WHOOSH_RECEIVERS_SECRET_FILE:-}
     secrets:
@@ -239,6 +240,7 @@ services:
       - anthropic_api_key
       - openai_api_key
       - google_api_key
+      - model_endpoints
       - receivers
       - receivers_secret
     deploy: *in-place
@@ -327,6 +329,8 @@ secrets:
     { file: secrets/openai_api_key, name: '${STACK:-whoosh}_openai_api_key_${OPENAI_API_KEY_VERSION:-1}' }
   google_api_key:
     { file: secrets/google_api_key, name: '${STACK:-whoosh}_google_api_key_${GOOGLE_API_KEY_VERSION:-1}' }
+  model_endpoints:
+    { file: secrets/model_endpoints, name: '${STACK:-whoosh}_model_endpoints_${MODEL_ENDPOINTS_VERSION:-1}' }
   receivers: { file: secrets/receivers, name: '${STACK:-whoosh}_receivers_${RECEIVERS_VERSION:-1}' }
   receivers_secret:
     {

@@ -12,6 +12,7 @@ import {
 import { call, entityEvent } from './define.ts';
 import { CLAIM_STATES } from './backbeat.ts';
 import { text } from './text.ts';
+import { ModelApi, ModelProvider } from './usage.ts';
 
 export const AGENT_STATUSES = ['online', 'stale', 'offline'] as const;
 export const AGENT_ACTIVITIES = ['idle', 'working'] as const;
@@ -139,6 +140,26 @@ export const getAgent = call('orchestrator', 'agent.get', {
   errors: ['not_found'],
   description: 'One agent',
 });
+/** What the agent of a profile calls through the model relay. */
+export const ProfileModel = z.object({
+  profile: z.string(),
+  provider: ModelProvider,
+  endpoint: z.string(),
+  api: ModelApi,
+  model: z.string().nullable().describe('Null when a program that WHOOSH does not know chooses it'),
+  is_default: z
+    .boolean()
+    .describe('The profile names no model. This is the default of the tested version of its agent'),
+});
+export type ProfileModel = z.infer<typeof ProfileModel>;
+
+export const listProfileModels = call('orchestrator', 'agent.list_profile_models', {
+  request: z.strictObject({}),
+  reply: z.object({ items: z.array(ProfileModel) }),
+  errors: [],
+  description: 'The model of each profile that uses the model relay',
+});
+
 /** What an agent may work on. Its token is valid for an hour, so every service that serves agents reads this for each request. */
 export const AgentSeat = z.object({
   agent_id: AgentId,
@@ -149,6 +170,10 @@ export const AgentSeat = z.object({
   round: z.int().min(0).describe('Of a team: the only round in which the agent may submit a result'),
   generation: z.int().min(1).describe('An agent with a lower number in its token was replaced'),
   has_ended: z.boolean(),
+  may_search_web: z
+    .boolean()
+    .optional()
+    .describe('Whether its profile lets the model provider search the web'),
 });
 export type AgentSeat = z.infer<typeof AgentSeat>;
 

@@ -2,7 +2,8 @@
 import * as z from 'zod';
 import { PHASES, PulseStatus, ReverbStatus } from './backbeat.ts';
 import { Timestamp } from './common.ts';
-import { ModelProvider } from './usage.ts';
+import { ProfileModel } from './agents.ts';
+import { ModelProvider, PriceSource } from './usage.ts';
 
 const { ramp, tempo_range: range, jitter_ms: jitter, nats, role } = PulseStatus.shape;
 
@@ -101,10 +102,23 @@ export type DeadLetter = z.infer<typeof DeadLetter>;
 /** Whether a provider of language models answers and accepts the key. */
 export const ProviderState = z.object({
   provider: ModelProvider,
-  state: z.enum(['ok', 'key_rejected', 'no_answer']),
+  endpoint: z.string().optional(),
+  state: z.enum(['ok', 'key_rejected', 'no_answer']).describe('`no_answer`: it has sent no list of models'),
   url: z.string(),
+  reason: z.string().optional(),
 });
 export type ProviderState = z.infer<typeof ProviderState>;
+
+/** Whether the model of a profile answers. */
+export const ProfileCheck = ProfileModel.extend({
+  url: z.string().nullable().describe('Null when the gateway lacks the endpoint'),
+  price: PriceSource.nullable(),
+  state: z
+    .enum(['ok', 'not_called', 'transient', 'limit', 'final'])
+    .describe('The last three are failures. `final`: waiting does not help'),
+  reason: z.string().nullable(),
+});
+export type ProfileCheck = z.infer<typeof ProfileCheck>;
 
 /** What one process reports in `$SRV.STATS`. */
 export interface ReplicaHealth {

@@ -9,6 +9,7 @@ import { withoutSampleIfNoGitea } from './dev/sample-fallback.ts';
 import { sampleRepository } from './dev/sample-issues.ts';
 import { waitForPlan } from './dev/sample-plan.ts';
 import { giteaProblems } from './dev/gitea-problems.ts';
+import { modelProblems } from './dev/model-problems.ts';
 import { setupProblems } from './dev/setup-problems.ts';
 import { runSampleTask } from './dev/sample-task.ts';
 import { runMainWorkflow } from './dev/watch-main-workflow.ts';
@@ -32,7 +33,11 @@ try {
   run = await startDevRun(settings, print, stopping);
   print(`Everything is ready (${((performance.now() - startedMs) / 1_000).toFixed(1)} s).\n`);
   sayAddresses(run.file(), directory);
-  const problems = await Promise.all([setupProblems(settings.env), giteaProblems(run.file())]);
+  const problems = await Promise.all([
+    setupProblems(settings.env),
+    modelProblems(run.file()),
+    giteaProblems(run.file()),
+  ]);
   for (const problem of problems.flat()) print(`  ! ${problem}`);
   if (settings.hasSample) await followMainJob(run);
   else print('Agents run as your user on this machine. Start them only for issues of people whom you trust.');

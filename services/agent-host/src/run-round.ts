@@ -183,11 +183,12 @@ async function openRound(
     repository: await WorkRepository.open(folder.repository, access, delayed(signal, SAVE_WITHIN_MS)),
     tools: { environment: toolEnvironment(folder.home), run },
     secrets: () => [session.token, session.modelToken].filter((token) => token !== undefined),
-    startAgent: (agent) => startAgent({ env, session, folder, run, transcript, signal, log }, agent),
+    startAgent: (agent) => startAgent({ env, session, folder, run, transcript, log }, agent),
     endPrograms: async () => void (await killProcessesWith('WHOOSH_RUN', run)),
     readTask,
     readAttachment: (id) => readAttachment(access, id, { signal, log }),
     report,
+    reportWait: (wait) => session.rest.reportWait(session.agentId, wait),
   };
 }
 

@@ -44,7 +44,10 @@ const connection = agent({ name: 'scripted' })
     if (step.callsModel) {
       const url = `${process.env['MODEL_URL']}/v1/messages`;
       const headers = { 'x-api-key': process.env['MODEL_TOKEN'] ?? '' };
-      const call = async () => (await fetch(url, { method: 'POST', headers, body: '{}' })).ok;
+      const call = async () => {
+        const answer = await fetch(url, { method: 'POST', headers, body: '{}' });
+        return answer.ok && !(await answer.text()).includes('event: error');
+      };
       let isAnswered = await call();
       while (!isAnswered && step.repeatsCalls && !cancelled.signal.aborted) {
         await wait(10);

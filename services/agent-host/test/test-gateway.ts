@@ -7,8 +7,8 @@ import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
-import { RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
 import { type RequestOf, type tasks, transcripts, work } from '@whoosh/contracts';
+import { RELAY_HEADERS } from '@whoosh/model-providers';
 import { type TestCouncil } from './test-council.ts';
 
 export const AGENT_TOKEN = 'agent-token';
@@ -43,8 +43,8 @@ export class TestGateway implements AsyncDisposable {
   unavailableModelCalls = 0;
   /** Then the model relay rejects each call. */
   isBudgetExhausted = () => false;
-  /** Whether the model provider refuses all calls because of its usage limit. */
-  isModelLimited = false;
+  /** The reported waits for the model provider. */
+  readonly waits: (tasks.ProviderWait | null)[] = [];
   /** The valid one. */
   #token = AGENT_TOKEN;
   /** Of the hosts before the present one. */
@@ -53,7 +53,8 @@ export class TestGateway implements AsyncDisposable {
   readonly #root: string;
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch((cause: unknown) => {
-      response.writeHead(500).end(String(cause));
+      if (response.headersSent) response.socket?.destroySoon();
+      else response.writeHead(500).end(String(cause));
     });
   });
 
@@ -206,6 +207,10 @@ export class TestGateway implements AsyncDisposable {
       return { token: this.#token, expires_at, model_token: this.#modelToken };
     }
     if (/^PUT \/agents\/[^/]+\/status$/.test(route)) return {};
+    if (/^PUT \/agents\/[^/]+\/provider-wait$/.test(route)) {
+      this.waits.push(((await json(request)) as { wait: tasks.ProviderWait | null }).wait);
+      return {};
+    }
     if (/^PUT \/agents\/[^/]+\/working-time$/.test(route)) {
       const { worked_ms: workedMs } = (await json(request)) as { worked_ms: number };
       // Each host begins at 0.
@@ -242,12 +247,12 @@ export class TestGateway implements AsyncDisposable {
   async #relayModelCall(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { headers, method = 'GET', url = '' } = request;
     if (headers['x-api-key'] !== this.#modelToken) {
-      response.writeHead(401, { [RELAY_ERROR_HEADER]: 'unauthenticated' }).end();
+      response.writeHead(401, { [RELAY_HEADERS.error]: 'unauthenticated' }).end();
       return;
     }
     if (this.unavailableModelCalls > 0) {
       this.unavailableModelCalls -= 1;
-      response.writeHead(503, { [RELAY_ERROR_HEADER]: 'unavailable' }).end();
+      response.writeHead(503, { [RELAY_HEADERS.error]: 'unavailable' }).end();
       return;
     }
     if (this.modelUrl === undefined) {
@@ -258,13 +263,11 @@ export class TestGateway implements AsyncDisposable {
     const body = method === 'GET' ? null : await buffer(request);
     if (body !== null && this.isBudgetExhausted()) {
       const message = 'The budget of this task of $5.00 is used up.';
-      response.writeHead(402, { 'content-type': 'application/json' });
+      response.writeHead(402, {
+        'content-type': 'application/json',
+        [RELAY_HEADERS.error]: 'budget_exhausted',
+      });
       response.end(JSON.stringify({ type: 'error', error: { type: 'billing_error', message } }));
-      return;
-    }
-    if (body !== null && this.isModelLimited) {
-      response.writeHead(429, { 'content-type': 'application/json', 'retry-after': '1' });
-      response.end(JSON.stringify({ error: { type: 'rate_limit_error', message: 'The limit is reached.' } }));
       return;
     }
     const answer = await fetch(`${this.modelUrl}${url.replace(/^\/model\/[a-z]+/, '')}`, {
@@ -276,7 +279,8 @@ export class TestGateway implements AsyncDisposable {
       },
       body: body === null ? null : new Uint8Array(body),
     });
-    response.writeHead(answer.status, { 'content-type': answer.headers.get('content-type') ?? '' });
+    const passed = [...answer.headers].filter(([name]) => /content-type|retry|ratelimit/.test(name));
+    response.writeHead(answer.status, { ...Object.fromEntries(passed), 'x-request-id': randomUUID() });
     for await (const chunk of answer.body ?? []) response.write(chunk);
     response.end();
   }

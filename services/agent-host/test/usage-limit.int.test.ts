@@ -10,6 +10,7 @@ import { newRegistry } from '@whoosh/telemetry';
 import { quietLog, startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { feedback, record } from './earlier-work.ts';
+import { limitAfterOutput } from './limit-after-output.ts';
 import { scriptedProfile, startHost } from './start-host.ts';
 import { type Step } from './step.ts';
 import { TestGateway } from './test-gateway.ts';
@@ -21,11 +22,12 @@ const DONE = { outcome: 'done', summary: 'It greets.' };
 /** More prompts than a test needs. */
 const PROMPTS = 50;
 
-/** A model provider that accepts every call. */
-async function startProvider() {
+/** A model provider that accepts every call, or has a limit in the middle of each answer. */
+async function startProvider(isLimited = () => false) {
+  const limit = limitAfterOutput({ api: 'messages' }).reply.body;
   const server = createServer((request, response) => {
     request.resume();
-    response.end('{}');
+    response.end(isLimited() ? limit : '{}');
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -60,10 +62,10 @@ test('a usage limit of the provider pauses the work, and the same session contin
   });
   using pulse = new TestPulse({ connection: bus.connection, clusterId: 'c', tempoBpm: 300 });
   pulse.start();
-  await using provider = await startProvider();
+  let isLimited = true;
+  await using provider = await startProvider(() => isLimited);
   await using gateway = await TestGateway.start(TASK);
   gateway.modelUrl = provider.url;
-  gateway.isModelLimited = true;
   const step = { callsModel: true, files: { greeting: 'hello\n' }, says: DONE };
   const profile = scriptedProfile(Array.from({ length: PROMPTS }, () => step));
   const variables = { ...profile.variables, MODEL_URL: '{model_url}', MODEL_TOKEN: '{model_token}' };
@@ -74,21 +76,21 @@ test('a usage limit of the provider pauses the work, and the same session contin
   await until(() => waiting.length > 0, PATIENT);
   expect(waiting[0]).toContain("waits for the end of the model provider's usage limit");
   expect(gateway.results).toEqual([]);
-  gateway.isModelLimited = false;
+  isLimited = false;
   await until(() => gateway.results.length > 0, PATIENT);
   expect(gateway.results[0]).toMatchObject(DONE);
   expect(gateway.read(gateway.task.branch, 'greeting')).toBe('hello\n');
   expect(host.prompts()[1]).toMatch(
-    /^A usage limit of the model provider has interrupted you\.[^]*Greet the/,
+    /^A limit or an outage of the model provider has interrupted you\.[^]*Greet the/,
   );
   await until(() => gateway.transcript.some(({ text }) => text?.includes('Then it continues.')), PATIENT);
 });
 
 test('an agent that repeats refused calls without end is paused too', async () => {
-  await using provider = await startProvider();
+  let isLimited = true;
+  await using provider = await startProvider(() => isLimited);
   await using gateway = await TestGateway.start(TASK);
   gateway.modelUrl = provider.url;
-  gateway.isModelLimited = true;
   const step = { callsModel: true, repeatsCalls: true, files: { greeting: 'hello\n' }, says: DONE };
   const profile = scriptedProfile(Array.from({ length: PROMPTS }, () => step));
   const variables = { ...profile.variables, MODEL_URL: '{model_url}', MODEL_TOKEN: '{model_token}' };
@@ -98,7 +100,7 @@ test('an agent that repeats refused calls without end is paused too', async () =
   });
   const isPaused = () => gateway.transcript.some(({ text }) => text?.includes("provider's usage limit"));
   await until(isPaused, { ...PATIENT, describe: () => host.log() });
-  gateway.isModelLimited = false;
+  isLimited = false;
   await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
   expect(gateway.results[0]).toMatchObject(DONE);
 });

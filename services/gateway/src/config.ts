@@ -1,12 +1,10 @@
 import * as z from 'zod';
-import { PROVIDER_URLS } from '@whoosh/agent-profiles';
 import { trustProblems } from '@whoosh/beat-signatures';
 import { backbeatEnv, clusterProblems, duration, integer } from '@whoosh/config';
-import { usage } from '@whoosh/contracts';
 import { list, natsEnv, secret, Secret, trustEnv } from '@whoosh/config';
 import { WEBHOOKS_PER_SECOND_MAX } from './domain/rate-class.ts';
 import { tokenProblem } from './domain/identity.ts';
-import { type ProviderAccesses } from './model/provider-access.ts';
+import { allEndpoints, type Endpoint, endpointEntries, secretsOf } from './model/endpoints.ts';
 import { type Receiver } from './domain/webhook-request.ts';
 import { N8N, receiverList } from './receivers/read-receivers.ts';
 import { isOrigin, parseListenAddress } from './domain/listen-address.ts';
@@ -98,6 +96,7 @@ export const Env = z.object({
   WHOOSH_OPENAI_BASE_URL: httpAddress().optional(),
   WHOOSH_GOOGLE_API_KEY: secret().optional(),
   WHOOSH_GOOGLE_BASE_URL: httpAddress().optional(),
+  WHOOSH_MODEL_ENDPOINTS: endpointEntries().optional(),
   WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_LENGTH_MIN }),
   WHOOSH_AUTH_JWT_SECRET_PREVIOUS: secret({ lengthMin: JWT_SECRET_LENGTH_MIN }).optional(),
   WHOOSH_AUTH_SERVICE_TOKENS: secrets(),
@@ -129,8 +128,8 @@ export interface GatewayConfig {
   readonly webhookPath: string;
   /** What agents use for git. Undefined: the gateway asks the monitor. */
   readonly gitea: { readonly baseUrl: string; readonly token: string } | undefined;
-  /** The providers whose models agents may call. */
-  readonly providers: ProviderAccesses;
+  /** The servers whose models agents may call. */
+  readonly endpoints: readonly Endpoint[];
   /** Other programs that get all events as webhooks, and the secret that signs them. */
   readonly receivers: readonly Receiver[];
   readonly receiversSecret: string;
@@ -152,7 +151,7 @@ export function gatewayConfig(env: Env, cluster: string): GatewayConfig {
     webhookPath: env.WHOOSH_GITEA_WEBHOOK_PATH,
     webhookSecrets: revealed(env.WHOOSH_GITEA_WEBHOOK_TOKEN, env.WHOOSH_GITEA_WEBHOOK_TOKEN_PREVIOUS),
     gitea: giteaAccess(env),
-    providers: providerAccesses(env),
+    endpoints: endpointsOf(env),
     receivers: receiversOf(env),
     receiversSecret: env.WHOOSH_RECEIVERS_SECRET?.reveal() ?? '',
     jwtSecrets: revealed(env.WHOOSH_AUTH_JWT_SECRET, env.WHOOSH_AUTH_JWT_SECRET_PREVIOUS),
@@ -165,7 +164,7 @@ export function gatewayConfig(env: Env, cluster: string): GatewayConfig {
 
 /** Everything that must not appear in a transcript. */
 export function knownSecrets(config: GatewayConfig): string[] {
-  const keys = Object.values(config.providers).map(({ key }) => key);
+  const keys = config.endpoints.flatMap(secretsOf);
   return [
     ...config.webhookSecrets,
     ...config.jwtSecrets,
@@ -187,19 +186,13 @@ function receiversOf(env: Env): Receiver[] {
   return [...(url === undefined ? [] : [{ name: N8N, url, isN8n: true }]), ...others];
 }
 
-/** A provider needs a key or an address: a server in the own network can work without a key. */
-function providerAccesses(env: Env): ProviderAccesses {
-  const given = {
-    anthropic: [env.WHOOSH_ANTHROPIC_API_KEY, env.WHOOSH_ANTHROPIC_BASE_URL],
-    openai: [env.WHOOSH_OPENAI_API_KEY, env.WHOOSH_OPENAI_BASE_URL],
-    google: [env.WHOOSH_GOOGLE_API_KEY, env.WHOOSH_GOOGLE_BASE_URL],
-  } as const;
-  const accesses = usage.MODEL_PROVIDERS.flatMap((provider) => {
-    const [key, baseUrl] = given[provider];
-    if (key === undefined && baseUrl === undefined) return [];
-    return [[provider, { key: key?.reveal(), baseUrl: baseUrl ?? PROVIDER_URLS[provider] }] as const];
-  });
-  return Object.fromEntries(accesses);
+function endpointsOf(env: Env): Endpoint[] {
+  const settings = {
+    anthropic: { key: env.WHOOSH_ANTHROPIC_API_KEY?.reveal(), url: env.WHOOSH_ANTHROPIC_BASE_URL },
+    openai: { key: env.WHOOSH_OPENAI_API_KEY?.reveal(), url: env.WHOOSH_OPENAI_BASE_URL },
+    google: { key: env.WHOOSH_GOOGLE_API_KEY?.reveal(), url: env.WHOOSH_GOOGLE_BASE_URL },
+  };
+  return allEndpoints(settings, env.WHOOSH_MODEL_ENDPOINTS);
 }
 
 function revealed(...secretsGiven: readonly (Secret | undefined)[]): string[] {

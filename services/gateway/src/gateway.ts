@@ -36,7 +36,7 @@ import {
 } from './http/serve-routes.ts';
 import { traceRequests } from './http/trace-requests.ts';
 import { GatewayMetrics } from './metrics.ts';
-import { checkProviders } from './model/provider-check.ts';
+import { checkProfiles, checkProviders } from './model/provider-check.ts';
 import { serveRelays } from './relay/serve-relays.ts';
 import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
@@ -196,7 +196,8 @@ export function buildGateway(options: GatewayOptions): Gateway {
           config.receivers.map(({ name }) => name),
         ),
         history: new HistoryReader(bus),
-        checkProviders: () => checkProviders(config.providers),
+        checkProviders: () => checkProviders(config.endpoints),
+        checkProfiles: (how) => checkProfiles({ bus, endpoints: config.endpoints }, how),
         transcripts: new TranscriptStore(bus, mask),
         mask,
         forwardSpans: spanForwarder(options.collector, log),

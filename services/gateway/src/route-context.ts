@@ -1,4 +1,4 @@
-import { type gateway } from '@whoosh/contracts';
+import { type gateway, type Principal } from '@whoosh/contracts';
 import { type DeadLetters } from './dead-letters/dead-letters.ts';
 import { type BeatSubscriber } from './events/beat-subscriber.ts';
 import { type PulseStatusCache } from './events/pulse-status-cache.ts';
@@ -12,6 +12,10 @@ export interface RouteContext {
   readonly deadLetters: DeadLetters;
   readonly history: HistoryReader;
   checkProviders(): Promise<gateway.ProviderState[]>;
+  checkProfiles(how: {
+    readonly isFree: boolean;
+    readonly principal: Principal;
+  }): Promise<gateway.ProfileCheck[]>;
   readonly transcripts: TranscriptStore;
   /** Masks the secrets that this process knows, and those with a known form. */
   readonly mask: (text: string) => string;

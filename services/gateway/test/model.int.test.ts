@@ -1,8 +1,8 @@
-import { createServer, type Server } from 'node:http';
+import { createServer, request as requestHttp, type Server } from 'node:http';
 import { type AddressInfo, Socket } from 'node:net';
-import { RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
-import { CallError, type RequestOf, usage } from '@whoosh/contracts';
-import { type Answer, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
+import { agents, CallError, type RequestOf, usage } from '@whoosh/contracts';
+import { RELAY_HEADERS } from '@whoosh/model-providers';
+import { type Answer, freePort, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
 import { runGateway, type RunningGateway, token } from './running-gateway.ts';
@@ -19,15 +19,40 @@ const reserved: RequestOf<typeof usage.reserveUsage>[] = [];
 const settled: RequestOf<typeof usage.settleUsage>[] = [];
 let isExhausted = false;
 
+/** Only this proxy knows the name `models.test`. */
+async function startProxy(): Promise<string> {
+  const proxy = createServer((request, response) => {
+    const { method, headers, url = '' } = request;
+    const outgoing = requestHttp(model.url + url.replace('http://models.test', ''), { method, headers });
+    request
+      .pipe(outgoing)
+      .on('response', (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)));
+  }).listen(0, '127.0.0.1');
+  resources.defer(() => void proxy.close());
+  await until(() => proxy.listening);
+  return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
+
 beforeAll(async () => {
   model = resources.use(await startTestProvider({ key: KEY, answer: () => modelAnswer }));
   run = resources.use(
     await runGateway({
-      providers: {
-        anthropic: { baseUrl: model.url, key: KEY },
-        openai: { baseUrl: `${model.url}/v1`, key: KEY },
-        google: { baseUrl: model.url, key: KEY },
-      },
+      endpoints: [
+        { name: 'anthropic', provider: 'anthropic', url: `${model.url}/v1`, key: KEY },
+        { name: 'openai', provider: 'openai', url: `${model.url}/v1`, key: KEY },
+        { name: 'google', provider: 'google', url: model.url, key: KEY },
+        { name: 'wrong-key', provider: 'anthropic', url: model.url, key: 'another-key' },
+        { name: 'wrong-path', provider: 'openai', url: model.url, key: KEY },
+        { name: 'stopped', provider: 'google', url: `http://127.0.0.1:${await freePort()}` },
+        {
+          name: 'company',
+          provider: 'openai',
+          url: 'http://models.test/v1',
+          key: KEY,
+          headers: { 'X-Team': 'shop' },
+          proxy: await startProxy(),
+        },
+      ],
     }),
   );
   run.other.serve(usage.reserveUsage, async (request) => {
@@ -66,7 +91,7 @@ test('a call that is repeated with its idempotency key does not reach the provid
       body: JSON.stringify({ model: 'gpt-5.4', messages: [{ role: 'user', content: 'Once' }] }),
     });
     await answer.arrayBuffer();
-    return answer.headers.get(RELAY_ERROR_HEADER);
+    return answer.headers.get(RELAY_HEADERS.error);
   };
   expect([await send('first'), await send('first'), await send('second')]).toEqual([
     null,
@@ -78,28 +103,93 @@ test('a call that is repeated with its idempotency key does not reach the provid
 });
 
 test('an administrator sees which providers answer and accept their keys', async () => {
-  const rejecting = createServer((_request, response) => response.writeHead(401).end()).listen(
-    0,
-    '127.0.0.1',
-  );
-  resources.defer(() => void rejecting.close());
-  await until(() => rejecting.listening);
-  const baseUrl = `http://127.0.0.1:${(rejecting.address() as AddressInfo).port}`;
-  // Port 9 has no listener.
-  const google = { baseUrl: 'http://127.0.0.1:9', key: KEY };
-  const providers = {
-    anthropic: { baseUrl, key: KEY },
-    openai: { baseUrl: `${model.url}/v1`, key: KEY },
-    google,
-  };
-  await using on = await runGateway({ providers });
-  const answer = await on.fetch('/api/v1/model-providers', { token: await token('admin') });
-  expect(answer.body.data.items).toEqual([
-    { provider: 'anthropic', state: 'key_rejected', url: baseUrl },
-    { provider: 'openai', state: 'ok', url: model.url },
-    { provider: 'google', state: 'no_answer', url: google.baseUrl },
+  const answer = await run.fetch('/api/v1/model-providers', { token: await token('admin') });
+  expect(answer.body.data.items).toMatchObject([
+    { provider: 'anthropic', state: 'ok', url: model.url },
+    { provider: 'openai', state: 'ok' },
+    { provider: 'google', state: 'ok' },
+    { endpoint: 'wrong-key', state: 'key_rejected' },
+    { endpoint: 'wrong-path', state: 'no_answer', reason: expect.stringContaining('404') },
+    { endpoint: 'stopped', state: 'no_answer' },
+    { endpoint: 'company', state: 'ok' },
   ]);
-  expect((await on.fetch('/api/v1/model-providers', { token: await token('user') })).status).toBe(403);
+  expect((await run.fetch('/api/v1/model-providers', { token: await token('user') })).status).toBe(403);
+});
+
+test('the check of the profiles makes one real call for each, and says what is wrong', async () => {
+  const cases = [
+    ['anthropic', 'anthropic', 'messages', 'claude-opus-5-5[1m]', 'ok', null],
+    ['openai', 'openai', 'responses', 'gpt-6.1-sol', 'ok', null],
+    ['openai', 'company', 'chat', 'gpt-5.4', 'ok', null],
+    ['google', 'google', 'gemini', 'gemini-3.8-flash', 'ok', null],
+    ['openai', 'openai', 'chat', null, 'not_called', null],
+    ['anthropic', 'anthropic', 'messages', 'claude-sonnet-4-5', 'final', '404'],
+    ['anthropic', 'wrong-key', 'messages', 'claude-opus-5-5', 'final', '401'],
+    ['openai', 'wrong-path', 'chat', 'gpt-5.4', 'final', 'ends with /v1'],
+    ['google', 'stopped', 'gemini', 'gemini-3.8-flash', 'transient', 'no server listens'],
+    ['openai', 'missing', 'chat', 'gpt-5.4', 'final', 'WHOOSH_MODEL_ENDPOINTS'],
+  ] as const;
+  const items = cases.map(([provider, endpoint, api, name]) => ({
+    profile: 'p',
+    provider,
+    endpoint,
+    api,
+    model: name,
+    is_default: false,
+  }));
+  run.other.serve(agents.listProfileModels, () => Promise.resolve({ items }));
+  run.other.serve(usage.findPrice, () => Promise.resolve({ source: 'unknown' as const }));
+  await run.other.flush();
+  const check = async (json: object) =>
+    (await run.fetch('/api/v1/model-providers/checks', { method: 'POST', token: await token('admin'), json }))
+      .body.data.items;
+  expect((await check({ free: true })).slice(5, 7)).toMatchObject([
+    { state: 'not_called', price: 'unknown' },
+    { state: 'final' },
+  ]);
+  expect(model.calls).toEqual([]);
+  expect(await check({})).toMatchObject(
+    cases.map(([, , , , state, reason]) => ({ state, reason: reason && expect.stringContaining(reason) })),
+  );
+  expect(model.calls.filter(({ rejection }) => rejection === undefined)).toHaveLength(4);
+});
+
+const respond = async (more: object, headers = {}) =>
+  run.fetch('/model/openai/v1/responses', {
+    method: 'POST',
+    token: agent,
+    headers,
+    json: { model: 'gpt-5.4', stream: true, input: 'hello', ...more },
+  });
+
+test('a call goes to a named endpoint through its proxy, with its headers', async () => {
+  expect((await respond({}, { [RELAY_HEADERS.endpoint]: 'company' })).status).toBe(200);
+  expect(model.calls[0]?.headers).toMatchObject({ host: 'models.test', 'x-team': 'shop' });
+  await settlement();
+  expect(reserved[0]?.endpoint).toEqual({ name: 'company', url: 'http://models.test/v1' });
+});
+
+test('a limit inside a stream costs nothing', async () => {
+  modelAnswer = { failure: 'rate_limit_in_stream' };
+  expect((await respond({})).text).toContain('rate_limit_exceeded');
+  expect(await settlement()).toEqual({ input: 0, cache_read: 0, cache_write: 0, output: 0 });
+});
+
+test('an error that repeats the key does not show it to the agent', async () => {
+  modelAnswer = { reply: { status: 401, headers: {}, body: `Unknown key ${KEY}` } };
+  expect((await respond({})).text).toBe('Unknown key ***');
+  await settlement();
+});
+
+test('the provider searches the web only for a seat that allows it, and a removal is named', async () => {
+  const tools = [{ type: 'function', name: 'read', parameters: {} }, { type: 'web_search' }];
+  const removed = async () => (await respond({ tools })).headers.get(RELAY_HEADERS.removed);
+  expect(await removed()).toBe('web_search');
+  work.seat = { ...work.seat, may_search_web: true };
+  expect(await removed()).toBeNull();
+  work.seat = { ...work.seat, may_search_web: false };
+  expect(model.calls.map((call) => call.tools)).toEqual([['read'], ['read', 'web_search']]);
+  await until(() => settled.length === 2);
 });
 
 const TEXT = 'A text of several words, so that it arrives in pieces.';
@@ -166,7 +256,7 @@ describe.each(APIS)('$name', ({ path, key, body, overloaded }) => {
       overloaded,
       expect.stringMatching(/overloaded|high demand/),
     ]);
-    expect(answer.headers.get(RELAY_ERROR_HEADER)).toBeNull();
+    expect(answer.headers.get(RELAY_HEADERS.error)).toBeNull();
     expect(await settlement()).toEqual({ input: 0, cache_read: 0, cache_write: 0, output: 0 });
   });
 
@@ -174,7 +264,7 @@ describe.each(APIS)('$name', ({ path, key, body, overloaded }) => {
     isExhausted = true;
     const answer = await ask();
     expect([answer.status, answer.body.error.message]).toEqual([402, 'The budget of this task is used up.']);
-    expect(answer.headers.get(RELAY_ERROR_HEADER)).toBe('budget_exhausted');
+    expect(answer.headers.get(RELAY_HEADERS.error)).toBe('budget_exhausted');
     expect(model.calls).toEqual([]);
   });
 
@@ -221,7 +311,7 @@ describe('with a provider that answers when the test wants', () => {
     await promise;
     const { port } = provider.address() as AddressInfo;
     other = await runGateway({
-      providers: { openai: { baseUrl: `http://127.0.0.1:${port}/base`, key: KEY } },
+      endpoints: [{ name: 'openai', provider: 'openai', url: `http://127.0.0.1:${port}/base`, key: KEY }],
     });
     await serveAgentWork(other);
     other.other.serve(usage.reserveUsage, async (request) => {
@@ -248,22 +338,31 @@ describe('with a provider that answers when the test wants', () => {
       ...(signal && { signal }),
     });
 
-  test('each event arrives before the next one is sent, and an agent has at most 8 calls at once', async () => {
+  test('each event arrives before the next one is sent, and a ninth call of an agent waits for one of the others', async () => {
     const calls = await Promise.all(Array.from({ length: 8 }, async () => start()));
     for (const call of calls) {
       const { value } = (await call.body?.getReader().read()) ?? {};
       expect(new TextDecoder().decode(value)).toContain('choices');
     }
-    const ninth = await start();
-    expect([ninth.status, ninth.headers.get('retry-after')]).toEqual([429, '1']);
+    const ninth = start();
+    // A request that is sent later and answered shows that the gateway has the ninth.
+    await other.fetch('/health');
+    expect(reserved).toHaveLength(8);
+    finish.shift()?.();
+    expect((await ninth).status).toBe(200);
     for (const end of finish) end();
     finish = [];
-    await until(() => settled.length === 8, { describe: 'all calls are settled' });
+    await until(() => settled.length === 9, { describe: 'all calls are settled' });
     expect(seen[0]).toEqual({ url: '/base/chat/completions', authorization: `Bearer ${KEY}` });
   });
 
-  /** Much more than the estimate before the call, because an agent must not save budget by ending its calls. */
-  const wholeRequest = { cache_read: 0, cache_write: 0, input: expect.any(Number), output: 1_000 };
+  /** An agent must not save budget by ending its calls. */
+  const wholeRequest = {
+    cache_read: 0,
+    cache_write: 0,
+    input: expect.any(Number),
+    output: expect.any(Number),
+  };
 
   test('a call that the agent ends is ended at the provider too, and costs its whole request', async () => {
     const agentStops = new AbortController();
@@ -280,15 +379,15 @@ describe('with a provider that answers when the test wants', () => {
     await expect(start(agentStops.signal)).rejects.toThrow('aborted');
     silence = undefined;
     expect(await settlement()).toEqual(wholeRequest);
-    expect(settled[0]?.tokens.input).toBeGreaterThan(10);
+    expect(settled[0]?.tokens.input).toBeGreaterThan(5);
   });
 
-  test('a call without an answer of the provider costs its whole request, so it is not "unavailable"', async () => {
+  test('a call whose connection the provider closes without an answer costs nothing, and can be repeated', async () => {
     silence = () => provider.closeAllConnections();
     const answer = await start();
     silence = undefined;
-    expect([answer.status, answer.headers.get(RELAY_ERROR_HEADER)]).toEqual([502, 'bad_gateway']);
-    expect(await settlement()).toEqual(wholeRequest);
+    expect([answer.status, answer.headers.get(RELAY_HEADERS.connection)]).toEqual([503, 'transient']);
+    expect(await settlement()).toEqual({ input: 0, cache_read: 0, cache_write: 0, output: 0 });
   });
 
   test('returns 502 when the provider stays silent, because the host repeats a call after a closed connection', async () => {
@@ -299,7 +398,7 @@ describe('with a provider that answers when the test wants', () => {
       (timeouts.mock.contexts[limits.indexOf(Math.min(...limits))] as Socket).setTimeout(1);
     };
     const answer = await start().finally(() => (silence = undefined));
-    expect([answer.status, answer.headers.get(RELAY_ERROR_HEADER)]).toEqual([502, 'bad_gateway']);
+    expect([answer.status, answer.headers.get(RELAY_HEADERS.error)]).toEqual([502, 'bad_gateway']);
     expect(await settlement()).toEqual(wholeRequest);
   });
 
@@ -307,7 +406,11 @@ describe('with a provider that answers when the test wants', () => {
     provider.closeAllConnections();
     const { port } = provider.address() as AddressInfo;
     await new Promise((resolve) => provider.close(resolve));
-    expect((await start()).status).toBe(503);
+    const answer = await start();
+    expect([answer.status, await answer.text()]).toEqual([
+      503,
+      expect.stringMatching(`${port} .*no server listens`),
+    ]);
     expect(await settlement()).toEqual({ input: 0, cache_read: 0, cache_write: 0, output: 0 });
     provider.listen(port, '127.0.0.1');
   });

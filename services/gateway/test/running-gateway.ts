@@ -104,7 +104,7 @@ export async function runGateway(
         webhookPath: '/webhooks/gitea',
         webhookSecrets: [WEBHOOK_SECRET],
         gitea: undefined,
-        providers: {},
+        endpoints: [],
         receivers: [],
         receiversSecret: '',
         jwtSecrets: [JWT_SECRET],

@@ -148,6 +148,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
     ...writing,
     ...consuming,
     deployments,
+    profiles,
     image,
     runtime: runtime?.kind ?? 'none',
     onChanged: wake,

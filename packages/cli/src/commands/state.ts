@@ -80,9 +80,12 @@ async function examine({ rest, terminal, print }: Context): Promise<void> {
 async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
   const { url, token } = rest.connection;
   const health = await rest.getHealth<gateway.HealthDetails>('/admin/health/details');
-  const [beat, providers, profiles, all, letters, rights, unfinished] = await Promise.all([
+  const [beat, models, profiles, all, letters, rights, unfinished] = await Promise.all([
     rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
-    rest.get<{ items: gateway.ProviderState[] }>('/api/v1/model-providers'),
+    rest.send<{ items: gateway.ProfileCheck[] }>('POST', '/api/v1/model-providers/checks', {}).then(
+      ({ items }) => items,
+      (cause: unknown) => (cause as Error).message,
+    ),
     // Without the database, these lists are missing. The findings about the database say why.
     orEmpty(rest.list<agents.AgentView>('/api/v1/agents', { source: 'profile', limit: SHOWN_MAX })),
     orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
@@ -95,7 +98,7 @@ async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
     token: token === undefined ? undefined : tokenClaims(token),
     health,
     beat,
-    providers: providers.items,
+    models,
     profiles,
     repositories: all.filter(({ removed_at: removedAt }) => removedAt === null),
     deadLetters: letters.length,

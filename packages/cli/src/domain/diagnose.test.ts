@@ -2,6 +2,19 @@ import { expect, test } from 'vitest';
 import { diagnose, type Observed } from './diagnose.ts';
 import { diagnosisText } from './diagnosis-text.ts';
 
+const MODEL = {
+  profile: 'pi',
+  provider: 'openai',
+  endpoint: 'openai',
+  api: 'chat',
+  model: 'm',
+  is_default: false,
+  url: 'https://api.openai.com/v1',
+  price: 'listed',
+  state: 'ok',
+  reason: null,
+} as const;
+
 const works = { status: 'healthy' } as const;
 const POOL = { acquired_conns: 1, idle_conns: 1 };
 const components: Observed['health']['components'] = {
@@ -44,7 +57,7 @@ const observed: Observed = {
   profiles: [{ agent_id: 'profile:claude', model: null }],
   repositories: [repository],
   rights: [right],
-  providers: [],
+  models: [],
   deadLetters: 0,
 };
 
@@ -137,10 +150,18 @@ test.each<[string, Partial<Observed>, string, string]>([
   ['no coding agent', { profiles: [] }, 'problem coding agent', 'none'],
   [
     'a rejected key',
-    { providers: [{ provider: 'openai', state: 'key_rejected', url: 'https://api.openai.com' }] },
-    'problem openai',
-    'rejects the key',
+    { models: [{ ...MODEL, state: 'final', reason: 'Incorrect API key.' }] },
+    'problem model of pi',
+    'Incorrect API key',
   ],
+  ['an unknown price', { models: [{ ...MODEL, price: 'unknown' }] }, 'warning model of pi', 'estimate'],
+  [
+    'a model that nobody knows',
+    { models: [{ ...MODEL, model: null, state: 'not_called' }] },
+    'warning model of pi',
+    'no call',
+  ],
+  ['models that cannot be checked', { models: 'no orchestrator' }, 'warning models', 'not checked'],
   [
     'another dependency',
     { health: { ...health, problems: [failing] } },

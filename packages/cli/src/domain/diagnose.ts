@@ -1,6 +1,7 @@
 /** Turns the state of WHOOSH into findings: what works, what does not, and what to do. */
 import type { agents, gateway, gitea, repositories } from '@whoosh/contracts';
 import { type TokenClaims } from '../connection/token-claims.ts';
+import { modelFindings } from './model-findings.ts';
 import { agentName, count } from './words.ts';
 
 export interface Finding {
@@ -25,7 +26,8 @@ export interface Observed {
   >[];
   /** What the token of WHOOSH may do in Gitea. */
   readonly rights: readonly gitea.GiteaCheck[];
-  readonly providers: readonly gateway.ProviderState[];
+  /** A text says why they could not be checked. */
+  readonly models: readonly gateway.ProfileCheck[] | string;
   readonly deadLetters: number;
   readonly stuck?: readonly { readonly issue: string; readonly reason: string }[];
 }
@@ -44,7 +46,7 @@ export function diagnose(observed: Observed): Finding[] {
     ...repositoryFindings(observed.repositories),
     runtimeFinding(components.docker_swarm),
     agentFinding(observed.profiles),
-    ...observed.providers.map(providerFinding),
+    ...modelFindings(observed.models),
     ...otherProblems(health),
     ...deadLetterFinding(observed.deadLetters),
     ...(observed.stuck ?? []).map(({ issue, reason }): Finding => ({
@@ -198,16 +200,6 @@ function agentFinding(profiles: Observed['profiles']): Finding {
     ({ agent_id: id, model }) => `${agentName(id)}${model === null ? '' : ` (${model})`}`,
   );
   return { check: 'coding agent', state: 'ok', text: names.join(', ') };
-}
-
-function providerFinding({ provider, state, url }: gateway.ProviderState): Finding {
-  if (state === 'ok') return { check: provider, state, text: `${url} accepts the key` };
-  if (state === 'no_answer') {
-    const advice = 'Check the network of the gateway: it relays the calls of the agents.';
-    return { check: provider, state: 'problem', text: `${url} does not answer`, advice };
-  }
-  const advice = `Set a valid key in WHOOSH_${provider.toUpperCase()}_API_KEY.`;
-  return { check: provider, state: 'problem', text: `${url} rejects the key`, advice };
 }
 
 /** Missing services, repositories and the dependencies above have their own findings. */

@@ -232,6 +232,7 @@ const GITEA_SECRET = /^WHOOSH_GITEA_(?:(?:GIT_|REVIEWER_)?TOKEN|WEBHOOK_TOKEN(?:
 /** Keys of the user's `.env`, and the services that need them. No other process gets them. */
 const KEY_READERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^(?:WHOOSH_)?(?:ANTHROPIC|OPENAI|GOOGLE|GEMINI)_API_KEY(?:_FILE)?$/, ['gateway']],
+  [/^WHOOSH_MODEL_ENDPOINTS(?:_FILE)?$/, ['gateway']],
   [GITEA_SECRET, ['gateway', 'monitor']],
   [/^WHOOSH_SECRET_KEY(?:_PREVIOUS)?(?:_FILE)?$/, ['monitor']],
   [/^WHOOSH_SLURP_TOKEN(?:_FILE)?$/, ['council']],

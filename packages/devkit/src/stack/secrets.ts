@@ -57,6 +57,7 @@ export const STACK_SECRETS: readonly StackSecret[] = [
   optional('anthropic_api_key', 'WHOOSH_ANTHROPIC_API_KEY'),
   optional('openai_api_key', 'WHOOSH_OPENAI_API_KEY'),
   optional('google_api_key', 'WHOOSH_GOOGLE_API_KEY'),
+  optional('model_endpoints', 'WHOOSH_MODEL_ENDPOINTS'),
   optional('composer_llm_key', 'WHOOSH_COMPOSER_LLM_KEY'),
   optional('slurp_token', 'WHOOSH_SLURP_TOKEN'),
   optional('receivers', 'WHOOSH_RECEIVERS'),

@@ -1,5 +1,6 @@
 import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
+import { type Failure } from '@whoosh/model-providers';
 import { type Log } from '@whoosh/telemetry';
 
 /** How a turn ended. The text is the agent's last message. */
@@ -43,18 +44,31 @@ export interface CodingAgentOptions {
   readonly log: Log;
 }
 
+/** What a round decides about the agent that it starts. */
+export type AgentStart = Pick<CodingAgentOptions, 'onEvent' | 'resume'> & {
+  readonly watcher: ProviderWatcher;
+};
+
 /** The coding agent cannot work, and another attempt would fail too. The message is for the people at the issue. */
 export class AgentUnusable extends Error {
   override readonly name = 'AgentUnusable';
 }
 
-/** The model provider refuses all calls until a usage limit ends. Then the agent can continue its session. */
-export class UsageLimitReached extends Error {
-  override readonly name = 'UsageLimitReached';
-  readonly endsAtMs: number;
+/** The model provider refuses calls for some time. Afterwards, the agent can continue its session. */
+export class ProviderUnavailable extends Error {
+  override readonly name = 'ProviderUnavailable';
+  readonly failure: Failure;
 
-  constructor(endsAtMs: number, options?: ErrorOptions) {
-    super('the usage limit of the model provider is reached', options);
-    this.endsAtMs = endsAtMs;
+  constructor(failure: Failure) {
+    super(failure.reason);
+    this.failure = failure;
   }
+}
+
+/** Learns how the model calls of an agent go. */
+export interface ProviderWatcher {
+  /** An attempt has failed, or the model has begun to answer. */
+  onAnswer(failure: Failure | undefined): void;
+  /** An answer has arrived completely. */
+  onServed(): void;
 }

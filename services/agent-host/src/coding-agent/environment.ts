@@ -56,16 +56,12 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
   };
 }
 
-/** The address of the model relay for one provider. */
-export function modelUrl(endpoint: string, provider: string): string {
-  return `${endpoint.replace(/\/+$/, '')}/model/${provider}`;
-}
-
 /** What the coding agent and the commands of the repository have in common. It contains no secret. */
 export function toolEnvironment(home: string): Readonly<Record<string, string>> {
   const passed = Object.entries(process.env).filter(([name]) => PASSED.test(name));
   return {
     ...(Object.fromEntries(passed) as Record<string, string>),
+    ...withoutProxyForLoopback(process.env),
     HOME: home,
     TMPDIR: join(home, 'tmp'),
     TERM: 'dumb',
@@ -75,4 +71,12 @@ export function toolEnvironment(home: string): Readonly<Record<string, string>> 
     GIT_COMMITTER_NAME: 'agent',
     GIT_COMMITTER_EMAIL: 'agent@localhost',
   };
+}
+
+/** The agent calls its model at this machine, which a company's proxy cannot reach. */
+function withoutProxyForLoopback(env: NodeJS.ProcessEnv): Record<string, string> {
+  const hosts = env['no_proxy'] || env['NO_PROXY'];
+  if (!Object.keys(env).some((name) => /^https?_proxy$/i.test(name)) || hosts === '*') return {};
+  const all = [...new Set([...(hosts?.split(',') ?? []), 'localhost', '127.0.0.1'])].join(',');
+  return { NO_PROXY: all, no_proxy: all };
 }

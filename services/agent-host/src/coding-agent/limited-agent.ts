@@ -1,11 +1,12 @@
-import { usageLimitEnd } from '../domain/usage-limit.ts';
-import { AgentUnusable, type CodingAgent, type TurnEnd, UsageLimitReached } from './coding-agent.ts';
-import { type ModelCalls, type Refusal } from './model-calls.ts';
+import { classifyAgentError, type Failure } from '@whoosh/model-providers';
+import { isPassing } from '../domain/failed-call.ts';
+import { AgentUnusable, type CodingAgent, ProviderUnavailable, type TurnEnd } from './coding-agent.ts';
+import { type ModelCalls } from './model-calls.ts';
 
-/** A coding agent whose turns tell when its model calls were refused: {@link UsageLimitReached} rejects the turn, so that it can continue. */
+/** A coding agent whose turns tell when its model calls have failed: {@link ProviderUnavailable} rejects the turn, so that it can continue. */
 export class LimitedAgent implements CodingAgent {
   readonly #agent: CodingAgent;
-  /** Undefined for an agent with its own login: then only its error text tells about a limit. */
+  /** Undefined for an agent with its own login: then only its error text tells about its provider. */
   readonly #calls: ModelCalls | undefined;
 
   constructor(agent: CodingAgent, calls: ModelCalls | undefined) {
@@ -27,15 +28,19 @@ export class LimitedAgent implements CodingAgent {
 
   async prompt(text: string, signal: AbortSignal): Promise<TurnEnd> {
     const lasting = new AbortController();
-    if (this.#calls !== undefined) this.#calls.onLastingRefusal = (refusal) => lasting.abort(refusal);
+    const calls = this.#calls;
+    calls?.beginTurn();
+    if (calls !== undefined) calls.onLastingFailure = (failure) => lasting.abort(errorOf(failure));
     try {
       const end = await this.#agent.prompt(text, AbortSignal.any([signal, lasting.signal]));
       lasting.signal.throwIfAborted();
-      const refusal = this.#calls?.refusal;
-      if (refusal instanceof UsageLimitReached) throw refusal;
-      return refusal === undefined ? end : { ...end, refusal: refusal.message };
+      const failure = signal.aborted ? undefined : calls?.failure;
+      if (failure !== undefined && isPassing(failure)) throw new ProviderUnavailable(failure);
+      return failure === undefined ? end : { ...end, refusal: failure.reason };
     } catch (cause) {
-      throw (cause instanceof AgentUnusable ? this.#refusalIn(cause) : undefined) ?? cause;
+      if (!(cause instanceof AgentUnusable)) throw cause;
+      const failure = calls === undefined ? classifyAgentError(cause.message, Date.now()) : calls.failure;
+      throw failure === undefined ? cause : errorOf(failure);
     }
   }
 
@@ -43,10 +48,8 @@ export class LimitedAgent implements CodingAgent {
     await this.#agent[Symbol.asyncDispose]();
     await this.#calls?.[Symbol.asyncDispose]();
   }
+}
 
-  #refusalIn(cause: AgentUnusable): Refusal | undefined {
-    if (this.#calls !== undefined) return this.#calls.refusal;
-    const endsAtMs = usageLimitEnd(cause.message, Date.now());
-    return endsAtMs === undefined ? undefined : new UsageLimitReached(endsAtMs, { cause });
-  }
+function errorOf(failure: Failure): Error {
+  return isPassing(failure) ? new ProviderUnavailable(failure) : new AgentUnusable(failure.reason);
 }

@@ -1,62 +1,69 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import {
-  createServer,
-  type IncomingMessage,
-  request as requestHttp,
-  type RequestOptions,
-  type ServerResponse,
-} from 'node:http';
-import { request as requestHttps } from 'node:https';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { buffer, text } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
-import { RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
+import { type usage } from '@whoosh/contracts';
 import { AwakeTime } from '@whoosh/lifecycle';
-import { type Backoff, backoffMs } from '@whoosh/stdx';
+import { type Failure, findModelRoute, RELAY_HEADERS } from '@whoosh/model-providers';
 import { type Log } from '@whoosh/telemetry';
-import { paymentProblem } from '../domain/payment-problem.ts';
-import { isCallWorthRepeating } from '../domain/relay-outage.ts';
-import { usageLimitEnd } from '../domain/usage-limit.ts';
-import { AgentUnusable, UsageLimitReached } from './coding-agent.ts';
+import { isAnswerOfProxy, RELAY_UNREACHABLE, repeatAfterMs } from '../domain/failed-call.ts';
+import { type ProviderWatcher } from './coding-agent.ts';
+import { RelayAnswer } from './relay-answer.ts';
 
-/** Counting tokens is free, and works during a usage limit. */
-const COUNTS_TOKENS = /tokens$/i;
-/** Agents repeat a refused call by themselves, which is enough for a short limit. Some repeat it for an hour. */
-const REFUSALS_MAX = 5;
-const RETRY: Backoff = { baseMs: 500, maxMs: 10_000 };
+/** An agent can cure some errors itself, such as a conversation that is too long. But some repeat any refused call for an hour. */
+const FAILURES_IN_A_ROW_MAX = 5;
+/** An agent that gives up a call after this time has reached its own time limit. */
+const SILENT_AFTER_MS = 55_000;
+const SILENT: Failure = {
+  kind: 'transient',
+  reason: 'The model provider did not answer within the time limit of the agent.',
+};
 
 export interface ModelRelay {
-  /** For the provider of the agent. */
+  /** Of the gateway. */
   readonly url: string;
+  readonly provider: usage.ModelProvider;
+  readonly endpoint?: string | undefined;
   /** The present one: the host renews it while the agent runs. */
   readonly token: () => string | undefined;
+  readonly watcher: ProviderWatcher;
+  /** Gets the names of the tools and settings that the relay has removed, once. */
+  readonly onRemoved: (names: string) => void;
   readonly log: Log;
 }
 
-/** A usage limit ends by itself. An exhausted budget does not. */
-export type Refusal = UsageLimitReached | AgentUnusable;
+interface Call {
+  readonly request: IncomingMessage;
+  /** Undefined for a request that is free of charge, such as counting tokens. It works during a limit, and says nothing about the model. */
+  readonly api: usage.ModelApi | undefined;
+  readonly number: number;
+  readonly signal: AbortSignal;
+}
 
 /**
- * Passes the model calls of one coding agent to the model relay, and repeats them while the relay is unavailable. It notices when they are
- * refused because of a usage limit of the provider or an exhausted budget. Agents report this in many ways, and some end their turn without
- * a word.
+ * Passes the model calls of one coding agent to the model relay, and repeats those that fail for a short time. It also keeps the reason of a
+ * failure, because agents report it in many ways, and some end their turn without a word.
  */
 export class ModelCalls implements AsyncDisposable {
   /** The agent's key. It is valid only here. */
   readonly key = randomUUID();
+  /** Called when the agent should not try further calls now. */
+  onLastingFailure: ((failure: Failure) => void) | undefined;
   readonly #relay: ModelRelay;
   readonly #server = createServer((request, response) => {
-    // The agent has disconnected, or the connection to the relay broke during the answer. The agent repeats the call.
+    // The agent has disconnected.
     this.#pass(request, response).catch(() => response.destroy());
   });
+  readonly #reportedRemovals = new Set<string>();
   #open = 0;
-  /** Called when the agent repeats refused calls without end. */
-  onLastingRefusal: ((refusal: Refusal) => void) | undefined;
-  #refusal: Refusal | undefined;
-  /** In a row. */
-  #refusals = 0;
+  #calls = 0;
+  #newest: { readonly number: number; readonly failure: Failure | undefined } = {
+    number: 0,
+    failure: undefined,
+  };
+  #failuresInARow = 0;
 
   private constructor(relay: ModelRelay) {
     this.#relay = relay;
@@ -78,9 +85,15 @@ export class ModelCalls implements AsyncDisposable {
     return this.#open > 0;
   }
 
-  /** Why the newest call was refused. Undefined when the call succeeded or failed for another reason. */
-  get refusal(): Refusal | undefined {
-    return this.#refusal;
+  /** Of the call that the agent made last. */
+  get failure(): Failure | undefined {
+    return this.#newest.failure;
+  }
+
+  /** Forgets the failures of earlier turns. */
+  beginTurn(): void {
+    this.#newest = { number: this.#calls + 1, failure: undefined };
+    this.#failuresInARow = 0;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -89,7 +102,7 @@ export class ModelCalls implements AsyncDisposable {
   }
 
   async #pass(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { method, url = '', headers } = request;
+    const { method = '', url = '', headers } = request;
     // Each provider has its own place for the key.
     if (![url, ...Object.values(headers)].some((value) => value?.includes(this.key))) {
       const message = 'The API key is wrong. Use `{model_token}` in the profile of the agent.';
@@ -103,70 +116,90 @@ export class ModelCalls implements AsyncDisposable {
       this.#open -= 1;
       closed.abort();
     });
-    const answer = await this.#send(request, closed.signal);
-    const { statusCode: status = 502 } = answer;
-    response.writeHead(status, answer.headers);
-    const isCounted = method === 'POST' && !COUNTS_TOKENS.test(url.replace(/\?.*/, ''));
-    if (isCounted) this.#refusal = undefined;
-    if (!isCounted || (status !== 429 && status !== 402)) {
-      if (isCounted) this.#refusals = 0;
-      // Models think for minutes before the first byte.
-      response.flushHeaders();
-      await pipeline(answer, response);
-      return;
-    }
-    const body = await text(answer);
-    this.#refusal = readRefusal(status, answer.headers['retry-after'], body);
-    this.#refusals += 1;
-    response.end(body);
-    if (this.#refusal === undefined || this.#refusals < REFUSALS_MAX) return;
-    this.#refusals = 0;
-    this.onLastingRefusal?.(this.#refusal);
+    const api = findModelRoute(this.#relay.provider, method, url.replace(/\?.*/, ''))?.api;
+    const call = { request, api, number: (this.#calls += 1), signal: closed.signal };
+    using answer = await this.#send(call);
+    this.#reportRemovals(answer);
+    const { refusal } = answer;
+    if (refusal === undefined) this.#note(call, undefined);
+    const failure = await answer.passTo(response);
+    if (api === undefined || closed.signal.aborted) return;
+    if (refusal === undefined && failure !== undefined) this.#note(call, failure);
+    this.#count(failure);
   }
 
-  /** Repeats the call while the relay is unavailable. After an attempt without its answer, the key keeps it from sending the call twice. */
-  async #send(request: IncomingMessage, signal: AbortSignal): Promise<IncomingMessage> {
-    const { url: relayUrl, token, log } = this.#relay;
-    const { host: _, ...headers } = request.headers;
+  /** Repeats the call while its failure will end soon. After an attempt without the relay's answer, the key keeps it from sending the call twice. */
+  async #send(call: Call): Promise<RelayAnswer> {
+    const { request, api, signal } = call;
+    const { url, provider, endpoint = provider, token, log } = this.#relay;
+    const { host: _, ...own } = request.headers;
+    const address = new URL(`${url.replace(/\/+$/, '')}/model/${provider}${request.url}`);
     const body = await buffer(request);
-    using awake = new AwakeTime();
+    using held = new AwakeTime();
     let keptKey: string | undefined;
-    for (let attempt = 1; ; attempt += 1) {
+    for (let number = 1; ; number += 1) {
       const key = keptKey ?? randomUUID();
-      const options = {
-        method: request.method,
-        // The relay reads this place first, for all providers.
-        headers: { ...headers, 'x-api-key': token() ?? '', 'idempotency-key': key },
-        signal,
+      // The relay reads `x-api-key` first, for all providers.
+      const headers = {
+        ...own,
+        'x-api-key': token() ?? '',
+        'idempotency-key': key,
+        [RELAY_HEADERS.endpoint]: endpoint,
       };
-      const answer = await ask(new URL(relayUrl + request.url), options, body).catch((cause: unknown) => {
-        if (signal.aborted || !isCallWorthRepeating(undefined, awake.ms)) throw cause;
-        return undefined;
+      const askedMs = held.ms;
+      const answer = await RelayAnswer.ask(
+        address,
+        { method: request.method, headers, signal },
+        { api, body },
+      ).catch(() => undefined);
+      if (signal.aborted && held.ms - askedMs > SILENT_AFTER_MS) this.#note(call, SILENT);
+      signal.throwIfAborted();
+      const isLost =
+        answer === undefined ||
+        (answer.refusal?.kind !== 'ours' && isAnswerOfProxy(answer.status, answer.headers));
+      if (!isLost && (answer.refusal === undefined || (api === undefined && answer.refusal.kind !== 'ours')))
+        return answer;
+      const failure = (isLost ? undefined : answer.refusal) ?? RELAY_UNREACHABLE;
+      this.#note(call, failure);
+      const afterMs = repeatAfterMs(failure, {
+        number,
+        heldMs: held.ms,
+        now: Date.now(),
+        random01: Math.random(),
       });
-      if (answer !== undefined && !isCallWorthRepeating(answer, awake.ms)) return answer;
-      if (answer?.headers[RELAY_ERROR_HEADER] === undefined) keptKey = key;
-      answer?.destroy();
-      log.info({ status: answer?.statusCode, attempt }, 'model relay unavailable, trying again');
-      await wait(backoffMs(RETRY, attempt, Math.random()), undefined, { signal });
+      log.info(
+        { kind: failure.kind, reason: failure.reason, attempt: number, repeat_after_ms: afterMs },
+        'model call failed',
+      );
+      if (afterMs === undefined) {
+        if (answer === undefined) throw new Error(failure.reason);
+        return answer;
+      }
+      // The relay has seen the key of a call that the provider has refused.
+      keptKey = isLost ? key : failure.kind === 'ours' ? keptKey : undefined;
+      answer?.[Symbol.dispose]();
+      await wait(afterMs, undefined, { signal });
     }
   }
-}
 
-async function ask(url: URL, options: RequestOptions, body: Buffer): Promise<IncomingMessage> {
-  const send = url.protocol === 'https:' ? requestHttps : requestHttp;
-  const outgoing = send(url, { ...options, agent: false });
-  // The relay may answer before it has read the whole body. Then the rest cannot be sent.
-  outgoing.on('error', () => undefined);
-  outgoing.end(body);
-  const [answer] = (await once(outgoing, 'response')) as [IncomingMessage];
-  return answer;
-}
+  #note({ api, number }: Call, failure: Failure | undefined): void {
+    if (api === undefined) return;
+    if (number >= this.#newest.number) this.#newest = { number, failure };
+    this.#relay.watcher.onAnswer(failure);
+  }
 
-function readRefusal(status: number, retryAfter: string | undefined, body: string): Refusal | undefined {
-  if (status === 402) return new AgentUnusable(paymentProblem(body));
-  const endsAtMs = usageLimitEnd(
-    `429 ${retryAfter === undefined ? '' : `retry-after: ${retryAfter}`}\n${body}`,
-    Date.now(),
-  );
-  return endsAtMs === undefined ? undefined : new UsageLimitReached(endsAtMs);
+  /** After the agent has got an answer. The host passes a limit on only when it ends too late to keep the call. */
+  #count(failure: Failure | undefined): void {
+    this.#failuresInARow = failure === undefined ? 0 : this.#failuresInARow + 1;
+    if (failure === undefined) this.#relay.watcher.onServed();
+    else if (failure.endsAt !== undefined || this.#failuresInARow >= FAILURES_IN_A_ROW_MAX)
+      this.onLastingFailure?.(failure);
+  }
+
+  #reportRemovals({ headers }: RelayAnswer): void {
+    const names = headers[RELAY_HEADERS.removed]?.toString();
+    if (names === undefined || this.#reportedRemovals.has(names)) return;
+    this.#reportedRemovals.add(names);
+    this.#relay.onRemoved(names);
+  }
 }

@@ -4,10 +4,9 @@ import { type Log } from '@whoosh/telemetry';
 import { type Env } from '../config.ts';
 import { type Transcript } from '../transcript/transcript.ts';
 import { AcpAgent } from './acp-agent.ts';
-import { checkProvider } from './check-provider.ts';
-import { type CodingAgent, type CodingAgentOptions } from './coding-agent.ts';
+import { type AgentStart, type CodingAgent, type CodingAgentOptions } from './coding-agent.ts';
 import { CommandAgent } from './command-agent.ts';
-import { modelUrl, prepareAgent } from './environment.ts';
+import { prepareAgent } from './environment.ts';
 import { LimitedAgent } from './limited-agent.ts';
 import { ModelCalls } from './model-calls.ts';
 
@@ -18,14 +17,13 @@ export interface AgentPlace {
   /** Marks all processes of this agent: `<task>.<attempt>.<role>`. */
   readonly run: string;
   readonly transcript: Transcript;
-  readonly signal: AbortSignal;
   readonly log: Log;
 }
 
 /** Starts the coding agent of the profile in its folder. */
 export async function startAgent(
-  { env, session, folder, run, transcript, signal, log }: AgentPlace,
-  agent: Pick<CodingAgentOptions, 'onEvent' | 'resume'>,
+  { env, session, folder, run, transcript, log }: AgentPlace,
+  { watcher, ...agent }: AgentStart,
 ): Promise<CodingAgent> {
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
   assert(endpoint, 'checked when the environment was read');
@@ -34,13 +32,25 @@ export async function startAgent(
   await using resources = new AsyncDisposableStack();
   let calls: ModelCalls | undefined;
   if (provider !== null && login === 'relay') {
-    const relay = { url: modelUrl(endpoint, provider), token: () => session.modelToken, log };
-    calls = resources.use(await ModelCalls.start(relay));
-    await checkProvider(provider, calls, signal);
+    const onRemoved = (names: string) => {
+      log.warn({ names }, 'tools or settings removed from the model calls');
+      const text = `WHOOSH removes this from the model calls, because the provider would act outside the rules and budgets of the agent: ${names}.`;
+      transcript.add({ kind: 'error', text });
+    };
+    const relay = { url: endpoint, provider, endpoint: profile.endpoint, token: () => session.modelToken };
+    calls = resources.use(await ModelCalls.start({ ...relay, watcher, onRemoved, log }));
   }
   const prepared = await prepareAgent({ profile, home, checkout, run, model: calls });
   const onUpdate: CodingAgentOptions['onUpdate'] = (update) => transcript.read(update);
-  const options = { ...prepared, ...agent, onUpdate, profile, checkout, home, log };
+  const onEvent: CodingAgentOptions['onEvent'] = (event) => {
+    // Nobody sees the calls of an agent with its own login. A tool shows that its provider answers; a new process only tries again.
+    if (calls === undefined && event.tool !== undefined) {
+      if (profile.protocol === 'acp') watcher.onServed();
+      else watcher.onAnswer(undefined);
+    }
+    agent.onEvent(event);
+  };
+  const options = { ...prepared, ...agent, onEvent, onUpdate, profile, checkout, home, log };
   const started = profile.protocol === 'acp' ? await AcpAgent.start(options) : new CommandAgent(options);
   // The agent closes it from now on.
   resources.move();

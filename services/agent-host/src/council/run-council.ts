@@ -43,7 +43,7 @@ export async function runCouncil(options: HostWork): Promise<void> {
   await using transcript = new Transcript({ agentId, rest, log });
   try {
     const folder = await RoundFolder.open(env.WHOOSH_WORK_DIR, attempt, role);
-    const place = { env, session, folder, run, transcript, signal, log };
+    const place = { env, session, folder, run, transcript, log };
     const { turn_minutes: turnMinutes, task_minutes: taskMinutes } = env.WHOOSH_AGENT_PROFILE.limits;
     const workingTime = await workingTimeOf(session, signal, log);
     const endPrograms = async () => void (await killProcessesWith('WHOOSH_RUN', run));
@@ -54,6 +54,7 @@ export async function runCouncil(options: HostWork): Promise<void> {
           signal: AbortSignal.any([signal, limit.full]),
           log,
           report,
+          reportWait: (wait) => rest.reportWait(agentId, wait),
           transcript,
           workingTime,
           endPrograms,

@@ -52,9 +52,12 @@ ${END}`;
 
 export const RESUMED_PROMPT = `Your process was stopped and started again. Your files are still in the current folder. Continue where you were, and end with the result.`;
 
-/** After a usage limit of the provider. Some agents forget a prompt that got no answer, so it is repeated. */
+/** After an answer that was cut off at the model's or the agent's own limit. */
+export const CUT_PROMPT = `Your last answer was cut off at a limit. Continue where you were, in smaller steps. Then end with the complete result.`;
+
+/** After a wait for the provider. Some agents forget a prompt that got no answer, so it is repeated. */
 export function repeatedPrompt(prompt: string): string {
-  return `A usage limit of the model provider has interrupted you. You can continue now. Your files are still in the current folder. Continue where you were with this:\n\n${prompt}`;
+  return `A limit or an outage of the model provider has interrupted you. You can continue now. Your files are still in the current folder. Continue where you were with this:\n\n${prompt}`;
 }
 
 /** For a reviewer whose answer had no verdict. */

@@ -1,10 +1,11 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type work } from '@whoosh/contracts';
 import { type Log } from '@whoosh/telemetry';
-import { type CodingAgent, type CodingAgentOptions } from '../coding-agent/coding-agent.ts';
+import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
 import { type Activity } from '../domain/activity.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { type Transcript } from '../transcript/transcript.ts';
+import { type ReportWait } from './provider-wait.ts';
 import { type RoundFolder } from './round-folder.ts';
 import { type WorkingTime } from './working-time.ts';
 
@@ -23,7 +24,7 @@ export interface Round {
   readonly tools: { readonly environment: Readonly<Record<string, string>>; readonly run: string };
   /** Values that must never be pushed. */
   readonly secrets: () => readonly string[];
-  readonly startAgent: (options: Pick<CodingAgentOptions, 'onEvent' | 'resume'>) => Promise<CodingAgent>;
+  readonly startAgent: (options: AgentStart) => Promise<CodingAgent>;
   /** Kills all programs of this round at once. */
   readonly endPrograms: () => Promise<void>;
   /** Reads the work again: people can write feedback while the agent works. */
@@ -31,6 +32,7 @@ export interface Round {
   /** Reads a file of the issue. */
   readonly readAttachment: (id: string) => Promise<Uint8Array>;
   readonly report: (activity: Activity) => void;
+  readonly reportWait: ReportWait;
   /** For people who watch the agent. */
   readonly transcript: Transcript;
   /** Aborts when the host stops: the team was cancelled, or the machine shuts down. */

@@ -1,6 +1,6 @@
 import { quietLog } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type CodingAgent } from '../coding-agent/coding-agent.ts';
+import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
 import { Turns } from './turns.ts';
 import { WorkingTime } from './working-time.ts';
 
@@ -24,19 +24,29 @@ const silentAgent = (hasOpenModelCall: boolean): CodingAgent => ({
   [Symbol.asyncDispose]: () => Promise.resolve(),
 });
 
-async function startTurns({ hasOpenCall }: { readonly hasOpenCall: boolean }) {
+async function startTurns({
+  hasOpenCall,
+  ...agent
+}: { readonly hasOpenCall: boolean } & Partial<CodingAgent>) {
   const workingTime = await WorkingTime.open((ownMs) => Promise.resolve(ownMs));
   const round = {
     signal: new AbortController().signal,
     report: () => undefined,
+    reportWait: vi.fn((_: unknown) => Promise.resolve()),
     log: quietLog(),
     endPrograms: () => Promise.resolve(),
     transcript: { add: () => undefined },
     workingTime,
-    startAgent: () => Promise.resolve(silentAgent(hasOpenCall)),
+    startAgent: vi.fn((_: AgentStart) => Promise.resolve({ ...silentAgent(hasOpenCall), ...agent })),
   };
   const limits = { turnMinutes: 30, taskMinutes: 240 };
-  return { turns: await Turns.start(round, limits, { state: 'executing' }), workingTime };
+  const turns = await Turns.start(round, limits, { state: 'executing' });
+  return {
+    turns,
+    workingTime,
+    reportWait: round.reportWait,
+    watcher: round.startAgent.mock.calls[0]?.[0].watcher,
+  };
 }
 
 test.each([
@@ -76,4 +86,50 @@ test.each([
   await vi.advanceTimersByTimeAsync(2 * MINUTE_MS);
   expect(onEnd).toHaveBeenCalledOnce();
   expect(workingTime.ms / MINUTE_MS).toBeCloseTo(30, 0);
+});
+
+const OVERLOAD = { kind: 'transient', reason: 'Overloaded.' } as const;
+
+test('a wait for the provider is shown after two minutes until it ends, and is no work', async () => {
+  const { turns, workingTime, reportWait, watcher } = await startTurns({ hasOpenCall: true });
+  await using _turns = turns;
+  const onEnd = vi.fn();
+  void turns.take('Work.').catch(onEnd);
+  for (let minute = 0; minute < 45; minute += 1) {
+    expect(reportWait.mock.calls.length > 0).toBe(minute > 2);
+    watcher?.onAnswer(OVERLOAD);
+    await vi.advanceTimersByTimeAsync(MINUTE_MS);
+  }
+  expect(reportWait).toHaveBeenLastCalledWith({
+    reason: 'Overloaded.',
+    since: expect.any(String) as string,
+    until: null,
+  });
+  watcher?.onServed();
+  await vi.advanceTimersByTimeAsync(29 * MINUTE_MS);
+  expect(reportWait).toHaveBeenLastCalledWith(null);
+  expect(onEnd).not.toHaveBeenCalled();
+  expect(workingTime.ms / MINUTE_MS).toBeCloseTo(29, 0);
+});
+
+test('after an hour of overload, the turn ends with the reason of the provider', async () => {
+  const { turns, watcher } = await startTurns({ hasOpenCall: true });
+  await using _turns = turns;
+  const ended = turns.take('Work.').catch((cause: unknown) => cause);
+  for (let minute = 0; minute < 62; minute += 1) {
+    watcher?.onAnswer(OVERLOAD);
+    await vi.advanceTimersByTimeAsync(MINUTE_MS);
+  }
+  expect(await ended).toMatchObject({ message: expect.stringMatching(/^Overloaded\. .*an hour/) as string });
+});
+
+test('an answer that was cut off is continued, but not without end', async () => {
+  const prompt = vi.fn<CodingAgent['prompt']>().mockResolvedValue({ stop: 'limit', message: 'cut' });
+  prompt
+    .mockResolvedValueOnce({ stop: 'limit', message: 'cut' })
+    .mockResolvedValueOnce({ stop: 'ended', message: 'whole' });
+  await using turns = (await startTurns({ hasOpenCall: false, prompt })).turns;
+  expect(await turns.take('Work.')).toBe('whole');
+  expect(prompt.mock.lastCall?.[0]).toContain('was cut off');
+  await expect(turns.take('Work.')).rejects.toThrow('5 answers in a row were cut off');
 });

@@ -1,15 +1,19 @@
 import { AwakeTime, ElapsedTime } from '@whoosh/lifecycle';
+import { type Failure } from '@whoosh/model-providers';
 import { isoTime } from '@whoosh/stdx';
 import { inSpan } from '@whoosh/telemetry';
 import {
   type AgentEvent,
   AgentUnusable,
   type CodingAgent,
-  UsageLimitReached,
+  ProviderUnavailable,
+  type TurnEnd,
 } from '../coding-agent/coding-agent.ts';
 import { type Activity } from '../domain/activity.ts';
-import { repeatedPrompt, withHistory } from '../domain/follow-ups.ts';
+import { pauseAfter } from '../domain/failed-call.ts';
+import { CUT_PROMPT, repeatedPrompt, withHistory } from '../domain/follow-ups.ts';
 import { turnLimit, type TurnLimits } from '../domain/turn-limit.ts';
+import { ProviderWait } from './provider-wait.ts';
 import { type Round, RoundFailure } from './round.ts';
 
 const MINUTE_MS = 60_000;
@@ -17,9 +21,8 @@ const MINUTE_MS = 60_000;
 const STALLED_AFTER_MS = 10 * MINUTE_MS;
 const STALLED = `The agent gave no sign of work for ${STALLED_AFTER_MS / MINUTE_MS} minutes.`;
 const CHECK_INTERVAL_MS = 1_000;
-/** The longest known usage limits of providers last a week. */
-const USAGE_LIMIT_WAIT_MAX_MS = 7 * 24 * 60 * MINUTE_MS;
-const USAGE_LIMIT_WAIT_MIN_MS = 1_000;
+/** Answers in a row that end at the model's limit of tokens, or at the agent's limit of steps. */
+const CUT_ANSWERS_MAX = 5;
 
 /** A time limit ended the turn. What the agent has written until then is kept. */
 export class TurnLimit extends RoundFailure {
@@ -28,7 +31,7 @@ export class TurnLimit extends RoundFailure {
 
 type TurnsOptions = Pick<
   Round,
-  'signal' | 'report' | 'log' | 'startAgent' | 'endPrograms' | 'workingTime'
+  'signal' | 'report' | 'reportWait' | 'log' | 'startAgent' | 'endPrograms' | 'workingTime'
 > & { readonly transcript: Pick<Round['transcript'], 'add'> };
 
 /** Gives prompts to one coding agent, one after another, within the time limits. */
@@ -36,10 +39,11 @@ export class Turns implements AsyncDisposable {
   readonly #round: TurnsOptions;
   readonly #limits: TurnLimits;
   readonly #state: Activity['state'];
-  /** All times below are of this clock. */
   readonly #awake = new AwakeTime();
+  readonly #wait: ProviderWait;
   #agent: CodingAgent | undefined;
   #firstPrompt: string | undefined;
+  /** This and the time of the last event are in `#workMs`. */
   #turnEndsAtMs = 0;
   #tool: string | undefined;
   #lastEventMs = 0;
@@ -49,6 +53,7 @@ export class Turns implements AsyncDisposable {
     this.#round = round;
     this.#limits = limits;
     this.#state = state;
+    this.#wait = new ProviderWait(round.reportWait);
   }
 
   /** Starts the coding agent, and continues its earlier session when there is one. */
@@ -58,7 +63,10 @@ export class Turns implements AsyncDisposable {
     { state, resume }: { readonly state: Activity['state']; readonly resume?: string | undefined },
   ): Promise<Turns> {
     const turns = new Turns(round, limits, state);
+    await using resources = new AsyncDisposableStack();
+    resources.use(turns);
     await turns.#start(resume);
+    resources.move();
     return turns;
   }
 
@@ -76,42 +84,59 @@ export class Turns implements AsyncDisposable {
   }
 
   /**
-   * Returns the agent's last message. Rejects with {@link TurnLimit} after a time limit. When the usage limit of the provider interrupts
-   * the agent, the turn continues after the limit. This time counts as no work.
+   * Returns the agent's last message. Rejects with {@link TurnLimit} after a time limit. When the provider interrupts the agent, the turn
+   * continues after a wait. This time counts as no work.
    */
   async take(prompt: string): Promise<string> {
-    const latestMs = Date.now() + USAGE_LIMIT_WAIT_MAX_MS;
     this.#firstPrompt ??= prompt;
-    for (let next = prompt; ; next = repeatedPrompt(this.#withForgotten(prompt))) {
-      try {
-        return await this.#turn(next);
-      } catch (cause) {
-        if (!(cause instanceof UsageLimitReached)) throw cause;
-        await this.#pause(cause.endsAtMs, latestMs);
+    try {
+      for (let next = prompt, cut = 0; cut < CUT_ANSWERS_MAX;) {
+        try {
+          const { stop, message } = await this.#turn(next);
+          if (stop !== 'limit') return message;
+          cut += 1;
+          next = CUT_PROMPT;
+        } catch (cause) {
+          if (!(cause instanceof ProviderUnavailable)) throw cause;
+          await this.#pause(cause.failure);
+          next = repeatedPrompt(this.#withForgotten(prompt));
+        }
       }
+    } finally {
+      this.#wait.onServed();
     }
+    throw new TurnLimit(
+      `${CUT_ANSWERS_MAX} answers in a row were cut off at a limit of the model or of the agent.`,
+    );
   }
 
   async #start(resume: string | undefined): Promise<void> {
-    this.#agent = await this.#round.startAgent({ resume, onEvent: (event) => this.#onEvent(event) });
+    this.#agent = await this.#round.startAgent({
+      resume,
+      watcher: this.#wait,
+      onEvent: (event) => this.#onEvent(event),
+    });
   }
 
-  /** Ends the agent, waits until the usage limit has ended, and starts the agent again with its session. */
-  async #pause(endsAtMs: number, latestMs: number): Promise<void> {
+  /** Ends the agent, waits for the provider, and starts the agent again with its session. */
+  async #pause(failure: Failure): Promise<void> {
     const { signal, log, report, transcript, endPrograms } = this.#round;
     signal.throwIfAborted();
-    if (endsAtMs > latestMs) {
-      throw new TurnLimit('The usage limit of the model provider lasts longer than a week.');
-    }
+    const pause = pauseAfter(failure, { waitedMs: this.#wait.waitedMs, now: Date.now() });
+    if ('end' in pause) throw new TurnLimit(pause.end);
+    const elapsed = new ElapsedTime();
+    const until = isoTime(Date.now() + pause.ms);
+    this.#wait.onPause(failure, pause.ms);
     const session = this.#agent?.sessionId;
     if (session !== undefined) await this.#agent?.[Symbol.asyncDispose]();
     await endPrograms();
-    const until = isoTime(endsAtMs);
-    const notes = `waits for the end of the model provider's usage limit: ${until.slice(0, 16).replace('T', ' ')} UTC`;
-    log.info({ until }, 'usage limit of the model provider reached, waiting');
+    const what =
+      failure.kind === 'limit' ? "the end of the model provider's usage limit" : 'the model provider';
+    const notes = `waits for ${what}: ${until.slice(0, 16).replace('T', ' ')} UTC`;
+    log.info({ until, reason: failure.reason }, 'waiting for the model provider');
     report({ state: 'blocked', notes });
-    transcript.add({ kind: 'message', text: `The agent ${notes}. Then it continues.` });
-    await new ElapsedTime().reach(Math.max(USAGE_LIMIT_WAIT_MIN_MS, endsAtMs - Date.now()), signal);
+    transcript.add({ kind: 'message', text: `${failure.reason} The agent ${notes}. Then it continues.` });
+    await elapsed.reach(pause.ms, signal);
     if (session !== undefined) await this.#start(session);
   }
 
@@ -122,18 +147,22 @@ export class Turns implements AsyncDisposable {
     return hasForgotten && first !== prompt ? withHistory(first, prompt) : prompt;
   }
 
-  async #turn(prompt: string): Promise<string> {
+  async #turn(prompt: string): Promise<TurnEnd> {
     const { signal, log, workingTime } = this.#round;
     const agent = this.#agent;
     if (agent === undefined) throw new Error('the agent has not started');
     const { ms, reason: tooLong } = turnLimit(this.#limits, workingTime.ms);
     if (ms === 0) throw new TurnLimit(tooLong);
-    this.#turnEndsAtMs = this.#awake.ms + ms;
+    this.#turnEndsAtMs = this.#workMs + ms;
+    const waitedBeforeMs = this.#wait.totalMs;
     this.#onEvent({ tool: undefined });
     const startedMs = performance.now();
     const limit = new AbortController();
     const watch = setInterval(() => {
-      if (this.#awake.ms >= this.#turnEndsAtMs) limit.abort(new TurnLimit(tooLong));
+      const { failure, waitedMs } = this.#wait;
+      const pause = failure && pauseAfter(failure, { waitedMs, now: Date.now() });
+      if (pause !== undefined && 'end' in pause) limit.abort(new TurnLimit(pause.end));
+      else if (this.#workMs >= this.#turnEndsAtMs) limit.abort(new TurnLimit(tooLong));
       else if (this.#isSilent()) limit.abort(new TurnLimit(STALLED));
     }, CHECK_INTERVAL_MS);
     try {
@@ -141,7 +170,11 @@ export class Turns implements AsyncDisposable {
       const { stop, message, refusal } = await inSpan(
         'invoke_agent',
         { kind: 'client', attributes: { 'gen_ai.operation.name': 'invoke_agent' } },
-        () => workingTime.measure(() => agent.prompt(prompt, ending)),
+        () =>
+          workingTime.measure(
+            () => agent.prompt(prompt, ending),
+            () => this.#wait.totalMs - waitedBeforeMs,
+          ),
       );
       this.#refusal = refusal;
       signal.throwIfAborted();
@@ -149,8 +182,7 @@ export class Turns implements AsyncDisposable {
       const duration_ms = Math.round(performance.now() - startedMs);
       log.info({ stop, characters: message.length, duration_ms }, 'turn ended');
       if (stop === 'refused') throw new AgentUnusable('The model refused to work on this issue.');
-      if (stop === 'limit') throw new TurnLimit('The agent reached a limit of its own before it was ready.');
-      return message;
+      return { stop, message };
     } finally {
       clearInterval(watch);
     }
@@ -158,11 +190,17 @@ export class Turns implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#awake[Symbol.dispose]();
+    this.#wait[Symbol.dispose]();
     await this.#agent?.[Symbol.asyncDispose]();
   }
 
+  /** The time without the waits for the provider. */
+  get #workMs(): number {
+    return this.#awake.ms - this.#wait.totalMs;
+  }
+
   #onEvent({ tool }: AgentEvent): void {
-    const nowMs = this.#awake.ms;
+    const nowMs = this.#workMs;
     this.#lastEventMs = nowMs;
     this.#tool = tool;
     this.#round.report({
@@ -173,7 +211,7 @@ export class Turns implements AsyncDisposable {
   }
 
   #isSilent(): boolean {
-    const nowMs = this.#awake.ms;
+    const nowMs = this.#workMs;
     if (this.#agent?.hasOpenModelCall === true) this.#lastEventMs = nowMs;
     return this.#tool === undefined && nowMs - this.#lastEventMs > STALLED_AFTER_MS;
   }

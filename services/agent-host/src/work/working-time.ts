@@ -28,12 +28,16 @@ export class WorkingTime {
     return this.#othersMs + this.#ownMs;
   }
 
-  /** Adds the duration of `work`. Reports it each minute, because the host can be killed. */
-  async measure<Result>(work: () => Promise<Result>): Promise<Result> {
+  /**
+   * Adds the duration of `work`. Reports it each minute, because the host can be killed.
+   *
+   * @param waitedMs the part of this duration that is no work
+   */
+  async measure<Result>(work: () => Promise<Result>, waitedMs: () => number = () => 0): Promise<Result> {
     using awake = new AwakeTime();
     const beforeMs = this.#ownMs;
     const report = () => {
-      const ownMs = Math.round(beforeMs + awake.ms);
+      const ownMs = Math.round(beforeMs + Math.max(0, awake.ms - waitedMs()));
       this.#ownMs = ownMs;
       // The next report contains the same time.
       this.#report(ownMs).then(

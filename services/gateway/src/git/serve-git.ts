@@ -161,7 +161,7 @@ class GitRelay {
 
   async #work(request: Request, principal: Principal): Promise<GitWork> {
     const { requestId } = stateOf(request);
-    const { id, repository, branch } = await readAgentWork(this.#options.bus, principal, requestId);
+    const { id, repository, branch } = (await readAgentWork(this.#options.bus, principal, requestId)).task;
     const wanted = [request.params['owner'], request.params['repository']].join('/');
     // Gitea compares names without case too.
     if (repository?.toLowerCase() !== wanted.toLowerCase()) {

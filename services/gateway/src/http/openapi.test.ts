@@ -43,6 +43,7 @@ describe('the table of routes', () => {
     // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage. Only services need the seats of agents, the preferred profile and the token of Gitea.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
+      'agent.list_profile_models',
       'gitea.credentials',
       'history.list_composer',
       'history.list_council',

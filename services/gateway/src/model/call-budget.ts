@@ -1,7 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Bus } from '@whoosh/bus';
-import { type Principal, type RequestOf, usage } from '@whoosh/contracts';
+import { CallError, type Principal, type RequestOf, usage } from '@whoosh/contracts';
 import { backoffMs } from '@whoosh/stdx';
+import { type CallCost } from './domain/call-cost.ts';
 import { type Log } from '../http/error-handler.ts';
 
 /** When all attempts fail, the orchestrator counts the reservation in full. */
@@ -21,12 +22,15 @@ export class CallBudget {
 
   /** Returns false when the call was reserved before, by this or another gateway. */
   async reserve(call: RequestOf<typeof usage.reserveUsage>, principal: Principal): Promise<boolean> {
-    return (await this.#bus.call(usage.reserveUsage, call, { principal })).is_repeated !== true;
+    const { endpoint: _, ...plain } = call;
+    const reserve = async (request: typeof call) =>
+      this.#bus.call(usage.reserveUsage, request, { principal });
+    return (await orWithoutNewFields(reserve, call, plain)).is_repeated !== true;
   }
 
   /** Settles in the background, because the agent needs no answer. */
-  settle(id: string, tokens: usage.TokenCounts, principal: Principal): void {
-    const settling = this.#settle(id, tokens, principal).finally(() => this.#settling.delete(settling));
+  settle(id: string, cost: CallCost, principal: Principal): void {
+    const settling = this.#settle(id, cost, principal).finally(() => this.#settling.delete(settling));
     this.#settling.add(settling);
   }
 
@@ -35,10 +39,12 @@ export class CallBudget {
     await Promise.all(this.#settling);
   }
 
-  async #settle(id: string, tokens: usage.TokenCounts, principal: Principal): Promise<void> {
+  async #settle(id: string, cost: CallCost, principal: Principal): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        await this.#bus.call(usage.settleUsage, { id, tokens }, { principal });
+        const settle = async (sent: CallCost) =>
+          this.#bus.call(usage.settleUsage, { id, ...sent }, { principal });
+        await orWithoutNewFields(settle, cost, { tokens: cost.tokens });
         return;
       } catch (cause) {
         if (attempt >= SETTLE_ATTEMPTS_MAX) {
@@ -51,5 +57,19 @@ export class CallBudget {
         await wait(backoffMs(SETTLE_BACKOFF, attempt, Math.random()));
       }
     }
+  }
+}
+
+/** During an update, an orchestrator of an older version can get the request. It rejects fields that it does not know. */
+async function orWithoutNewFields<Request, Reply>(
+  send: (request: Request) => Promise<Reply>,
+  request: Request,
+  plain: Request,
+): Promise<Reply> {
+  try {
+    return await send(request);
+  } catch (cause) {
+    if (cause instanceof CallError && cause.code === 'invalid_argument') return send(plain);
+    throw cause;
   }
 }

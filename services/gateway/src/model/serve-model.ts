@@ -1,60 +1,59 @@
 import { type IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { type Request, type RequestHandler, type Response, Router } from 'express';
-import { keyHeader, providerUrl, RELAY_ERROR_HEADER } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
-import { CallError, type Principal, type tasks, usage } from '@whoosh/contracts';
+import { type agents, CallError, type Principal, type tasks, usage } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
+import {
+  AnswerReader,
+  findModelRoute,
+  isObject,
+  type Json,
+  type ModelRoute,
+  parseJson,
+  RELAY_HEADERS,
+} from '@whoosh/model-providers';
 import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
-import {
-  findModelRoute,
-  forwardedHeaders,
-  forwardedQuery,
-  type ModelApi,
-  type ModelRoute,
-  modelTokenOf,
-  returnedHeaders,
-} from '../domain/model-api.ts';
-import { modelError } from '../domain/model-error.ts';
-import { estimateTokens, modelOf, prepareBody } from '../domain/model-request.ts';
-import { unreportedTokens } from '../domain/unreported-tokens.ts';
-import { NO_TOKENS, TokenCounter } from '../domain/model-tokens.ts';
-import { hasAddress, isObject } from '../domain/provider-tools.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { errorHandler, type Log } from '../http/error-handler.ts';
 import { idempotencyKey } from '../http/idempotency-key.ts';
 import { stateOf } from '../http/request-state.ts';
 import { noStore } from '../http/security-headers.ts';
 import { setRouteName } from '../http/serve-routes.ts';
-import { forward, relaySignal } from '../relay/forward.ts';
+import { relaySignal } from '../relay/forward.ts';
 import { readAgentWork } from '../relay/read-agent-work.ts';
 import { relayErrors } from '../relay/relay-errors.ts';
 import { RunningRequests } from '../relay/running-requests.ts';
 import { CallBudget } from './call-budget.ts';
-import { type ProviderAccess, type ProviderAccesses } from './provider-access.ts';
+import { callProvider, ConnectionFailed, readErrorBody } from './call-provider.ts';
+import { costOf, NOT_SERVED, type RequestSize, reservedTokens, sizeOf } from './domain/call-cost.ts';
+import { modelError } from './domain/model-error.ts';
+import { modelOf, prepareBody } from './domain/model-request.ts';
+import { forwardedHeaders, forwardedQuery, modelTokenOf, returnedHeaders } from './domain/passed-fields.ts';
+import { hasAddress } from './domain/provider-tools.ts';
+import { type Endpoint, findEndpoint, publicUrl } from './endpoints.ts';
 import { RequestBuffer } from './request-buffer.ts';
 
-/** A request that the provider has received completely. From then on, it may charge for the call. */
-interface SentRequest {
-  readonly requestBytes: number;
-  readonly sentAtMs: number;
-}
+/** Of one agent, beside those that run. The agent host repeats further calls. */
+const WAITING_CALLS_MAX = 56;
+const REMOVED_NAMES_MAX = 20;
 
 interface ModelCall {
   readonly id: string;
-  readonly provider: usage.ModelProvider;
-  readonly access: ProviderAccess;
+  readonly endpoint: Endpoint;
   readonly route: ModelRoute;
   readonly principal: Principal;
   readonly task: tasks.TaskView;
+  readonly seat: agents.AgentSeat;
   readonly request: Request;
+  readonly response: Response;
   readonly signal: AbortSignal;
 }
 
 export interface ModelRelayOptions {
   readonly bus: Bus;
-  readonly providers: ProviderAccesses;
+  readonly endpoints: readonly Endpoint[];
   readonly authenticator: Authenticator;
   readonly limit: RequestHandler;
   readonly log: Log;
@@ -72,7 +71,7 @@ export class ModelRelay {
   readonly #options: ModelRelayOptions;
   readonly #budget: CallBudget;
   readonly #buffer = new RequestBuffer();
-  readonly #running = new RunningRequests('model calls');
+  readonly #running = new RunningRequests('model calls', WAITING_CALLS_MAX);
 
   constructor(options: ModelRelayOptions) {
     this.#options = options;
@@ -80,7 +79,7 @@ export class ModelRelay {
     for (const provider of usage.MODEL_PROVIDERS) {
       const path = `/model/${provider}`;
       const send = (response: Response, failure: Parameters<typeof modelError>[1]) =>
-        void response.setHeader(RELAY_ERROR_HEADER, failure.code).json(modelError(provider, failure));
+        void response.setHeader(RELAY_HEADERS.error, failure.code).json(modelError(provider, failure));
       this.router.use(
         path,
         setRouteName(`${path}/…`),
@@ -104,18 +103,14 @@ export class ModelRelay {
       if (route === undefined) {
         throw new CallError('not_found', `WHOOSH does not relay ${request.method} ${request.path}.`);
       }
-      const access = this.#options.providers[provider];
-      if (access === undefined) {
-        const setting = `WHOOSH_${provider.toUpperCase()}_API_KEY`;
-        throw new CallError('disabled', `The gateway has no key for ${provider}. Set ${setting}.`);
-      }
+      const endpoint = findEndpoint(this.#options.endpoints, provider, request.get(RELAY_HEADERS.endpoint));
+      // Before the wait for a free slot, which can be longer than the time limit of other requests.
+      const signal = relaySignal(request, response, this.#options.ending);
       await this.#running.run(principal.id, response, async () => {
-        const task = await readAgentWork(this.#options.bus, principal, stateOf(request).requestId);
-        const signal = relaySignal(request, response, this.#options.ending);
+        const work = await readAgentWork(this.#options.bus, principal, stateOf(request).requestId);
         const key = idempotencyKey(request);
         const id = key === undefined ? newId() : uuidFromHash(sha256Hex(`${principal.id} ${key}`));
-        const call: ModelCall = { id, provider, access, route, principal, task, request, signal };
-        await this.#relay(call, response);
+        await this.#relay({ ...work, id, endpoint, route, principal, request, response, signal });
       });
     };
   }
@@ -132,55 +127,70 @@ export class ModelRelay {
     );
   }
 
-  async #relay(call: ModelCall, response: Response): Promise<void> {
+  async #relay(call: ModelCall): Promise<void> {
     const { api } = call.route;
     if (api === undefined) {
       const from = await this.#buffer.with(call.request, async (bytes) =>
-        send(call, bytes.length === 0 ? bytes : jsonOf(parseBody(bytes))),
+        send(call, call.request.method === 'POST' ? parseBody(bytes) : undefined),
       );
-      await this.#return(from, response);
+      await giveBack(call, from, () => undefined);
       return;
     }
     // Only the time until the provider answers needs the request in memory.
-    const { from, sent } = await this.#buffer.with(call.request, async (body) =>
+    const { from, size, sentAtMs } = await this.#buffer.with(call.request, async (body) =>
       this.#sendCounted(call, api, body),
     );
-    const counter = new TokenCounter(api, from.headers['content-type']);
-    await this.#return(from, response, counter);
     const { statusCode: status = 0 } = from;
-    this.#options.onCall(call.provider, status);
-    const tokens = status >= 400 ? NO_TOKENS : counter.finish(measure(sent));
-    this.#budget.settle(call.id, tokens, call.principal);
+    const answer = new AnswerReader(api, status, from.headers);
+    const isCut = await giveBack(call, from, (chunk) => answer.add(chunk));
+    answer.finish(Date.now());
+    this.#options.onCall(call.endpoint.provider, status);
+    const cutAfterMs = isCut ? performance.now() - sentAtMs : undefined;
+    this.#budget.settle(call.id, costOf({ size, answer, cutAfterMs }), call.principal);
   }
 
   /** Reserves the cost and sends the request. */
   async #sendCounted(
     call: ModelCall,
-    api: ModelApi,
+    api: usage.ModelApi,
     bytes: Buffer,
-  ): Promise<{ from: IncomingMessage; sent: SentRequest }> {
-    const { id, provider, principal, route, task } = call;
-    const body = parseBody(bytes);
+  ): Promise<{ from: IncomingMessage; size: RequestSize; sentAtMs: number }> {
+    const { id, principal, route, task, seat, response } = call;
+    const { body, removed } = prepareBody(api, parseBody(bytes), { maySearch: seat.may_search_web === true });
+    if (removed.length > 0)
+      response.setHeader(RELAY_HEADERS.removed, removed.slice(0, REMOVED_NAMES_MAX).join(', '));
     const model = route.model ?? modelOf(body);
     if (model === undefined) throw new CallError('invalid_argument', 'The request names no model.');
-    const tokens = estimateTokens(bytes.length);
-    const { id: task_id, repository } = task;
+    const size = sizeOf(body);
+    const { provider, name } = call.endpoint;
+    const priced = {
+      provider,
+      model,
+      endpoint: { name, url: publicUrl(call.endpoint) },
+      tokens: reservedTokens(size),
+    };
     // The reservation outlives a gateway that crashes. So the next one knows that the provider may have this call.
-    if (!(await this.#budget.reserve({ id, task_id, repository, provider, model, tokens }, principal)))
+    if (
+      !(await this.#budget.reserve(
+        { id, task_id: task.id, repository: task.repository, ...priced },
+        principal,
+      ))
+    )
       throw new HttpError('bad_gateway', 'The provider may have received this call, but its answer is lost.');
-    const requestBytes = bytes.length;
-    let sent: SentRequest | undefined;
-    const onSent = () => (sent = { requestBytes, sentAtMs: performance.now() });
+    let sentAtMs: number | undefined;
     try {
-      const from = await send(call, jsonOf(prepareBody(api, body)), onSent);
-      return { from, sent: sent ?? onSent() };
+      const from = await send(call, body, () => (sentAtMs = performance.now()));
+      return { from, size, sentAtMs: sentAtMs ?? performance.now() };
     } catch (cause) {
-      const spent =
-        sent === undefined
-          ? NO_TOKENS
-          : unreportedTokens({ ...measure(sent), textBytes: 0, counts: undefined });
-      this.#budget.settle(id, spent, principal);
-      if (sent === undefined) throw cause;
+      if (sentAtMs === undefined || response.hasHeader(RELAY_HEADERS.connection)) {
+        this.#budget.settle(id, NOT_SERVED, principal);
+        throw cause;
+      }
+      this.#budget.settle(
+        id,
+        costOf({ size, answer: undefined, cutAfterMs: performance.now() - sentAtMs }),
+        principal,
+      );
       // The agent host repeats a call while the relay is unavailable. Here, each attempt costs the whole request, so the agent decides.
       throw new HttpError(
         'bad_gateway',
@@ -188,49 +198,56 @@ export class ModelRelay {
       );
     }
   }
+}
 
-  /** Returns the response to the agent, piece by piece. Also resolves when it was cut off. */
-  async #return(from: IncomingMessage, response: Response, counter?: TokenCounter): Promise<void> {
-    response.status(from.statusCode ?? 502);
-    for (const [name, value] of returnedHeaders(from.headers)) response.setHeader(name, value);
-    response.setHeader('X-Accel-Buffering', 'no');
-    response.flushHeaders();
-    if (counter) from.on('data', (chunk: Buffer) => counter.add(chunk));
-    try {
-      await pipeline(from, response);
-    } catch {
-      // The agent or the provider has disconnected. `pipeline` has closed the other connection.
-    }
+async function send(
+  { endpoint, route, request, response, signal }: ModelCall,
+  body: Json | undefined,
+  onSent?: () => void,
+): Promise<IncomingMessage> {
+  try {
+    return await callProvider(endpoint, {
+      path: route.path + forwardedQuery(request.query),
+      headers: forwardedHeaders(request.headers),
+      // The provider gets exactly what was checked, also when the request names a field twice.
+      body: body && Buffer.from(JSON.stringify(body)),
+      signal,
+      ...(onSent && { onSent }),
+    });
+  } catch (cause) {
+    if (!(cause instanceof ConnectionFailed)) throw cause;
+    response.setHeader(RELAY_HEADERS.connection, cause.failure.kind);
+    throw new CallError('unavailable', cause.message, { cause });
   }
 }
 
-function measure({ requestBytes, sentAtMs }: SentRequest): { requestBytes: number; durationMs: number } {
-  return { requestBytes, durationMs: performance.now() - sentAtMs };
+/** Passes the answer to the agent, piece by piece. Returns whether the agent or the gateway has cut it off. */
+async function giveBack(
+  { endpoint, response, signal }: ModelCall,
+  from: IncomingMessage,
+  read: (chunk: Buffer) => void,
+): Promise<boolean> {
+  const { statusCode: status = 502 } = from;
+  response.status(status);
+  for (const [name, value] of returnedHeaders(from.headers)) response.setHeader(name, value);
+  if (status >= 300) {
+    response.end(await readErrorBody(from, endpoint));
+    return false;
+  }
+  response.setHeader('X-Accel-Buffering', 'no');
+  response.flushHeaders();
+  from.on('data', read);
+  // After an error of the provider, `pipeline` closes the connection of the agent, which aborts the signal too.
+  let hasProviderFailed = false;
+  from.once('error', () => (hasProviderFailed = !signal.aborted));
+  return pipeline(from, response).then(
+    () => false,
+    () => !hasProviderFailed,
+  );
 }
 
-async function send(call: ModelCall, body: Buffer, onSent?: () => void): Promise<IncomingMessage> {
-  const { provider, access, route, request, signal } = call;
-  const url = providerUrl(provider, access.baseUrl, route.path + forwardedQuery(request.query));
-  const hasBody = request.method === 'POST';
-  const headers = {
-    ...forwardedHeaders(request.headers),
-    ...keyHeader(provider, access.key),
-    // A compressed response could not be counted.
-    'accept-encoding': 'identity',
-    ...(hasBody && { 'content-length': String(body.length) }),
-  };
-  return forward({
-    url,
-    method: request.method,
-    headers,
-    signal,
-    body: hasBody ? [body] : undefined,
-    ...(onSent && { onSent }),
-  });
-}
-
-function parseBody(bytes: Buffer): Record<string, unknown> {
-  const body = parseJson(bytes);
+function parseBody(bytes: Buffer): Json {
+  const body = parseJson(bytes.toString('utf8'));
   if (!isObject(body)) {
     throw new CallError(
       'invalid_argument',
@@ -243,18 +260,5 @@ function parseBody(bytes: Buffer): Record<string, unknown> {
       'The provider may not read images or files from an address. Send their content instead.',
     );
   }
-  return { ...body };
-}
-
-function parseJson(bytes: Buffer): unknown {
-  try {
-    return JSON.parse(bytes.toString('utf8'));
-  } catch {
-    return undefined;
-  }
-}
-
-/** The provider gets exactly what was checked, also when the request names a field twice. */
-function jsonOf(body: Record<string, unknown>): Buffer {
-  return Buffer.from(JSON.stringify(body));
+  return body;
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
+import { type Agent, type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { pipeline } from 'node:stream/promises';
 import { type Request, type Response } from 'express';
@@ -21,6 +21,14 @@ export interface Forwarded {
   readonly signal: AbortSignal;
   /** Called when the whole request was sent. */
   readonly onSent?: () => void;
+  /** For a proxy. It must not keep connections. */
+  readonly agent?: Agent;
+  readonly connectMsMax?: number;
+}
+
+/** The cause of an error when the other server stayed silent. */
+export class NoData extends Error {
+  override readonly name = 'NoData';
 }
 
 /**
@@ -34,22 +42,42 @@ export async function forward({
   body,
   signal,
   onSent,
+  agent,
+  connectMsMax,
 }: Forwarded): Promise<IncomingMessage> {
   const send = url.protocol === 'https:' ? requestHttps : requestHttp;
   const sent = Object.entries(headers).filter(([, value]) => value !== undefined);
   // A connection of its own for each request: a reused one can close while the body is sent, and the body cannot be sent twice.
-  const outgoing = send(url, { method, headers: Object.fromEntries(sent), agent: false, signal });
-  outgoing.setTimeout(RELAY_IDLE_MS, () => outgoing.destroy(new Error('no data for too long')));
+  const outgoing = send(url, { method, headers: Object.fromEntries(sent), agent: agent ?? false, signal });
+  outgoing.setTimeout(RELAY_IDLE_MS, () => outgoing.destroy(new NoData('no data for too long')));
   if (onSent) outgoing.once('finish', onSent);
   try {
     const answered = once(outgoing, 'response') as Promise<[IncomingMessage]>;
-    const [response] = await Promise.race([answered, sendBody(outgoing, body, answered)]);
+    const [response] = await Promise.race([
+      answered,
+      sendBody(outgoing, body, answered),
+      ...(connectMsMax === undefined ? [] : [limitConnecting(outgoing, connectMsMax)]),
+    ]);
     return response;
   } catch (cause) {
     if (cause instanceof CallError) throw cause;
     if (signal.aborted) throw new CallError('unavailable', 'The gateway ended this request. Repeat it.');
     throw new CallError('unavailable', `${url.host} did not answer. Try again later.`, { cause });
   }
+}
+
+/** Rejects when no connection is made in time, and never resolves. Behind a proxy, the request has no socket until its tunnel is open. */
+async function limitConnecting(outgoing: ClientRequest, ms: number): Promise<never> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    const error = Object.assign(new Error('no connection'), { code: 'ETIMEDOUT' });
+    outgoing.destroy(error);
+    reject(error);
+  }, ms);
+  const stop = () => clearTimeout(timer);
+  outgoing.once('close', stop);
+  outgoing.once('socket', (socket) => (socket.connecting ? socket.once('connect', stop) : stop()));
+  return promise;
 }
 
 /** Sends the body, then waits for the response. */

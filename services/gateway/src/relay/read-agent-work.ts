@@ -3,14 +3,14 @@ import { agents, CallError, type Principal, seatIdOf, tasks } from '@whoosh/cont
 import { refusalOf } from '../domain/agent-rights.ts';
 
 /**
- * Reads the task that an agent works on. Throws when it may no longer act. Nothing is cached: after a cancel, the next request of
+ * Reads the seat of an agent, and the task that it works on. Throws when it may no longer act. Nothing is cached: after a cancel, the next request of
  * the agent must fail.
  */
 export async function readAgentWork(
   bus: Bus,
   principal: Principal,
   requestId: string,
-): Promise<tasks.TaskView> {
+): Promise<{ readonly task: tasks.TaskView; readonly seat: agents.AgentSeat }> {
   const seatId = seatIdOf(principal);
   if (seatId === undefined) {
     throw new CallError(
@@ -25,5 +25,5 @@ export async function readAgentWork(
   const task = await bus.call(tasks.getTask, { id }, options);
   const refusal = refusalOf(principal, seat, task);
   if (refusal) throw new CallError(refusal.code, refusal.reason);
-  return task;
+  return { task, seat };
 }

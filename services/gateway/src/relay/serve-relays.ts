@@ -19,7 +19,7 @@ export interface Relays {
 /** Serves git and the APIs of model providers to agents, which have neither tokens nor keys for them. */
 export function serveRelays(options: {
   readonly bus: Bus;
-  readonly config: Pick<GatewayConfig, 'providers'>;
+  readonly config: Pick<GatewayConfig, 'endpoints'>;
   readonly content: ForgeContent;
   readonly credentials: ForgeCredentials;
   readonly authenticator: Authenticator;
@@ -32,7 +32,7 @@ export function serveRelays(options: {
   const relayed = { ...others, ending: endOfRelays(stopping) };
   const models = new ModelRelay({
     ...relayed,
-    providers: config.providers,
+    endpoints: config.endpoints,
     onCall: (provider, status) => metrics.modelCalls.inc({ provider, status }),
   });
   const router = Router().use(serveGit({ ...relayed, content, credentials }), models.router);

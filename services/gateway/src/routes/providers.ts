@@ -19,4 +19,24 @@ export const PROVIDER_ROUTES: readonly Route[] = [
       handle: async (_request, context) => ({ items: await context.checkProviders() }),
     },
   ),
+  ownRoute(
+    {
+      method: 'post',
+      path: '/api/v1/model-providers/checks',
+      who: 'admin',
+      tag: 'usage',
+      operation: 'checkProfileModels',
+      message: 'Models of the profiles',
+    },
+    {
+      description: 'Makes the smallest real model call for each profile. The budgets do not count it',
+      request: z.strictObject({
+        free: z.boolean().default(false).describe('Checks only address, key and price, without a model call'),
+      }),
+      reply: z.object({ items: z.array(gateway.ProfileCheck) }),
+      handle: async ({ free: isFree }, context, principal) => ({
+        items: await context.checkProfiles({ isFree, principal }),
+      }),
+    },
+  ),
 ];

@@ -4,12 +4,14 @@ import { type DB } from '@whoosh/db';
 import { type Inbox } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { getSeat } from './get-seat.ts';
+import { maySearch, type SearchOptions } from './may-search.ts';
 import { onOwner, type OwnersOptions } from './on-owner.ts';
 import { OwnerStore } from './owner-store.ts';
 import { reportWork } from './report-work.ts';
 import { WorkingTimeStore } from './working-time-store.ts';
 
 export interface SeatsOptions extends Omit<OwnersOptions, 'owners'> {
+  readonly profiles: SearchOptions['profiles'];
   readonly bus: Bus;
   readonly db: Kysely<DB>;
   readonly inbox: Inbox;
@@ -18,7 +20,11 @@ export interface SeatsOptions extends Omit<OwnersOptions, 'owners'> {
 /** Keeps a deployment or an assignment for each seat of a council or team. */
 export async function startSeats(options: SeatsOptions): Promise<void> {
   const { bus, db, inbox, deployments, assignments } = options;
-  bus.serve(agents.getSeat, getSeat({ deployments, assignments }));
+  const readSeat = getSeat({ deployments, assignments });
+  bus.serve(agents.getSeat, async (request) => {
+    const seat = await readSeat(request);
+    return (await maySearch(options, seat.agent_id)) ? { ...seat, may_search_web: true } : seat;
+  });
   bus.serve(
     agents.reportWork,
     reportWork({ deployments, assignments, workingTimes: new WorkingTimeStore(db) }),

@@ -1,6 +1,6 @@
 /** Errors in the form of each provider. So an agent shows the reason, and repeats only what can succeed. */
 import { type usage } from '@whoosh/contracts';
-import { type Failure } from './failure.ts';
+import { type Failure } from '../../domain/failure.ts';
 
 const ANTHROPIC_TYPES: Readonly<Record<number, string>> = {
   400: 'invalid_request_error',

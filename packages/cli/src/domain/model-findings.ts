@@ -1,0 +1,57 @@
+import type { gateway } from '@whoosh/contracts';
+import { type Finding, type Observed } from './diagnose.ts';
+
+/** What the smallest call of each profile has shown. */
+export function modelFindings(checks: Observed['models']): Finding[] {
+  return typeof checks === 'string'
+    ? [{ check: 'models', state: 'warning', text: `not checked: ${checks}` }]
+    : checks.flatMap(profileFindings);
+}
+
+function profileFindings(one: gateway.ProfileCheck): Finding[] {
+  const { profile, model, price } = one;
+  const check = `model of ${profile}`;
+  const advice = 'Set its price in WHOOSH_MODEL_PRICES, or declare it free there.';
+  const unknown: Finding = {
+    check,
+    state: 'warning',
+    text: `the price of ${model} is unknown, so its cost is an estimate`,
+    advice,
+  };
+  return [{ check, ...callFinding(one) }, ...(price === 'unknown' ? [unknown] : [])];
+}
+
+function callFinding({
+  model,
+  is_default: isDefault,
+  url,
+  state,
+  reason,
+}: gateway.ProfileCheck): Omit<Finding, 'check'> {
+  const what = `${model ?? 'its model'}${isDefault ? " (the agent's usual default)" : ''} at ${url}`;
+  const text = url === null ? (reason ?? state) : `${what}: ${reason}`;
+  switch (state) {
+    case 'ok':
+      return { state, text: `${what} answers` };
+    case 'not_called':
+      return {
+        state: 'warning',
+        text: `no call was made to ${url}`,
+        advice: 'Name the model in the profile, so that it can be checked.',
+      };
+    case 'limit':
+      return { state: 'warning', text, advice: 'Agents wait until the limit has ended.' };
+    case 'transient':
+      return {
+        state: 'problem',
+        text,
+        advice: 'Agents wait for it, for an hour at most. Check the server, and the network of the gateway.',
+      };
+    case 'final':
+      return {
+        state: 'problem',
+        text,
+        advice: 'Each task of this profile fails until key, address and model are right.',
+      };
+  }
+}

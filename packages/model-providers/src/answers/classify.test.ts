@@ -1,0 +1,264 @@
+import { usage } from '@whoosh/contracts';
+import { FAILURE_KINDS, type FailureName, providerFailure } from '@whoosh/testkit/provider';
+import { describe, expect, test } from 'vitest';
+import { AnswerReader } from './answer-reader.ts';
+import { classifyAgentError } from './classify.ts';
+import { classifyConnectionError } from './connection-error.ts';
+
+const NOW = Date.parse('2026-12-01T12:00:00Z');
+
+function read(
+  status: number,
+  body: unknown,
+  headers: Record<string, string> = {},
+  api: usage.ModelApi = 'chat',
+) {
+  const reader = new AnswerReader(api, status, headers);
+  reader.add(Buffer.from(typeof body === 'string' ? body : JSON.stringify(body)));
+  return reader.finish(NOW);
+}
+const events = (...all: object[]) => all.map((event) => `data: ${JSON.stringify(event)}\n\n`).join('');
+
+describe.each(usage.ModelApi.options)('in the API %s', (api) => {
+  const play = (name: FailureName, isStream: boolean) => {
+    const { status, headers, body } = providerFailure(api, name, {
+      isStream,
+      now: new Date(NOW),
+      retryAfterSeconds: 7,
+    });
+    return read(status, body, headers, api);
+  };
+
+  test.each(Object.entries(FAILURE_KINDS).filter(([name]) => name !== 'no_response'))(
+    '%s is %s',
+    (name, kind) => {
+      expect([play(name as FailureName, true)?.kind, play(name as FailureName, false)?.kind]).toEqual([
+        kind,
+        kind,
+      ]);
+    },
+  );
+
+  test('a rate limit has its end', () => expect(play('rate_limit', true)?.endsAt).toBe(NOW + 7_000));
+});
+
+test("Google's daily quota ends at midnight in California, whatever delay the error names", () => {
+  const { status, headers, body } = providerFailure('gemini', 'daily_limit', { now: new Date(NOW) });
+  expect(read(status, body, headers, 'gemini')?.endsAt).toBe(Date.parse('2026-12-02T08:00:00Z'));
+});
+
+test.each<[string, number, unknown, string, string]>([
+  [
+    'OpenRouter without credit',
+    402,
+    { error: { code: 402, message: 'Insufficient credits' } },
+    'final',
+    '402: Insufficient credits.',
+  ],
+  [
+    'OpenRouter in a document',
+    200,
+    {
+      error: {
+        code: 502,
+        message: 'Provider returned error',
+        metadata: { raw: '{"error":{"message":"Busy"}}' },
+      },
+    },
+    'transient',
+    'returned error: Busy.',
+  ],
+  [
+    'OpenRouter in a stream',
+    200,
+    `: OPENROUTER PROCESSING\n\n${events({ error: { code: 429, message: 'Slow' }, choices: [{ finish_reason: 'error' }] })}`,
+    'limit',
+    'Slow',
+  ],
+  [
+    "LiteLLM's budget",
+    429,
+    { error: { type: 'budget_exceeded', code: '429', message: 'Budget has been exceeded!' } },
+    'final',
+    'Budget',
+  ],
+  [
+    'llama.cpp while it loads',
+    503,
+    { error: { code: 503, type: 'unavailable_error', message: 'Loading model' } },
+    'transient',
+    'Loading model',
+  ],
+  [
+    'Ollama without memory',
+    500,
+    { error: 'model requires more system memory (9 GiB) than is available' },
+    'final',
+    '9 GiB',
+  ],
+  [
+    'vLLM without the model',
+    404,
+    { object: 'error', message: 'The model `x` does not exist.', code: 404 },
+    'final',
+    'does not exist',
+  ],
+  ['a wrong path', 404, { detail: 'Not Found' }, 'final', '404: Not Found.'],
+  [
+    'a proxy',
+    504,
+    '<html><title>504 Gateway Time-out</title><body>nginx</body></html>',
+    'transient',
+    '504: 504 Gateway Time-out.',
+  ],
+  [
+    'no credit behind LiteLLM',
+    429,
+    {
+      error: {
+        type: 'throttling_error',
+        code: '429',
+        message: 'No credit',
+        provider_specific_fields: { code: 'credit_balance_exhausted' },
+      },
+    },
+    'final',
+    'No credit',
+  ],
+  [
+    "the budget of LiteLLM's deployment",
+    429,
+    { error: { code: '429', message: 'No deployments available - crossed budget' } },
+    'final',
+    'budget',
+  ],
+  [
+    'llama.cpp without vision',
+    500,
+    { error: { code: 500, type: 'server_error', message: 'image input is not supported - hint' } },
+    'final',
+    'image',
+  ],
+  ['a redirect', 302, '', 'final', 'answered 302.'],
+  ['the login page of a network', 200, '<!doctype html><p>Sign in', 'final', 'Check its address'],
+  [
+    'a policy in a stream',
+    200,
+    events({ type: 'response.failed', response: { error: { code: 'invalid_prompt', message: 'No' } } }),
+    'final',
+    'No',
+  ],
+  [
+    'a failure without a code',
+    200,
+    events({ type: 'response.failed', response: { error: null } }),
+    'transient',
+    'with an error',
+  ],
+  [
+    'an invalid request that mentions a limit',
+    400,
+    { error: { message: 'rate limit 429 overloaded is no tool' } },
+    'final',
+    'no tool',
+  ],
+  [
+    'a rate limit that mentions billing',
+    429,
+    { error: { code: 'rate_limit_exceeded', message: 'See billing' } },
+    'limit',
+    'See billing',
+  ],
+])('%s', (_, status, body, kind, reason) => {
+  expect(read(status, body)).toMatchObject({ kind, reason: expect.stringContaining(reason) as string });
+});
+
+test.each<[Record<string, string>, object, number | undefined]>([
+  [{ 'retry-after': '417173' }, {}, 417_173],
+  [{ 'retry-after': 'Tue, 01 Dec 2026 12:01:00 GMT' }, {}, 60],
+  [{ 'retry-after-ms': '1500', 'retry-after': '2' }, {}, 1.5],
+  [
+    {
+      'x-ratelimit-remaining-tokens': '0',
+      'x-ratelimit-reset-tokens': '6m0s',
+      'x-ratelimit-remaining-requests': '3',
+      'x-ratelimit-reset-requests': '9h',
+    },
+    {},
+    360,
+  ],
+  [
+    {
+      'anthropic-ratelimit-tokens-remaining': '0',
+      'anthropic-ratelimit-tokens-reset': '2026-12-01T12:00:30Z',
+    },
+    {},
+    30,
+  ],
+  [{}, { type: 'usage_limit_reached', resets_at: NOW / 1_000 + 3_600 }, 3_600],
+  [{}, { type: 'usage_limit_reached', resets_in_seconds: 13_872 }, 13_872],
+  [{}, { metadata: { headers: { 'X-RateLimit-Reset': String(NOW + 5_000) } } }, 5],
+  [{}, { details: [{ retryDelay: '34s' }] }, 34],
+  [{}, { message: 'Rate limit reached for gpt-5. Please try again in 7m12.5s.' }, 432.5],
+  [{}, { message: 'Please retry after 6 seconds.' }, 6],
+  [{ 'retry-after': 'soon' }, {}, undefined],
+])('a limit with %j and %j ends after %s s', (headers, error, seconds) => {
+  expect(read(429, { error }, headers)?.endsAt).toBe(seconds && NOW + seconds * 1_000);
+});
+
+test('an error of the relay is ours, also with the status of a rate limit', () => {
+  const body = { error: { type: 'rate_limit_error', message: 'At most 8.' } };
+  expect(read(429, body, { 'x-whoosh-error': 'rate_limited' })).toEqual({
+    kind: 'ours',
+    code: 'rate_limited',
+    reason: 'At most 8.',
+  });
+});
+
+test('a text about errors is an answer', () => {
+  const delta = { content: 'data: {"error":{"type":"overloaded_error"}}' };
+  expect(read(200, events({ error: null, choices: [{ delta, finish_reason: 'stop' }] }))).toBeUndefined();
+});
+
+test('a reason is one short line', () => {
+  expect(read(400, { error: { message: `a\n\u001B[0m${'b'.repeat(9_000)}` } })?.reason).toMatch(
+    /^[^\n]{400,450}$/,
+  );
+});
+
+test.each([
+  [{ code: 'ECONNREFUSED' }, 'transient', 'no server listens'],
+  [{ code: 'DEPTH_ZERO_SELF_SIGNED_CERT' }, 'final', 'NODE_EXTRA_CA_CERTS'],
+  [{ code: 'ERR_PROXY_TUNNEL', statusCode: 407 }, 'final', 'the proxy answered 407'],
+  [{ code: 'ERR_PROXY_TUNNEL', statusCode: 502 }, 'transient', 'the proxy answered 502'],
+])('a connection that fails with %j', (error, kind, cause) => {
+  expect(classifyConnectionError(error, 'http://models:1')).toMatchObject({
+    kind,
+    reason: expect.stringMatching(`http://models:1.*${cause}`) as string,
+  });
+});
+
+describe('the error of an agent with its own login', () => {
+  test.each([
+    ['You have exhausted your capacity on this model. Your quota will reset after 3h12m5s.', 11_525],
+    ["You've hit your usage limit. Upgrade to Pro, or try again in 2 days 3 hours 5 minutes.", 183_900],
+    [`Claude AI usage limit reached|${NOW / 1_000 + 7_200}`, 7_200],
+    ['429 {"error":{"type":"usage_limit_reached","resets_in_seconds":13872}}', 13_872],
+    ["You've hit your limit · resets 3pm (Europe/Berlin)", undefined],
+  ])('is a limit: %s', (text, seconds) => {
+    expect(classifyAgentError(text, NOW)).toEqual({
+      kind: 'limit',
+      reason: text,
+      endsAt: seconds && NOW + seconds * 1_000,
+    });
+  });
+
+  test('is transient after an overload', () =>
+    expect(classifyAgentError('API Error: 529 Overloaded', NOW)?.kind).toBe('transient'));
+
+  test.each([
+    '429 {"error":{"message":"You exceeded your current quota","code":"insufficient_quota"}}',
+    "You've hit your org's monthly spend limit · ask your admin to raise it",
+    'The coding agent stopped: it exited with 1',
+  ])('is nothing to wait for: %s', (text) => expect(classifyAgentError(text, NOW)).toBeUndefined());
+});

@@ -1,0 +1,11 @@
+/** The headers between an agent host and the model relay of the gateway. */
+export const RELAY_HEADERS = {
+  /** Of a request: the name of the endpoint, if it is not that of the provider. */
+  endpoint: 'x-whoosh-endpoint',
+  /** The code of an error of the relay. The answers of a provider have none. */
+  error: 'x-whoosh-error',
+  /** Beside such an error: the connection to the provider has failed. `transient` or `final`. */
+  connection: 'x-whoosh-connection',
+  /** The tools and settings that the relay has removed from the request, separated by commas. */
+  removed: 'x-whoosh-removed',
+} as const;

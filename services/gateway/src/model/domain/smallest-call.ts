@@ -1,0 +1,39 @@
+import { type usage } from '@whoosh/contracts';
+
+/** OpenAI's Responses API accepts no lower limit. */
+const OUTPUT_TOKENS = 16;
+const text = 'Say ok.';
+
+/** The cheapest request that makes this model generate. */
+export function smallestCall(
+  api: usage.ModelApi,
+  model: string,
+): { readonly path: string; readonly body: object } {
+  const messages = [{ role: 'user', content: text }];
+  switch (api) {
+    case 'messages':
+      // Claude Code reads a suffix such as `[1m]` itself, and does not send it.
+      return {
+        path: '/v1/messages',
+        body: { model: model.replace(/\[\w+\]$/, ''), messages, max_tokens: OUTPUT_TOKENS, stream: true },
+      };
+    case 'chat':
+      return {
+        path: '/v1/chat/completions',
+        body: { model, messages, max_completion_tokens: OUTPUT_TOKENS, stream: true },
+      };
+    case 'responses':
+      return {
+        path: '/v1/responses',
+        body: { model, input: messages, max_output_tokens: OUTPUT_TOKENS, store: false, stream: true },
+      };
+    case 'gemini':
+      return {
+        path: `/v1beta/models/${encodeURIComponent(model)}:streamGenerateContent?alt=sse`,
+        body: {
+          contents: [{ role: 'user', parts: [{ text }] }],
+          generationConfig: { maxOutputTokens: OUTPUT_TOKENS },
+        },
+      };
+  }
+}
