@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { allEndpoints, endpointEntries, findEndpoint, publicUrl, secretsOf } from './endpoints.ts';
 
@@ -25,6 +26,15 @@ test('a file as an editor saves it adds servers, and completes those of the sett
     { name: 'local', provider: 'openai', url: 'http://localhost:11434/v1', key: undefined },
   ]);
   expect(read('# nothing yet')).toHaveLength(1);
+});
+
+test('the example in the manual is valid', () => {
+  const manual = readFileSync(new URL('../../../../docs/MODELS.md', import.meta.url), 'utf8');
+  expect(read(/```yaml\n([^`]*)```/.exec(manual)?.[1] ?? '').map(({ name }) => name)).toEqual([
+    'openai',
+    'ollama',
+    'company',
+  ]);
 });
 
 test.each([
