@@ -152,16 +152,6 @@ export const TaskView = z.object({
 });
 export type TaskView = z.infer<typeof TaskView>;
 
-/** The last moment at which an agent of the task waited for its model provider, in Unix ms. Undefined when none has. */
-export function lastWaitedAt(
-  { provider_wait: wait, provider_wait_ended_at: endedAt }: TaskView,
-  nowMs: number,
-): number | undefined {
-  if (wait) return nowMs;
-  // oxlint-disable-next-line no-restricted-globals -- this only parses a time, and reads no clock
-  return endedAt ? Math.min(Date.parse(endedAt), nowMs) : undefined;
-}
-
 export const TaskOrder = z.object({ title: z.string(), body: z.string() });
 export type TaskOrder = z.infer<typeof TaskOrder>;
 

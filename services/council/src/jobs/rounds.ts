@@ -49,7 +49,9 @@ async function withLastWait(
   if (!isPhaseOverdue(council, input)) return input;
   try {
     const task = await bus.call(tasks.getTask, { id: council.taskId });
-    return { ...input, lastWaitedAt: tasks.lastWaitedAt(task, input.at) };
+    const { provider_wait: wait, provider_wait_ended_at: endedAt } = task;
+    if (wait) return { ...input, lastWaitedAt: input.at };
+    return endedAt ? { ...input, lastWaitedAt: Math.min(Date.parse(endedAt), input.at) } : input;
   } catch (cause) {
     if (cause instanceof CallError && cause.code === 'not_found') return input;
     log.warn({ err: cause, council: council.id }, 'task not read, the overdue phase goes on');

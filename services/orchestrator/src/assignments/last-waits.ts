@@ -24,8 +24,10 @@ export class LastWaits {
     const unanswered = new Map<string, Instant>();
     const ask = async ({ id, taskId }: Assignment): Promise<void> => {
       try {
-        const at = tasks.lastWaitedAt(await this.#bus.call(tasks.getTask, { id: taskId }), now);
-        if (at !== undefined) this.#known.set(id, at);
+        const task = await this.#bus.call(tasks.getTask, { id: taskId });
+        const { provider_wait: wait, provider_wait_ended_at: endedAt } = task;
+        if (wait) this.#known.set(id, now);
+        else if (endedAt) this.#known.set(id, Math.min(Date.parse(endedAt), now));
       } catch (cause) {
         if (!(cause instanceof CallError && cause.code === 'not_found')) unanswered.set(id, now);
       }
