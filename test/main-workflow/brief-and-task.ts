@@ -62,6 +62,12 @@ async function settled(whoosh: RunningWhoosh, councilId: string): Promise<void> 
   );
   const count = async (sql: string) =>
     Number((await whoosh.database.query<{ count: string }>(sql)).rows[0]?.count);
+  // Gitea closes the issue some time after the merge, and the task is completed before that.
+  await until(
+    async () =>
+      (await count("select count(*) from tasks where kind = 'work' and issue_state = 'open'")) === 0,
+    { timeoutMs: 90_000, everyMs: 100, describe: 'the monitor has read that the issue is closed' },
+  );
   await until(
     async () => (await count("select count(*) from issue_comments where milestone = 'kickoff'")) === 1,
     { timeoutMs: 60_000, describe: "a comment about the pull request with the council's plan" },
