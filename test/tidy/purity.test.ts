@@ -57,7 +57,7 @@ test('no file of a domain folder or a pure package may read the clock', () => {
   expect(findAccepted([...pureFiles, ...future, adapter].map((file) => [file, CLOCK]))).toEqual([adapter]);
 });
 
-test('only the function that formats a given time switches a rule off', () => {
+test('only the file that converts given times switches a rule off', () => {
   const SWITCH = /lint-disable(?:-next-line|-line)?\s*(?:$|\*\/|--|.*(?:no-restricted|no-async-await))/m;
   expect(pureFiles.filter((file) => SWITCH.test(read(file)))).toEqual(['packages/stdx/src/iso-time.ts']);
 });

@@ -6,7 +6,7 @@ export { type Clock, type Instant } from './clock.ts';
 export { parseDurationMs } from './duration.ts';
 export { maskSecrets, secretsIn } from './secrets-in.ts';
 export { sha256Hex } from './hash.ts';
-export { isoTime } from './iso-time.ts';
+export { isoTime, parseTime } from './iso-time.ts';
 export { LogThrottle } from './log-throttle.ts';
 export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
 export { Random } from './random.ts';

@@ -6,3 +6,11 @@ export function isoTime(at: Instant): string {
   // oxlint-disable-next-line no-restricted-globals
   return new Date(at).toISOString();
 }
+
+/** Reads a time of RFC 3339 or of an HTTP header. Undefined for other texts. */
+export function parseTime(text: string): Instant | undefined {
+  // This does not read the clock either.
+  // oxlint-disable-next-line no-restricted-globals
+  const at = /\d:\d\d:\d\d/.test(text) ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(at) ? undefined : at;
+}

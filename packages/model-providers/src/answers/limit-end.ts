@@ -1,5 +1,5 @@
 /** When a provider wants to be called again. Each tells it in another place. All times are Unix milliseconds. */
-import { type Instant, parseDurationMs } from '@whoosh/stdx';
+import { type Instant, parseDurationMs, parseTime } from '@whoosh/stdx';
 import { at, type Headers, listAt, textAt } from './json.ts';
 
 const HOUR_MS = 3_600_000;
@@ -55,11 +55,7 @@ function timeOf(value: unknown, now: Instant): Instant | undefined {
     return Math.ceil(number >= UNIX_MS_MIN ? number : number * 1_000 + (number < UNIX_SECONDS_MIN ? now : 0));
   }
   const durationMs = parseDurationMs(text);
-  if (durationMs !== undefined) return now + durationMs;
-  // This only parses the text. It does not read the clock.
-  // oxlint-disable-next-line no-restricted-globals
-  const date = /\d:\d\d:\d\d/.test(text) ? Date.parse(text) : Number.NaN;
-  return Number.isNaN(date) ? undefined : date;
+  return durationMs === undefined ? parseTime(text) : now + durationMs;
 }
 
 const END_AT = /(?:resets?_at"?:\s*|limit reached\|)(\d{10})\b/i;

@@ -40,7 +40,7 @@ describe('the table of routes', () => {
       ROUTES.flatMap(({ answer }) => (answer.by === 'call' ? [answer.contract.name] : [])),
     );
     const unreached = CALLS.map(({ name }) => name).filter((name) => !reached.has(name));
-    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage. Only services need the seats of agents, the preferred profile and the token of Gitea.
+    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need the seats of agents, the preferred profile and the token of Gitea.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
@@ -52,6 +52,7 @@ describe('the table of routes', () => {
       'reverb.status',
       'status.get',
       'task.get_preferred_profile',
+      'usage.get_price',
       'usage.reserve',
       'usage.settle',
       'window.get',

@@ -21,7 +21,7 @@ const FILES = [
   '/root/.netrc',
   '/tmp/a',
   '/usr/bin/env',
-  '/home/me',
+  '/srv/people/me',
 ];
 
 const SCOPE: Scope = {
@@ -156,8 +156,8 @@ test.each([
 ])('rejects the request %j', (tool) => expect(findProblem(tool, SCOPE)).toBeTypeOf('string'));
 
 test("with the operator's login, ~ is not a folder of the agent", () => {
-  const scope = { ...SCOPE, variables: { HOME: '/home/me' } };
-  expect(findProblem(command('cat ~/.netrc'), scope)).toBe('/home/me/.netrc is outside the checkout');
+  const scope = { ...SCOPE, variables: { HOME: '/srv/people/me' } };
+  expect(findProblem(command('cat ~/.netrc'), scope)).toBe('/srv/people/me/.netrc is outside the checkout');
 });
 
 test('web search is allowed only when the profile allows it', () => {
