@@ -293,8 +293,8 @@ test.each(AGENTS.filter((name) => name === 'aider'))(
     ];
     await using provider = await startTestProvider({
       answer: () => {
-        const text = answers.shift();
-        return text === undefined ? FINAL : { text };
+        const edit = answers.shift() ?? '';
+        return { text: `${edit}\n\`\`\`json\n${JSON.stringify(DONE)}\n\`\`\`\n` };
       },
     });
     gateway.modelUrl = provider.url;
