@@ -12,7 +12,10 @@ export const claude: Adapter = {
         promptSuggestions: false,
         allowDangerouslySkipPermissions: false,
         disallowedTools: [
-          ...['WebFetch', 'EnterPlanMode', 'ExitPlanMode', 'EnterWorktree'],
+          'WebFetch',
+          'EnterPlanMode',
+          'ExitPlanMode',
+          'EnterWorktree',
           ...(profile.web_search === true ? [] : ['WebSearch']),
         ],
         // A request does not name the folder of the shell, so each command must begin in the checkout.

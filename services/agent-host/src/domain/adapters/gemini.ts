@@ -22,7 +22,8 @@ export const gemini: Adapter = {
     return {
       // Only the policy of an administrator has priority over the settings of the repository. The file tools refuse folders that are not named.
       arguments: [
-        ...['--admin-policy', path],
+        '--admin-policy',
+        path,
         ...['tmp', 'attachments'].flatMap((name) => ['--include-directories', `${home}/${name}`]),
       ],
       files: { [path]: rules.map((rule) => `[[rule]]\n${rule.join('\n')}\n`).join('') },
