@@ -31,18 +31,10 @@ const BUILT_HERE = {
 };
 export type BaseImages = typeof OFFICIAL;
 
-/** Names of images that the engine has. */
+/** Names of images that the engine has. With `BASE_IMAGES=build`, no registry is asked. */
 export async function baseImages(docker: string, print: PrintLine): Promise<BaseImages> {
   if (await has(docker, BUILT_HERE)) return BUILT_HERE;
-  try {
-    for (const image of Object.values(OFFICIAL)) {
-      const pulled = async () => await dockerCommand(docker, ['pull', image], { timeoutMs: PULL_TIMEOUT_MS });
-      await withProgress(`pulling ${image}`, pulled, { print });
-    }
-    return OFFICIAL;
-  } catch (cause) {
-    print(`No registry can be reached, so the base images are built here. ${String(cause).slice(0, 200)}`);
-  }
+  if (process.env['BASE_IMAGES'] !== 'build' && (await pull(docker, print))) return OFFICIAL;
   await withProgress('building the base image', async () => await buildNodeImage(docker), { print });
   await withProgress(
     'building the images of NATS, PostgreSQL and Gitea',
@@ -52,6 +44,19 @@ export async function baseImages(docker: string, print: PrintLine): Promise<Base
     },
   );
   return BUILT_HERE;
+}
+
+async function pull(docker: string, print: PrintLine): Promise<boolean> {
+  try {
+    for (const image of Object.values(OFFICIAL)) {
+      const pulled = async () => await dockerCommand(docker, ['pull', image], { timeoutMs: PULL_TIMEOUT_MS });
+      await withProgress(`pulling ${image}`, pulled, { print });
+    }
+    return true;
+  } catch (cause) {
+    print(`No registry can be reached, so the base images are built here. ${String(cause).slice(0, 200)}`);
+    return false;
+  }
 }
 
 async function has(docker: string, images: BaseImages): Promise<boolean> {
