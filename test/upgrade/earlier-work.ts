@@ -42,7 +42,10 @@ export async function assertWorkIsKept(stack: StackClients, { merged, open, stor
 export async function complete(stack: StackClients, { issue, pull }: Work): Promise<void> {
   await merge(stack, pull);
   const isCompleted = async () => {
-    const { state } = await stack.gitea.send<{ state: string }>('GET', `/repos/${REPOSITORY}/issues/${issue}`);
+    const { state } = await stack.gitea.send<{ state: string }>(
+      'GET',
+      `/repos/${REPOSITORY}/issues/${issue}`,
+    );
     return state === 'closed' && (await taskOf(stack, issue))?.status === 'completed';
   };
   await until(isCompleted, {

@@ -1,5 +1,3 @@
-import { usage } from '@whoosh/contracts';
-import { FAILURE_KINDS, type FailureName, providerFailure } from '@whoosh/testkit/provider';
 import { describe, expect, test } from 'vitest';
 import { AnswerReader } from './answer-reader.ts';
 import { classifyAgentError } from './classify.ts';
@@ -7,45 +5,12 @@ import { classifyConnectionError } from './connection-error.ts';
 
 const NOW = Date.parse('2026-12-01T12:00:00Z');
 
-function read(
-  status: number,
-  body: unknown,
-  headers: Record<string, string> = {},
-  api: usage.ModelApi = 'chat',
-) {
-  const reader = new AnswerReader(api, status, headers);
+function read(status: number, body: unknown, headers: Record<string, string> = {}) {
+  const reader = new AnswerReader('chat', status, headers);
   reader.add(Buffer.from(typeof body === 'string' ? body : JSON.stringify(body)));
   return reader.finish(NOW);
 }
 const events = (...all: object[]) => all.map((event) => `data: ${JSON.stringify(event)}\n\n`).join('');
-
-describe.each(usage.ModelApi.options)('in the API %s', (api) => {
-  const play = (name: FailureName, isStream: boolean) => {
-    const { status, headers, body } = providerFailure(api, name, {
-      isStream,
-      now: new Date(NOW),
-      retryAfterSeconds: 7,
-    });
-    return read(status, body, headers, api);
-  };
-
-  test.each(Object.entries(FAILURE_KINDS).filter(([name]) => name !== 'no_response'))(
-    '%s is %s',
-    (name, kind) => {
-      expect([play(name as FailureName, true)?.kind, play(name as FailureName, false)?.kind]).toEqual([
-        kind,
-        kind,
-      ]);
-    },
-  );
-
-  test('a rate limit has its end', () => expect(play('rate_limit', true)?.endsAt).toBe(NOW + 7_000));
-});
-
-test("Google's daily quota ends at midnight in California, whatever delay the error names", () => {
-  const { status, headers, body } = providerFailure('gemini', 'daily_limit', { now: new Date(NOW) });
-  expect(read(status, body, headers, 'gemini')?.endsAt).toBe(Date.parse('2026-12-02T08:00:00Z'));
-});
 
 test.each<[string, number, unknown, string, string]>([
   [

@@ -32,12 +32,14 @@ async function startTurns({
   const round = {
     signal: new AbortController().signal,
     report: () => undefined,
-    reportWait: vi.fn((_: unknown) => Promise.resolve()),
+    reportWait: vi.fn<(wait: unknown) => Promise<void>>(() => Promise.resolve()),
     log: quietLog(),
     endPrograms: () => Promise.resolve(),
     transcript: { add: () => undefined },
     workingTime,
-    startAgent: vi.fn((_: AgentStart) => Promise.resolve({ ...silentAgent(hasOpenCall), ...agent })),
+    startAgent: vi.fn<(start: AgentStart) => Promise<CodingAgent>>(() =>
+      Promise.resolve({ ...silentAgent(hasOpenCall), ...agent }),
+    ),
   };
   const limits = { turnMinutes: 30, taskMinutes: 240 };
   const turns = await Turns.start(round, limits, { state: 'executing' });

@@ -78,7 +78,14 @@ async function checkKey(endpoint: Endpoint): Promise<Result> {
 
 async function checkModel(endpoint: Endpoint, api: usage.ModelApi, model: string): Promise<Result> {
   const { path, body } = smallestCall(api, model);
-  return resultOf(endpoint, await ask(endpoint, { api, path, body, msMax: CALL_MS_MAX }));
+  const outcome = await ask(endpoint, { api, path, body, msMax: CALL_MS_MAX });
+  if (outcome.failure?.reason.includes('max_completion_tokens') !== true) return resultOf(endpoint, outcome);
+  // Some servers know only the older name of this limit.
+  const { max_completion_tokens: limit, ...rest } = body;
+  return resultOf(
+    endpoint,
+    await ask(endpoint, { api, path, body: { ...rest, max_tokens: limit }, msMax: CALL_MS_MAX }),
+  );
 }
 
 function resultOf(endpoint: Endpoint, { status, failure }: Outcome): Result {

@@ -1,4 +1,5 @@
 import { type usage } from '@whoosh/contracts';
+import { type Json } from '@whoosh/model-providers';
 
 /** OpenAI's Responses API accepts no lower limit. */
 const OUTPUT_TOKENS = 16;
@@ -8,7 +9,7 @@ const text = 'Say ok.';
 export function smallestCall(
   api: usage.ModelApi,
   model: string,
-): { readonly path: string; readonly body: object } {
+): { readonly path: string; readonly body: Json } {
   const messages = [{ role: 'user', content: text }];
   switch (api) {
     case 'messages':

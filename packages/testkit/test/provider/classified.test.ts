@@ -1,0 +1,41 @@
+/** WHOOSH classifies each failure of the test provider as its kind. */
+import { usage } from '@whoosh/contracts';
+import { AnswerReader } from '@whoosh/model-providers';
+import { describe, expect, test } from 'vitest';
+import { FAILURE_KINDS, type FailureName, providerFailure } from '../../src/provider/index.ts';
+
+const NOW = Date.parse('2026-12-01T12:00:00Z');
+
+function read(status: number, body: string, headers: Record<string, string>, api: usage.ModelApi) {
+  const reader = new AnswerReader(api, status, headers);
+  reader.add(Buffer.from(body));
+  return reader.finish(NOW);
+}
+
+describe.each(usage.ModelApi.options)('in the API %s', (api) => {
+  const play = (name: FailureName, isStream: boolean) => {
+    const { status, headers, body } = providerFailure(api, name, {
+      isStream,
+      now: new Date(NOW),
+      retryAfterSeconds: 7,
+    });
+    return read(status, body, headers, api);
+  };
+
+  test.each(Object.entries(FAILURE_KINDS).filter(([name]) => name !== 'no_response'))(
+    '%s is %s',
+    (name, kind) => {
+      expect([play(name as FailureName, true)?.kind, play(name as FailureName, false)?.kind]).toEqual([
+        kind,
+        kind,
+      ]);
+    },
+  );
+
+  test('a rate limit has its end', () => expect(play('rate_limit', true)?.endsAt).toBe(NOW + 7_000));
+});
+
+test("Google's daily quota ends at midnight in California, whatever delay the error names", () => {
+  const { status, headers, body } = providerFailure('gemini', 'daily_limit', { now: new Date(NOW) });
+  expect(read(status, body, headers, 'gemini')?.endsAt).toBe(Date.parse('2026-12-02T08:00:00Z'));
+});
