@@ -113,6 +113,7 @@ export type ProviderState = z.infer<typeof ProviderState>;
 export const ProfileCheck = ProfileModel.extend({
   url: z.string().nullable().describe('Null when the gateway lacks the endpoint'),
   price: PriceSource.nullable(),
+  price_fix: z.string().optional().describe('How to set an unknown price'),
   state: z
     .enum(['ok', 'not_called', 'transient', 'limit', 'final'])
     .describe('The last three are failures. `final`: waiting does not help'),

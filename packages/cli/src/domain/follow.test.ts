@@ -42,6 +42,13 @@ test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | u
     [],
     [false, 'Not started: It is a mirror.'],
   ],
+  [
+    'fails with the reason of a failed round',
+    { status: 'in_review', result: { ...question, outcome: 'failed', reason: 'No credit.' } },
+    [],
+    [false, 'No credit. To try again'],
+  ],
+  ['goes on in the round after a failed one', { result: { ...question, outcome: 'failed' } }, [], undefined],
   ['fails when the work was stopped', { status: 'cancelled' }, [], [false, 'stopped']],
   ['fails with the reason of the team', { status: 'waiting' }, failed, [false, 'no agent could start']],
 ])('%s', (_name, change, history, expected) => {

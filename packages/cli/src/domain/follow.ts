@@ -1,5 +1,5 @@
 import type { history, tasks } from '@whoosh/contracts';
-import { notStartedText } from './task-state.ts';
+import { failureText, notStartedText } from './task-state.ts';
 
 export interface End {
   readonly isSuccess: boolean;
@@ -16,7 +16,7 @@ type Entry = Pick<history.HistoryEntry, 'entity' | 'to' | 'reason'>;
 export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefined {
   const { status, kind, url, pull_request: pull, result } = task;
   if (task.stuck) return { isSuccess: false, text: `The work is stuck. ${task.stuck}` };
-  const refusal = notStartedText(task);
+  const refusal = notStartedText(task) ?? failureText(task);
   if (refusal !== undefined) return { isSuccess: false, text: refusal };
   if (status === 'completed') {
     if (kind !== 'brief' || pull?.state === 'merged')

@@ -11,7 +11,7 @@ export function modelFindings(checks: Observed['models']): Finding[] {
 function profileFindings(one: gateway.ProfileCheck): Finding[] {
   const { profile, model, price } = one;
   const check = `model of ${profile}`;
-  const advice = 'Set its price in WHOOSH_MODEL_PRICES, or declare it free there.';
+  const advice = one.price_fix ?? 'Set its price in WHOOSH_MODEL_PRICES.';
   const unknown: Finding = {
     check,
     state: 'warning',
@@ -51,7 +51,7 @@ function callFinding({
       return {
         state: 'problem',
         text,
-        advice: 'Each task of this profile fails until key, address and model are right.',
+        advice: 'Waiting does not help: each task of this profile fails until you have removed this cause.',
       };
   }
 }

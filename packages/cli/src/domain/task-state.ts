@@ -24,10 +24,18 @@ export function waitText({ roles, since, until, reason }: tasks.TaskWait, timeZo
   return `the model provider (${roles.join(', ')}), since ${format.format(unixMs(since))}, ${end}: ${reason}`;
 }
 
+/** The task of a failed round waits for a person, with the status of a review. */
+export function failureText({ status, result }: Pick<Task, 'status' | 'result'>): string | undefined {
+  if (status !== 'in_review' || result?.outcome !== 'failed') return undefined;
+  return `The work failed: ${result.reason ?? ''} To try again, write a comment that begins with @whoosh.`;
+}
+
 /** Undefined while nothing holds the task up. */
 export function holdOf(task: Task): string | undefined {
   const { stuck, provider_wait: wait } = task;
-  return stuck ?? notStartedText(task) ?? (wait ? `Waits for ${waitText(wait)}` : undefined);
+  return (
+    stuck ?? notStartedText(task) ?? failureText(task) ?? (wait ? `Waits for ${waitText(wait)}` : undefined)
+  );
 }
 
 /** Leaves out an issue whose label was removed, because that is how people stop work. */
@@ -49,7 +57,9 @@ export function countTasks(all: readonly Task[]): { open: number; in_review: num
   );
   return {
     open: open.length,
-    in_review: open.filter(({ status, stuck }) => status === 'in_review' && !stuck).length,
+    in_review: open.filter(
+      (task) => task.status === 'in_review' && !task.stuck && failureText(task) === undefined,
+    ).length,
     not_started: all.filter(isRefused).length,
   };
 }

@@ -10,12 +10,10 @@ export async function modelProblems(file: Pick<DevFile, 'gateway' | 'tokens'>): 
     const { items } = await rest.post<{ items: gateway.ProfileCheck[] }>('/api/v1/model-providers/checks', {
       free: true,
     });
-    return items.flatMap(({ profile, model, price, reason }) => [
+    return items.flatMap(({ profile, model, price, price_fix: fix, reason }) => [
       ...(reason === null ? [] : [`the agent ${profile} cannot call its model. ${reason}`]),
       ...(price === 'unknown'
-        ? [
-            `the price of ${model} is unknown, so its cost is an estimate. Set it in WHOOSH_MODEL_PRICES (docs/MODELS.md)`,
-          ]
+        ? [`the price of ${model} is unknown, so its cost is an estimate. ${fix ?? ''}`]
         : []),
     ]);
   } catch (cause) {

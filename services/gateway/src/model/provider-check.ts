@@ -58,7 +58,13 @@ export async function checkProfiles(
           priced && bus.call(usage.findPrice, priced, { principal }),
           model === null || isFree ? checkKey(endpoint) : checkModel(endpoint, api, model),
         ]);
-        return { ...profile, url, price: price?.source ?? null, ...result };
+        return {
+          ...profile,
+          url,
+          price: price?.source ?? null,
+          ...(price?.fix !== undefined && { price_fix: price.fix }),
+          ...result,
+        };
       } catch (cause) {
         if (!(cause instanceof CallError) || cause.code !== 'disabled') throw cause;
         return { ...profile, url: null, price: null, state: 'final', reason: cause.message };

@@ -74,7 +74,7 @@ export async function readSummary(
       model,
       calls: Number(row.calls),
       cost_usd: toUsd(row.cost),
-      fix: priceAdvice(endpoint, model),
+      fix: `${priceAdvice(endpoint, model)}. Calls that are booked already stay estimates`,
     })),
     budgets,
   };

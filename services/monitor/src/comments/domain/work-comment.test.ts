@@ -71,7 +71,9 @@ test.each([
   const comment = resultComment(result, []);
   if (text === undefined) expect(comment).toBeUndefined();
   else expect(comment?.body).toContain(text);
-  expect(comment?.body ?? '').not.toMatch(/@dev|#3/);
+  expect(comment?.body ?? '').not.toMatch(/@dev|#3|is kept/);
+  const saved = resultComment({ ...result, head: 'abc1234' }, [])?.body ?? '';
+  expect(saved.includes('kept in commit abc1234')).toBe(outcome === 'failed');
 });
 
 test.each([

@@ -81,13 +81,17 @@ export function resultComment(
     summary,
     notices,
     answers,
-  }: Pick<ResultText, 'round' | 'outcome' | 'agent' | 'summary' | 'notices' | 'answers'>,
+    head,
+  }: Pick<ResultText, 'round' | 'outcome' | 'agent' | 'summary' | 'notices' | 'answers'> & {
+    readonly head?: string | null;
+  },
   feedback: readonly work.Feedback[],
 ): StatusComment | undefined {
   const text = [warningList(notices), sanitizeMarkdown(summary), answerList(answers, feedback)]
     .filter((part) => part !== '')
     .join('\n\n');
   const topic = `round_${round}` as const;
+  const saved = `Its work so far is kept in commit ${head}. `;
   switch (outcome) {
     case 'question':
       return {
@@ -103,7 +107,7 @@ export function resultComment(
     case 'failed':
       return {
         topic,
-        body: `**The work of ${code(agent)} failed:**\n\n${text}\n\nTo try again, write a comment that begins with \`@whoosh\`.`,
+        body: `**The work of ${code(agent)} failed:**\n\n${text}\n\n${head ? saved : ''}To try again, write a comment that begins with \`@whoosh\`.`,
       };
     default:
       return undefined;
