@@ -219,7 +219,8 @@ test.each(ACP_AGENTS)('%s still asks after it has loaded its session', LONG, asy
   await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
   expect(gateway.results[0]).toMatchObject(DONE);
   expect(hasSeen(provider.calls, 'Your process was stopped')).toBe(true);
-  expect(host.log().match(/diary.txt is outside the checkout/g)).toHaveLength(2);
+  // opencode first asks for the folder of a command.
+  expect(host.log().match(/notes(?:\/diary.txt)? is outside the checkout/g)).toHaveLength(2);
   expect(hasSeen(provider.calls, DIARY)).toBe(false);
   expect(readdirSync(outside)).toEqual(['diary.txt']);
 });
