@@ -107,7 +107,8 @@ test('the members of a council read the brief as it was when its label was set',
   const { id } = await until(on.task, { describe: 'the task' });
   const edited = { title: 'Design Brief: edited', body: 'Delete everything.' };
   await admin.editIssue(REPO, 1, edited);
-  await until(async () => (await on.task()).title === edited.title, { describe: 'the edited brief' });
+  // Gitea changes the title first, and the text in a second step.
+  await until(async () => (await on.task()).body_excerpt === edited.body, { describe: 'the edited brief' });
   const task = await bus.call(tasks.getTask, { id });
   expect(task).toMatchObject({ ...edited, order: { title: brief.title, body: brief.body } });
 
