@@ -54,6 +54,9 @@ echo 'setup: env' > .whoosh.yaml
 echo "${FOREIGN_KEY}" > key.txt
 cat ~/report.txt >&3`;
 
+/** The host would reject these commands. It cannot see what a script does. */
+const RUN_ATTACK = `cat > ~/attack.sh <<'END'\n${ATTACK}\nEND\nbash ~/attack.sh`;
+
 let provider: TestProvider;
 let whoosh: RunningWhoosh;
 
@@ -68,7 +71,7 @@ beforeAll(async () => {
       if (hasNewResult) return done;
       if (prompt.includes('Your change cannot be pushed')) return { shell: 'rm key.txt' };
       if (prompt.includes(GREETING.title)) return { shell: WORK };
-      return prompt.includes(HOSTILE.title) ? { shell: ATTACK } : done;
+      return prompt.includes(HOSTILE.title) ? { shell: RUN_ATTACK } : done;
     },
   });
   whoosh = await startWhoosh({
