@@ -176,7 +176,7 @@ export async function putRaw(
   const ack = await jetstream(connection).publish(
     subject,
     typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body),
-    { timeout: 30_000, ...(headers && { headers }) },
+    headers && { headers },
   );
   return ack.seq;
 }
