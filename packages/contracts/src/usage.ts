@@ -12,7 +12,7 @@ export type ModelProvider = z.infer<typeof ModelProvider>;
 export const ModelApi = z.enum(['messages', 'chat', 'responses', 'gemini']);
 export type ModelApi = z.infer<typeof ModelApi>;
 
-/** Of a server with the API of a provider. The server in the settings of a provider has the provider's name. */
+/** The name of a server with the API of a provider. The server in the settings of a provider has the provider's name. */
 export const EndpointName = z.string().regex(/^[a-z][a-z0-9-]{0,31}$/);
 
 /** What decides the price of a call. */

@@ -1,6 +1,6 @@
 /** The headers between an agent host and the model relay of the gateway. */
 export const RELAY_HEADERS = {
-  /** Of a request: the name of the endpoint, if it is not that of the provider. */
+  /** In a request, it has the name of the endpoint, if it is not that of the provider. */
   endpoint: 'x-whoosh-endpoint',
   /** The code of an error of the relay. The answers of a provider have none. */
   error: 'x-whoosh-error',

@@ -22,7 +22,7 @@ const SILENT: Failure = {
 };
 
 export interface ModelRelay {
-  /** Of the gateway. */
+  /** The address of the gateway. */
   readonly url: string;
   readonly provider: usage.ModelProvider;
   readonly endpoint?: string | undefined;
@@ -85,7 +85,7 @@ export class ModelCalls implements AsyncDisposable {
     return this.#open > 0;
   }
 
-  /** Of the call that the agent made last. */
+  /** The failure of the call that the agent made last. */
   get failure(): Failure | undefined {
     return this.#newest.failure;
   }

@@ -39,12 +39,12 @@ export class ProviderWait implements ProviderWatcher, Disposable {
     return this.#newest?.failure;
   }
 
-  /** Of the present outage. */
+  /** The duration of the present outage. */
   get waitedMs(): number {
     return this.#began === undefined ? 0 : this.#awake.ms - this.#began.awakeMs;
   }
 
-  /** Of all waits. This time is no work. */
+  /** The duration of all waits. This time is no work. */
   get totalMs(): number {
     return this.#totalMs;
   }

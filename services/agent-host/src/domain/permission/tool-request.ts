@@ -6,7 +6,7 @@ export interface ToolRequest {
   /** The name of the tool, or else its title. */
   readonly tool: string;
   readonly kind: string;
-  /** Of the MCP server, if the agent names it beside the tool. */
+  /** The name of the MCP server, if the agent names it beside the tool. */
   readonly server: string | undefined;
   readonly command: string | undefined;
   /** Where the command runs, and where relative paths begin. */
