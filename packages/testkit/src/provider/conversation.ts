@@ -3,7 +3,7 @@ import { type Turn } from './types.ts';
 export interface UnpairedTool {
   readonly missing: 'call' | 'result';
   readonly id: string;
-  /** Of the turn that has the other half. */
+  /** The position of the turn that has the other half. */
   readonly index: number;
 }
 

@@ -11,7 +11,7 @@ const BYTES_PER_TOKEN = 4;
 /** Providers scale an image down, so its bytes say little about its tokens. */
 const FILE_TOKENS_MAX = 1_600;
 const FILE_FIELDS = new Set(['data', 'url', 'image_url', 'file_data']);
-/** Of an ordinary call. */
+/** The output of an ordinary call. */
 const OUTPUT_TOKENS = 1_000;
 /** Most models generate at least at this speed, also while they think and send no text. */
 const TOKENS_PER_SECOND = 30;

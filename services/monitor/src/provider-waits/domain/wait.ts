@@ -9,7 +9,7 @@ export interface Wait {
   readonly generation: number;
   readonly taskId: string;
   readonly attempt: number;
-  /** Of a team. 0 for all members of a council. */
+  /** The round of a team. It is 0 for all members of a council. */
   readonly round: number;
   readonly role: string;
   /** One line of plain text. */
