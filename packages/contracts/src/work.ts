@@ -41,13 +41,24 @@ export const Feedback = z.object({
 });
 export type Feedback = z.infer<typeof Feedback>;
 
+/** The names of tests in one list of a check. */
+export const CHECK_TESTS_MAX = 50;
+export const TEST_NAME_CHARACTERS_MAX = 300;
+
+const TestNames = z.array(text(TEST_NAME_CHARACTERS_MAX)).max(CHECK_TESTS_MAX);
+
 export const CheckResult = z.object({
   name: text(CHECK_NAME_CHARACTERS_MAX).min(1),
   status: z
-    .enum(['passed', 'failed', 'failed_before'])
-    .describe('`failed_before`: it also fails on the base commit, without the change'),
-  exit_code: z.int().nullable().describe('Null when it was stopped at its time limit'),
-  output: text(CHECK_OUTPUT_CHARACTERS_MAX).describe('The end of its output'),
+    .enum(['passed', 'failed', 'failed_before', 'could_not_run'])
+    .describe('About the pushed commit. `failed_before`: it fails on the base commit in the same way'),
+  exit_code: z.int().nullable().describe('Null when it was stopped at its time limit, or did not start'),
+  output: text(CHECK_OUTPUT_CHARACTERS_MAX).describe('The end of its output, or why it could not run'),
+  base_output: text(CHECK_OUTPUT_CHARACTERS_MAX)
+    .optional()
+    .describe('The end of its output on the base commit, when it fails there too'),
+  new_failures: TestNames.optional().describe('Tests that fail only with the change, where a report exists'),
+  known_failures: TestNames.optional().describe('Tests that also fail on the base commit'),
 });
 export type CheckResult = z.infer<typeof CheckResult>;
 
@@ -90,6 +101,21 @@ export const Attachment = z.object({
 });
 export type Attachment = z.infer<typeof Attachment>;
 
+/** What the agent host needs to know about the repository of its work. */
+export const GitFacts = z.object({
+  repository_id: Id.describe('Stays the same when the repository is renamed'),
+  default_branch: z.string(),
+  server_urls: z
+    .array(z.string())
+    .min(1)
+    .describe('Each gives an address for `git clone` when `owner/name.git` is added. The first uses HTTP'),
+  author: z.object({ name: z.string(), email: z.string() }).optional().describe('The account of WHOOSH'),
+});
+export type GitFacts = z.infer<typeof GitFacts>;
+
+/** The files of one pull request, unless the operator sets another limit. A rename counts once. */
+export const FILES_MAX_DEFAULT = 200;
+
 /** What an agent needs for one round. */
 export const TaskWork = z.object({
   task_id: Id,
@@ -106,6 +132,8 @@ export const TaskWork = z.object({
   attachments: z.array(Attachment).optional().describe('Of the issue and of these comments'),
   base_branch: z.string(),
   branch: z.string(),
+  git: GitFacts.optional(),
+  files_max: z.int().min(1).optional().describe('The limit of the operator for one pull request'),
   pull_request: PullRequestView.nullable(),
   feedback: z.array(Feedback).describe('Of this attempt, oldest first'),
   rounds: z
@@ -152,6 +180,11 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .describe('Shown first: deleted or skipped tests, changes that were held back'),
     checks: z.array(CheckResult).max(WORK_ITEMS_MAX).default([]),
     has_checks: z.boolean().default(false).describe('Whether the repository defines checks'),
+    recognised: z
+      .array(text(NOTICE_CHARACTERS_MAX))
+      .max(WORK_ITEMS_MAX)
+      .optional()
+      .describe('The tools and commands that WHOOSH has recognised in the files of the repository'),
     answers: z.array(Answer).max(WORK_ITEMS_MAX).default([]),
     feedback: z.int32().min(0).describe('The number of the newest feedback that the agent has read'),
   }),

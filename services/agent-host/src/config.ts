@@ -6,6 +6,7 @@ import { signingProblems, trustProblems } from '@whoosh/beat-signatures';
 import {
   backbeatEnv,
   clusterProblems,
+  flag,
   integer,
   natsAddressProblems,
   natsEnv,
@@ -43,6 +44,12 @@ export const Env = z.object({
     .describe('Checkouts and home folders of the coding agents, outside of any repository'),
   WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }).describe(
     'An agent whose files need more space is ended',
+  ),
+  WHOOSH_AGENT_CACHE_SHARED: flag(true).describe(
+    'Whether the agents of other tasks use the same folder `cache` in the work folder. False in a container',
+  ),
+  WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }).describe(
+    'The size of cached repositories, tools and installs. The least recently used ones are deleted',
   ),
 });
 export type Env = z.infer<typeof Env>;

@@ -228,6 +228,7 @@ export function isDevelopment(env: Partial<Env>): boolean {
 /** Variables that all agents get as this service has them. */
 const PASSED_ON = [
   'WHOOSH_AGENT_DISK_MAX_MIB',
+  'WHOOSH_AGENT_CACHE_MAX_MIB',
   'TZ',
   'BACKBEAT_REQUIRE_SIGNATURES',
   'LOG_LEVEL',

@@ -58,7 +58,7 @@ export class FolderLimit implements AsyncDisposable {
 }
 
 /** What the folder occupies on the disk. `du` fails for files that disappear meanwhile, but still prints the sum. */
-async function sizeMib(folder: string, signal: AbortSignal): Promise<number> {
+export async function sizeMib(folder: string, signal: AbortSignal): Promise<number> {
   const { stdout } = await run('du', ['-sk', folder], { signal }).catch((cause: unknown) => ({
     stdout: (cause as { stdout?: string }).stdout ?? '',
   }));

@@ -133,6 +133,7 @@ function containerEnvironment(
     WHOOSH_ADMIN_HOST: '0.0.0.0',
     WHOOSH_ADMIN_PORT: ADMIN_PORT,
     WHOOSH_WORK_DIR: '/work',
+    WHOOSH_AGENT_CACHE_SHARED: 'false',
     WHOOSH_AGENT_TOKEN_FILE: `${SECRETS}/agent_token`,
     NATS_USER: agentId,
     NATS_PASSWORD_FILE: `${SECRETS}/agent_token`,

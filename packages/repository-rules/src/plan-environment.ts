@@ -1,0 +1,39 @@
+import { type EnvironmentPlan, type RepositoryFiles } from './plan.ts';
+import { type RulesFile } from './rules-file.ts';
+
+const NAME_CHARACTERS_MAX = 80;
+
+/** The files whose texts `planEnvironment` needs. */
+export function filesToRead(_paths: readonly string[]): readonly string[] {
+  return [];
+}
+
+/** What the file sets, completed by what the other files of the repository show. */
+export function planEnvironment(file: RulesFile, _files: RepositoryFiles): EnvironmentPlan {
+  return {
+    tools: [],
+    install: undefined,
+    services: [],
+    setup: file.setup === undefined ? undefined : { run: file.setup, isGuessed: false },
+    checks: (file.checks ?? []).map((check) => ({
+      ...(typeof check === 'string' ? { name: nameOf(check), run: check } : check),
+      reports: [],
+      isGuessed: false,
+    })),
+    env: {},
+    path: [],
+    secrets: file.secrets ?? [],
+    image: file.image,
+    recognised: [],
+  };
+}
+
+/** The text of `.whoosh.yaml` with the guessed steps of a plan. Undefined when there is nothing to add. */
+export function proposedRulesFile(_source: string | undefined, _plan: EnvironmentPlan): string | undefined {
+  return undefined;
+}
+
+function nameOf(command: string): string {
+  const line = command.trim().split('\n')[0] ?? '';
+  return line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line;
+}

@@ -1,0 +1,58 @@
+/** A step is guessed when WHOOSH has recognised it in the files, and `.whoosh.yaml` does not set it. */
+export interface Command {
+  /** A line for `sh -c`, in the root of the checkout. */
+  readonly run: string;
+  readonly isGuessed: boolean;
+}
+
+export interface Tool {
+  /** A package of conda-forge, such as `python=3.12`. */
+  readonly spec: string;
+  readonly isGuessed: boolean;
+  /** A shell line. When it succeeds, the machine has a fitting program, and nothing is installed. */
+  readonly probe?: string;
+}
+
+export interface Install extends Command {
+  /** Glob patterns. The result of the command depends only on these files, so it is cached by their content. */
+  readonly key: readonly string[];
+}
+
+export interface Service {
+  readonly name: string;
+  /** `{port}` is a free port, and `{data}` an empty folder outside of the checkout. */
+  readonly run: string;
+  /** `port`: it accepts connections. Otherwise a shell line that succeeds when the service is ready. */
+  readonly ready: string;
+}
+
+export interface Check extends Command {
+  readonly name: string;
+  /** Glob patterns of the JUnit XML or TAP files that it writes, beyond the usual places. */
+  readonly reports: readonly string[];
+}
+
+/** How to prepare and check a checkout, in this order: tools, install, services, setup, checks. */
+export interface EnvironmentPlan {
+  readonly tools: readonly Tool[];
+  readonly install: Install | undefined;
+  readonly services: readonly Service[];
+  readonly setup: Command | undefined;
+  readonly checks: readonly Check[];
+  /** Values may contain `{checkout}`, `{home}`, `{NAME.port}` and `{NAME.data}`. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Folders for the beginning of `PATH`, relative to the checkout, such as `.venv/bin`. */
+  readonly path: readonly string[];
+  /** Names of the variables that only an install on the default branch gets. */
+  readonly secrets: readonly string[];
+  readonly image: string | undefined;
+  /** For people: one line of Markdown for each thing that was recognised and is used. */
+  readonly recognised: readonly string[];
+}
+
+/** The files of one commit. */
+export interface RepositoryFiles {
+  readonly paths: readonly string[];
+  /** The texts of the paths that `filesToRead` has named. */
+  readonly texts: ReadonlyMap<string, string>;
+}

@@ -1,0 +1,36 @@
+import { type work } from '@whoosh/contracts';
+import { type AgentSession } from '@whoosh/deployed-agent';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type Log } from '@whoosh/telemetry';
+import { type Activity } from '../domain/activity.ts';
+import { type CheckoutSource, type Environment, type Workspace } from '../environment/types.ts';
+
+export interface ChecksOptions {
+  readonly plan: EnvironmentPlan;
+  readonly environment: Environment;
+  readonly source: CheckoutSource;
+  /** For the checkouts of the checks. They are deleted after each run. */
+  readonly folder: string;
+  /** Reads and stores the results on base commits. */
+  readonly session: Pick<AgentSession, 'rest' | 'taskId'>;
+  readonly report: (activity: Activity) => void;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+export interface CheckRun {
+  readonly results: readonly work.CheckResult[];
+  /** For the pull request: what a person should know beyond the results. */
+  readonly notices: readonly string[];
+  /** Whether the processes that `setup` has left in the workspace of the agent had to end. Then it needs a refresh before the next turn. */
+  readonly hasStoppedBackground: boolean;
+}
+
+export interface Checks {
+  /**
+   * Runs all checks in a fresh checkout of `head`, and compares failures with those of `base`.
+   *
+   * @param beside the workspace of the agent. Its `setup` can have started a server with a fixed port
+   */
+  run(commits: { readonly head: string; readonly base: string }, beside: Workspace): Promise<CheckRun>;
+}

@@ -1,0 +1,109 @@
+import { type AgentProfile } from '@whoosh/agent-profiles';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type Log } from '@whoosh/telemetry';
+import { type Cache } from '../cache/cache.ts';
+import { type Activity } from '../domain/activity.ts';
+import { type Transcript } from '../transcript/transcript.ts';
+
+export interface CommandResult {
+  /** Null when the command was stopped at its time limit. */
+  readonly exitCode: number | null;
+  /** The end of its output. */
+  readonly output: string;
+  /** For reading the results of single tests. A very long one has lost its middle. */
+  readonly wholeOutput: string;
+}
+
+/** What preparing a checkout has done. */
+export interface Step {
+  /** `tools`, `install`, `service NAME` or `setup`. */
+  readonly name: string;
+  readonly run: string;
+  readonly status: 'passed' | 'cached' | 'failed';
+  readonly isGuessed: boolean;
+  readonly exitCode: number | null;
+  /** The end of its output, or what is missing. */
+  readonly output: string;
+}
+
+/** A checkout with its tools, dependencies and services. Dispose ends all of its processes. */
+export interface Workspace extends AsyncDisposable {
+  readonly checkout: string;
+  /** The whole environment of its commands. The coding agent gets it too. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Folders outside of the checkout and the home folder that the coding agent may read, such as those of the tools. */
+  readonly readableFolders: readonly string[];
+  /** Of the last preparation. A failed step ends it, unless the step was guessed. */
+  readonly steps: readonly Step[];
+  /** Runs a shell line in the checkout, shows it in the transcript, and ends what it has started. */
+  run(name: string, line: string, options?: { readonly input?: string }): Promise<CommandResult>;
+  /** After the files have changed: installs when the key has changed, and runs `setup` again. */
+  refresh(): Promise<void>;
+  /** The number of processes that `setup` has left running. */
+  countBackground(): Promise<number>;
+  stopBackground(): Promise<void>;
+}
+
+/** An ordinary clone at one commit. */
+export interface CheckoutSource {
+  /** Replaces the folder. Returns what is missing in the checkout, such as a submodule, as sentences. */
+  checkOut(folder: string, commit: string): Promise<readonly string[]>;
+  /** Undoes changes of tracked files, and returns their paths. */
+  restore(folder: string): Promise<readonly string[]>;
+}
+
+/** How an install on the default branch has ended. */
+export type TrustedInstall =
+  | { readonly state: 'cached' }
+  /** The reason has no secret. */
+  | { readonly state: 'failed'; readonly exitCode: number | null; readonly output: string }
+  /** This installation cannot run one now. */
+  | { readonly state: 'unavailable'; readonly reason: string };
+
+/** Installs that run in a process or container of their own, with the secrets of the repository. */
+export interface TrustedInstalls {
+  /**
+   * Starts one for this key unless its result exists, and waits for it. With a shared cache folder, the result is there afterwards. Otherwise it
+   * is written to `archive`.
+   */
+  request(key: string, archive: string | undefined): Promise<TrustedInstall>;
+}
+
+export interface EnvironmentOptions {
+  readonly plan: EnvironmentPlan;
+  /** Names the entries of this repository in the cache. */
+  readonly repositoryKey: string;
+  /** The files that may write the cache. Undefined when its rules are invalid. */
+  readonly defaultBranch: { readonly commit: string; readonly plan: EnvironmentPlan } | undefined;
+  readonly source: CheckoutSource;
+  readonly installs: TrustedInstalls;
+  readonly cache: Cache;
+  /** For temporary files and checkouts. */
+  readonly folder: string;
+  /** Its variables reach all commands, except those with the address or the token of the model. */
+  readonly profile: Pick<AgentProfile, 'variables'> | undefined;
+  /** What git needs in a checkout. */
+  readonly gitVariables: Readonly<Record<string, string>>;
+  /** Marks all processes of the round. */
+  readonly run: string;
+  /** The limit of each command. */
+  readonly timeoutMs: number;
+  readonly transcript: Pick<Transcript, 'add' | 'newId'>;
+  readonly report: (activity: Activity) => void;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+export interface Environment extends AsyncDisposable {
+  /**
+   * Prepares an existing checkout: tools, install, services and setup. A failure is in the steps of the result.
+   *
+   * @param place `label` is added to the titles in the transcript. With `isResumed`, a stopped host has prepared these folders before
+   */
+  open(place: {
+    readonly checkout: string;
+    readonly home: string;
+    readonly label?: string;
+    readonly isResumed?: boolean;
+  }): Promise<Workspace>;
+}
