@@ -163,9 +163,9 @@ export const listProfileModels = call('orchestrator', 'agent.list_profile_models
 /** What an agent may work on. Its token is valid for an hour, so every service that serves agents reads this for each request. */
 export const AgentSeat = z.object({
   agent_id: AgentId,
-  owner_kind: z.enum(['council', 'team', 'pool']),
+  owner_kind: z.enum(['council', 'team', 'pool', 'run']),
   owner_id: Id,
-  task_id: Id.nullable().describe('Null for the agent of a pool'),
+  task_id: Id.nullable().describe('Null for the agent of a pool, and for a run'),
   role: z.string(),
   round: z.int().min(0).describe('Of a team: the only round in which the agent may submit a result'),
   generation: z.int().min(1).describe('An agent with a lower number in its token was replaced'),

@@ -3,6 +3,7 @@ import * as assignments from './assignments.ts';
 import * as backbeat from './backbeat.ts';
 import * as councils from './councils.ts';
 import * as deployments from './deployments.ts';
+import * as environments from './environments.ts';
 import * as gitea from './gitea.ts';
 import * as history from './history.ts';
 import * as repositories from './repositories.ts';
@@ -20,6 +21,7 @@ const AREAS = [
   repositories,
   tasks,
   work,
+  environments,
   councils,
   slurp,
   teams,

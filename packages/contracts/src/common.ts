@@ -46,6 +46,8 @@ export const Principal = z.object({
   deployment_id: Id.optional(),
   /** Instead of a deployment: the assignment that a running agent works on. */
   assignment_id: Id.optional(),
+  /** The run without a coding agent that the deployment belongs to. */
+  run_id: Id.optional(),
   /** The attempt of the deployment, or the lease of the assignment. */
   generation: z.int().min(1).optional(),
   /** For `join`: SHA-256 of the join token of the request. */

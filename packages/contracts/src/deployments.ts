@@ -21,9 +21,9 @@ export const DEPLOYMENT_STATES = [
 
 export const DeploymentView = z.object({
   id: Id,
-  owner_kind: z.enum(['council', 'team', 'pool']),
+  owner_kind: z.enum(['council', 'team', 'pool', 'run']),
   owner_id: Id.describe('Of a pool: the scaling operation that started the agent'),
-  task_id: Id.nullable().describe('Null for the agent of a pool'),
+  task_id: Id.nullable().describe('Null for the agent of a pool, and for a run'),
   project: z.string().nullable(),
   role: RoleId,
   slot: z.int().min(0).describe('Of a team: the number of the round that the agent works in'),

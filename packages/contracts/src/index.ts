@@ -28,6 +28,7 @@ export * as assignments from './assignments.ts';
 export * as scaling from './scaling.ts';
 export * as tasks from './tasks.ts';
 export * as work from './work.ts';
+export * as environments from './environments.ts';
 export * as councils from './councils.ts';
 export * as slurp from './slurp.ts';
 export { readUcxlAddress, ucxlAddress, UcxlAddress, type UcxlParts } from './ucxl.ts';

@@ -40,16 +40,20 @@ describe('the table of routes', () => {
       ROUTES.flatMap(({ answer }) => (answer.by === 'call' ? [answer.contract.name] : [])),
     );
     const unreached = CALLS.map(({ name }) => name).filter((name) => !reached.has(name));
-    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need the seats of agents, the preferred profile and the token of Gitea.
+    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need the seats of agents, the preferred profile and the token of Gitea. The monitor deploys runs, and archives travel as streams.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
+      'deployment.set_run',
       'gitea.credentials',
       'history.list_composer',
       'history.list_council',
       'history.list_monitor',
       'history.list_orchestrator',
       'reverb.status',
+      'run.open_archive',
+      'run.read_archive_part',
+      'run.write_archive_part',
       'status.get',
       'task.get_preferred_profile',
       'usage.get_price',

@@ -18,6 +18,8 @@ export interface RouteOptions {
    * valid token need it, otherwise these agents get 403.
    */
   readonly agentScope?: AgentScope;
+  /** Whether the token of a run without a coding agent is valid here. On all other routes it gets 403. */
+  readonly allowsRuns?: true;
   readonly tag: string;
   /** The operation's name in the OpenAPI document. */
   readonly operation: string;

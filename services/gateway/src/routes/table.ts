@@ -7,6 +7,7 @@ import { GITEA_ROUTES } from './gitea.ts';
 import { HISTORY_ROUTES } from './history.ts';
 import { PROVIDER_ROUTES } from './providers.ts';
 import { PROJECT_ROUTES, REPOSITORY_ROUTES } from './repositories.ts';
+import { RUN_ROUTES } from './runs.ts';
 import { SCALING_ROUTES } from './scaling.ts';
 import { SLURP_ROUTES } from './slurp.ts';
 import { SPAN_ROUTES } from './spans.ts';
@@ -20,6 +21,7 @@ import { type Route } from './route.ts';
 export const ROUTES: readonly Route[] = [
   ...GITEA_ROUTES,
   ...REPOSITORY_ROUTES,
+  ...RUN_ROUTES,
   ...PROJECT_ROUTES,
   ...TASK_ROUTES,
   ...COUNCIL_ROUTES,

@@ -1,0 +1,230 @@
+/** Runs without a coding agent, on the default branch of a repository: installs with its secrets, and trials of its environment. */
+import * as z from 'zod';
+import { AgentId, ById, Id, Sha256, Timestamp } from './common.ts';
+import { call } from './define.ts';
+import { DeploymentView } from './deployments.ts';
+import { text } from './text.ts';
+import {
+  CHECK_NAME_CHARACTERS_MAX,
+  CHECK_OUTPUT_CHARACTERS_MAX,
+  CheckResult,
+  GitFacts,
+  NOTICE_CHARACTERS_MAX,
+  WORK_ITEMS_MAX,
+} from './work.ts';
+
+export const RUN_KINDS = ['install', 'setup'] as const;
+export type RunKind = (typeof RUN_KINDS)[number];
+
+/** The ended runs of each kind that a repository keeps. */
+export const RUNS_KEPT_MAX = 20;
+export const RUN_REASON_CHARACTERS_MAX = 2_000;
+export const STEP_COMMAND_CHARACTERS_MAX = 1_000;
+export const PROPOSED_FILE_CHARACTERS_MAX = 100_000;
+/** An archive travels between the gateway and the monitor in parts of this size. */
+export const ARCHIVE_PART_BYTES = 1024 * 1024;
+
+const Kind = z
+  .enum(RUN_KINDS)
+  .describe(
+    '`install` gets the secrets and writes the cache. `setup` prepares a checkout and runs its checks',
+  );
+const InstallKey = z
+  .string()
+  .regex(/^[A-Za-z0-9_-]{1,128}$/)
+  .describe('A digest of everything that the result of an install depends on');
+const Commit = z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/);
+const Lines = z.array(text(NOTICE_CHARACTERS_MAX)).max(WORK_ITEMS_MAX);
+const Part = z.int32().min(0).describe('The number of a part of the archive, from 0');
+// `z.base64()` would decode each part once more.
+const PartData = z
+  .string()
+  .max(Math.ceil(ARCHIVE_PART_BYTES / 3) * 4)
+  .describe('In Base64');
+
+/** One step of preparing a checkout. */
+export const RunStep = z.object({
+  name: text(CHECK_NAME_CHARACTERS_MAX).min(1).describe('`tools`, `install`, `service NAME` or `setup`'),
+  run: text(STEP_COMMAND_CHARACTERS_MAX),
+  status: z.enum(['passed', 'cached', 'failed']),
+  is_guessed: z.boolean().describe('Whether WHOOSH has recognised it, and `.whoosh.yaml` does not set it'),
+  exit_code: z.int().nullable().describe('Null when it was stopped at its time limit, or did not start'),
+  output: text(CHECK_OUTPUT_CHARACTERS_MAX).describe('The end of its output, or what is missing'),
+});
+export type RunStep = z.infer<typeof RunStep>;
+
+export const RunReport = z.object({
+  branch: text(1_000).describe('The default branch'),
+  commit: Commit,
+  has_rules_file: z.boolean().describe('Whether the commit has a `.whoosh.yaml`'),
+  recognised: Lines.describe('One line of Markdown for each tool or command that WHOOSH has recognised'),
+  steps: z.array(RunStep).max(WORK_ITEMS_MAX),
+  checks: z.array(CheckResult).max(WORK_ITEMS_MAX).describe('Empty when the repository has none'),
+  notices: Lines,
+  proposed_file: text(PROPOSED_FILE_CHARACTERS_MAX)
+    .nullable()
+    .describe('`.whoosh.yaml` with the recognised steps. Null when there is nothing to add'),
+});
+export type RunReport = z.infer<typeof RunReport>;
+
+export const RunSummary = z.object({
+  id: Id,
+  repository_id: Id,
+  kind: Kind,
+  status: z
+    .enum(['waiting', 'running', 'passed', 'failed'])
+    .describe('`passed`: no step and no check has failed. `passed` and `failed` are final'),
+  reason: z.string().nullable().describe('Why it waits or has failed, in whole sentences'),
+  requested_by: z.string(),
+  task_id: Id.nullable().describe('The task that has asked for an install first'),
+  created_at: Timestamp,
+  started_at: Timestamp.nullable(),
+  ended_at: Timestamp.nullable(),
+});
+export type RunSummary = z.infer<typeof RunSummary>;
+
+export const RunView = RunSummary.extend({
+  report: RunReport.nullable().describe('Null until the end, and when the run did not get as far as a step'),
+});
+export type RunView = z.infer<typeof RunView>;
+
+export const startSetup = call('monitor', 'run.start_setup', {
+  request: z.strictObject({ repository_id: Id }),
+  reply: RunView,
+  errors: ['not_found'],
+  description:
+    'Prepares a checkout of the default branch as a task would, and runs its checks, without a model. Returns the open run when the repository has one',
+});
+
+export const listRuns = call('monitor', 'run.list', {
+  request: z.strictObject({
+    repository_id: Id,
+    kind: Kind.optional(),
+    limit: z.int().min(1).max(RUNS_KEPT_MAX).default(RUNS_KEPT_MAX),
+  }),
+  reply: z.object({ items: z.array(RunSummary) }),
+  errors: ['not_found'],
+  description: 'The newest runs without a coding agent in a repository, newest first',
+});
+
+export const getRun = call('monitor', 'run.get', {
+  request: ById,
+  reply: RunView,
+  errors: ['not_found'],
+  description: 'One run without a coding agent, with the output of its steps and checks',
+});
+
+export const InstallState = z.object({
+  state: z
+    .enum(['open', 'cached', 'failed', 'unavailable'])
+    .describe('`failed`: the command has failed, or a secret has no value. `unavailable`: it could not run'),
+  run_id: Id.nullable().describe('Null when no run was needed or possible'),
+  exit_code: z.int().nullable(),
+  text: z.string().describe('The end of the output, or the reason'),
+});
+export type InstallState = z.infer<typeof InstallState>;
+
+export const requestInstall = call('monitor', 'run.request_install', {
+  request: z.strictObject({
+    key: InstallKey,
+    needs_archive: z.boolean().describe('False when the caller shares its cache folder with the run'),
+    run_id: Id.optional().describe('From the last reply. With it, no other run starts'),
+  }),
+  reply: InstallState,
+  errors: ['permission_denied'],
+  description:
+    'Starts an install on the default branch of the repository that the calling agent works in, unless one is open, has an archive or has just failed. Repeat the request while the state is `open`',
+});
+
+/** What the agent host of a run needs. */
+export const RunWork = z.object({
+  id: Id,
+  kind: Kind,
+  repository: z.string().describe('owner/name'),
+  git: GitFacts,
+  task_id: Id.nullable().describe('The run reads the submodules that this task may read'),
+  key: InstallKey.nullable().describe(
+    'What the install was asked for. The run computes its own and compares',
+  ),
+  needs_archive: z.boolean(),
+});
+export type RunWork = z.infer<typeof RunWork>;
+
+export const getRunWork = call('monitor', 'run.get_work', {
+  request: ById,
+  reply: RunWork,
+  errors: ['permission_denied', 'failed_precondition'],
+  description: 'The repository and the kind of the open run of the calling agent host',
+});
+
+/** Only the gateway may make this call: its name is none of a call that only reads, and it has no `callers`. */
+export const revealSecrets = call('monitor', 'run.reveal_secrets', {
+  request: z.strictObject({ id: Id, names: z.array(text(200).min(1)).max(WORK_ITEMS_MAX) }),
+  reply: z.object({
+    secrets: z.array(z.object({ name: z.string(), value: z.string() })).describe('Those that have a value'),
+  }),
+  errors: ['permission_denied', 'failed_precondition'],
+  description:
+    'Secrets of the repository. Only the agent host of an open run of the kind `install` gets them',
+});
+
+export const submitRun = call('monitor', 'run.submit', {
+  request: z.strictObject({
+    id: Id,
+    outcome: z
+      .enum(['passed', 'failed', 'outdated'])
+      .describe(
+        '`outdated`: the files of the default branch have another key than the install was asked for',
+      ),
+    reason: text(RUN_REASON_CHARACTERS_MAX).min(1).nullable(),
+    report: RunReport.nullable(),
+  }),
+  reply: RunSummary,
+  errors: ['permission_denied'],
+  description: 'The agent host of a run submits its result. A second result changes nothing',
+});
+
+export const writeArchivePart = call('monitor', 'run.write_archive_part', {
+  request: z.strictObject({
+    id: Id.describe('The run'),
+    archive_id: Id.describe('New for each upload'),
+    bytes: z.int().min(1).describe('The size of the whole archive'),
+    sha256: Sha256.describe('The digest of the whole archive'),
+    part: Part,
+    data: PartData,
+  }),
+  reply: z.object({}),
+  errors: ['permission_denied', 'failed_precondition', 'too_large'],
+  description:
+    'Stores the next part of the archive of an install. Tasks can read the archive after its last part',
+});
+
+export const openArchive = call('monitor', 'run.open_archive', {
+  request: z.strictObject({ key: InstallKey }),
+  reply: z.object({ archive_id: Id, bytes: z.int().min(1), sha256: Sha256 }),
+  errors: ['permission_denied', 'not_found'],
+  description: 'Finds the archive of an install in the repository that the calling agent works in',
+});
+
+export const readArchivePart = call('monitor', 'run.read_archive_part', {
+  request: z.strictObject({ archive_id: Id, part: Part }),
+  reply: z.object({ data: PartData }),
+  errors: ['not_found'],
+  description: 'One part of an archive that the gateway has opened',
+});
+
+export const deployRun = call('orchestrator', 'deployment.set_run', {
+  request: z.strictObject({
+    run_id: Id,
+    kind: Kind,
+    project: z.string().describe('owner/name'),
+    is_wanted: z.boolean().describe('A run that was not wanted once never starts'),
+    like: Id.optional().describe('The deployment that has asked for the run. The run gets its profile'),
+    profile_agent_id: AgentId.optional().describe('The profile that `.whoosh.yaml` asks for'),
+  }),
+  reply: DeploymentView,
+  errors: [],
+  callers: ['monitor'],
+  description:
+    'Starts or removes the agent host of a run. The same request again only returns its deployment',
+});
