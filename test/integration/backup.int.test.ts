@@ -110,6 +110,21 @@ test('brings back the database, and the dead letters with their numbers and time
   await expect(jsm.streams.info('WHOOSH_EVENTS')).rejects.toThrow('stream not found');
 });
 
+test('brings back the secrets of repositories, and warns when the key is another one', async () => {
+  await addRepository();
+  await sql.query(
+    `insert into repository_secrets select id, 'NPM_TOKEN', 'x', now(), now() from repositories`,
+  );
+  await save();
+  await sql.query('truncate repositories cascade');
+  installation = { ...installation, secretKey: 'another key' };
+  const lines: string[] = [];
+  await restore({ print: (line) => void lines.push(line) });
+  const { rows } = await sql.query('select name, sealed from repository_secrets');
+  expect(rows).toEqual([{ name: 'NPM_TOKEN', sealed: Buffer.from('x') }]);
+  expect(lines.join()).toContain('the secrets of repositories are encrypted with another key');
+});
+
 test('brings back the dead letters of a cluster on a single NATS server', async () => {
   await jetstream(installation.nats).publish('whoosh.v1.dead.a', 'x');
   await save();

@@ -8,6 +8,7 @@ import * as gitea from './gitea.ts';
 import * as history from './history.ts';
 import * as repositories from './repositories.ts';
 import * as scaling from './scaling.ts';
+import * as secrets from './secrets.ts';
 import * as slurp from './slurp.ts';
 import * as tasks from './tasks.ts';
 import * as teams from './teams.ts';
@@ -19,6 +20,7 @@ import { type CallContract, type EventContract, type MessageContract } from './d
 const AREAS = [
   gitea,
   repositories,
+  secrets,
   tasks,
   work,
   environments,

@@ -26,6 +26,7 @@ export * as gitea from './gitea.ts';
 export * as repositories from './repositories.ts';
 export * as assignments from './assignments.ts';
 export * as scaling from './scaling.ts';
+export * as secrets from './secrets.ts';
 export * as tasks from './tasks.ts';
 export * as work from './work.ts';
 export * as environments from './environments.ts';

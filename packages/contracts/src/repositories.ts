@@ -164,7 +164,7 @@ export const removeRepository = call('monitor', 'repository.remove', {
   request: ById,
   reply: RepositoryView,
   errors: ['not_found'],
-  description: 'Stops monitoring. The repository and its tasks stay in the database',
+  description: 'Stops monitoring and deletes its secrets. The repository and its tasks stay in the database',
 });
 const SyncReply = RepositoryView.extend({
   repository: RepositoryView.describe('Deprecated. The repository after the wait for the scan'),

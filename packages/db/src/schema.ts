@@ -602,6 +602,7 @@ export interface Repositories {
   scan_issues_total: number | null;
   scan_requested_at: Timestamp | null;
   scan_started_at: Timestamp | null;
+  secrets_changed_at: Timestamp | null;
   sync_error: string | null;
   sync_failures: Generated<number>;
   sync_status: string;
@@ -611,6 +612,14 @@ export interface Repositories {
   webhook: Generated<string>;
   webhook_id: Int8 | null;
   webhook_secret_sha256: string | null;
+}
+
+export interface RepositorySecrets {
+  changed_at: Timestamp;
+  created_at: Timestamp;
+  name: string;
+  repository_id: string;
+  sealed: Buffer;
 }
 
 export interface RepositorySyncLogs {
@@ -874,6 +883,7 @@ export interface DB {
   order_checks: OrderChecks;
   provider_waits: ProviderWaits;
   repositories: Repositories;
+  repository_secrets: RepositorySecrets;
   repository_sync_logs: RepositorySyncLogs;
   requested_issues: RequestedIssues;
   scaling_operations: ScalingOperations;

@@ -64,7 +64,7 @@ export interface MonitorSettings {
   readonly gitea: {
     /** From the environment. Undefined: an administrator connects Gitea on the page. */
     readonly access: Connection | undefined;
-    /** Encrypt the connection of the page, the current one first. Empty: the page cannot connect. */
+    /** These encrypt the connection of the page and the secrets of repositories. The current key is first. Without one, neither can be stored. */
     readonly secretKeys: readonly Secret[];
     /** Of a second user, who approves pull requests or requests changes. Undefined: reviews of agents are comments. */
     readonly reviewerToken?: Secret | undefined;

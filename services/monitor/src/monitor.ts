@@ -23,6 +23,7 @@ import { MonitorMetrics } from './metrics.ts';
 import { wireProviderWaits } from './provider-waits/wiring.ts';
 import { wirePullRequests } from './pull-requests/wiring.ts';
 import { wireRepositories } from './repositories/wiring.ts';
+import { wireSecrets } from './secrets/wiring.ts';
 import { findEntities } from './shared/find-entities.ts';
 import { type Service } from './shared/service.ts';
 import { wireTasks } from './tasks/wiring.ts';
@@ -116,6 +117,7 @@ export async function wireSubjects(
   const inbox = resources.use(new Inbox({ service: 'monitor', db, bus, log, registry, probes }));
   const access = new WriteAccess({ forge, clock, ...settings.triggers });
 
+  wireSecrets(service, settings.gitea.secretKeys);
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
   const pullRequests = wirePullRequests(service, { forge, reviewer, access, comments, tokens, installation });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });

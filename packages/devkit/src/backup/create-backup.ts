@@ -43,7 +43,7 @@ export async function createBackup(
 ): Promise<Manifest> {
   const { postgres, secretKey, dataDirectory } = installation;
   await using folder = await NewBackupFolder.create(path);
-  const [schema, id, hasConnection] = await describeDatabase(postgres);
+  const [schema, id, hasEncrypted] = await describeDatabase(postgres);
   const createdAt = new Date().toISOString();
   const saved = await saveWithAllDeadLetters(installation, folder, print);
   // Gitea is saved after the database, because the monitor catches up with a newer Gitea.
@@ -60,7 +60,7 @@ export async function createBackup(
     schema,
     installation: id,
     gitea_server: dataDirectory === undefined ? undefined : await readGiteaServer(dataDirectory),
-    secret_key: hasConnection && secretKey !== undefined ? keyFingerprint(secretKey) : null,
+    secret_key: hasEncrypted && secretKey !== undefined ? keyFingerprint(secretKey) : null,
     files: folder.files,
     ...saved,
   });
@@ -178,5 +178,8 @@ async function describeDatabase(postgres: Installation['postgres']): Promise<[nu
   const [id = '', connections] = (
     await postgres.query('select id, (select count(*) from gitea_connection) from installation')
   ).split('|');
-  return [Number(version), id, connections !== '0'];
+  const hasSecrets =
+    (await postgres.query(`select to_regclass('repository_secrets') is null`)) === 'f' &&
+    (await postgres.query('select exists (select from repository_secrets)')) === 't';
+  return [Number(version), id, connections !== '0' || hasSecrets];
 }

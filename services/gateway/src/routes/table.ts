@@ -9,6 +9,7 @@ import { PROVIDER_ROUTES } from './providers.ts';
 import { PROJECT_ROUTES, REPOSITORY_ROUTES } from './repositories.ts';
 import { RUN_ROUTES } from './runs.ts';
 import { SCALING_ROUTES } from './scaling.ts';
+import { SECRET_ROUTES } from './secrets.ts';
 import { SLURP_ROUTES } from './slurp.ts';
 import { SPAN_ROUTES } from './spans.ts';
 import { TASK_ROUTES } from './tasks.ts';
@@ -22,6 +23,7 @@ export const ROUTES: readonly Route[] = [
   ...GITEA_ROUTES,
   ...REPOSITORY_ROUTES,
   ...RUN_ROUTES,
+  ...SECRET_ROUTES,
   ...PROJECT_ROUTES,
   ...TASK_ROUTES,
   ...COUNCIL_ROUTES,

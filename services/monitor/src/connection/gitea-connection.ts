@@ -4,7 +4,7 @@ import { type Connection } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import { seal, unsealWithAny } from './seal.ts';
+import { seal, unsealWithAny } from '../shared/seal.ts';
 import * as z from 'zod';
 
 interface Options {

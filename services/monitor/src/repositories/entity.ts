@@ -1,6 +1,7 @@
 /** How repositories are locked, changed, stored and published. */
 import { repositories } from '@whoosh/contracts';
 import { type EntityType } from '@whoosh/entities';
+import { deleteAllSecrets } from '../secrets/store.ts';
 import { byType, changed, unchanged } from '../shared/transitions.ts';
 import { type Repository, type RepositoryInput, stepRepository } from './domain/repository.ts';
 import { repositoryView, type RepositoryStore } from './store.ts';
@@ -16,7 +17,11 @@ export function repositoryType(store: RepositoryStore): RepositoryType {
     },
     lock: (trx, key) => ('id' in key ? store.lock(trx, key.id) : store.lockByGiteaId(trx, key.giteaId)),
     insert: (trx, repository) => store.insert(trx, repository),
-    update: (trx, _before, after) => store.update(trx, after),
+    async update(trx, before, after) {
+      await store.update(trx, after);
+      // Adding it again deletes them too, because a monitor of an earlier release may have removed it.
+      if (before.removedAt !== after.removedAt) await deleteAllSecrets(trx, after.id, after.updatedAt);
+    },
     events: byType([
       repositories.repositoryAdded,
       repositories.repositoryChanged,

@@ -1,0 +1,2 @@
+ALTER TABLE repositories DROP COLUMN secrets_changed_at;
+DROP TABLE repository_secrets;
