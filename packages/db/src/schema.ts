@@ -344,6 +344,26 @@ export interface Deployments {
   wave: number | null;
 }
 
+export interface EnvironmentRuns {
+  created_at: Timestamp;
+  ended_at: Timestamp | null;
+  id: string;
+  install_key: string;
+  is_released: boolean;
+  kind: string;
+  needs_archive: boolean;
+  profile_agent_id: string | null;
+  reason: string | null;
+  report: Json | null;
+  repository_id: string;
+  requested_by: string;
+  seat_id: string | null;
+  secrets_version: string;
+  started_at: Timestamp | null;
+  status: string;
+  task_id: string | null;
+}
+
 export interface GiteaConnection {
   changed_at: Timestamp;
   changed_by: string;
@@ -354,6 +374,23 @@ export interface GiteaConnection {
 export interface InboxHorizons {
   complete_since: Generated<Timestamp>;
   service: string;
+}
+
+export interface InstallArchiveParts {
+  archive_id: string;
+  data: Buffer;
+  part: number;
+}
+
+export interface InstallArchives {
+  bytes: Int8;
+  id: string;
+  install_key: string;
+  parts_missing: number;
+  repository_id: string;
+  run_id: string;
+  sha256: string;
+  used_at: Timestamp;
 }
 
 export interface Installation {
@@ -861,8 +898,11 @@ export interface DB {
   councils: Councils;
   deployment_owners: DeploymentOwners;
   deployments: Deployments;
+  environment_runs: EnvironmentRuns;
   gitea_connection: GiteaConnection;
   inbox_horizons: InboxHorizons;
+  install_archive_parts: InstallArchiveParts;
+  install_archives: InstallArchives;
   installation: Installation;
   issue_comments: IssueComments;
   issue_texts: IssueTexts;

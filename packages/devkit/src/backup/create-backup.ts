@@ -107,6 +107,8 @@ async function saveData(
           [
             '--format=custom',
             `--exclude-schema=${REPLACED_SCHEMA}`,
+            // The archives of installs are a cache.
+            '--no-unlogged-table-data',
             '--no-owner',
             '--no-privileges',
             `--lock-wait-timeout=${LOCK_TIMEOUT}`,
