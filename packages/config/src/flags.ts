@@ -1,4 +1,4 @@
-import { nearestName } from './nearest-name.ts';
+import { nearestName } from '@whoosh/stdx';
 
 export interface Flags {
   /** Values by variable name. */

@@ -22,7 +22,7 @@ export {
   trustEnv,
 } from './variable-groups.ts';
 export { bypassProxyForLoopback } from './loopback-proxy.ts';
-export { nearestName } from './nearest-name.ts';
+export { nearestName } from '@whoosh/stdx';
 export { isYamlContent, readPathOrContent } from './path-or-content.ts';
 export {
   duration,

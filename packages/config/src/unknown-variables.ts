@@ -1,5 +1,5 @@
 import { type EnvSource } from './env.ts';
-import { nearestName } from './nearest-name.ts';
+import { nearestName } from '@whoosh/stdx';
 
 const OWN_PREFIXES = ['WHOOSH_', 'BACKBEAT_'] as const;
 const FILE_SUFFIX = '_FILE';

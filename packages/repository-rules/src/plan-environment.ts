@@ -1,5 +1,5 @@
 import { type EnvironmentPlan, type RepositoryFiles } from './plan.ts';
-import { type RulesFile } from './rules-file.ts';
+import { type RulesFile } from './file/rules-file.ts';
 
 const NAME_CHARACTERS_MAX = 80;
 
@@ -11,18 +11,32 @@ export function filesToRead(_paths: readonly string[]): readonly string[] {
 /** What the file sets, completed by what the other files of the repository show. */
 export function planEnvironment(file: RulesFile, _files: RepositoryFiles): EnvironmentPlan {
   return {
-    tools: [],
-    install: undefined,
-    services: [],
-    setup: file.setup === undefined ? undefined : { run: file.setup, isGuessed: false },
+    tools: (file.tools ?? []).map((tool) =>
+      typeof tool === 'string'
+        ? { spec: tool, isGuessed: false }
+        : {
+            spec: tool.package,
+            isGuessed: false,
+            ...(tool.unless === undefined ? {} : { probe: tool.unless }),
+          },
+    ),
+    install: !file.install
+      ? undefined
+      : typeof file.install === 'string'
+        ? { run: file.install, key: ['**'], isGuessed: false }
+        : { run: file.install.run, key: [file.install.key ?? '**'].flat(), isGuessed: false },
+    services: Object.entries(file.services).map(([name, service]) => ({ name, ...service })),
+    setup: !file.setup ? undefined : { run: file.setup, isGuessed: false },
     checks: (file.checks ?? []).map((check) => ({
-      ...(typeof check === 'string' ? { name: nameOf(check), run: check } : check),
-      reports: [],
+      ...(typeof check === 'string'
+        ? { name: nameOf(check), run: check }
+        : { name: check.name, run: check.run }),
+      reports: typeof check === 'string' ? [] : [check.report ?? []].flat(),
       isGuessed: false,
     })),
-    env: {},
-    path: [],
-    secrets: file.secrets ?? [],
+    env: file.env,
+    path: file.path ?? [],
+    secrets: file.secrets,
     image: file.image,
     recognised: [],
   };

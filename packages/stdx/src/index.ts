@@ -9,6 +9,7 @@ export { sha256Hex } from './hash.ts';
 export { isoTime, parseTime } from './iso-time.ts';
 export { LogThrottle } from './log-throttle.ts';
 export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
+export { nearestName } from './nearest-name.ts';
 export { Random } from './random.ts';
 export { relevantProse } from './relevant-prose.ts';
 export { topicsIn } from './topics-in.ts';

@@ -1,0 +1,165 @@
+import * as z from 'zod';
+import { text } from '@whoosh/contracts';
+
+const CHECKS_MAX = 50;
+const PATTERNS_MAX = 200;
+const TOOLS_MAX = 50;
+const SERVICES_MAX = 10;
+const VARIABLES_MAX = 200;
+const SECRETS_MAX = 50;
+const FOLDERS_MAX = 50;
+const BRANCH_PREFIX_CHARACTERS_MAX = 60;
+
+/** The host and its git proxy depend on these variables. */
+const RESERVED_VARIABLE =
+  /^(WHOOSH_.*|CHORUS_.*|HOME|GIT_CONFIG.*|GIT_DIR|GIT_WORK_TREE|GIT_INDEX_FILE|__proto__)$/;
+const VERSION = String.raw`(==?|[<>]=?|[!~]=)[0-9][A-Za-z0-9_.*]*`;
+
+const Command = z.string().min(1).max(10_000);
+const Pattern = z.string().min(1).max(1_000);
+const Patterns = z.array(Pattern).max(PATTERNS_MAX).default([]);
+const InCheckout = Pattern.refine(
+  (path) => !/^[/~]|(^|\/)\.\.(\/|$)/.test(path),
+  'it must be relative to the root of the repository, without `..`',
+).overwrite((path) => path.replace(/^(\.\/)+(?=.)/, ''));
+const Files = z.union([InCheckout, z.array(InCheckout).max(PATTERNS_MAX)]);
+
+const Spec = z
+  .string()
+  .max(200)
+  .regex(
+    new RegExp(`^[a-z0-9_][a-z0-9_.-]*( ?${VERSION}(,${VERSION})*)?$`),
+    'write a package of conda-forge, such as `jq`, `python=3.12` or, in quotes, `"nodejs>=20,<23"`',
+  );
+
+const VariableName = z
+  .string()
+  .max(100)
+  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'a name has letters, digits and `_`, and does not begin with a digit')
+  .refine((name) => name !== 'PATH', 'list the folders under `path` instead, such as `path: [bin]`')
+  .refine((name) => !RESERVED_VARIABLE.test(name), 'WHOOSH sets this variable itself');
+
+const Service = z.strictObject({
+  run: Command.describe('Starts the server. {port} is a free port, and {data} an empty folder'),
+  ready: Command.default('port').describe(
+    '"port" waits until {port} accepts connections. Any other text is a command that is repeated until it succeeds',
+  ),
+});
+
+const Check = z.strictObject({
+  name: text(200).min(1),
+  run: Command,
+  report: Files.optional().describe('The JUnit XML or TAP files that the command writes, as glob patterns'),
+});
+
+const BranchPrefix = z
+  .string()
+  .max(BRANCH_PREFIX_CHARACTERS_MAX)
+  .regex(
+    /^(?!refs\/|origin\/|HEAD\/|.*(\.\.|\/[/.]|\.lock\/))[A-Za-z0-9_][A-Za-z0-9_./-]*$/,
+    'write the beginning of a branch name, such as `feat/`, with letters, digits and `_ . / -`',
+  );
+
+const hasAtMost = (max: number) =>
+  z.refine<object>((record) => Object.keys(record).length <= max, `it may have at most ${max} entries`);
+
+export const RulesFile = z
+  .strictObject({
+    tools: z
+      .array(
+        z.union([
+          Spec,
+          z.strictObject({
+            package: Spec,
+            unless: Command.optional().describe(
+              'When this command succeeds, the program of the machine is used, and nothing is installed',
+            ),
+          }),
+        ]),
+      )
+      .max(TOOLS_MAX)
+      .optional()
+      .describe('Packages of conda-forge. Recognised tools are added, unless the list is empty'),
+    install: z
+      .union([
+        Command,
+        z.strictObject({
+          run: Command,
+          key: Files.optional().describe('The files that decide the result, as glob patterns'),
+        }),
+        z.literal(false),
+      ])
+      .optional()
+      .describe('Fetches the dependencies. The result is cached. false: WHOOSH guesses no command'),
+    setup: z
+      .union([Command, z.literal(false)])
+      .optional()
+      .describe('Runs after each checkout, and after a merge of the base. false: WHOOSH guesses no command'),
+    services: z
+      .record(
+        z
+          .string()
+          .regex(
+            /^[A-Za-z][A-Za-z0-9_-]{0,39}$/,
+            'a name begins with a letter, and has up to 40 letters, digits, `_` and `-`',
+          ),
+        Service,
+      )
+      .check(hasAtMost(SERVICES_MAX))
+      .default({})
+      .describe('Servers that run beside the agent and the checks'),
+    env: z
+      .record(VariableName, z.union([z.string().max(10_000), z.number(), z.boolean()]).transform(String))
+      .check(hasAtMost(VARIABLES_MAX))
+      .default({})
+      .describe('Variables. A value may contain {checkout}, {home}, {SERVICE.port} and {SERVICE.data}'),
+    path: z
+      .array(InCheckout.refine((folder) => !/[:$]/.test(folder), 'write one folder, without `:` and `$`'))
+      .max(FOLDERS_MAX)
+      .optional()
+      .describe('Folders of the checkout for the beginning of PATH'),
+    secrets: z
+      .array(VariableName)
+      .max(SECRETS_MAX)
+      .default([])
+      .describe(
+        'Names of variables for the install on the default branch. An administrator stores the values',
+      ),
+    image: z
+      .string()
+      .max(255)
+      .regex(
+        /^[A-Za-z0-9][\w.:/@-]*$/,
+        'write the name of an image, such as `registry.example.com/android:3`',
+      )
+      .optional()
+      .describe('The container image of the agent in Docker Swarm. The operator must allow it'),
+    checks: z
+      .array(z.union([Command, Check]))
+      .max(CHECKS_MAX)
+      .optional()
+      .describe('Commands that must succeed on the pushed commit. With an empty list, WHOOSH guesses none'),
+    branch_prefix: BranchPrefix.optional().describe('The beginning of the names of new branches'),
+    agent: z.string().min(1).max(32).optional().describe('The profile that works in this repository'),
+    limits: z
+      .strictObject({
+        turn_minutes: z.number().positive().optional(),
+        task_minutes: z.number().positive().optional(),
+        files: z.int().min(1).optional().describe('The number of files that a pull request may change'),
+      })
+      .default({})
+      .describe("They can only lower the operator's limits"),
+    paths: z
+      .strictObject({
+        protected: Patterns.describe('Files that agents must not change'),
+        allowed: Patterns.describe('Files that agents may change, although WHOOSH protects them by default'),
+      })
+      .prefault({}),
+  })
+  .meta({ title: '.whoosh.yaml', description: 'How WHOOSH prepares and checks a repository' });
+export type RulesFile = z.infer<typeof RulesFile>;
+
+/** The text of `whoosh.schema.json`. Editors support draft 7 best. */
+export function rulesJsonSchema(): string {
+  return `${JSON.stringify(z.toJSONSchema(RulesFile, { target: 'draft-07', io: 'input' }), null, 2)}\n`;
+}
