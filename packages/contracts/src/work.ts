@@ -59,6 +59,11 @@ export const CheckResult = z.object({
     .describe('The end of its output on the base commit, when it fails there too'),
   new_failures: TestNames.optional().describe('Tests that fail only with the change, where a report exists'),
   known_failures: TestNames.optional().describe('Tests that also fail on the base commit'),
+  note: text(NOTICE_CHARACTERS_MAX).optional().describe('Why it has this status, in plain text'),
+  has_no_tests: z
+    .boolean()
+    .optional()
+    .describe('True when a recognised check has passed without running a test'),
 });
 export type CheckResult = z.infer<typeof CheckResult>;
 
@@ -159,6 +164,33 @@ export const getPreferredProfile = call('monitor', 'task.get_preferred_profile',
   }),
   errors: ['not_found'],
   description: 'The profile that the file `.whoosh.yaml` asks for, on the base branch of a task',
+});
+
+export const BASE_RESULT_CHARACTERS_MAX = 128_000;
+
+const BASE_RESULT_KEY = {
+  id: Id,
+  commit: GitObjectId,
+  digest: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .describe('The SHA-256 of the check and its environment'),
+};
+const BaseResult = text(BASE_RESULT_CHARACTERS_MAX).min(1).describe('Only agent hosts read this text');
+
+export const getBaseResult = call('monitor', 'task.get_base_result', {
+  request: z.strictObject(BASE_RESULT_KEY),
+  reply: z.object({ result: BaseResult.nullable() }),
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description: 'How a check has ended on a base commit in the repository of a task. Null when it is unknown',
+});
+
+export const storeBaseResult = call('monitor', 'task.store_base_result', {
+  request: z.strictObject({ ...BASE_RESULT_KEY, result: BaseResult }),
+  reply: z.object({}),
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description:
+    'The executor of a task stores how a check has ended on a base commit, for later rounds and tasks. The first result stays',
 });
 
 export const submitResult = call('monitor', 'task.submit_result', {

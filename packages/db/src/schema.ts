@@ -92,6 +92,14 @@ export interface BarReports {
   window_id: string;
 }
 
+export interface BaseResults {
+  commit: string;
+  created_at: Timestamp;
+  digest: string;
+  repository_id: string;
+  result: string;
+}
+
 export interface ComposerHistory {
   at: Timestamp;
   by: string;
@@ -785,6 +793,7 @@ export interface TaskResults {
   notices: Generated<Json>;
   outcome: string;
   published_at: Timestamp | null;
+  recognised: Generated<Json>;
   round: number;
   submitted_at: Timestamp;
   summary: string;
@@ -878,6 +887,7 @@ export interface DB {
   agents: Agents;
   assignments: Assignments;
   bar_reports: BarReports;
+  base_results: BaseResults;
   composer_history: ComposerHistory;
   composer_inbox: ComposerInbox;
   composer_inbox_entities: ComposerInboxEntities;

@@ -98,6 +98,19 @@ export class Rest {
   work(taskId: string): Promise<work.TaskWork> {
     return this.#request('GET', `/tasks/${taskId}/work`);
   }
+  /** How a check has ended on a base commit of the task's repository. Null when it is unknown. */
+  async baseResult({ id, commit, digest }: RequestOf<typeof work.getBaseResult>): Promise<string | null> {
+    const path = `/tasks/${id}/base-results/${commit}/${digest}`;
+    return (await this.#request<ReplyOf<typeof work.getBaseResult>>('GET', path)).result;
+  }
+  async storeBaseResult({
+    id,
+    commit,
+    digest,
+    result,
+  }: RequestOf<typeof work.storeBaseResult>): Promise<void> {
+    await this.#request('PUT', `/tasks/${id}/base-results/${commit}/${digest}`, { result });
+  }
   submitResult(
     taskId: string,
     result: Omit<RequestOf<typeof work.submitResult>, 'id'>,

@@ -51,6 +51,7 @@ export class TestGateway implements AsyncDisposable {
   #earlierWorkMs = 0;
   #workedMs = 0;
   readonly #root: string;
+  readonly #baseResults = new Map<string, string>();
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch((cause: unknown) => {
       if (response.headersSent) response.socket?.destroySoon();
@@ -234,6 +235,14 @@ export class TestGateway implements AsyncDisposable {
     const id = this.task.task_id;
     if (route === `POST ${task}/results`) {
       this.results.push(work.submitResult.request.parse({ ...((await json(request)) as object), id }));
+      return {};
+    }
+    const [, verb, commit, digest] =
+      /^(GET|PUT) \/tasks\/[^/]+\/base-results\/(\w+)\/(\w+)$/.exec(route) ?? [];
+    if (verb === 'GET') return { result: this.#baseResults.get(`${commit}/${digest}`) ?? null };
+    if (verb === 'PUT') {
+      const body = { ...((await json(request)) as object), id, commit, digest };
+      this.#baseResults.getOrInsert(`${commit}/${digest}`, work.storeBaseResult.request.parse(body).result);
       return {};
     }
     if (route === `POST ${task}/reviews`) {

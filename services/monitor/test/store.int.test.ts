@@ -122,6 +122,7 @@ test('the result of the last round is the newest, although the clock was set bac
       notices: [],
       checks: [],
       hasChecks: false,
+      recognised: [],
       findings: [],
       answers: [],
       at: Date.now(),

@@ -3,6 +3,13 @@ import { callRoute, type Route } from './route.ts';
 
 const ofTask = { params: { taskID: 'id' }, tag: 'tasks' };
 
+const ofBaseResult = {
+  tag: 'tasks',
+  path: '/api/v1/tasks/{taskID}/base-results/{commit}/{digest}',
+  params: { taskID: 'id', commit: 'commit', digest: 'digest' },
+  who: 'agent',
+} as const;
+
 export const TASK_ROUTES: readonly Route[] = [
   callRoute(
     {
@@ -62,6 +69,14 @@ export const TASK_ROUTES: readonly Route[] = [
       message: 'Work',
     },
     work.getWork,
+  ),
+  callRoute(
+    { ...ofBaseResult, method: 'get', operation: 'getBaseResult', message: 'Result on the base commit' },
+    work.getBaseResult,
+  ),
+  callRoute(
+    { ...ofBaseResult, method: 'put', operation: 'storeBaseResult', message: 'Result stored' },
+    work.storeBaseResult,
   ),
   callRoute(
     {

@@ -4,6 +4,7 @@ import { type Inbox } from '@whoosh/outbox';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { type Service } from '../shared/service.ts';
+import { getBaseResult, storeBaseResult } from './calls/base-results.ts';
 import { cancelTask } from './calls/cancel-task.ts';
 import { getPreferredProfile } from './calls/get-preferred-profile.ts';
 import { getTask } from './calls/get-task.ts';
@@ -37,6 +38,8 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.ingestTask, ingestTask(writing));
   bus.serve(workContract.getWork, getWork({ ...reading, forge, access }));
   bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
+  bus.serve(workContract.getBaseResult, getBaseResult({ ...reading, clock }));
+  bus.serve(workContract.storeBaseResult, storeBaseResult({ ...reading, clock }));
   bus.serve(workContract.submitResult, submitResult({ ...writing, work, comments, reconcileNow }));
   bus.serve(workContract.submitReview, submitReview({ ...writing, work, comments, reconcileNow }));
   await inbox.consume(

@@ -25,6 +25,7 @@ export interface NewResult extends AttemptKey {
   readonly notices: readonly string[];
   readonly checks: readonly contract.CheckResult[];
   readonly hasChecks: boolean;
+  readonly recognised: readonly string[];
   readonly findings: readonly contract.Finding[];
   readonly answers: readonly contract.Answer[];
   readonly at: Instant;
@@ -72,6 +73,7 @@ export class WorkStore {
         notices: JSON.stringify(result.notices),
         checks: JSON.stringify(result.checks),
         has_checks: result.hasChecks,
+        recognised: JSON.stringify(result.recognised),
         findings: JSON.stringify(result.findings),
         answers: JSON.stringify(result.answers),
         submitted_at: new Date(result.at),
@@ -118,6 +120,7 @@ export class WorkStore {
       notices: row.notices as string[],
       checks: row.checks as contract.CheckResult[],
       hasChecks: row.has_checks,
+      recognised: row.recognised as string[],
       findings: row.findings as contract.Finding[],
       answers: row.answers as contract.Answer[],
       at: row.submitted_at.getTime(),

@@ -40,8 +40,8 @@ export function submitResult(deps: SubmitWorkDeps) {
     request: RequestOf<typeof workContract.submitResult>,
     ctx: CallContext,
   ): Promise<contract.TaskView> => {
-    const { title = null, has_checks: hasChecks, ...result } = cleanText(request);
-    return submit(deps, ctx, 'result', { ...result, title, hasChecks, findings: [] });
+    const { title = null, has_checks: hasChecks, recognised = [], ...result } = cleanText(request);
+    return submit(deps, ctx, 'result', { ...result, title, hasChecks, recognised, findings: [] });
   };
 }
 
@@ -50,7 +50,7 @@ export function submitReview(deps: SubmitWorkDeps) {
     request: RequestOf<typeof workContract.submitReview>,
     ctx: CallContext,
   ): Promise<contract.TaskView> => {
-    const nothing = { title: null, notices: [], checks: [], hasChecks: false, answers: [] };
+    const nothing = { title: null, notices: [], checks: [], hasChecks: false, recognised: [], answers: [] };
     return submit(deps, ctx, 'review', { ...nothing, ...cleanText(request) });
   };
 }
