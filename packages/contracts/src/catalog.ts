@@ -4,6 +4,7 @@ import * as backbeat from './backbeat.ts';
 import * as councils from './councils.ts';
 import * as deployments from './deployments.ts';
 import * as environments from './environments.ts';
+import * as git from './git.ts';
 import * as gitea from './gitea.ts';
 import * as history from './history.ts';
 import * as repositories from './repositories.ts';
@@ -19,6 +20,7 @@ import { type CallContract, type EventContract, type MessageContract } from './d
 
 const AREAS = [
   gitea,
+  git,
   repositories,
   secrets,
   tasks,

@@ -22,6 +22,7 @@ export { CALLS, EVENTS, MESSAGES } from './catalog.ts';
 export { readEvent, type EventReading } from './read-event.ts';
 export * as backbeat from './backbeat.ts';
 export * as gateway from './gateway.ts';
+export * as git from './git.ts';
 export * as gitea from './gitea.ts';
 export * as repositories from './repositories.ts';
 export * as assignments from './assignments.ts';

@@ -11,19 +11,23 @@ import { type CallError } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import {
   type Attachment,
+  type Author,
   type ChangedFile,
   type Checks,
   type Comment,
   type Commit,
+  type CommitSignature,
   type Issue,
   type IssueFilter,
   type IssuePage,
   type Label,
   type LineComment,
   type PullRequest,
+  type ReadAccess,
   type Repository,
   type Review,
   type Server,
+  type SignatureRule,
   type Timeline,
   type TokenCheck,
   type User,
@@ -68,6 +72,15 @@ export interface ForgeRepository {
   get(): Promise<Repository>;
   /** The result remembers its answers for as long as the caller keeps it. Logins are compared without case. */
   getWriters(): Promise<Writers>;
+  /** Whether a user may read the code. Null asks for a visitor without an account. */
+  checkReader(login: string | null): Promise<ReadAccess>;
+  /** Each gives an address for `git clone` when `owner/name.git` is added. The first is the public one for HTTP. */
+  getServerUrls(): Promise<string[]>;
+  /**
+   * A name and an address that the forge links to the token's user. It is never an address that this user hides.
+   * @param issue one with a label. Without it, the result can be undefined for a user who hides the address
+   */
+  findOwnAuthor(issue?: number): Promise<Author | undefined>;
   readonly issues: Issues;
   readonly labels: Labels;
   readonly pulls: PullRequests;
@@ -134,6 +147,7 @@ export interface PullRequests {
   ): Promise<PullRequest>;
   close(number: number): Promise<PullRequest>;
   listFiles(number: number): Promise<ChangedFile[]>;
+  listSignatures(number: number): Promise<CommitSignature[]>;
   /** Undefined when the diff is too large to read. */
   getDiff(number: number): Promise<string | undefined>;
   /** Submitted reviews, oldest first. */
@@ -154,6 +168,9 @@ export interface Branches {
   delete(name: string): Promise<void>;
   /** @param ref a branch or a commit */
   findFile(path: string, ref: string): Promise<string | undefined>;
+  /** The commit that a submodule at this path points to. */
+  findSubmodule(path: string, ref: string): Promise<string | undefined>;
+  getSignatureRule(name: string): Promise<SignatureRule>;
   /** The protection rule that would reject the token's push to this branch. Undefined also when the token may not read the rules. */
   findBlockingRule(name: string): Promise<string | undefined>;
   getChecks(commit: string): Promise<Checks>;
@@ -178,6 +195,13 @@ export interface ForgeContent {
   ): { readonly url: string; readonly authorization: string };
   /** Explains a failed response in git's HTTP protocol. */
   gitError(status: number, fullName: string): CallError;
+  /** The paths of Git LFS below the address of {@link gitRemote}. The forge serves them itself, wherever it stores the files. */
+  readonly lfsPaths: {
+    readonly batch: string;
+    readonly verify: string;
+    download(oid: string): string;
+    upload(oid: string, bytes: number): string;
+  };
   /** Rejects a file whose size is not the expected one. */
   readAttachment(
     connection: Connection,

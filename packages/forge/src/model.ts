@@ -52,6 +52,18 @@ export interface Repository {
 /** `unknown`: the user belongs to an organization, and the forge does not tell the token whether the user's teams may write. */
 export type WriteAccess = 'granted' | 'denied' | 'unknown';
 
+/** `unknown`: an organization owns the repository, and the forge does not tell the token who belongs to its teams. */
+export type ReadAccess = 'granted' | 'denied' | 'unknown';
+
+/** The author or committer of a commit. */
+export interface Author {
+  readonly name: string;
+  readonly email: string;
+}
+
+/** Whether a branch accepts only signed commits. `hidden`: the branch is protected, and the token may not read the rule. */
+export type SignatureRule = 'required' | 'not_required' | 'hidden' | 'unknown';
+
 export interface Label {
   readonly id: number;
   readonly name: string;
@@ -156,6 +168,7 @@ export interface PullRequest {
   readonly isMergeable: boolean | null;
   readonly closedAt: Instant | null;
   readonly mergeCommit: string | null;
+  readonly mergedBy: User | null;
   readonly baseBranch: string;
   /** Null unless it is a branch of this repository. Everybody can open a pull request from a fork, or without a branch. */
   readonly headBranch: string | null;
@@ -168,6 +181,12 @@ export interface ChangedFile {
   readonly path: string;
   /** Null unless the file was renamed. */
   readonly previousPath: string | null;
+}
+
+export interface CommitSignature {
+  readonly commit: string;
+  /** `unverified`: the forge does not know the key as one of the committer's. */
+  readonly state: 'verified' | 'unverified' | 'unsigned';
 }
 
 export type Verdict = 'approved' | 'changes_requested' | 'commented';

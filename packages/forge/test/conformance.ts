@@ -269,6 +269,36 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await bot.branches.listMissingChecks('main', ['ci/test', 'Lint / a/b (push)'])).toEqual([]);
   });
 
+  test('only an administrator reads whether a branch requires signatures, and others see that it is protected', async () => {
+    await using world = await openWorld();
+    const { id, dev, bot } = await openShop(world);
+    expect(await bot.branches.getSignatureRule('main')).toBe('not_required');
+    await bot.branches.create('topic', 'main', commitOf('a'));
+    const { number, headCommit } = await bot.pulls.create({
+      base: 'main',
+      head: 'topic',
+      title: 'A',
+      body: '',
+    });
+    expect(await bot.pulls.listSignatures(number)).toEqual([{ commit: headCommit, state: 'unsigned' }]);
+    await world.protect(id, 'ma*', { canPush: true, requiredChecks: [], needsSignatures: true });
+    const [asDev, asBot] = [world.as('dev').repository(id).branches, bot.branches];
+    expect(await asDev.getSignatureRule('main')).toBe('required');
+    expect(await dev.branches.getSignatureRule('topic')).toBe('not_required');
+    expect(await asBot.getSignatureRule('main')).toBe('hidden');
+    expect(await asBot.getSignatureRule('none')).toBe('unknown');
+  });
+
+  test('a public repository tells its addresses and the author, everybody reads it, and a file is no submodule', async () => {
+    await using world = await openWorld();
+    const { bot } = await openShop(world);
+    expect((await bot.getServerUrls())[0]).toMatch(/^http:.*\/$/);
+    expect(await bot.findOwnAuthor()).toEqual({ name: 'bot', email: 'bot@example.com' });
+    expect(await bot.checkReader(null)).toBe('granted');
+    for (const path of ['README.md', 'none'])
+      expect(await bot.branches.findSubmodule(path, 'main')).toBeUndefined();
+  });
+
   test('a new webhook is complete, and only an administrator may manage it', async () => {
     await using world = await openWorld();
     const { dev, bot } = await openShop(world);

@@ -58,9 +58,10 @@ export async function openGiteaWorld(profile: readonly Interceptor[] = []): Prom
     },
     setRole: async (id, login, role) => admin.addCollaborator(await name(id), login, role),
     setCheck: async (id, commit, check, state) => admin.setStatus(await name(id), commit, check, state),
-    protect: async (id, rule, { canPush, requiredChecks }) =>
+    protect: async (id, rule, { canPush, requiredChecks, needsSignatures = false }) =>
       admin.protect(await name(id), rule, {
         enable_push: canPush,
+        require_signed_commits: needsSignatures,
         enable_status_check: requiredChecks.length > 0,
         status_check_contexts: requiredChecks,
       }),

@@ -1,10 +1,11 @@
-import { agents, tasks, work as contract } from '@whoosh/contracts';
+import { agents, CallError, git, tasks, work as contract } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { type RunningGateway, token } from './running-gateway.ts';
 
 const DEPLOYMENT = '0190f3a0-0000-7000-8000-0000000000d1';
 const TASK = '0190f3a0-0000-7000-8000-0000000000a1';
 const TEAM = '0190f3a0-0000-7000-8000-0000000000e1';
+const REPOSITORY = '0190f3a0-0000-7000-8000-0000000000b1';
 const AT = '2026-01-01T00:00:00Z';
 
 /** The task and seat of one agent, as monitor and orchestrator return them. A test changes them while the gateway runs. */
@@ -12,6 +13,8 @@ export interface AgentWork {
   seat: agents.AgentSeat;
   task: tasks.TaskWithBody;
   attachments: contract.Attachment[];
+  /** The repositories that the monitor allows besides that of the task. */
+  submodules: string[];
 }
 
 export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWork> {
@@ -21,7 +24,7 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       id: TASK,
       source_type: 'gitea',
       external_id: '1#7',
-      repository_id: null,
+      repository_id: REPOSITORY,
       repository: 'acme/orders',
       number: 7,
       title: 'Add retry',
@@ -48,9 +51,15 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       updated_at: AT,
     },
     attachments: [],
+    submodules: [],
   };
   other.serve(agents.getSeat, async () => Promise.resolve(work.seat));
   other.serve(tasks.getTask, async () => Promise.resolve(work.task));
+  other.serve(git.getSubmodule, async ({ name, task_id: taskId, branch }) => {
+    if (taskId !== TASK || branch !== 'base' || !work.submodules.includes(name))
+      throw new CallError('permission_denied', `This agent may not read ${name}.`);
+    return Promise.resolve({ repository: name });
+  });
   other.serve(contract.getWork, async () => {
     const { id, attempt, repository, number, url, title, body, branch } = work.task;
     return Promise.resolve({

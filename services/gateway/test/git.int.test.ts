@@ -1,16 +1,14 @@
-import { spawn } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type ClientRequest, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { CallError, gitea as connections, work as contract } from '@whoosh/contracts';
 import { openTestGitea, type TestGitea, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
 import { proxyBelow } from './path-proxy.ts';
+import { gitAt } from './run-git.ts';
 import { runGateway, type RunningGateway, token } from './running-gateway.ts';
 
 const BRANCH = 'whoosh/7-add-retry';
@@ -19,6 +17,7 @@ const MIB = 1024 * 1024;
 const resources = new AsyncDisposableStack();
 const folder = mkdtempSync(join(tmpdir(), 'whoosh-checkout-'));
 const checkout = join(folder, 'checkout');
+const git = gitAt(folder);
 let gitea: TestGitea;
 let giteaToken: string;
 let run: RunningGateway;
@@ -39,33 +38,17 @@ beforeAll(async () => {
 beforeEach(() => {
   work.seat = { ...work.seat, has_ended: false, generation: 2 };
   work.task = { ...work.task, branch: BRANCH, status: 'in_progress' };
+  work.submodules = [];
 });
 afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
   await resources.disposeAsync();
 });
 
-interface GitResult {
-  readonly code: number;
-  readonly output: string;
-}
-
-async function git(cwd: string, password: string, ...words: string[]): Promise<GitResult> {
-  const credentials = Buffer.from(`agent:${password}`).toString('base64');
-  const program = spawn('git', ['-c', `http.extraHeader=Authorization: Basic ${credentials}`, ...words], {
-    cwd,
-    env: { PATH: process.env['PATH'], HOME: folder, GIT_TERMINAL_PROMPT: '0', GIT_CONFIG_NOSYSTEM: '1' },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  const closed = once(program, 'close') as Promise<[number]>;
-  const [output, errors, [code]] = await Promise.all([text(program.stdout), text(program.stderr), closed]);
-  return { code, output: output + errors };
-}
-
 async function commit(name: string, content: string | Buffer): Promise<string> {
   writeFileSync(join(checkout, name), content);
   await git(checkout, '', 'add', '.');
-  await git(checkout, '', '-c', 'user.name=a', '-c', 'user.email=a@example.com', 'commit', '-qm', name);
+  await git(checkout, '', 'commit', '-qm', name);
   return (await git(checkout, '', 'rev-parse', 'HEAD')).output.trim();
 }
 
@@ -112,7 +95,30 @@ describe('an agent', () => {
   test('reads no other repository', async () => {
     const { code, output } = await git(folder, agent, 'clone', `${run.url}/git/acme/vault.git`);
     expect(code).toBe(128);
-    expect(output).toContain('remote: The task of this agent is not in acme/vault.');
+    expect(output).toContain('remote: This agent may not read acme/vault.');
+  });
+
+  test('reads a submodule that the monitor allows, and cannot push to it', async () => {
+    work.submodules = ['acme/vault'];
+    const url = `${run.url}/git/acme/vault.git`;
+    expect(await git(folder, agent, 'clone', url, 'submodule')).toMatchObject({ code: 0 });
+    const { code, output } = await git(checkout, agent, 'push', url, `HEAD:refs/heads/${BRANCH}`);
+    expect([code, output]).toEqual([128, expect.stringContaining('acme/vault is a submodule')]);
+    const headers = { Authorization: `Basic ${btoa(`agent:${agent}`)}` };
+    const sent = { method: 'POST', headers, body: '0000' };
+    expect((await run.fetch('/git/acme/vault.git/git-receive-pack', sent)).status).toBe(403);
+  });
+
+  test('makes a partial clone, gets a missing file later, and rewrites its branch', async () => {
+    const partial = join(folder, 'partial');
+    await git(folder, agent, 'clone', '-n', '--filter=blob:none', `${run.url}/git/acme/orders.git`, partial);
+    expect((await git(partial, '', 'rev-list', '--objects', '--missing=print', 'HEAD')).output).toMatch(
+      /^\?/m,
+    );
+    expect((await git(partial, agent, 'show', 'HEAD:README.md')).output).toContain('first-commit');
+    expect(await git(partial, agent, 'push', '-f', 'origin', `HEAD:refs/heads/${BRANCH}`)).toMatchObject({
+      code: 0,
+    });
   });
 
   test.each([
@@ -236,9 +242,6 @@ test('only the token of an agent is accepted', async () => {
 });
 
 test('other paths of git do not exist', async () => {
-  expect((await run.fetch('/git/acme/orders.git/info/lfs/objects/batch', { method: 'POST' })).status).toBe(
-    404,
-  );
   expect((await run.fetch('/git/acme/orders.git/HEAD')).status).toBe(404);
 });
 

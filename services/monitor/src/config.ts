@@ -12,6 +12,7 @@ import {
   type Secret,
   tableRetention,
 } from '@whoosh/config';
+import { work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
 
@@ -37,6 +38,7 @@ export const MonitorEnv = z.object({
   WHOOSH_GITEA_COMMENTS: flag(true),
   WHOOSH_GITEA_PROGRAMS: list(),
   WHOOSH_GITEA_ACCEPT_OWN_LABELS: flag(false),
+  WHOOSH_PULL_REQUEST_FILES_MAX: integer(work.FILES_MAX_DEFAULT, { min: 1, max: 100_000 }),
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
@@ -79,6 +81,8 @@ export interface MonitorSettings {
   readonly commenting: boolean;
   /** Who may start agents with a label, besides the rule that this needs write access. */
   readonly triggers: { readonly bots: readonly string[]; readonly acceptOwnUser: boolean };
+  /** A pull request with more changed files stays a draft. A rename counts once. */
+  readonly filesMax: number;
   /** Whether the steps of a merged plan become issues. */
   readonly createsIssues: boolean;
   /** The address of WHOOSH's page for people, for links in comments. */
@@ -113,6 +117,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
       bots: env.WHOOSH_GITEA_PROGRAMS,
       acceptOwnUser: env.WHOOSH_GITEA_ACCEPT_OWN_LABELS,
     },
+    filesMax: env.WHOOSH_PULL_REQUEST_FILES_MAX,
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,
     publicUrl: env.WHOOSH_PUBLIC_URL,
     pollIntervalMs: env.WHOOSH_MONITOR_POLL_INTERVAL,

@@ -26,6 +26,7 @@ import { wireRepositories } from './repositories/wiring.ts';
 import { wireSecrets } from './secrets/wiring.ts';
 import { findEntities } from './shared/find-entities.ts';
 import { type Service } from './shared/service.ts';
+import { wireSubmodules } from './submodules/wiring.ts';
 import { wireTasks } from './tasks/wiring.ts';
 
 export interface MonitorOptions {
@@ -118,16 +119,27 @@ export async function wireSubjects(
   const access = new WriteAccess({ forge, clock, ...settings.triggers });
 
   wireSecrets(service, settings.gitea.secretKeys);
+  const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
-  const pullRequests = wirePullRequests(service, { forge, reviewer, access, comments, tokens, installation });
+  const pullRequests = wirePullRequests(service, {
+    forge,
+    reviewer,
+    access,
+    comments,
+    tokens,
+    installation,
+    filesMax,
+  });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
   const isRequested = wireRequestedIssues(service, forge);
+  wireSubmodules(service, { forge, isRequested });
   await wireTasks(service, {
     inbox,
     forge,
     access,
     comments,
     publicUrl: settings.publicUrl,
+    filesMax,
     reconcileNow: pullRequests.reconcileNow,
     addKickoff: kickoffs.add,
   });

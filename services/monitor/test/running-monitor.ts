@@ -137,6 +137,7 @@ export interface MonitorTestOptions {
   readonly checkIntervalMs?: number;
   readonly commenting?: boolean;
   readonly publicUrl?: string;
+  readonly filesMax?: number;
   /** Replaces Gitea. */
   readonly forge?: Forge;
 }
@@ -197,6 +198,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     eagerFilter: true,
     fullRescan: false,
     commenting: addresses.commenting ?? true,
+    filesMax: addresses.filesMax ?? 200,
     createsIssues: true,
     publicUrl: addresses.publicUrl,
     triggers: { bots: ['renovate'], acceptOwnUser: false },

@@ -2,15 +2,16 @@
 import * as z from 'zod';
 import { ForgeError } from '../errors.ts';
 import { type Branches } from '../forge.ts';
-import { type Checks, type Commit, type User } from '../model.ts';
+import { type Checks, type Commit, type SignatureRule, type User } from '../model.ts';
 import { encodePath } from './domain/address.ts';
 import { readChecks } from './checks.ts';
-import { Text } from './documents.ts';
+import { Flag, Text } from './documents.ts';
 import { type Api } from './http/api.ts';
-import { emptyWhenHidden } from './http/errors.ts';
+import { emptyWhenHidden, recover } from './http/errors.ts';
 import {
   blockingRule,
   missingChecks,
+  needsSignatures,
   type Protection,
   ProtectionDocument,
   RequiredChecksDocument,
@@ -19,6 +20,12 @@ import { type RepositoryScope } from './scope.ts';
 
 /** In base64. Larger files cannot be read. */
 const FILE_BYTES_MAX = 8 * 1_048_576;
+
+/** Editors on Windows write a byte order mark, and PowerShell writes UTF-16. The decoder removes the mark. */
+function decode(bytes: Buffer): string {
+  const utf16 = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
+  return new TextDecoder(utf16 ?? 'utf-8').decode(bytes);
+}
 
 export class GiteaBranches implements Branches {
   readonly #scope: RepositoryScope;
@@ -57,18 +64,27 @@ export class GiteaBranches implements Branches {
   }
 
   async findFile(path: string, ref: string): Promise<string | undefined> {
-    const address = await this.#scope.path(`contents/${encodePath(path)}?ref=${encodeURIComponent(ref)}`);
-    const file = await this.#api
-      .with({ bytesMax: FILE_BYTES_MAX })
-      .find(address, z.object({ content: Text }));
-    return file && Buffer.from(file.content, 'base64').toString();
+    const file = await this.#findEntry(path, ref, z.object({ content: Text }));
+    return file && decode(Buffer.from(file.content, 'base64'));
+  }
+
+  async findSubmodule(path: string, ref: string): Promise<string | undefined> {
+    const Submodule = z.object({ type: z.literal('submodule'), sha: z.string() });
+    return (await this.#findEntry(path, ref, Submodule.optional().catch(undefined)))?.sha;
+  }
+
+  async getSignatureRule(name: string): Promise<SignatureRule> {
+    if ((await this.#scope.get()).canAdminister)
+      return needsSignatures(await this.#readProtections(), name) ? 'required' : 'not_required';
+    const branch = await this.#api
+      .get(await this.#path(name), z.object({ protected: Flag }))
+      .catch(recover(undefined, 'forbidden', 'not_found'));
+    if (branch === undefined) return 'unknown';
+    return branch.protected ? 'hidden' : 'not_required';
   }
 
   async findBlockingRule(name: string): Promise<string | undefined> {
-    const path = await this.#scope.path('branch_protections');
-    // Only administrators of the repository may read the rules.
-    this.#protections ??= this.#api.listUnpaged(path, ProtectionDocument).catch(emptyWhenHidden);
-    const protections = await this.#protections;
+    const protections = await this.#readProtections();
     if (protections.length === 0) return undefined;
     return blockingRule(protections, name, (await this.#getOwnUser())?.login);
   }
@@ -79,6 +95,17 @@ export class GiteaBranches implements Branches {
 
   async listMissingChecks(name: string, reported: readonly string[]): Promise<string[]> {
     return missingChecks(await this.#api.get(await this.#path(name), RequiredChecksDocument), reported);
+  }
+
+  /** Only administrators of the repository may read the rules. */
+  async #readProtections(): Promise<Protection[]> {
+    const path = await this.#scope.path('branch_protections');
+    return (this.#protections ??= this.#api.listUnpaged(path, ProtectionDocument).catch(emptyWhenHidden));
+  }
+
+  async #findEntry<T>(path: string, ref: string, schema: z.ZodType<T>): Promise<T | undefined> {
+    const address = await this.#scope.path(`contents/${encodePath(path)}?ref=${encodeURIComponent(ref)}`);
+    return this.#api.with({ bytesMax: FILE_BYTES_MAX }).find(address, schema);
   }
 
   #path(name: string): Promise<string> {

@@ -3,7 +3,14 @@ import { type Connection, type ForgeContent } from '../forge.ts';
 import { encodePath, giteaAddress } from './domain/address.ts';
 import { limitedFetch } from './http/limited-fetch.ts';
 
-export const giteaContent: ForgeContent = { gitRemote, gitError, readAttachment };
+const lfsPaths: ForgeContent['lfsPaths'] = {
+  batch: 'info/lfs/objects/batch',
+  verify: 'info/lfs/verify',
+  download: (oid) => `info/lfs/objects/${oid}`,
+  upload: (oid, bytes) => `info/lfs/objects/${oid}/${bytes}`,
+};
+
+export const giteaContent: ForgeContent = { gitRemote, gitError, lfsPaths, readAttachment };
 
 function gitRemote({ baseUrl, token }: Connection, fullName: string): ReturnType<ForgeContent['gitRemote']> {
   return {

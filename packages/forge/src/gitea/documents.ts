@@ -53,3 +53,7 @@ export const RepositoryDocument = z
     canPush: document.permissions?.push ?? false,
     canAdminister: document.permissions?.admin ?? false,
   }));
+
+export const CloneDocument = z
+  .object({ full_name: z.string(), clone_url: Text, ssh_url: Text })
+  .transform(({ full_name: fullName, clone_url: http, ssh_url: ssh }) => ({ fullName, http, ssh }));

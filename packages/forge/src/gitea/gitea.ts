@@ -3,13 +3,16 @@ import { isForgeError } from '../errors.ts';
 import { type Connection, type Forge, type ForgeRepository } from '../forge.ts';
 import { type IssuePage, type Repository, type Server, type User } from '../model.ts';
 import { encodePath } from './domain/address.ts';
+import { serverUrls } from './domain/server-urls.ts';
 import { GiteaBranches } from './branches.ts';
-import { RepositoryDocument, UserDocument } from './documents.ts';
+import { CloneDocument, RepositoryDocument, UserDocument } from './documents.ts';
 import { Api } from './http/api.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
 import { GiteaIssues, readIssuePages } from './issues.ts';
 import { GiteaLabels } from './labels.ts';
+import { findOwnAuthor } from './own-author.ts';
 import { GiteaPullRequests } from './pull-requests.ts';
+import { checkReader } from './readers.ts';
 import { RepositoryScope, Session } from './scope.ts';
 import { readServer } from './server.ts';
 import { checkToken } from './token.ts';
@@ -98,6 +101,13 @@ class Gitea implements Forge {
     return {
       get: () => scope.get(),
       getWriters: () => readWriters(scope),
+      checkReader: (login) => checkReader(scope, login),
+      getServerUrls: async () =>
+        serverUrls(
+          await this.#api.get(`/repositories/${id}`, CloneDocument),
+          this.#requests.connection?.baseUrl ?? '',
+        ),
+      findOwnAuthor: (issue) => findOwnAuthor(scope, issue),
       issues: new GiteaIssues(scope),
       labels: new GiteaLabels(scope),
       pulls: new GiteaPullRequests(scope, getOwnUser),

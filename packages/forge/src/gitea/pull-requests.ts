@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { type NewPullRequest, type PullRequests } from '../forge.ts';
 import {
   type ChangedFile,
+  type CommitSignature,
   type LineComment,
   type PullRequest,
   type Review,
@@ -45,6 +46,7 @@ const PullDocument = z.object({
   closed_at: OptionalTime,
   mergeable: z.boolean().nullable().default(null),
   merge_commit_sha: z.string().nullable().default(null),
+  merged_by: Author,
   head: Branch,
   base: Branch,
 });
@@ -56,6 +58,16 @@ const FileDocument = z
     path: filename,
     previousPath: previous || null,
   }));
+
+const SignatureDocument = z
+  .object({
+    sha: z.string(),
+    commit: z.object({ verification: z.object({ verified: Flag, signature: Text }).nullish() }),
+  })
+  .transform(({ sha, commit: { verification } }): CommitSignature => {
+    const failed = verification?.signature ? 'unverified' : 'unsigned';
+    return { commit: sha, state: verification?.verified ? 'verified' : failed };
+  });
 
 const ReviewDocument = z.object({
   id: z.number(),
@@ -140,6 +152,11 @@ export class GiteaPullRequests implements PullRequests {
 
   async listFiles(number: number): Promise<ChangedFile[]> {
     return this.#api.list(await this.#scope.path(`pulls/${number}/files`), FileDocument);
+  }
+
+  async listSignatures(number: number): Promise<CommitSignature[]> {
+    const path = await this.#scope.path(`pulls/${number}/commits`);
+    return this.#api.list(path, SignatureDocument, { verification: 'true', files: 'false' });
   }
 
   async getDiff(number: number): Promise<string | undefined> {
@@ -228,6 +245,7 @@ export class GiteaPullRequests implements PullRequests {
       isMergeable: isDraft ? null : document.mergeable,
       closedAt: document.closed_at,
       mergeCommit: document.merge_commit_sha,
+      mergedBy: document.merged_by,
       baseBranch: base.ref,
       headBranch: hasBranch ? head.ref : null,
       headCommit: head.sha,

@@ -3,7 +3,7 @@ import { type Branches, type PullRequests } from '../forge.ts';
 import { summarizeChecks } from '../gitea/checks.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
 import { matchesBranch } from '../gitea/domain/glob.ts';
-import { blockingRule, missingChecks } from '../gitea/domain/protections.ts';
+import { blockingRule, missingChecks, needsSignatures } from '../gitea/domain/protections.ts';
 import { type Commit, type PullRequest } from '../model.ts';
 import { addIssue } from './issues.ts';
 import {
@@ -66,6 +66,14 @@ export function memoryBranches(context: Context): Branches {
       const { branches } = context.open();
       return (branches.get(ref) ?? branches.values().find((each) => each.commit === ref))?.files.get(path);
     },
+    findSubmodule: () => void context.open(),
+    getSignatureRule(name) {
+      const { roles, protections, branches } = context.open();
+      if (roles.get(context.user.login) === 'admin')
+        return needsSignatures(protections, name) ? 'required' : 'not_required';
+      if (!branches.has(name)) return 'unknown';
+      return protections.some(({ rule }) => matchesBranch(rule, name)) ? 'hidden' : 'not_required';
+    },
     findBlockingRule: (name) =>
       context.open().roles.get(context.user.login) === 'admin' ? findBlockingRule(name) : undefined,
     getChecks: (hash) =>
@@ -99,6 +107,7 @@ function pullView({ branches }: StoredRepository, { issue, pull }: StoredPull): 
     isMergeable: pull.isDraft ? null : true,
     closedAt: state === 'closed' ? updatedAt : null,
     mergeCommit: null,
+    mergedBy: null,
     baseBranch: pull.base,
     headBranch: head === undefined ? null : pull.head,
     headCommit: head?.commit ?? '',
@@ -146,6 +155,9 @@ export function memoryPulls(context: Context): PullRequests {
       change(number, { title, ...(body !== undefined && { body }) }, isDraft),
     close: (number) => change(number, { state: 'closed' }),
     listFiles: (number) => added(number).map(([path]) => ({ path, previousPath: null })),
+    listSignatures: (number) => [
+      { commit: pullView(context.open(), get(number)).headCommit, state: 'unsigned' },
+    ],
     getDiff: (number) =>
       added(number)
         .map(([path, text]) => `+++ b/${path}\n@@ @@\n${text.replaceAll(/^/gm, '+')}\n`)

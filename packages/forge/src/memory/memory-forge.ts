@@ -10,7 +10,7 @@ type Facts = Partial<Pick<Repository, 'fullName' | 'isArchived' | 'hasIssues' | 
 
 /**
  * A forge for tests that need speed or a manual clock. People act through {@link as}; the other methods do what the interface does not
- * offer. All repositories are public. It has no organizations, merges, comments on lines, attachments or deliveries.
+ * offer. All repositories are public. It has no organizations, merges, submodules, signatures, comments on lines, attachments or deliveries.
  */
 export class MemoryForge {
   /** While it is set, every call fails with this kind. */
@@ -58,7 +58,11 @@ export class MemoryForge {
     this.#stored(id).checks.getOrInsert(hash, new Map()).set(name, state);
   }
 
-  protect(id: number, rule: string, settings: { canPush: boolean; requiredChecks: readonly string[] }): void {
+  protect(
+    id: number,
+    rule: string,
+    settings: { canPush: boolean; requiredChecks: readonly string[]; needsSignatures?: boolean },
+  ): void {
     this.#stored(id).protections.push({ rule, ...settings, users: undefined, hasTeams: false });
   }
 
@@ -141,16 +145,22 @@ function repositoryView({ facts, roles, branches }: StoredRepository, { login }:
 }
 
 function openRepository(context: Context): ForgeRepository {
+  const { login } = context.user;
   const readWriters = (): Writers => {
     const logins = new Set(context.open().roles.keys());
     const answers = new Map<string, boolean>();
-    const canWrite = (login: string): boolean =>
-      logins.has(login) || answers.getOrInsertComputed(login, () => context.open().roles.has(login));
-    return remote<Writers>({ check: (login) => (canWrite(login.toLowerCase()) ? 'granted' : 'denied') });
+    const canWrite = (name: string): boolean =>
+      logins.has(name) || answers.getOrInsertComputed(name, () => context.open().roles.has(name));
+    return remote<Writers>({ check: (name) => (canWrite(name.toLowerCase()) ? 'granted' : 'denied') });
   };
   return {
     get: () => Promise.try(() => repositoryView(context.open(), context.user)),
     getWriters: () => Promise.try(readWriters),
+    ...remote<Pick<ForgeRepository, 'checkReader' | 'getServerUrls' | 'findOwnAuthor'>>({
+      checkReader: () => context.open() && 'granted',
+      getServerUrls: () => context.open() && ['http://forge.invalid/'],
+      findOwnAuthor: () => context.open() && { name: login, email: `${login}@example.com` },
+    }),
     issues: memoryIssues(context),
     labels: memoryLabels(context),
     pulls: memoryPulls(context),

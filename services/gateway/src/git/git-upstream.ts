@@ -1,4 +1,5 @@
-import { type IncomingMessage } from 'node:http';
+import { type IncomingMessage, type ServerResponse } from 'node:http';
+import { type CallError } from '@whoosh/contracts';
 import { type ForgeContent } from '@whoosh/forge';
 import { type Log } from '../http/error-handler.ts';
 import { forward, type Forwarded } from '../relay/forward.ts';
@@ -15,12 +16,14 @@ export interface GitUpstreamOptions {
 /**
  * Sends a request of git's HTTP protocol to the forge, as the user of WHOOSH.
  * @param path below the repository, such as `info/refs?service=git-upload-pack`
+ * @param explain returns the error for a status that has its own meaning at this path
  */
 export async function sendUpstream(
   { content, credentials, log }: GitUpstreamOptions,
   repository: string,
   path: string,
   request: Omit<Forwarded, 'url'>,
+  explain?: (status: number) => CallError | undefined | Promise<CallError | undefined>,
 ): Promise<IncomingMessage> {
   const { url, authorization } = content.gitRemote(await credentials.read(), repository);
   const headers = { ...request.headers, authorization };
@@ -28,8 +31,15 @@ export async function sendUpstream(
   const { statusCode: status = 0 } = response;
   if (status >= 200 && status < 300) return response;
   response.destroy();
-  const error = content.gitError(status, repository);
+  const error = (await explain?.(status)) ?? content.gitError(status, repository);
   if (error.code === 'permission_denied')
     log.warn({ repository, status }, 'gitea rejected the token of whoosh for git');
   throw error;
+}
+
+export function copyHeaders(from: IncomingMessage, to: ServerResponse, names: readonly string[]): void {
+  for (const name of names) {
+    const value = from.headers[name];
+    if (value !== undefined) to.setHeader(name, value);
+  }
 }

@@ -1,6 +1,9 @@
 import { type Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { CallError } from '@whoosh/contracts';
 import { readPushHead, type PushHead } from '../domain/git-push.ts';
+
+const MIB = 1024 * 1024;
 
 /** Reads the commands of a push. `body` returns all bytes again, with the pack behind the commands. */
 export async function readPush(
@@ -29,6 +32,11 @@ async function* joined(first: Buffer, rest: AsyncIterator<Buffer, undefined>): A
   }
 }
 
+/** Leaves a larger body unread instead of closing its connection, so that its sender gets the error. */
+export function readBody(message: Readable, bytesMax: number): Promise<Buffer> {
+  return buffer(limitBody(message.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>, bytesMax));
+}
+
 /** Returns the same bytes, and throws when there are more than `bytesMax`. */
 export async function* limitBody(
   body: AsyncIterable<Uint8Array>,
@@ -38,7 +46,8 @@ export async function* limitBody(
   for await (const chunk of body) {
     bytes += chunk.length;
     if (bytes > bytesMax) {
-      throw new CallError('too_large', `The request is larger than ${bytesMax / (1024 * 1024)} MiB.`);
+      const limit = bytesMax % MIB === 0 ? `${bytesMax / MIB} MiB` : `${bytesMax} bytes`;
+      throw new CallError('too_large', `The request is larger than ${limit}.`);
     }
     yield chunk;
   }

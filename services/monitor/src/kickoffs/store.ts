@@ -171,12 +171,14 @@ export class KickoffStore {
     db: Connection,
     repositoryId: string,
     issue: number,
-  ): Promise<{ readonly councilId: string; readonly step: number } | undefined> {
+  ): Promise<
+    { readonly councilId: string; readonly step: number; readonly pullRequest: number | null } | undefined
+  > {
     return db
       .selectFrom('kickoff_steps as step')
       .innerJoin('kickoffs as kickoff', 'kickoff.council_id', 'step.council_id')
       .innerJoin('tasks as task', 'task.id', 'kickoff.task_id')
-      .select(['step.council_id as councilId', 'step.step'])
+      .select(['step.council_id as councilId', 'step.step', 'kickoff.pull_request as pullRequest'])
       .where('step.issue', '=', issue)
       .where('step.ordered_at', 'is not', null)
       .where('task.repository_id', '=', repositoryId)

@@ -48,6 +48,7 @@ export interface PublishDeps {
   readonly tokens: () => readonly string[];
   /** The id of this installation. */
   readonly installation: string;
+  readonly filesMax: number;
 }
 
 export interface AttemptContext {
@@ -194,7 +195,7 @@ async function update(
 ): Promise<PullRequest> {
   const { task, due } = context;
   const { pulls } = context.remote;
-  const { secrets, problems, warnings } = await checkFiles(pulls, pull.number, deps.tokens());
+  const { secrets, problems, warnings } = await checkFiles(deps, pulls, pull.number);
   if (secrets.length > 0) return withdraw(deps, context, pull, secrets);
   const newest = done.at(-1);
   const isDraft = shouldBeDraft({
@@ -252,12 +253,12 @@ function textOf({
 }
 
 async function checkFiles(
+  { tokens, filesMax }: PublishDeps,
   pulls: PullRequests,
   number: number,
-  tokens: readonly string[],
 ): Promise<CheckedDiff> {
   const files = await pulls.listFiles(number);
-  return checkDiff(files, await pulls.getDiff(number), tokens);
+  return checkDiff(files, await pulls.getDiff(number), tokens(), filesMax);
 }
 
 /**

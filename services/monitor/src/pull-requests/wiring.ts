@@ -21,6 +21,7 @@ interface Needs {
   readonly comments: StatusComments;
   readonly tokens: () => readonly string[];
   readonly installation: string;
+  readonly filesMax: number;
 }
 
 export interface PullRequestsSubject extends ChangeListener {

@@ -21,6 +21,7 @@ interface Needs extends Pick<ProgressDeps, 'comments' | 'addKickoff' | 'publicUr
   readonly inbox: Inbox;
   readonly forge: Forge;
   readonly access: WriteAccess;
+  readonly filesMax: number;
   /** Starts the job that creates and updates pull requests. */
   readonly reconcileNow: () => void;
 }
@@ -36,7 +37,7 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.getTask, getTask(reading));
   bus.serve(contract.cancelTask, cancelTask(reading));
   bus.serve(contract.ingestTask, ingestTask(writing));
-  bus.serve(workContract.getWork, getWork({ ...reading, forge, access }));
+  bus.serve(workContract.getWork, getWork({ ...reading, forge, access, filesMax: needs.filesMax }));
   bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
   bus.serve(workContract.getBaseResult, getBaseResult({ ...reading, clock }));
   bus.serve(workContract.storeBaseResult, storeBaseResult({ ...reading, clock }));

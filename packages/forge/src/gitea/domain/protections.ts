@@ -10,12 +10,14 @@ export const ProtectionDocument = z
     enable_push_whitelist: z.boolean(),
     push_whitelist_usernames: listOf(z.string()),
     push_whitelist_teams: listOf(z.string()),
+    require_signed_commits: Flag,
   })
   .transform((document): Protection => ({
     rule: document.rule_name,
     canPush: document.enable_push,
     users: document.enable_push_whitelist ? document.push_whitelist_usernames : undefined,
     hasTeams: document.push_whitelist_teams.length > 0,
+    needsSignatures: document.require_signed_commits,
   }));
 
 export interface Protection {
@@ -25,6 +27,7 @@ export interface Protection {
   readonly users: readonly string[] | undefined;
   /** Gitea does not tell whether the token's user belongs to a team. */
   readonly hasTeams: boolean;
+  readonly needsSignatures?: boolean;
 }
 
 /**
@@ -42,6 +45,10 @@ export function blockingRule(
   if (!canPush) return rule;
   if (users === undefined || hasTeams || login === undefined) return undefined;
   return users.some((user) => user.toLowerCase() === login.toLowerCase()) ? undefined : rule;
+}
+
+export function needsSignatures(protections: readonly Protection[], branch: string): boolean {
+  return protections.find(({ rule }) => matchesBranch(rule, branch))?.needsSignatures === true;
 }
 
 /** The patterns of a branch's required checks. With none listed, Gitea requires at least one check of any name. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { checkDiff, DIFF_FILES_MAX } from './diff-check.ts';
+import { checkDiff } from './diff-check.ts';
 
+const FILES_MAX = 3;
 const SECRET = `${'AKIA'}Q3EGRZ7ABCD2EFGH`;
 
 test.each([
@@ -9,7 +10,7 @@ test.each([
   { name: 'the owners of code', files: ['docs/CODEOWNERS'], diff: '+x', problems: 0, warnings: 1 },
   {
     name: 'too many files',
-    files: Array.from({ length: DIFF_FILES_MAX + 1 }, String),
+    files: Array.from({ length: FILES_MAX + 1 }, String),
     diff: '',
     problems: 1,
     warnings: 0,
@@ -17,7 +18,7 @@ test.each([
   { name: 'a diff that is too large', files: ['a.ts'], diff: undefined, problems: 1, warnings: 0 },
 ])('$name has $problems problems and $warnings warnings', ({ files, diff, problems, warnings }) => {
   const changed = files.map((path) => ({ path, previousPath: null }));
-  expect(checkDiff(changed, diff, [])).toMatchObject({
+  expect(checkDiff(changed, diff, [], FILES_MAX)).toMatchObject({
     secrets: [],
     problems: { length: problems },
     warnings: { length: warnings },
@@ -31,5 +32,5 @@ test.each([
   { diff: `@@ -0,0 +1 @@\n+++ ${SECRET}`, secrets: 1 },
   { diff: '+token-of-this-installation', secrets: 1 },
 ])('finds secrets only in added lines: $diff', ({ diff, secrets }) => {
-  expect(checkDiff([], diff, ['token-of-this-installation']).secrets).toHaveLength(secrets);
+  expect(checkDiff([], diff, ['token-of-this-installation'], FILES_MAX).secrets).toHaveLength(secrets);
 });

@@ -3,8 +3,6 @@ import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type ChangedFile } from '@whoosh/forge';
 import { secretsIn } from '@whoosh/stdx';
 
-export const DIFF_FILES_MAX = 200;
-
 export interface CheckedDiff {
   /** The kinds of secrets in added lines. With one, the pull request is closed and its branch deleted. */
   readonly secrets: readonly string[];
@@ -17,11 +15,13 @@ export interface CheckedDiff {
 /**
  * @param diff undefined when it is too large to read
  * @param known the tokens of this installation
+ * @param filesMax the limit of the operator
  */
 export function checkDiff(
   files: readonly ChangedFile[],
   diff: string | undefined,
   known: readonly string[],
+  filesMax: number,
 ): CheckedDiff {
   // Renaming a workflow away switches it off.
   const paths = files.flatMap(({ path, previousPath }) =>
@@ -30,8 +30,8 @@ export function checkDiff(
   const sensitive = paths.filter((path) => matchesAny(path, PROTECTED_FILES));
   const problems = [
     diff === undefined && 'The diff is too large to search it for secrets.',
-    files.length > DIFF_FILES_MAX &&
-      `${files.length} files changed. With more than ${DIFF_FILES_MAX}, a person must decide.`,
+    files.length > filesMax &&
+      `${files.length} files changed. With more than ${filesMax}, a person must decide. An operator can raise WHOOSH_PULL_REQUEST_FILES_MAX.`,
   ].filter((problem) => problem !== false);
   const warnings =
     sensitive.length === 0

@@ -1,8 +1,10 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf, type work as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
+import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { readGitFacts } from '../../repositories/git-facts.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { shortenEarlier } from '../domain/earlier-rounds.ts';
 import { type IssueContextDeps, readIssueContext } from '../read-issue-context.ts';
@@ -15,10 +17,11 @@ interface Dependencies extends IssueContextDeps {
   readonly repositories: RepositoryStore;
   readonly tasks: TaskStore;
   readonly work: WorkStore;
+  readonly filesMax: number;
 }
 
-/** What an agent needs to begin a round. An agent reads only its own task. */
-export function getWork({ bus, db, forge, access, repositories, tasks, work }: Dependencies) {
+/** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt needs Gitea. */
+export function getWork({ bus, db, forge, access, repositories, tasks, work, filesMax }: Dependencies) {
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
     if (principal?.kind === 'agent' && (await taskOf(bus, principal)) !== id)
       throw new CallError('permission_denied', 'This agent works on another task.');
@@ -37,12 +40,19 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work }: D
       work.results(db, key),
     ]);
     assert(instructions, 'stored together with the work');
+    const home = await repositories.get(db, repositoryId);
+    const readGit = () => readGitFacts(forge.within(signal), home, number);
     let { context } = stored;
     if (context === null) {
-      const { giteaId } = await repositories.get(db, repositoryId);
-      const issue = { giteaId, number, files: current.files, beganAt: stored.beganAt };
-      context = await readIssueContext({ forge: forge.within(signal), access }, issue);
+      const issue = { giteaId: home.giteaId, number, files: current.files, beganAt: stored.beganAt };
+      const reading = readIssueContext({ forge: forge.within(signal), access }, issue);
+      const [read, git] = await Promise.all([reading, readGit()]);
+      context = { ...read, git };
       await work.saveContext(db, key, context);
+    } else if (context.git?.author === undefined && forge.state === 'ok') {
+      // Some tokens learn their user only from their first comment.
+      const git = await readGit().catch(ignoreForgeError);
+      if (git !== undefined) await work.saveContext(db, key, (context = { ...context, git }));
     }
     return {
       task_id: id,
@@ -55,6 +65,8 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work }: D
       attachments: [...context.attachments],
       base_branch: current.baseBranch,
       branch: current.branch,
+      ...(context.git && { git: { ...context.git, default_branch: home.defaultBranch } }),
+      files_max: filesMax,
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(
@@ -70,6 +82,11 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work }: D
       ),
     };
   };
+}
+
+function ignoreForgeError(error: unknown): undefined {
+  if (error instanceof ForgeError) return undefined;
+  throw error;
 }
 
 /** Undefined for agents without a seat in a council or team. */

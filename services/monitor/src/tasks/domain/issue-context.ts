@@ -18,6 +18,8 @@ export interface DatedComment {
 export interface IssueContext {
   readonly comments: readonly work.IssueComment[];
   readonly attachments: readonly work.Attachment[];
+  /** Stored with them, so that every commit of an attempt has the same author. An earlier version has not stored it. */
+  readonly git?: work.GitFacts;
 }
 
 /** Of more authors, only those of the newest comments are checked, because each check can need a request. */

@@ -1,0 +1,108 @@
+/** Decides which repositories an agent reads, and to which branch it pushes. */
+import { type Request, type RequestHandler, type Response } from 'express';
+import { type Bus } from '@whoosh/bus';
+import { CallError, git, type Principal } from '@whoosh/contracts';
+import { HttpError } from '../domain/failure.ts';
+import { passwordOf } from '../domain/identity.ts';
+import { type Authenticator } from '../http/authenticate.ts';
+import { stateOf } from '../http/request-state.ts';
+import { relaySignal } from '../relay/forward.ts';
+import { readAgentWork } from '../relay/read-agent-work.ts';
+import { type RunningRequests } from '../relay/running-requests.ts';
+
+/** The monitor asks Gitea several times for each level of submodules. */
+const SUBMODULE_TIMEOUT_MS = 25_000;
+
+export interface GitAccessOptions {
+  readonly bus: Bus;
+  readonly authenticator: Authenticator;
+  /** Ends the requests that still run. */
+  readonly ending: AbortSignal;
+}
+
+/** The work of an agent, as far as git needs it. */
+interface Grant {
+  readonly repository: string | null;
+  readonly repositoryId: string | null;
+  /** The rights of its starter decide about private submodules. Null: an administrator of WHOOSH started the agent. */
+  readonly taskId: string | null;
+  /** The branch whose `.gitmodules` counts. */
+  readonly submodulesOf: 'base' | 'default';
+  /** Null: the agent only reads. */
+  readonly branch: string | null;
+}
+
+/** A request that names a repository which its agent may read. */
+export interface GitRequest extends Pick<Grant, 'taskId' | 'branch'> {
+  readonly request: Request;
+  readonly response: Response;
+  readonly signal: AbortSignal;
+  /** The name that Gitea has for it now. */
+  readonly repository: string;
+  readonly isSubmodule: boolean;
+}
+
+export function forAgent(
+  options: GitAccessOptions,
+  running: RunningRequests,
+  handle: (git: GitRequest) => Promise<void>,
+): RequestHandler {
+  const { bus, authenticator, ending } = options;
+  return async (request, response) => {
+    const principal = await identify(authenticator, request, response);
+    const signal = relaySignal(request, response, ending);
+    await running.run(principal.id, response, async () => {
+      const { requestId } = stateOf(request);
+      const grant = await readGrant(bus, principal, requestId);
+      const wanted = [request.params['owner'], request.params['repository']].join('/');
+      const common = { request, response, signal, taskId: grant.taskId };
+      // Gitea compares names without case too.
+      if (grant.repository?.toLowerCase() === wanted.toLowerCase())
+        return handle({ ...common, repository: grant.repository, branch: grant.branch, isSubmodule: false });
+      const repository = await findSubmodule(bus, grant, wanted, requestId);
+      return handle({ ...common, repository, branch: null, isSubmodule: true });
+    });
+  };
+}
+
+/** Returns the branch to which the agent may push. */
+export function requireBranch({ branch, repository, isSubmodule }: GitRequest): string {
+  if (branch !== null) return branch;
+  throw new CallError(
+    'permission_denied',
+    isSubmodule
+      ? `${repository} is a submodule, so the agent can only read it. A change of it needs its own issue there.`
+      : 'The task of this agent has no branch, so the agent cannot push.',
+  );
+}
+
+async function identify(
+  authenticator: Authenticator,
+  request: Request,
+  response: Response,
+): Promise<Principal> {
+  const state = stateOf(request);
+  state.identity = await authenticator.identifyToken(passwordOf(request.get('authorization')));
+  if (!state.identity.known) {
+    response.setHeader('WWW-Authenticate', 'Basic realm="WHOOSH"');
+    throw new HttpError('unauthenticated', 'Use the valid token of an agent as the password.');
+  }
+  const { principal } = state.identity.caller;
+  if (principal.role !== 'agent') throw new CallError('permission_denied', 'Only agents use git here.');
+  return principal;
+}
+
+async function readGrant(bus: Bus, principal: Principal, requestId: string): Promise<Grant> {
+  const { task } = await readAgentWork(bus, principal, requestId);
+  const { id: taskId, repository, repository_id: repositoryId } = task;
+  return { repository, repositoryId, taskId, submodulesOf: 'base', branch: task.branch ?? null };
+}
+
+async function findSubmodule(bus: Bus, grant: Grant, name: string, requestId: string): Promise<string> {
+  const { repositoryId, taskId, submodulesOf: branch } = grant;
+  if (repositoryId === null)
+    throw new CallError('permission_denied', `The task of this agent is not in ${name}.`);
+  const request = { name, repository_id: repositoryId, task_id: taskId, branch };
+  const options = { requestId, timeoutMs: SUBMODULE_TIMEOUT_MS };
+  return (await bus.call(git.getSubmodule, request, options)).repository;
+}
