@@ -1,5 +1,5 @@
 # All images of WHOOSH. `make docker` builds them: packages/devkit/src/stack/images.ts lists their names, targets and arguments.
-# They share their layers and differ only in their settings, so all together are hardly larger than one.
+# They share their layers. The services differ only in their settings, and the agent image adds its programs.
 ARG NODE_IMAGE=node:26-bookworm-slim
 
 # Keeps only the manifests. So npm runs again when a manifest changes, and not when code changes.
@@ -26,14 +26,14 @@ COPY services/gateway ./services/gateway
 RUN node_modules/.bin/vite build services/gateway/page
 
 FROM ${NODE_IMAGE} AS app
-WORKDIR /app
-# A new volume takes the owner of this folder. Without the folder, the volume would belong to root.
-RUN install -d -o node -g node /data
+WORKDIR /opt/whoosh/app
+# A new volume takes the owner of /data. Without the folder, the volume would belong to root.
+RUN install -d -o node -g node /data /opt/whoosh/compiled && ln -s /opt/whoosh/app /app
 COPY --from=packages /app ./
 COPY . ./
 COPY --from=page /app/services/gateway/page-dist ./services/gateway/page-dist
 USER node
-ENV NODE_ENV=production WHOOSH_ADMIN_HOST=0.0.0.0 WHOOSH_STATE_DIR=/data NODE_COMPILE_CACHE=/home/node/compiled
+ENV NODE_ENV=production WHOOSH_ADMIN_HOST=0.0.0.0 WHOOSH_STATE_DIR=/data NODE_COMPILE_CACHE=/opt/whoosh/compiled
 # Stores compiled code in the image, which halves the processor time of a start. The invalid level ends each program after its imports.
 RUN for main in services/*/src/main.ts packages/setup/src/main.ts; do LOG_LEVEL=none timeout 30 node "$main" >/dev/null 2>&1 || true; done
 
@@ -55,14 +55,33 @@ USER root
 RUN command -v git >/dev/null && [ -s /etc/ssl/certs/ca-certificates.crt ] \
  || { apt-get update && apt-get install -y --no-install-recommends git ca-certificates && rm -rf /var/lib/apt/lists/*; }
 
+# The programs that an image of a repository may lack. Each one finds the libraries that are not in every image beside itself.
+FROM ${NODE_IMAGE} AS portable
+RUN apt-get update && apt-get install -y --no-install-recommends bzip2 git-lfs patchelf
+WORKDIR /opt/whoosh
+RUN set -e; \
+    install -D -t node/bin "$(command -v node)" "$(command -v setpriv)"; \
+    install -D -t bin "$(command -v bzip2)" "$(command -v git-lfs)"; \
+    install -D -t node/lib $(ldd node/bin/* bin/bzip2 | awk '/libatomic|libcap-ng|libbz2/ { print $3 }'); \
+    for program in node/bin/* bin/bzip2; do patchelf --set-rpath /opt/whoosh/node/lib "$program"; done; \
+    node/bin/node -e 0
+
+# /opt/whoosh has all that an agent needs, so another image gets it with one COPY: see docs/REPOSITORIES.md.
 FROM with-git AS agent
+COPY --from=portable /opt/whoosh /opt/whoosh
 # The npm packages of coding agents, for example "@agentclientprotocol/claude-agent-acp". docs/AGENTS.md lists them.
 ARG AGENT_PACKAGES=""
+# Their scripts name the Node of WHOOSH, because the `node` on the PATH belongs to the repository.
 RUN --mount=type=cache,target=/root/.npm \
-    if [ -n "$AGENT_PACKAGES" ]; then npm install --global --no-audit --no-fund $AGENT_PACKAGES; fi
-RUN install -d -o node -g node /work
+    [ -z "$AGENT_PACKAGES" ] || { npm install --global --prefix /opt/whoosh --no-audit --no-fund $AGENT_PACKAGES \
+ && for program in /opt/whoosh/bin/*; do \
+      if head -n 1 "$program" | grep -qE '^#!/usr/bin/env (-S )?node\b'; then \
+        sed -i --follow-symlinks '1s|node|/opt/whoosh/node/bin/node|' "$program"; \
+      fi; \
+    done; }
+RUN install -d -o node -g node /work && install -d -m 1777 /opt/whoosh/work && ln -s app/deploy/agent.sh /opt/whoosh/agent.sh
 USER node
-ENV ADMIN_PORT=8080 BACKBEAT_ADMIN_PORT=8080 WHOOSH_ADMIN_PORT=8080 WHOOSH_WORK_DIR=/work
+ENV ADMIN_PORT=8080 BACKBEAT_ADMIN_PORT=8080 WHOOSH_ADMIN_PORT=8080 WHOOSH_WORK_DIR=/work PATH=$PATH:/opt/whoosh/bin
 WORKDIR /work
 ENTRYPOINT ["/app/deploy/agent.sh"]
 HEALTHCHECK --interval=5s --timeout=10s --start-period=120s --retries=6 CMD /app/deploy/healthy.sh $ADMIN_PORT

@@ -149,6 +149,12 @@ export const getRepository = call('monitor', 'repository.get', {
   errors: ['not_found'],
   description: 'One repository',
 });
+export const getRepositoryImage = call('monitor', 'repository.get_image', {
+  request: ById,
+  reply: z.object({ image: z.string().optional() }),
+  errors: ['not_found'],
+  description: 'The container image that the file `.whoosh.yaml` asks for, on the default branch',
+});
 export const updateRepository = call('monitor', 'repository.update', {
   request: z.strictObject({
     id: Id,

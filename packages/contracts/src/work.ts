@@ -161,9 +161,11 @@ export const getPreferredProfile = call('monitor', 'task.get_preferred_profile',
   request: z.strictObject({ id: Id }),
   reply: z.object({
     profile_agent_id: z.string().nullable().describe('Such as `profile:claude`. Null when it names none'),
+    image: z.string().optional().describe('The container image that it names'),
   }),
   errors: ['not_found'],
-  description: 'The profile that the file `.whoosh.yaml` asks for, on the base branch of a task',
+  description:
+    'The profile and the image that the file `.whoosh.yaml` asks for, on the base branch of a task',
 });
 
 export const BASE_RESULT_CHARACTERS_MAX = 128_000;

@@ -8,6 +8,7 @@ import {
   clusterProblems,
   flag,
   integer,
+  list,
   natsAddressProblems,
   natsEnv,
   requiredInteger,
@@ -48,6 +49,12 @@ export const Env = z.object({
   WHOOSH_AGENT_CACHE_SHARED: flag(true).describe(
     'Whether the agents of other tasks use the same folder `cache` in the work folder. False in a container',
   ),
+  WHOOSH_AGENT_RUNTIME: z.string().optional().describe('`swarm` in a container of the orchestrator'),
+  WHOOSH_REPOSITORY_IMAGES: list().describe('The images that repositories may name'),
+  WHOOSH_REPOSITORY_IMAGE: z
+    .string()
+    .optional()
+    .describe('The image of this container, if the repository has named it'),
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }).describe(
     'The size of cached repositories, tools and installs. The least recently used ones are deleted',
   ),

@@ -40,6 +40,12 @@ export function onlyPreferred(
   return found === undefined ? available : [{ ...found, capabilities: [EVERY_SKILL] }];
 }
 
+/** An agent that runs already cannot use the image of a repository. It gets the task only when there is no profile. */
+export function onlyProfiles(available: readonly agents.AgentView[]): readonly agents.AgentView[] {
+  const profiles = available.filter(({ source }) => source === 'profile');
+  return profiles.length === 0 ? available : profiles;
+}
+
 export function candidatesFrom(
   available: readonly agents.AgentView[],
   records: ReadonlyMap<string, TrackRecord>,

@@ -17,7 +17,7 @@ import { type Composed } from './domain/team-input.ts';
 import { type TeamType } from './entities.ts';
 import { type TaskJudge } from './language-model/task-judge.ts';
 import { type ComposerMetrics } from './metrics.ts';
-import { availableAgents, candidatesFrom, onlyPreferred } from './available-agents.ts';
+import { availableAgents, candidatesFrom, onlyPreferred, onlyProfiles } from './available-agents.ts';
 import { trackRecords } from './store/track-records.ts';
 import { type TeamStore } from './store/teams.ts';
 
@@ -77,10 +77,10 @@ export class TeamComposer {
   ): Promise<readonly agents.AgentView[]> {
     if (available.length < 2 || task.repository === null) return available;
     try {
-      const { profile_agent_id: wanted } = await this.#deps.bus.call(work.getPreferredProfile, {
+      const { profile_agent_id: wanted, image } = await this.#deps.bus.call(work.getPreferredProfile, {
         id: task.id,
       });
-      return onlyPreferred(available, wanted);
+      return onlyPreferred(image === undefined ? available : onlyProfiles(available), wanted);
     } catch (cause) {
       if (!(cause instanceof CallError)) throw cause;
       // A team with another agent is better than none. The pull request names the agent that the repository asks for.

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { tasks, teams, work } from '@whoosh/contracts';
+import { repositories, tasks, teams, work } from '@whoosh/contracts';
 import { teamView } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { REPO } from './running-monitor.ts';
@@ -126,6 +126,16 @@ test('a repository asks for a profile in its file `.whoosh.yaml`', async () => {
   const files = { '.whoosh.yaml': 'agent: codex\n' };
   await admin.commit(REPO, { branch: 'main', message: 'Choose the agent', files });
   expect(await bus.call(work.getPreferredProfile, { id })).toEqual({ profile_agent_id: 'profile:codex' });
+});
+
+test('a repository names its image in its file `.whoosh.yaml`', async () => {
+  const { bus, admin } = on.environment;
+  const { id, repository_id: repositoryId } = await on.newTask();
+  const files = { '.whoosh.yaml': 'image: android:3\n' };
+  await admin.commit(REPO, { branch: 'main', message: 'Choose the image', files });
+  expect(await bus.call(work.getPreferredProfile, { id })).toMatchObject({ image: 'android:3' });
+  const named = await bus.call(repositories.getRepositoryImage, { id: repositoryId ?? '' });
+  expect(named).toEqual({ image: 'android:3' });
 });
 
 test('an agent reads what writers said before, the files of the issue, and the branch that its ref names', async () => {

@@ -91,6 +91,7 @@ await runService({
       keys,
       signatures: claimSignatures(signatures),
       image: env.WHOOSH_AGENT_IMAGE ?? `whoosh-agent:${version}`,
+      repositoryImages: env.WHOOSH_REPOSITORY_IMAGES,
       jwtSecret,
       profiles,
       usage: usageSettings(env),

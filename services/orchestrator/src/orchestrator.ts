@@ -65,6 +65,8 @@ export interface OrchestratorOptions {
   /** Where agents are searched that run without having registered. */
   readonly discovery: DiscoverySettings;
   readonly image: string;
+  /** The images that repositories may name. Default: none. */
+  readonly repositoryImages?: readonly string[];
   /** The coding agents that teams can use. */
   readonly profiles: readonly AgentProfile[];
   readonly usage: UsageSettings;
@@ -110,6 +112,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const writing = { ...base, writer, types, newId, agents };
 
   const { cluster, signatures, keys, docker, discovery, poolSizes, kachingUrl, workFolders } = options;
+  const { repositoryImages = [] } = options;
   const presence = startPresence(
     { ...writing, deployments, cluster, signatures, self, beat, beatMs, clockOffsetMs },
     resources,
@@ -126,7 +129,7 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
 
   const jobs = { ...writing, hasLock, beatMs };
   const reconciler = startDeployments(
-    { ...jobs, deployments, runtime, profiles, keys, clockOffsetMs },
+    { ...jobs, deployments, runtime, profiles, keys, clockOffsetMs, image, repositoryImages },
     resources,
   );
   const wake = () => reconciler?.wake();

@@ -50,6 +50,11 @@ test('an agent is allowed, and passes unchanged', () => {
   expect(check(AGENT)).toEqual({ value: AGENT });
 });
 
+test('an agent may have the program and the user of the agent image', () => {
+  const agent = withContainer({ Command: ['/opt/whoosh/agent.sh'], User: '1000:1000' });
+  expect(check(agent)).toEqual({ value: agent });
+});
+
 describe('rejects a service that', () => {
   test.each([
     ['has no label', { ...AGENT, Labels: {} }],

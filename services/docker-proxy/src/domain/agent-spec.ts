@@ -54,6 +54,9 @@ const NoForeignNames = z.strictObject({
 const containerSpec = (mount: z.ZodType<{ Type: string }>) =>
   z.strictObject({
     Image: z.string().min(1),
+    // With these two, an image that a repository names starts as the agent image does.
+    Command: z.tuple([z.literal('/opt/whoosh/agent.sh')]).optional(),
+    User: z.literal('1000:1000').optional(),
     Args: z.array(z.string()).max(TEXTS_MAX).optional(),
     Env: z.array(z.string()).max(TEXTS_MAX).optional(),
     Labels: ManagedLabels,

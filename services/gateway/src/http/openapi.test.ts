@@ -51,6 +51,7 @@ describe('the table of routes', () => {
       'history.list_council',
       'history.list_monitor',
       'history.list_orchestrator',
+      'repository.get_image',
       'reverb.status',
       'run.open_archive',
       'run.read_archive_part',

@@ -4,6 +4,7 @@ import { type MonitorSettings } from '../config.ts';
 import { SCHEDULE_INTERVAL_MS, type Service, TRIM_INTERVAL_MS } from '../shared/service.ts';
 import { addRepository } from './calls/add-repository.ts';
 import { ensureRepositoryLabels } from './calls/ensure-repository-labels.ts';
+import { getRepositoryImage } from './calls/get-repository-image.ts';
 import { getRepository } from './calls/get-repository.ts';
 import { listAvailableRepositories } from './calls/list-available-repositories.ts';
 import { listRepositories } from './calls/list-repositories.ts';
@@ -37,6 +38,7 @@ export function wireRepositories(service: Service, needs: Needs): void {
   bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow }));
   bus.serve(contract.listRepositories, listRepositories(db, repositories));
   bus.serve(contract.getRepository, getRepository(db, repositories));
+  bus.serve(contract.getRepositoryImage, getRepositoryImage(db, forge, repositories));
   bus.serve(contract.updateRepository, updateRepository({ ...stored, scanNow }));
   bus.serve(contract.removeRepository, removeRepository(stored));
   bus.serve(contract.syncRepository, syncRepository({ ...stored, scanNow }));

@@ -26,10 +26,14 @@ import { type AgentRuntime, isTemporary } from '../runtime/agent-runtime.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from './store.ts';
 import { type OutageWatch } from './outage-watch.ts';
+import { findRepositoryImage } from './repository-image.ts';
 
 export interface ReconcilerOptions extends Profiles {
   readonly bus: Pick<Bus, 'call'>;
   readonly runtime: AgentRuntime;
+  /** The image of an agent whose repository, role and profile name none. */
+  readonly image: string;
+  readonly repositoryImages: readonly string[];
   /** Undefined: agents do not sign their StatusClaims. */
   readonly keys: AgentKeys | undefined;
   readonly agents: AgentStore;
@@ -225,6 +229,8 @@ export class Reconciler {
     if (wanted === undefined) return;
     const choice = chooseStart(wanted, this.#options, await this.#councilRole(wanted));
     const { profile, problem } = choice;
+    const allowed = runtime.kind === 'swarm' ? this.#options.repositoryImages : [];
+    const repositoryImage = await findRepositoryImage(this.#options.bus, wanted, allowed);
     const at = clock.now();
     if (problem !== undefined) {
       await this.#change(id, { type: 'held', at, reason: problem });
@@ -238,7 +244,8 @@ export class Reconciler {
       joinTokenSha256,
       healthyDeadlineAt,
       runtime: runtime.kind,
-      ...(choice.image && { image: choice.image }),
+      // The image of an earlier attempt does not stay, because the repository or the list may have changed.
+      image: repositoryImage ?? choice.image ?? this.#options.image,
       ...(profile && { profileAgentId: profileAgentId(profile) }),
     });
     // Unchanged when the deployment was drained meanwhile.
@@ -252,6 +259,7 @@ export class Reconciler {
         agentId,
         role,
         image,
+        isRepositoryImage: repositoryImage !== undefined,
         // The present settings of the profile, not those of the time when the agent was requested.
         environment: profile
           ? { ...environment, WHOOSH_AGENT_PROFILE: JSON.stringify(profile) }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { flag, integer, list, number, secret } from '@whoosh/config';
+import { isImageListEntry } from '@whoosh/repository-rules';
 
 const MIB = 1_024 * 1_024;
 
@@ -27,6 +28,12 @@ export const dockerEnv = {
   WHOOSH_DOCKER_MOUNT_SOCKET: flag(false).describe(
     'Gives agents the Docker socket. Any process in an agent then has root on its node',
   ),
+  WHOOSH_REPOSITORY_IMAGES: list()
+    .refine(
+      (entries) => entries.every(isImageListEntry),
+      'each entry must have the form host/name:tag, host/name@sha256:…, host/name:* or host/path/*, with the name in lower case',
+    )
+    .describe('The images that `image` in a .whoosh.yaml may name'),
   WHOOSH_REGISTRY_ADDRESS: z.string().min(1).optional().describe('The registry that needs a login'),
   WHOOSH_REGISTRY_USERNAME: z.string().min(1).optional(),
   WHOOSH_REGISTRY_TOKEN: secret().optional(),

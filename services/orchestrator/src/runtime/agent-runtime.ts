@@ -10,6 +10,8 @@ export interface AgentSpec {
   readonly agentId: string;
   readonly role: string;
   readonly image: string;
+  /** Whether the repository has named the image. Such an image has `/opt/whoosh`, and any entry point and user. */
+  readonly isRepositoryImage?: boolean;
   readonly environment: Readonly<Record<string, string>>;
   /** Reaches the agent as a file, not in its environment. */
   readonly joinToken: string;

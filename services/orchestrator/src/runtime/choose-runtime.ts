@@ -91,6 +91,7 @@ function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime>
 
 function openSwarm(env: Env, { docker, installation, metrics, log }: RuntimeParts): SwarmRuntime {
   const settings = swarmSettings(env);
+  const { WHOOSH_REPOSITORY_IMAGES: images } = env;
   if (settings.mountsDockerSocket) {
     log.warn('WHOOSH_DOCKER_MOUNT_SOCKET gives every process in an agent root on its node');
   }
@@ -98,13 +99,16 @@ function openSwarm(env: Env, { docker, installation, metrics, log }: RuntimePart
     ...settings,
     docker,
     installation,
-    environment: agentContainerEnvironment(process.env, {
-      endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://whoosh:8080',
-      natsUrl: env.WHOOSH_AGENT_NATS_URL ?? 'nats://backbeat-nats:4222',
-      cluster: clusterName(env),
-      keys: env.BACKBEAT_KEYS,
-      proxy: env.WHOOSH_AGENT_PROXY,
-    }),
+    environment: {
+      ...agentContainerEnvironment(process.env, {
+        endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://whoosh:8080',
+        natsUrl: env.WHOOSH_AGENT_NATS_URL ?? 'nats://backbeat-nats:4222',
+        cluster: clusterName(env),
+        keys: env.BACKBEAT_KEYS,
+        proxy: env.WHOOSH_AGENT_PROXY,
+      }),
+      ...(images.length > 0 && { WHOOSH_REPOSITORY_IMAGES: images.join(',') }),
+    },
     metrics,
     log,
   });

@@ -5,6 +5,7 @@ import { type ReplyOf, type work } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { imageIn } from '../../repositories/calls/get-repository-image.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { type TaskStore } from '../store.ts';
 
@@ -25,6 +26,6 @@ export function getPreferredProfile({ db, forge, tasks, repositories }: Dependen
     const { giteaId } = await repositories.get(db, repositoryId);
     const { branches } = forge.within(signal).repository(giteaId);
     const source = await branches.findFile(RULES_FILE, current.baseBranch);
-    return { profile_agent_id: preferredProfile(source ?? '') ?? null };
+    return { profile_agent_id: preferredProfile(source ?? '') ?? null, ...imageIn(source) };
   };
 }

@@ -55,7 +55,7 @@ export type DeploymentInput =
       readonly joinTokenSha256: string;
       readonly healthyDeadlineAt: Instant;
       readonly runtime: Deployment['runtime'];
-      /** That of its role or profile. Missing when the deployment keeps its own. */
+      /** Missing in the history of earlier releases, when the deployment kept its own. */
       readonly image?: string;
       /** Missing when its agent is simulated. */
       readonly profileAgentId?: string;

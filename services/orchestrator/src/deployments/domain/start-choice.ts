@@ -12,7 +12,7 @@ export interface Profiles {
 
 export interface StartChoice {
   readonly profile: AgentProfile | undefined;
-  /** Undefined: the image that the deployment has. */
+  /** Undefined: the usual image. */
   readonly image: string | undefined;
   /** Why the agent cannot start. */
   readonly problem?: string;

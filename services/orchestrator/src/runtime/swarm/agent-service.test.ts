@@ -2,6 +2,16 @@ import { expect, test } from 'vitest';
 import { newSpec } from '../../../test/runtime-contract.ts';
 import { agentService } from './agent-service.ts';
 
+const OPTIONS = {
+  networkId: 'n',
+  constraints: [],
+  resources: { cpus: 1, memoryBytes: 1, reservedCpus: 1, reservedMemoryBytes: 1, pidsMax: 1 },
+  environment: {},
+  labels: {},
+  secrets: [],
+  mountsDockerSocket: false,
+};
+
 test.each([
   ['${{ secrets.TOKEN }}', '${{"{{"}} secrets.TOKEN }}'],
   ['{{{x}}}', '{{"{{"}}{x}}}'],
@@ -9,17 +19,26 @@ test.each([
 ])('an issue with %s is no template of Docker', (text, expected) => {
   const { environment } = newSpec();
   const spec = newSpec({ environment: { ...environment, CHORUS_TASK_DESC: text } });
-  const service = agentService(spec, {
-    networkId: 'n',
-    constraints: [],
-    resources: { cpus: 1, memoryBytes: 1, reservedCpus: 1, reservedMemoryBytes: 1, pidsMax: 1 },
-    environment: {},
-    labels: {},
-    secrets: [],
-    mountsDockerSocket: false,
-  });
+  const service = agentService(spec, OPTIONS);
   expect(service).toHaveProperty(
     'TaskTemplate.ContainerSpec.Env',
     expect.arrayContaining([`CHORUS_TASK_DESC=${expected}`]),
   );
+});
+
+test('only the image of a repository gets a program, a user and a work folder below /opt/whoosh', () => {
+  const container = (isRepositoryImage: boolean) =>
+    agentService(newSpec({ image: 'android:3', isRepositoryImage }), OPTIONS).TaskTemplate;
+  expect(container(true)).toMatchObject({
+    ContainerSpec: {
+      Command: ['/opt/whoosh/agent.sh'],
+      User: '1000:1000',
+      Mounts: [{ Target: '/opt/whoosh/work' }, { Target: '/tmp' }],
+      Env: expect.arrayContaining([
+        'WHOOSH_WORK_DIR=/opt/whoosh/work',
+        'WHOOSH_REPOSITORY_IMAGE=android:3',
+      ]) as string[],
+    },
+  });
+  expect(JSON.stringify(container(false))).not.toMatch(/opt\/whoosh|"User"|WHOOSH_REPOSITORY_IMAGE/);
 });

@@ -34,6 +34,11 @@ export interface StoredSecret {
 export type SecretFile = 'agent_token' | 'agent_key';
 
 const USER_ID = '1000';
+/**
+ * An image that a repository names has only the folder `/opt/whoosh` of the agent image. A volume takes its permissions from the folder that
+ * it covers, so the work folder is below it too.
+ */
+export const REPOSITORY_IMAGE = { program: '/opt/whoosh/agent.sh', work: '/opt/whoosh/work' };
 const SECRETS = '/run/secrets';
 const DOCKER_SOCKET = '/var/run/docker.sock';
 const ADMIN_PORT = '8080';
@@ -82,6 +87,8 @@ export function agentService(spec: AgentSpec, options: AgentServiceOptions): Ser
       },
       ContainerSpec: {
         Image: spec.image,
+        // Other images keep their own, because those of earlier releases have no such folder.
+        ...(spec.isRepositoryImage && { Command: [REPOSITORY_IMAGE.program], User: `${USER_ID}:${USER_ID}` }),
         Args: [containerCommand(spec)],
         Env: Object.entries(containerEnvironment(spec, options)).map(
           ([name, value]) => `${name}=${literal(value)}`,
@@ -97,7 +104,7 @@ export function agentService(spec: AgentSpec, options: AgentServiceOptions): Ser
         HealthCheck: { Test: ['NONE'] },
         Mounts: [
           // Without a name: Docker deletes this volume with its container.
-          { Type: 'volume', Target: '/work', Source: '' },
+          { Type: 'volume', Target: workFolder(spec), Source: '' },
           { Type: 'tmpfs', Target: '/tmp', Source: '', TmpfsOptions: { SizeBytes: TMP_BYTES, Mode: 0o1777 } },
           ...(options.mountsDockerSocket
             ? [{ Type: 'bind' as const, Source: DOCKER_SOCKET, Target: DOCKER_SOCKET }]
@@ -123,16 +130,20 @@ function containerCommand({ ownerKind, environment }: AgentSpec): 'agent-host' |
   return ownerKind !== 'council' || hasProfile ? 'agent-host' : 'agent-sim';
 }
 
-function containerEnvironment(
-  { environment, agentId, key }: AgentSpec,
-  options: AgentServiceOptions,
-): Record<string, string> {
+function workFolder({ isRepositoryImage }: AgentSpec): string {
+  return isRepositoryImage ? REPOSITORY_IMAGE.work : '/work';
+}
+
+function containerEnvironment(spec: AgentSpec, options: AgentServiceOptions): Record<string, string> {
+  const { environment, agentId, key } = spec;
   return {
     ...options.environment,
     ...environment,
     WHOOSH_ADMIN_HOST: '0.0.0.0',
     WHOOSH_ADMIN_PORT: ADMIN_PORT,
-    WHOOSH_WORK_DIR: '/work',
+    WHOOSH_WORK_DIR: workFolder(spec),
+    WHOOSH_AGENT_RUNTIME: 'swarm',
+    ...(spec.isRepositoryImage && { WHOOSH_REPOSITORY_IMAGE: spec.image }),
     WHOOSH_AGENT_CACHE_SHARED: 'false',
     WHOOSH_AGENT_TOKEN_FILE: `${SECRETS}/agent_token`,
     NATS_USER: agentId,

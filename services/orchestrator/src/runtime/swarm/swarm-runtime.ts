@@ -13,7 +13,7 @@ import { isFromRegistry } from './domain/image-registry.ts';
 import { hasStoppingTask, type SwarmAgent, swarmAgents, type SwarmState } from './domain/swarm-agents.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { AgentSecrets } from './agent-secrets.ts';
-import { type AgentResources, agentService, serviceNameOf } from './agent-service.ts';
+import { type AgentResources, agentService, REPOSITORY_IMAGE, serviceNameOf } from './agent-service.ts';
 import { SERVICE_LABEL, type SwarmNode, toNode, toService, toTask } from './swarm-objects.ts';
 
 export interface RegistryLogin {
@@ -40,6 +40,8 @@ export interface SwarmRuntimeOptions {
 }
 
 const MANAGED = { 'whoosh.managed': 'true' };
+const NO_HOST_IN_IMAGE =
+  'the image that .whoosh.yaml names lacks /opt/whoosh or /bin/sh. Add `COPY --from=AGENT_IMAGE /opt/whoosh /opt/whoosh` to its Dockerfile';
 const PROBE_TIMEOUT_MS = 2_000;
 const LOG_TIMEOUT_MS = 5_000;
 const LOG_LINES_MAX = 1_000;
@@ -234,7 +236,9 @@ export class SwarmRuntime implements AgentRuntime {
 
   async #withReason({ problem, isRemoved, ...agent }: SwarmAgent): Promise<Observed> {
     if (agent.state !== 'ended' || problem !== undefined || isRemoved) return agent;
-    const why = reasonInLog(await this.logs(agent.ref, REASON_LINES));
+    const logged = reasonInLog(await this.logs(agent.ref, REASON_LINES));
+    // This is the message of Docker's init process.
+    const why = logged?.includes(`exec ${REPOSITORY_IMAGE.program} failed`) ? NO_HOST_IN_IMAGE : logged;
     return why === undefined ? agent : { ...agent, reason: `${agent.reason}: ${why}` };
   }
 }
