@@ -23,6 +23,8 @@ export const STEP_COMMAND_CHARACTERS_MAX = 1_000;
 export const PROPOSED_FILE_CHARACTERS_MAX = 100_000;
 /** An archive travels between the gateway and the monitor in parts of this size. */
 export const ARCHIVE_PART_BYTES = 1024 * 1024;
+/** The HTTP header with the SHA-256 of an archive, in hex. */
+export const ARCHIVE_DIGEST_HEADER = 'Whoosh-Archive-Sha256';
 
 const Kind = z
   .enum(RUN_KINDS)
@@ -162,6 +164,9 @@ export const revealSecrets = call('monitor', 'run.reveal_secrets', {
   request: z.strictObject({ id: Id, names: z.array(text(200).min(1)).max(WORK_ITEMS_MAX) }),
   reply: z.object({
     secrets: z.array(z.object({ name: z.string(), value: z.string() })).describe('Those that have a value'),
+    unreadable: z
+      .array(z.string())
+      .describe('Those that were encrypted with a key that the monitor no longer has'),
   }),
   errors: ['permission_denied', 'failed_precondition'],
   description:

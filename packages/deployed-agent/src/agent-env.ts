@@ -24,6 +24,10 @@ export const agentEnv = {
   WHOOSH_COORDINATOR: text().describe('`true`: WHOOSH coordinates this agent. For existing CHORUS agents'),
   WHOOSH_ENDPOINT: z.url({ protocol: /^https?$/ }).optional(),
   WHOOSH_AGENT_TOKEN: secret().optional().describe('The join token of the deployment'),
+  WHOOSH_AGENT_RUN_ID: z
+    .uuid()
+    .optional()
+    .describe('The run without a coding agent that this process carries out'),
   WHOOSH_AGENT_NONCE: text().describe('Proves to the orchestrator that this is the agent it started'),
   WHOOSH_AGENT_RECORD: text().describe('The lease of this process. The process stops when the file is gone'),
   BACKBEAT_SIGNING_KEY: secret().optional().describe('Signs the StatusClaims of this process'),
@@ -37,13 +41,13 @@ export type AgentSessionEnv = EnvOfShape<typeof sessionEnv>;
 
 const REQUIRED = ['CHORUS_AGENT_ID', 'WHOOSH_ENDPOINT', 'WHOOSH_AGENT_TOKEN'] as const;
 
-/** Whether the agent belongs to no council or team. It waits for work. */
+/** Whether the agent belongs to no council, team or run. It waits for work. */
 export function isPoolAgent(env: Partial<AgentSessionEnv>): boolean {
   const { CHORUS_TASK_ID: taskId, CHORUS_COUNCIL_ID: councilId, CHORUS_TEAM_ID: teamId } = env;
-  return taskId === undefined && councilId === undefined && teamId === undefined;
+  return [taskId, councilId, teamId, env.WHOOSH_AGENT_RUN_ID].every((id) => id === undefined);
 }
 
-/** Missing variables of the agent of a pool. */
+/** Missing variables of the agent of a pool or run. */
 export function poolAgentProblems(env: Partial<AgentSessionEnv>): string[] {
   return missingOf(env, REQUIRED);
 }

@@ -77,8 +77,10 @@ export class AgentSession {
       if (result !== 'away') contact.refresh();
     });
     // Checked from the start: an agent that still waits for the gateway may have been replaced.
-    const read = () =>
-      isPoolAgent(ctx.env) ? session.rest.assignment('offered') : session.rest.task(session.taskId);
+    const read = () => {
+      if (ctx.env.WHOOSH_AGENT_RUN_ID !== undefined) return session.rest.setStatus(session.agentId, 'online');
+      return isPoolAgent(ctx.env) ? session.rest.assignment('offered') : session.rest.task(session.taskId);
+    };
     const ask = () => read().catch(() => undefined);
     const watch = { contact, lease, log, ask, frameAgeMs: () => session.#frameAgeMs() };
     resources.use(supervise('contact', (signal) => watchContact(watch, signal), { log }));

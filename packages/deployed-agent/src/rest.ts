@@ -2,6 +2,7 @@ import {
   type agents,
   type assignments,
   type councils,
+  type environments,
   type ReplyOf,
   type RequestOf,
   type tasks,
@@ -122,6 +123,21 @@ export class Rest {
     review: Omit<RequestOf<typeof work.submitReview>, 'id'>,
   ): Promise<tasks.TaskView> {
     return this.#request('POST', `/tasks/${taskId}/reviews`, review);
+  }
+  requestInstall(body: RequestOf<typeof environments.requestInstall>): Promise<environments.InstallState> {
+    return this.#request('POST', '/installs', body);
+  }
+  runWork(id: string): Promise<environments.RunWork> {
+    return this.#request('GET', `/runs/${id}/work`);
+  }
+  runSecrets(id: string, names: readonly string[]): Promise<ReplyOf<typeof environments.revealSecrets>> {
+    return this.#request('POST', `/runs/${id}/secrets`, { names });
+  }
+  submitRun(
+    id: string,
+    result: Omit<RequestOf<typeof environments.submitRun>, 'id'>,
+  ): Promise<environments.RunSummary> {
+    return this.#request('POST', `/runs/${id}/result`, result);
   }
   addTranscript(agentId: string, part: Omit<transcripts.Transcript, 'agent_id'>): Promise<{ id: string }> {
     return this.#request('POST', `/agents/${encodeURIComponent(agentId)}/transcript`, part);

@@ -4,6 +4,7 @@ import { type Bus } from '@whoosh/bus';
 import { giteaContent, giteaWebhooks } from '@whoosh/forge/gitea';
 import { LogThrottle } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/telemetry';
+import { serveArchives } from './archives/serve-archives.ts';
 import { type GatewayConfig, knownSecrets } from './config.ts';
 import { DeadLetters } from './dead-letters/dead-letters.ts';
 import { exportBeatStatus } from './events/beat-metrics.ts';
@@ -37,6 +38,7 @@ import {
 import { traceRequests } from './http/trace-requests.ts';
 import { GatewayMetrics } from './metrics.ts';
 import { checkProfiles, checkProviders } from './model/provider-check.ts';
+import { endOfRelays } from './relay/forward.ts';
 import { serveRelays } from './relay/serve-relays.ts';
 import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
@@ -172,7 +174,9 @@ export function buildGateway(options: GatewayOptions): Gateway {
   const credentials = new ForgeCredentials(bus, config.gitea);
   const git = { content: giteaContent, credentials };
   const relays = serveRelays({ ...options, ...git, authenticator, limit: limits.general, metrics });
-  app.use(relays.router, limitReadTime(config.readTimeoutMs));
+  const checks = [authenticate, limits.general];
+  const archives = serveArchives({ bus, checks, ending: endOfRelays(options.stopping) });
+  app.use(relays.router, archives, limitReadTime(config.readTimeoutMs));
   app.use(
     serveHealth({
       reporter: new HealthReporter({ bus, beats, version }),
@@ -180,7 +184,6 @@ export function buildGateway(options: GatewayOptions): Gateway {
       limit: limits.general,
     }),
   );
-  const checks = [authenticate, limits.general];
   app.use(serveStreams({ ...options, feed, beats, metrics, checks }));
   const webhook = { format: giteaWebhooks, path: config.webhookPath, secrets: config.webhookSecrets };
   app.use(serveWebhook({ ...webhook, bus, log, metrics, limits }));

@@ -43,6 +43,9 @@ export const MonitorEnv = z.object({
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
   WHOOSH_MONITOR_SWEEP_INTERVAL: duration('1h'),
+  WHOOSH_INSTALL_TIME_MAX: duration('1h'),
+  WHOOSH_INSTALL_ARCHIVE_MAX_MIB: integer(1_024, { min: 1 }),
+  WHOOSH_INSTALL_CACHE_MAX_MIB: integer(4_096, { min: 1 }),
 });
 export type MonitorEnv = z.infer<typeof MonitorEnv>;
 
@@ -58,6 +61,13 @@ export function monitorProblems(env: Partial<MonitorEnv>): string[] {
     );
   }
   return problems;
+}
+
+/** The limits of installs on the default branch, and of their archives. */
+export interface InstallSettings {
+  readonly msMax: number;
+  readonly oneMibMax: number;
+  readonly allMibMax: number;
 }
 
 /** What the monitor's parts need of the environment, with the names that the code uses. */
@@ -91,6 +101,7 @@ export interface MonitorSettings {
   readonly sweepIntervalMs: number;
   /** How often webhook, labels and name of a repository are checked. */
   readonly checkIntervalMs: number;
+  readonly installs: InstallSettings;
 }
 
 /** A renamed label is detected within 30 s. */
@@ -123,5 +134,10 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     pollIntervalMs: env.WHOOSH_MONITOR_POLL_INTERVAL,
     sweepIntervalMs: env.WHOOSH_MONITOR_SWEEP_INTERVAL,
     checkIntervalMs: CHECK_INTERVAL_MS,
+    installs: {
+      msMax: env.WHOOSH_INSTALL_TIME_MAX,
+      oneMibMax: env.WHOOSH_INSTALL_ARCHIVE_MAX_MIB,
+      allMibMax: env.WHOOSH_INSTALL_CACHE_MAX_MIB,
+    },
   };
 }

@@ -14,6 +14,7 @@ import { type Kysely } from 'kysely';
 import { wireComments } from './comments/wiring.ts';
 import { type MonitorSettings } from './config.ts';
 import { wireConnection } from './connection/wiring.ts';
+import { wireEnvironments } from './environments/wiring.ts';
 import { monitorHealth } from './health.ts';
 import { wireRequestedIssues } from './intake/requested-issues/wiring.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
@@ -118,7 +119,8 @@ export async function wireSubjects(
   const inbox = resources.use(new Inbox({ service: 'monitor', db, bus, log, registry, probes }));
   const access = new WriteAccess({ forge, clock, ...settings.triggers });
 
-  wireSecrets(service, settings.gitea.secretKeys);
+  const secrets = wireSecrets(service, settings.gitea.secretKeys);
+  wireEnvironments(service, { forge, secrets, installs: settings.installs });
   const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
   const pullRequests = wirePullRequests(service, {

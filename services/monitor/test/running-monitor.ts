@@ -134,6 +134,7 @@ export interface MonitorTestOptions {
   readonly webhook?: MonitorSettings['webhook'];
   readonly pollIntervalMs?: number;
   readonly sweepIntervalMs?: number;
+  readonly installs?: Partial<MonitorSettings['installs']>;
   readonly checkIntervalMs?: number;
   readonly commenting?: boolean;
   readonly publicUrl?: string;
@@ -204,6 +205,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     triggers: { bots: ['renovate'], acceptOwnUser: false },
     pollIntervalMs: addresses.pollIntervalMs ?? 100,
     sweepIntervalMs: addresses.sweepIntervalMs ?? 3_600_000,
+    installs: { msMax: 3_600_000, oneMibMax: 1_024, allMibMax: 4_096, ...addresses.installs },
     checkIntervalMs: addresses.checkIntervalMs ?? 3_600_000,
   };
 }

@@ -4,7 +4,7 @@ import { beatMsOf } from '@whoosh/beat-rules';
 import { type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
-import { history } from '@whoosh/contracts';
+import { environments, history } from '@whoosh/contracts';
 import { AdvisoryLock, type DB } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
@@ -30,6 +30,7 @@ import { type DockerClient } from './docker/docker-client.ts';
 import { findEntities } from './history/find-entities.ts';
 import { startOwnClaims } from './own-claims/start-own-claims.ts';
 import { startPresence } from './presence/start-presence.ts';
+import { deployRun } from './runs/deploy-run.ts';
 import { type AgentRuntime } from './runtime/agent-runtime.ts';
 import { WorkFolderCleaner, type WorkFolders } from './runtime/process/work-folder-cleaner.ts';
 import { rejectWithoutRuntime } from './runtime/reject-without-runtime.ts';
@@ -147,15 +148,16 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const inbox = resources.use(new Inbox({ service, db, bus, log, registry }));
   const consuming = { db, inbox, assignments };
   await startAssignments({ ...jobs, ...consuming, tokens, hasRuntime: runtime !== undefined }, resources);
-  await startSeats({
+  const owners = {
     ...writing,
-    ...consuming,
     deployments,
     profiles,
     image,
     runtime: runtime?.kind ?? 'none',
     onChanged: wake,
-  });
+  } as const;
+  await startSeats({ ...owners, ...consuming });
+  bus.serve(environments.deployRun, deployRun(owners));
   if (self !== undefined) startOwnClaims({ ...base, self, databaseUrl }, resources);
   await bus.flush();
   const running = resources.move();

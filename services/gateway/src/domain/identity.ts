@@ -9,6 +9,7 @@ const Claims = z.object({
   exp: z.number(),
   deployment_id: Id.optional(),
   assignment_id: Id.optional(),
+  run_id: Id.optional(),
   generation: z.int().min(1).optional(),
 });
 
@@ -24,10 +25,11 @@ export interface KnownCaller {
 export function callerOfClaims(claims: unknown): KnownCaller | undefined {
   const read = Claims.safeParse(claims);
   if (!read.success) return undefined;
-  const { user_id: id, role, exp, deployment_id, assignment_id, generation } = read.data;
+  const { user_id: id, role, exp, deployment_id, assignment_id, run_id, generation } = read.data;
   const principal: Principal = { kind: KIND_OF_ROLE[role], id, role };
   if (deployment_id !== undefined) principal.deployment_id = deployment_id;
   if (assignment_id !== undefined) principal.assignment_id = assignment_id;
+  if (run_id !== undefined) principal.run_id = run_id;
   if (generation !== undefined) principal.generation = generation;
   return { principal, expiresAtMs: exp * 1_000 };
 }

@@ -7,7 +7,7 @@ import { passwordOf } from '../domain/identity.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { stateOf } from '../http/request-state.ts';
 import { relaySignal } from '../relay/forward.ts';
-import { readAgentWork } from '../relay/read-agent-work.ts';
+import { readAgentWork, readRunWork } from '../relay/read-agent-work.ts';
 import { type RunningRequests } from '../relay/running-requests.ts';
 
 /** The monitor asks Gitea several times for each level of submodules. */
@@ -93,6 +93,8 @@ async function identify(
 }
 
 async function readGrant(bus: Bus, principal: Principal, requestId: string): Promise<Grant> {
+  if (principal.run_id !== undefined)
+    return { ...(await readRunWork(bus, principal, requestId)), submodulesOf: 'default', branch: null };
   const { task } = await readAgentWork(bus, principal, requestId);
   const { id: taskId, repository, repository_id: repositoryId } = task;
   return { repository, repositoryId, taskId, submodulesOf: 'base', branch: task.branch ?? null };

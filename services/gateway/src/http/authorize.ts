@@ -12,7 +12,12 @@ const SENTENCES = {
 } as const;
 
 /** Returns the caller. Throws 401 without a valid token, and 403 when the role of the token is not sufficient. */
-export function authorize(access: Access, request: Request, response: Response): KnownCaller {
+export function authorize(
+  access: Access,
+  request: Request,
+  response: Response,
+  { allowsRuns = false }: { readonly allowsRuns?: boolean } = {},
+): KnownCaller {
   const { identity } = stateOf(request);
   if (!identity.known) {
     response.setHeader('WWW-Authenticate', 'Bearer');
@@ -23,6 +28,9 @@ export function authorize(access: Access, request: Request, response: Response):
       'permission_denied',
       `This token has the role ${identity.caller.principal.role}. The request needs: ${ACCESS[access].label}.`,
     );
+  }
+  if (identity.caller.principal.run_id !== undefined && !allowsRuns) {
+    throw new HttpError('permission_denied', 'The token of a run is only valid for the work of this run.');
   }
   return identity.caller;
 }

@@ -1,4 +1,6 @@
 /** The paths that are not in the table of routes, because they do not return JSON in the usual envelope. */
+import { environments } from '@whoosh/contracts';
+import { ARCHIVE_DOWNLOAD_PATH, ARCHIVE_UPLOAD_PATH } from '../archives/serve-archives.ts';
 import { TRANSCRIPT_PATH } from '../routes/transcripts.ts';
 import { errorResponses } from './openapi-errors.ts';
 
@@ -18,7 +20,49 @@ const STREAM_ERRORS = errorResponses([
   'unavailable',
 ]);
 
+const ARCHIVE = { 'application/octet-stream': { schema: { type: 'string', format: 'binary' } } };
+const required = (name: string, place: string) => ({
+  name,
+  in: place,
+  required: true,
+  schema: { type: 'string' },
+});
+const ARCHIVE_ERRORS = [
+  'invalid_argument',
+  'unauthenticated',
+  'permission_denied',
+  'rate_limited',
+  'unavailable',
+] as const;
+
 export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
+  [ARCHIVE_UPLOAD_PATH]: {
+    put: {
+      operationId: 'uploadInstallArchive',
+      tags: ['repositories'],
+      summary: 'Stores the result of an install',
+      description: 'Needs: the token of this run. The request needs Content-Length.',
+      parameters: [required('runID', 'path'), required(environments.ARCHIVE_DIGEST_HEADER, 'header')],
+      requestBody: { required: true, content: ARCHIVE },
+      responses: {
+        '204': { description: 'Archive stored' },
+        ...errorResponses([...ARCHIVE_ERRORS, 'failed_precondition', 'too_large']),
+      },
+    },
+  },
+  [ARCHIVE_DOWNLOAD_PATH]: {
+    get: {
+      operationId: 'downloadInstallArchive',
+      tags: ['repositories'],
+      summary: 'Sends the result of an install in the repository that the calling agent works in',
+      description: `Needs: agent. The header ${environments.ARCHIVE_DIGEST_HEADER} has the digest of the archive.`,
+      parameters: [required('key', 'path')],
+      responses: {
+        '200': { description: 'The archive', content: ARCHIVE },
+        ...errorResponses([...ARCHIVE_ERRORS, 'not_found']),
+      },
+    },
+  },
   '/api/v1/events': {
     get: {
       operationId: 'streamEvents',

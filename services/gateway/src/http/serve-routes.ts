@@ -72,7 +72,7 @@ export function setRouteName(path: string): RequestHandler {
 
 function authorizeRoute(route: Route): RequestHandler {
   return (request, response, next) => {
-    authorize(route.who, request, response);
+    authorize(route.who, request, response, route);
     next();
   };
 }
@@ -80,7 +80,7 @@ function authorizeRoute(route: Route): RequestHandler {
 function routeHandler(route: Route, options: RouterOptions): RequestHandler {
   const read = requestReader(route, (field) => options.onUnknownField(route.path, field));
   return async (request, response) => {
-    const { principal } = authorize(route.who, request, response);
+    const { principal } = authorize(route.who, request, response, route);
     const input = read(request);
     try {
       const data = await perform(route, input, { ...options, request, principal });

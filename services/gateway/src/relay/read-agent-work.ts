@@ -1,5 +1,13 @@
 import { type Bus } from '@whoosh/bus';
-import { agents, CallError, type Principal, seatIdOf, tasks } from '@whoosh/contracts';
+import {
+  agents,
+  CallError,
+  environments,
+  type Principal,
+  repositories,
+  seatIdOf,
+  tasks,
+} from '@whoosh/contracts';
 import { refusalOf } from '../domain/agent-rights.ts';
 
 /**
@@ -26,4 +34,22 @@ export async function readAgentWork(
   const refusal = refusalOf(principal, seat, task);
   if (refusal) throw new CallError(refusal.code, refusal.reason);
   return { task, seat };
+}
+
+/** As {@link readAgentWork}, for the agent host of a run without a coding agent. */
+export async function readRunWork(
+  bus: Bus,
+  principal: Principal,
+  requestId: string,
+): Promise<{ readonly repository: string; readonly repositoryId: string; readonly taskId: string | null }> {
+  const options = { principal, requestId };
+  const seatId = seatIdOf(principal);
+  const seat = seatId === undefined ? undefined : await bus.call(agents.getSeat, { id: seatId }, options);
+  const isHost = seat?.owner_kind === 'run' && !seat.has_ended && seat.generation === principal.generation;
+  const run = isHost ? await bus.call(environments.getRun, { id: seat.owner_id }, options) : undefined;
+  if (run === undefined || run.ended_at !== null)
+    throw new CallError('permission_denied', 'The work of this agent has ended.');
+  const { repository_id: repositoryId, task_id: taskId } = run;
+  const { full_name: repository } = await bus.call(repositories.getRepository, { id: repositoryId }, options);
+  return { repository, repositoryId, taskId };
 }

@@ -9,6 +9,7 @@ export const SPAN_ROUTES: readonly Route[] = [
       method: 'post',
       path: SPANS_PATH,
       who: 'agent',
+      allowsRuns: true,
       tag: 'agents',
       operation: 'sendSpans',
       message: 'Spans accepted',

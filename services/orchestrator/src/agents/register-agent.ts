@@ -29,8 +29,10 @@ export function registerAgent(options: RegisterAgentOptions) {
     const { agent_id: agentId } = request;
     const at = clock.now();
     const actor = { by: principalName(context), causationId: context.requestId };
+    let runId: string | undefined;
     const agent = await writer.transaction(async (unit) => {
       const deployment = await deployments.lockOfAgent(unit.trx, agentId);
+      runId = deployment?.ownerKind === 'run' ? deployment.ownerId : undefined;
       const toInput = (known: Agent | undefined): AgentInput => {
         const admission = admit(context.principal, agentId, deployment, known);
         if (!admission.isAdmitted) throw new CallError(admission.code, admission.reason);
@@ -45,17 +47,24 @@ export function registerAgent(options: RegisterAgentOptions) {
     });
     if (agent === undefined) throw new CallError('unavailable', 'The agent is being registered. Try again.');
     onRegistered(agent);
-    return await reply(agent, tokens, at);
+    return await reply(agent, runId, tokens, at);
   };
 }
 
-async function reply(agent: Agent, tokens: AgentTokens, at: Instant): Promise<Reply> {
-  const { token, expiresAtMs } = await tokens.issue(agent, at);
+/** A run has no coding agent, so it gets no model token. */
+async function reply(
+  agent: Agent,
+  runId: string | undefined,
+  tokens: AgentTokens,
+  at: Instant,
+): Promise<Reply> {
+  const { token, expiresAtMs } = await tokens.issue({ ...agent, ...(runId && { runId }) }, at);
   return {
     agent: agentView(agent),
     token,
     expires_at: new Date(expiresAtMs).toISOString(),
-    ...(agent.source === 'deployed' && { model_token: (await tokens.issueForModel(agent, at)).token }),
+    ...(agent.source === 'deployed' &&
+      runId === undefined && { model_token: (await tokens.issueForModel(agent, at)).token }),
   };
 }
 
@@ -71,7 +80,8 @@ function profileAndOrigin(
     model: request.model ?? null,
     endpoint: request.endpoint ?? null,
     // A text in its issue may have taken over an agent with a task. It must not take the tasks of others.
-    acceptsAssignments: (request.accepts_assignments ?? false) && (deployment?.taskId ?? null) === null,
+    acceptsAssignments:
+      (request.accepts_assignments ?? false) && (deployment?.ownerKind ?? 'pool') === 'pool',
   };
   return { profile, origin };
 }

@@ -18,7 +18,7 @@ export function newJoinToken(): { token: string; sha256: string } {
 
 /** A deployed agent, a registered one, or one that works on an assignment. */
 type TokenOwner = Pick<Agent, 'agentId' | 'generation'> &
-  Partial<Pick<Agent, 'deploymentId'>> & { readonly assignmentId?: string };
+  Partial<Pick<Agent, 'deploymentId'>> & { readonly assignmentId?: string; readonly runId?: string };
 
 interface IssuedToken {
   readonly token: string;
@@ -43,7 +43,7 @@ export class AgentTokens {
   }
 
   async #sign(
-    { agentId, deploymentId = null, assignmentId, generation }: TokenOwner,
+    { agentId, deploymentId = null, assignmentId, runId, generation }: TokenOwner,
     role: 'agent' | 'model',
     now: Instant,
     validMs: number,
@@ -55,6 +55,7 @@ export class AgentTokens {
       role,
       ...(deploymentId !== null && { deployment_id: deploymentId }),
       ...(assignmentId !== undefined && { assignment_id: assignmentId }),
+      ...(runId !== undefined && { run_id: runId }),
       ...(generation !== null && { generation }),
     })
       .setProtectedHeader({ alg: 'HS256', typ: 'JWT' })

@@ -339,7 +339,7 @@ export class Reconciler {
 
 /** The value of `WHOOSH_RUN` in all processes of the agent. The agent of a pool gets one task after another. */
 function runMarker({ ownerKind, agentId, taskId, role, environment }: Deployment): string | undefined {
-  if (ownerKind === 'pool') return agentId;
+  if (ownerKind === 'pool' || ownerKind === 'run') return agentId;
   const attempt = environment['CHORUS_TASK_ATTEMPT'];
   return attempt === undefined ? undefined : `${taskId}.${attempt}.${role}`;
 }

@@ -3,8 +3,8 @@ import { type Observed } from '../deployments/domain/plan.ts';
 
 /** One agent to start. */
 export interface AgentSpec {
-  /** The members of councils are simulated without a profile. All other agents run a coding agent. */
-  readonly ownerKind: 'council' | 'team' | 'pool';
+  /** The members of councils are simulated without a profile. All others are agent hosts. */
+  readonly ownerKind: 'council' | 'team' | 'pool' | 'run';
   readonly deploymentId: string;
   readonly generation: number;
   readonly agentId: string;

@@ -3,6 +3,9 @@ import { type Deployment, isUnderWay } from './deployment.ts';
 /** Agents of one council that start at the same time: as many as a wave has. */
 const COUNCIL_STARTING_MAX = 5;
 
+/** Runs of one kind at the same time. They have places of their own, because a task keeps its place while it waits for an install. */
+const RUNS_MAX = 4;
+
 export interface CapacityLimits {
   /** By id of the profile. */
   readonly agentsMax: ReadonlyMap<string, number>;
@@ -22,12 +25,14 @@ export class Capacity {
   readonly #running = new Map<string, number>();
   /** Agents that start and are not healthy yet, by council. */
   readonly #starting = new Map<string, number>();
+  /** Runs without a coding agent, by kind. */
+  readonly #runs = new Map<string, number>();
   /** Teams with an agent that stops. */
   readonly #stopping = new Set<string>();
 
   constructor(deployments: readonly Deployment[], { agentsMax, councilProfileId, busy }: CapacityLimits) {
     this.#agentsMax = agentsMax;
-    for (const { id, ownerKind, ownerId, profileAgentId, status } of deployments) {
+    for (const { id, ownerKind, ownerId, role, profileAgentId, status } of deployments) {
       if (ownerKind === 'team' && status === 'draining') this.#stopping.add(ownerId);
       const isRunning = status === 'draining' || isUnderWay({ status }) || busy.has(id);
       // The agents of a pool come in addition: without work, they use no model.
@@ -35,7 +40,9 @@ export class Capacity {
         council: profileAgentId ?? councilProfileId,
         team: profileAgentId,
         pool: undefined,
+        run: undefined,
       }[ownerKind];
+      if (ownerKind === 'run' && isRunning) add(this.#runs, role);
       if (profileId != null && isRunning) add(this.#running, profileId);
       const isStarting = isRunning && status !== 'healthy' && status !== 'draining';
       if (ownerKind === 'council' && isStarting) add(this.#starting, ownerId);
@@ -53,11 +60,19 @@ export class Capacity {
     // An interrupted start has its place already.
     if (status === 'creating') return undefined;
     if (ownerKind === 'pool') return this.#missingProfile(deployment);
+    if (ownerKind === 'run') return this.#takeOfRuns(deployment);
     if (ownerKind === 'team') return this.#takeOfProfile(deployment);
     if ((this.#starting.get(ownerId) ?? 0) >= COUNCIL_STARTING_MAX) {
       return `${COUNCIL_STARTING_MAX} agents of its council start now. It starts when one of them is healthy`;
     }
     add(this.#starting, ownerId);
+    return undefined;
+  }
+
+  #takeOfRuns({ role }: Deployment): string | undefined {
+    if ((this.#runs.get(role) ?? 0) >= RUNS_MAX)
+      return `${RUNS_MAX} runs of the kind ${role} are under way, which is the maximum`;
+    add(this.#runs, role);
     return undefined;
   }
 

@@ -1,6 +1,6 @@
 /**
  * The rules of a deployment: `wanted → creating → running → healthy → draining → removed`, and `failed` with a reason, after which
- * another attempt begins until the limit. A council, a team or a scaling operation decides what is desired. A deployment that is no longer
+ * another attempt begins until the limit. A council, a team, a scaling operation or a run decides what is desired. A deployment that is no longer
  * desired always ends.
  */
 import { type Instant, isDue } from '@whoosh/stdx';
@@ -11,10 +11,10 @@ export type DeploymentStatus =
 
 export interface Deployment {
   readonly id: string;
-  readonly ownerKind: 'council' | 'team' | 'pool';
+  readonly ownerKind: 'council' | 'team' | 'pool' | 'run';
   /** Of a pool: the scaling operation that started the agent. */
   readonly ownerId: string;
-  /** Null for the agent of a pool. */
+  /** Null for the agent of a pool, and for a run without a coding agent. */
   readonly taskId: string | null;
   readonly project: string | null;
   readonly role: string;

@@ -1,12 +1,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Bus } from '@whoosh/bus';
-import { CallError, tasks } from '@whoosh/contracts';
+import { CallError, environments, tasks } from '@whoosh/contracts';
 import { deleteFolder, pause } from '@whoosh/lifecycle';
 import { cleanPauseMs } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { parseFolderName, isExpired } from './domain/expired-folder.ts';
+import { isExpired, parseFolderName, runOfFolder } from './domain/expired-folder.ts';
 
 /** Where agent processes have their checkouts. */
 export interface WorkFolders {
@@ -49,14 +49,21 @@ export class WorkFolderCleaner {
 
   async #isExpired(name: string): Promise<boolean> {
     const { directory, keptMs, bus, clock } = this.#options;
+    const runId = runOfFolder(name);
+    if (runId !== undefined)
+      return (
+        (await bus.call(environments.getRun, { id: runId }).catch(undefinedIfNotFound))?.ended_at !== null
+      );
     const folder = parseFolderName(name);
     if (folder === undefined) return false;
     const keptSince = clock.now() - keptMs;
     if ((await stat(join(directory, name))).mtimeMs >= keptSince) return false;
-    const task = await bus.call(tasks.getTask, { id: folder.taskId }).catch((cause: unknown) => {
-      if (cause instanceof CallError && cause.code === 'not_found') return undefined;
-      throw cause;
-    });
+    const task = await bus.call(tasks.getTask, { id: folder.taskId }).catch(undefinedIfNotFound);
     return isExpired(folder.attempt, task && { ...task, updatedAt: Date.parse(task.updated_at) }, keptSince);
   }
+}
+
+function undefinedIfNotFound(cause: unknown): undefined {
+  if (cause instanceof CallError && cause.code === 'not_found') return undefined;
+  throw cause;
 }

@@ -63,7 +63,12 @@ export function serviceNameOf({
 
 /** Describes the service of one attempt: one container that is never started again, because the reconciler starts the next attempt. */
 export function agentService(spec: AgentSpec, options: AgentServiceOptions): ServiceSpec {
-  const { labels, resources, constraints } = options;
+  const { labels, constraints } = options;
+  // Tasks that wait for an install can have reserved all nodes. They use no processor meanwhile, so the run reserves nothing.
+  const resources =
+    spec.ownerKind === 'run'
+      ? { ...options.resources, reservedCpus: 0, reservedMemoryBytes: 0 }
+      : options.resources;
   return {
     Name: serviceNameOf(spec),
     Labels: { ...labels },

@@ -3,6 +3,13 @@ import { type Instant } from '@whoosh/stdx';
 
 const FOLDER = /^([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\.(\d+)$/;
 
+const RUN_FOLDER = /^run\.([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/;
+
+/** The run in the name of a folder. Only an agent host that was killed leaves such a folder. */
+export function runOfFolder(name: string): string | undefined {
+  return RUN_FOLDER.exec(name)?.[1];
+}
+
 /** Task and attempt in the name of a folder. Undefined for other folders. */
 export function parseFolderName(
   name: string,

@@ -1,0 +1,169 @@
+import { environments } from '@whoosh/contracts';
+import { type DB, type EnvironmentRuns } from '@whoosh/db';
+import { type Instant } from '@whoosh/stdx';
+import { type Kysely, type Selectable } from 'kysely';
+import { type Run, type RunWithoutReport } from './domain/run.ts';
+
+/** At most one run with these values is open. */
+export type RunPurpose = Pick<Run, 'repositoryId' | 'kind' | 'key' | 'needsArchive'>;
+export type NewRun = Omit<Run, 'status' | 'reason' | 'report' | 'startedAt' | 'endedAt'>;
+
+const WITHOUT_REPORT = [
+  'id',
+  'repository_id',
+  'kind',
+  'install_key',
+  'needs_archive',
+  'secrets_version',
+  'requested_by',
+  'seat_id',
+  'task_id',
+  'profile_agent_id',
+  'status',
+  'reason',
+  'created_at',
+  'started_at',
+  'ended_at',
+] as const;
+
+/** A task that waits for a run must still find it. */
+const ENDED_KEPT_MS_MIN = 10 * 60_000;
+
+/** The table `environment_runs`. Each change names the state that it expects, so replicas need no lock. */
+export class RunStore {
+  async find(db: Kysely<DB>, id: string): Promise<Run | undefined> {
+    const row = await db.selectFrom('environment_runs').selectAll().where('id', '=', id).executeTakeFirst();
+    return row && withReport(row);
+  }
+
+  /** The open run with this purpose, or else the newest one. */
+  async newest(db: Kysely<DB>, purpose: RunPurpose): Promise<Run | undefined> {
+    const row = await db
+      .selectFrom('environment_runs')
+      .selectAll()
+      .where('repository_id', '=', purpose.repositoryId)
+      .where('kind', '=', purpose.kind)
+      .where('install_key', '=', purpose.key)
+      .where('needs_archive', '=', purpose.needsArchive)
+      .orderBy('ended_at', (order) => order.desc().nullsFirst())
+      .limit(1)
+      .executeTakeFirst();
+    return row && withReport(row);
+  }
+
+  async list(
+    db: Kysely<DB>,
+    repositoryId: string,
+    { kind, limit }: { readonly kind?: Run['kind'] | undefined; readonly limit: number },
+  ): Promise<RunWithoutReport[]> {
+    let query = db
+      .selectFrom('environment_runs')
+      .select(WITHOUT_REPORT)
+      .where('repository_id', '=', repositoryId);
+    if (kind !== undefined) query = query.where('kind', '=', kind);
+    return (await query.orderBy('id', 'desc').limit(limit).execute()).map(fromRow);
+  }
+
+  async countOfSeat(db: Kysely<DB>, repositoryId: string, seatId: string): Promise<number> {
+    const query = db.selectFrom('environment_runs').select('id').where('repository_id', '=', repositoryId);
+    return (await query.where('seat_id', '=', seatId).execute()).length;
+  }
+
+  /** The runs that may have an agent host, oldest first. */
+  async unreleased(db: Kysely<DB>, limit: number): Promise<RunWithoutReport[]> {
+    const query = db
+      .selectFrom('environment_runs')
+      .select(WITHOUT_REPORT)
+      .where(({ not, ref }) => not(ref('is_released')));
+    return (await query.orderBy('id').limit(limit).execute()).map(fromRow);
+  }
+
+  /** Does nothing when a run with the same purpose is open. */
+  async insert(db: Kysely<DB>, run: NewRun): Promise<void> {
+    await db
+      .insertInto('environment_runs')
+      .values({
+        id: run.id,
+        repository_id: run.repositoryId,
+        kind: run.kind,
+        install_key: run.key,
+        needs_archive: run.needsArchive,
+        secrets_version: run.secretsVersion,
+        requested_by: run.requestedBy,
+        seat_id: run.seatId,
+        task_id: run.taskId,
+        profile_agent_id: run.profileAgentId,
+        status: 'waiting',
+        is_released: false,
+        created_at: new Date(run.createdAt),
+      })
+      .onConflict((conflict) => conflict.doNothing())
+      .execute();
+  }
+
+  async start(db: Kysely<DB>, id: string, at: Instant): Promise<void> {
+    const values = { status: 'running', reason: null, started_at: new Date(at) };
+    await updateOpen(db, id).set(values).where('status', '=', 'waiting').execute();
+  }
+
+  async explain(db: Kysely<DB>, id: string, reason: string | null): Promise<void> {
+    await updateOpen(db, id).set({ reason }).execute();
+  }
+
+  /** Does nothing when the run has ended. */
+  async end(
+    db: Kysely<DB>,
+    id: string,
+    { status, reason, report }: Pick<Run, 'status' | 'reason' | 'report'>,
+    at: Instant,
+  ): Promise<void> {
+    const values = { status, reason, report: report && JSON.stringify(report), ended_at: new Date(at) };
+    await updateOpen(db, id).set(values).execute();
+  }
+
+  /** Also deletes the oldest runs of the same kind in the repository. */
+  async release(db: Kysely<DB>, { id, repositoryId, kind }: RunWithoutReport, now: Instant): Promise<void> {
+    await db.updateTable('environment_runs').set({ is_released: true }).where('id', '=', id).execute();
+    const older = db
+      .selectFrom('environment_runs')
+      .select('id')
+      .where('repository_id', '=', repositoryId)
+      .where('kind', '=', kind)
+      .where('is_released', 'is', true)
+      .orderBy('id', 'desc')
+      .offset(environments.RUNS_KEPT_MAX);
+    await db
+      .deleteFrom('environment_runs')
+      .where('id', 'in', older)
+      .where('ended_at', '<', new Date(now - ENDED_KEPT_MS_MIN))
+      .execute();
+  }
+}
+
+function updateOpen(db: Kysely<DB>, id: string) {
+  return db.updateTable('environment_runs').where('id', '=', id).where('ended_at', 'is', null);
+}
+
+function withReport(row: Selectable<EnvironmentRuns>): Run {
+  return { ...fromRow(row), report: row.report as Run['report'] };
+}
+
+function fromRow(row: Pick<Selectable<EnvironmentRuns>, (typeof WITHOUT_REPORT)[number]>): RunWithoutReport {
+  return {
+    id: row.id,
+    repositoryId: row.repository_id,
+    kind: row.kind as Run['kind'],
+    key: row.install_key,
+    needsArchive: row.needs_archive,
+    secretsVersion: row.secrets_version,
+    requestedBy: row.requested_by,
+    seatId: row.seat_id,
+    taskId: row.task_id,
+    profileAgentId: row.profile_agent_id,
+    status: row.status as Run['status'],
+    reason: row.reason,
+    createdAt: row.created_at.getTime(),
+    startedAt: row.started_at?.getTime() ?? null,
+    endedAt: row.ended_at?.getTime() ?? null,
+  };
+}

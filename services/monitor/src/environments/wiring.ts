@@ -1,0 +1,66 @@
+import { CallError, environments } from '@whoosh/contracts';
+import { type Forge } from '@whoosh/forge';
+import { WakeSignal } from '@whoosh/lifecycle';
+import { type InstallSettings } from '../config.ts';
+import { RepositoryStore } from '../repositories/store.ts';
+import { type SecretStore } from '../secrets/store.ts';
+import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { TaskStore } from '../tasks/store.ts';
+import { ArchiveStore } from './archive-store.ts';
+import { readRequester } from './callers.ts';
+import { runSummary, runView } from './domain/run.ts';
+import { getRunWork, revealSecrets, submitRun, writeArchivePart } from './host-calls.ts';
+import { reconcileRuns } from './reconcile-runs.ts';
+import { requestInstall, startSetup } from './request-calls.ts';
+import { RunStore } from './run-store.ts';
+
+interface Needs {
+  readonly forge: Forge;
+  readonly secrets: Pick<SecretStore, 'read'>;
+  readonly installs: InstallSettings;
+}
+
+/** Runs without a coding agent, and the archives of their installs. */
+export function wireEnvironments(service: Service, { forge, secrets, installs }: Needs): void {
+  const { bus, db, clock, every } = service;
+  const [runs, repositories, archives] = [
+    new RunStore(),
+    new RepositoryStore(),
+    new ArchiveStore(db, installs),
+  ];
+  const wake = new WakeSignal();
+  const stores = { runs, repositories, archives, tasks: new TaskStore() };
+  const deps = { ...service, ...stores, forge, secrets, onChanged: () => wake.wake() };
+
+  bus.serve(environments.startSetup, startSetup(deps));
+  bus.serve(environments.requestInstall, requestInstall(deps));
+  bus.serve(environments.listRuns, async ({ repository_id: id, ...filter }) => {
+    await repositories.get(db, id);
+    return { items: (await runs.list(db, id, filter)).map(runSummary) };
+  });
+  bus.serve(environments.getRun, async ({ id }) => {
+    const run = await runs.find(db, id);
+    if (run === undefined) throw new CallError('not_found', `There is no run ${id}.`, { details: { id } });
+    return runView(run);
+  });
+
+  bus.serve(environments.getRunWork, getRunWork(deps));
+  bus.serve(environments.revealSecrets, revealSecrets(deps));
+  bus.serve(environments.submitRun, submitRun(deps));
+
+  bus.serve(environments.writeArchivePart, writeArchivePart(deps));
+  bus.serve(environments.openArchive, async ({ key }, { principal }) => {
+    const { repositoryId } = await readRequester(deps, principal);
+    const archive = await archives.use(repositoryId, key, clock.now());
+    if (archive === undefined) throw new CallError('not_found', 'This install has no archive.');
+    return archive;
+  });
+  bus.serve(environments.readArchivePart, async ({ archive_id: id, part }) => {
+    const data = await archives.readPart(id, part);
+    if (data === undefined) throw new CallError('not_found', 'The archive has been deleted.');
+    return { data: data.toString('base64') };
+  });
+
+  // All replicas do this without a lock, because each step changes nothing a second time.
+  every('runs', SCHEDULE_INTERVAL_MS, () => reconcileRuns({ ...deps, installMsMax: installs.msMax }), wake);
+}
