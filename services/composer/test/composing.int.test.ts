@@ -56,13 +56,16 @@ test('the profile that the repository asks for gets all seats, whatever its skil
 
 test('a repository with an own image gets a profile instead of an agent that runs already', async () => {
   await using running = await RunningComposer.start();
-  await crew(running);
-  await running.profile('gemini', ['*']);
+  await running.profile('gemini');
+  await running.profile('x', ['*'], {
+    agent_id: 'somebody',
+    source: 'registered',
+    accepts_assignments: true,
+  });
   running.bus.serve(work.getPreferredProfile, async () => ({ profile_agent_id: null, image: 'android:3' }));
   await running.bus.flush();
-  const body = 'Security: a password leaks in production. TypeScript and Postgres.';
-  const { members } = await running.team(await running.task({ title: 'Fix the payment crash', body }));
-  expect(members.map(({ agent_id: id }) => id)).toEqual(['profile:gemini', 'profile:gemini']);
+  const { members } = await running.team(await running.task());
+  expect(members.map(({ agent_id: id }) => id)).toEqual(['profile:gemini']);
 });
 
 test('two replicas that receive the same event at once compose one team', async () => {
