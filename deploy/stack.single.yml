@@ -220,6 +220,7 @@ services:
       WHOOSH_AUTH_JWT_SECRET_FILE: /run/secrets/jwt_secret
       WHOOSH_AUTH_SERVICE_TOKENS_FILE: /run/secrets/service_token
       WHOOSH_GITEA_TOKEN_FILE: ${WHOOSH_GITEA_TOKEN_FILE:-}
+      WHOOSH_GIT_SIGNING_KEY_FILE: ${WHOOSH_GIT_SIGNING_KEY_FILE:-}
       WHOOSH_GITEA_GIT_TOKEN_FILE: ${WHOOSH_GITEA_GIT_TOKEN_FILE:-}
       WHOOSH_GITEA_WEBHOOK_TOKEN_FILE: /run/secrets/webhook_token
       WHOOSH_ANTHROPIC_API_KEY_FILE: ${WHOOSH_ANTHROPIC_API_KEY_FILE:-}
@@ -236,6 +237,7 @@ services:
       - metrics_token
       - gitea_token
       - gitea_git_token
+      - git_signing_key
       - webhook_token
       - anthropic_api_key
       - openai_api_key
@@ -313,6 +315,8 @@ secrets:
     { file: secrets/service_token, name: '${STACK:-whoosh}_service_token_${SERVICE_TOKEN_VERSION:-1}' }
   metrics_token:
     { file: secrets/metrics_token, name: '${STACK:-whoosh}_metrics_token_${METRICS_TOKEN_VERSION:-1}' }
+  git_signing_key:
+    { file: secrets/git_signing_key, name: '${STACK:-whoosh}_git_signing_key_${GIT_SIGNING_KEY_VERSION:-1}' }
   gitea_git_token:
     { file: secrets/gitea_git_token, name: '${STACK:-whoosh}_gitea_git_token_${GITEA_GIT_TOKEN_VERSION:-1}' }
   composer_llm_key:

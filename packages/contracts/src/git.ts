@@ -17,3 +17,16 @@ export const getSubmodule = call('monitor', 'git.get_submodule', {
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description: 'A submodule that an agent may read. A refusal says what to grant',
 });
+
+export const SigningKey = z.object({
+  format: z.enum(['ssh', 'openpgp']),
+  id: z.string().describe('The fingerprint `SHA256:…` of an SSH key, or the 16 digits of an OpenPGP key'),
+});
+export type SigningKey = z.infer<typeof SigningKey>;
+
+export const getSigningKey = call('gateway', 'git.get_signing_key', {
+  request: z.strictObject({}),
+  reply: z.object({ key: SigningKey.nullable().describe('Null when the operator has given none') }),
+  errors: [],
+  description: 'Names the key with which the gateway signs the commits of agents',
+});

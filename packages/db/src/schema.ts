@@ -810,6 +810,7 @@ export interface Tasks {
   body: Generated<string>;
   body_sha256: string;
   body_truncated: Generated<boolean>;
+  branch_prefix: string | null;
   content_revision: string;
   council_id: string | null;
   created_at: Timestamp;

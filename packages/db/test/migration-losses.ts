@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  50: ['tasks.branch_prefix'],
   49: ['base_results', 'task_results.recognised'],
   48: ['environment_runs', 'install_archive_parts', 'install_archives'],
   47: ['repositories.secrets_changed_at', 'repository_secrets'],

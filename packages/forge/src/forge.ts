@@ -7,7 +7,7 @@
  * Retries: reads, edits and deletions are repeated after a failure. A `create…` method is not, because it may have taken effect.
  * Concurrency: all methods may run at the same time. The adapter limits the number of requests.
  */
-import { type CallError } from '@whoosh/contracts';
+import { type CallError, type git } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import {
   type Attachment,
@@ -54,6 +54,8 @@ export interface Forge {
   getOwnUser(): Promise<User | undefined>;
   /** Changes nothing. Rejects when the server or the whole token does not work. */
   checkToken(): Promise<{ readonly login: string | null; readonly checks: readonly TokenCheck[] }>;
+  /** Whether the account of the token's user has this key. Undefined when the token may not ask. */
+  hasSigningKey(key: git.SigningKey): Promise<boolean | undefined>;
   /** Whether the forge itself acts under this login, for example in its CI. */
   isSystemUser(login: string): boolean;
   getRepository(idOrFullName: number | string): Promise<Repository>;

@@ -87,6 +87,7 @@ export const Env = z.object({
   WHOOSH_GITEA_BASE_URL: httpAddress().optional(),
   WHOOSH_GITEA_TOKEN: secret().optional(),
   WHOOSH_GITEA_GIT_TOKEN: secret().optional(),
+  WHOOSH_GIT_SIGNING_KEY: secret().optional(),
   WHOOSH_N8N_BASE_URL: httpAddress().optional(),
   WHOOSH_RECEIVERS: receiverList().optional(),
   WHOOSH_RECEIVERS_SECRET: secret({ lengthMin: WEBHOOK_SECRET_LENGTH_MIN }).optional(),

@@ -14,6 +14,7 @@ import { PulseStatusCache } from './events/pulse-status-cache.ts';
 import { HistoryReader } from './history/history-reader.ts';
 import { HealthReporter } from './health/health-reporter.ts';
 import { ForgeCredentials } from './git/forge-credentials.ts';
+import { type Signer } from './git/signer.ts';
 import { errorHandler } from './http/error-handler.ts';
 import { Authenticator } from './http/authenticate.ts';
 import { busCaller } from './http/caller.ts';
@@ -53,6 +54,8 @@ export interface GatewayOptions {
   /** Undefined when BACKBEAT is disabled. */
   readonly listener: BeatListener | undefined;
   readonly config: GatewayConfig;
+  /** Signs the commits of agents. Without it, they stay unsigned. */
+  readonly signer?: Signer | undefined;
   readonly log: Log;
   readonly registry: Registry;
   readonly version: string;
@@ -172,7 +175,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
 
   // Before all readers of bodies: a relayed request can be large and take an hour.
   const credentials = new ForgeCredentials(bus, config.gitea);
-  const git = { content: giteaContent, credentials };
+  const git = { content: giteaContent, credentials, signer: options.signer };
   const relays = serveRelays({ ...options, ...git, authenticator, limit: limits.general, metrics });
   const checks = [authenticate, limits.general];
   const archives = serveArchives({ bus, checks, ending: endOfRelays(options.stopping) });

@@ -10,6 +10,7 @@ import { runService, supervise } from '@whoosh/lifecycle';
 import { Env, gatewayConfig, problems } from './config.ts';
 import { DiscardedEvents } from './events/discarded-events.ts';
 import { buildGateway } from './gateway.ts';
+import { openSigner } from './git/signer.ts';
 import { sendEvents } from './receivers/send-events.ts';
 import { RELAY_TOTAL_MS } from './relay/forward.ts';
 
@@ -23,6 +24,8 @@ await runService({
   env: Env,
   check: problems,
   start: async ({ env, log, registry, resources, readiness, stopping, tracing, instance, version }) => {
+    const signer = env.WHOOSH_GIT_SIGNING_KEY && (await openSigner(env.WHOOSH_GIT_SIGNING_KEY.reveal()));
+    if (signer) log.info(signer.key, 'commits of agents are signed');
     const auth = natsAuth(env);
     const bus = resources.use(
       await connectBus({
@@ -48,6 +51,7 @@ await runService({
       buildGateway({
         bus,
         config,
+        signer,
         listener,
         log,
         registry,

@@ -15,6 +15,7 @@ export interface AgentWork {
   attachments: contract.Attachment[];
   /** The repositories that the monitor allows besides that of the task. */
   submodules: string[];
+  git?: contract.GitFacts;
 }
 
 export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWork> {
@@ -73,6 +74,7 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       attachments: work.attachments,
       base_branch: 'main',
       branch: branch ?? '',
+      ...(work.git && { git: work.git }),
       pull_request: null,
       feedback: [],
       rounds: [],

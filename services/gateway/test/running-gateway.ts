@@ -12,6 +12,7 @@ import { type Log, newRegistry, type Registry } from '@whoosh/telemetry';
 import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import { type GatewayConfig } from '../src/config.ts';
 import { buildGateway, type Gateway } from '../src/gateway.ts';
+import { type Signer } from '../src/git/signer.ts';
 
 export const CLUSTER = 'test';
 export const SERVICE_TOKEN = 'a-service-token-of-the-test';
@@ -55,11 +56,13 @@ export async function runGateway(
     backbeat = true,
     log = quietLog(),
     collector,
+    signer,
     ...change
   }: Partial<GatewayConfig> & {
     readonly backbeat?: boolean;
     readonly log?: Log;
     readonly collector?: string;
+    readonly signer?: Signer;
   } = {},
   builtPage?: string,
 ): Promise<RunningGateway> {
@@ -92,6 +95,7 @@ export async function runGateway(
       version: '1.2.3',
       stopping: stopping.signal,
       collector,
+      signer,
       pageDirectory,
       config: {
         cluster: CLUSTER,

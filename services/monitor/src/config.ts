@@ -15,6 +15,8 @@ import {
 import { work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
+import { BranchPrefix } from '@whoosh/repository-rules';
+import { BRANCH_PREFIX_DEFAULT } from './tasks/domain/work.ts';
 
 const SECRET_KEY_CHARACTERS_MIN = 32;
 
@@ -38,6 +40,7 @@ export const MonitorEnv = z.object({
   WHOOSH_GITEA_COMMENTS: flag(true),
   WHOOSH_GITEA_PROGRAMS: list(),
   WHOOSH_GITEA_ACCEPT_OWN_LABELS: flag(false),
+  WHOOSH_BRANCH_PREFIX: BranchPrefix.default(BRANCH_PREFIX_DEFAULT),
   WHOOSH_PULL_REQUEST_FILES_MAX: integer(work.FILES_MAX_DEFAULT, { min: 1, max: 100_000 }),
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
@@ -91,6 +94,8 @@ export interface MonitorSettings {
   readonly commenting: boolean;
   /** Who may start agents with a label, besides the rule that this needs write access. */
   readonly triggers: { readonly bots: readonly string[]; readonly acceptOwnUser: boolean };
+  /** For repositories whose `.whoosh.yaml` sets none. */
+  readonly branchPrefix: string;
   /** A pull request with more changed files stays a draft. A rename counts once. */
   readonly filesMax: number;
   /** Whether the steps of a merged plan become issues. */
@@ -128,6 +133,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
       bots: env.WHOOSH_GITEA_PROGRAMS,
       acceptOwnUser: env.WHOOSH_GITEA_ACCEPT_OWN_LABELS,
     },
+    branchPrefix: env.WHOOSH_BRANCH_PREFIX,
     filesMax: env.WHOOSH_PULL_REQUEST_FILES_MAX,
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,
     publicUrl: env.WHOOSH_PUBLIC_URL,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { repositories, tasks } from '@whoosh/contracts';
+import { git, repositories, tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { completeCouncil, playCouncil, type PlayedCouncil } from './running-council.ts';
 import { REPO, untilInGitea } from './running-monitor.ts';
@@ -24,6 +24,19 @@ const issues = () => on.environment.dev.issues(REPO);
 const comments = () => on.comments(1);
 const labelled = async () =>
   (await issues()).filter(({ labels }) => labels.some(({ name }) => name === 'bzzz-task'));
+
+/** The refusal of a private submodule names the starter of a task. */
+async function expectStarter(
+  { id, repository_id: repositoryId }: tasks.TaskView,
+  login: string,
+): Promise<void> {
+  const { gitea, admin, bus } = on.environment;
+  await gitea.createRepository('whoosh/lib', { private: true });
+  const files = { '.gitmodules': '[submodule "a"]\npath = a\nurl = ../../whoosh/lib' };
+  await admin.commit(REPO, { branch: 'main', files });
+  const request = { name: 'whoosh/lib', repository_id: repositoryId!, task_id: id, branch: 'base' } as const;
+  await expect(bus.call(git.getSubmodule, request)).rejects.toThrow(`${login}, who started this task`);
+}
 
 test('a merged plan becomes issues, and each one starts when the one before it is closed', async () => {
   await completeCouncil(on);
@@ -54,6 +67,7 @@ test('a merged plan becomes issues, and each one starts when the one before it i
   expect([first!.title, second!.title]).toEqual(['Write a.md', 'Write b.md']);
   expect(first!.body).toContain('```md\n# A for @dev\n```');
   await until(async () => (await taskOf(first!.number))?.kind === 'work', { describe: 'the first step' });
+  await expectStarter((await taskOf(first!.number))!, 'dev');
 
   await on.as('dev', 'PATCH', `/issues/${first!.number}`, { state: 'closed' });
   await until(async () => (await taskOf(second!.number))?.kind === 'work', { describe: 'the second step' });

@@ -139,6 +139,7 @@ export interface MonitorTestOptions {
   readonly commenting?: boolean;
   readonly publicUrl?: string;
   readonly filesMax?: number;
+  readonly branchPrefix?: string;
   /** Replaces Gitea. */
   readonly forge?: Forge;
 }
@@ -199,6 +200,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     eagerFilter: true,
     fullRescan: false,
     commenting: addresses.commenting ?? true,
+    branchPrefix: addresses.branchPrefix ?? 'whoosh/',
     filesMax: addresses.filesMax ?? 200,
     createsIssues: true,
     publicUrl: addresses.publicUrl,

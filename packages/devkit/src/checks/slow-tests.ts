@@ -15,6 +15,7 @@ const KILLS_AND_OUTAGES = [
 const DETAILS_OF_GITEA = [
   ...integration('packages/forge/test', ['gitea', 'settings', 'versions']),
   ...integration('services/monitor/test', [
+    'branch-rules',
     'comments',
     'gitea-connection',
     'kickoffs',

@@ -233,6 +233,7 @@ const GITEA_SECRET = /^WHOOSH_GITEA_(?:(?:GIT_|REVIEWER_)?TOKEN|WEBHOOK_TOKEN(?:
 const KEY_READERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^(?:WHOOSH_)?(?:ANTHROPIC|OPENAI|GOOGLE|GEMINI)_API_KEY(?:_FILE)?$/, ['gateway']],
   [/^WHOOSH_MODEL_ENDPOINTS(?:_FILE)?$/, ['gateway']],
+  [/^WHOOSH_GIT_SIGNING_KEY(?:_FILE)?$/, ['gateway']],
   [GITEA_SECRET, ['gateway', 'monitor']],
   [/^WHOOSH_SECRET_KEY(?:_PREVIOUS)?(?:_FILE)?$/, ['monitor']],
   [/^WHOOSH_SLURP_TOKEN(?:_FILE)?$/, ['council']],

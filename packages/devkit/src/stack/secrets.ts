@@ -53,6 +53,7 @@ export const STACK_SECRETS: readonly StackSecret[] = [
   })),
   { name: ROUTES_PASSWORD, bytes: KEY_BYTES },
   optional('gitea_git_token', 'WHOOSH_GITEA_GIT_TOKEN'),
+  optional('git_signing_key', 'WHOOSH_GIT_SIGNING_KEY'),
   optional('gitea_reviewer_token', 'WHOOSH_GITEA_REVIEWER_TOKEN'),
   optional('anthropic_api_key', 'WHOOSH_ANTHROPIC_API_KEY'),
   optional('openai_api_key', 'WHOOSH_OPENAI_API_KEY'),

@@ -1,3 +1,4 @@
+import { type git } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { isForgeError } from '../errors.ts';
 import { type Connection, type Forge, type ForgeRepository } from '../forge.ts';
@@ -15,6 +16,7 @@ import { GiteaPullRequests } from './pull-requests.ts';
 import { checkReader } from './readers.ts';
 import { RepositoryScope, Session } from './scope.ts';
 import { readServer } from './server.ts';
+import { hasSigningKey } from './signing-keys.ts';
 import { checkToken } from './token.ts';
 import { GiteaWebhooks } from './webhooks.ts';
 import { readWriters } from './writers.ts';
@@ -71,6 +73,10 @@ class Gitea implements Forge {
 
   checkToken(): ReturnType<Forge['checkToken']> {
     return checkToken(this.#api);
+  }
+
+  hasSigningKey(key: git.SigningKey): Promise<boolean | undefined> {
+    return hasSigningKey(this.#api, key);
   }
 
   isSystemUser(login: string): boolean {

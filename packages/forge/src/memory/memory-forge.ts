@@ -92,12 +92,16 @@ export class MemoryForge {
         yield issuePage(all(), { since, withPulls: true }, now());
       },
       ...remote<
-        Pick<Forge, 'getServer' | 'getOwnUser' | 'checkToken' | 'getRepository' | 'listRepositories'>
+        Pick<
+          Forge,
+          'getServer' | 'getOwnUser' | 'checkToken' | 'hasSigningKey' | 'getRepository' | 'listRepositories'
+        >
       >({
         getServer: () =>
           this.#answer({ product: 'Memory', version: '1', capabilities: { checkEvents: false } }),
         getOwnUser: () => this.#answer(user),
         checkToken: () => this.#answer({ login, checks: [] }),
+        hasSigningKey: () => this.#answer(false),
         getRepository: (key) => {
           const found = all().find(({ facts }) => facts.id === key || facts.fullName === key);
           return repositoryView(found ?? refuse('not_found', `The repository ${key} does not exist.`), user);

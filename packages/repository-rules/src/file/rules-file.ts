@@ -52,7 +52,7 @@ const Check = z.strictObject({
   report: Files.optional().describe('The JUnit XML or TAP files that the command writes, as glob patterns'),
 });
 
-const BranchPrefix = z
+export const BranchPrefix = z
   .string()
   .max(BRANCH_PREFIX_CHARACTERS_MAX)
   .regex(

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { type GiteaSettings } from '@whoosh/devkit';
 import { GiteaPerson, GiteaRefusal } from './person.ts';
-import { adoptRepository, returnServer, takeServer } from './shared-server.ts';
+import { adoptRepository, returnServer, startServer, takeServer } from './shared-server.ts';
 
 const PASSWORD = 'Password-of-a-test-1';
 
@@ -29,9 +30,11 @@ export interface TestGitea extends AsyncDisposable {
 /**
  * A real Gitea that has only the administrator `operator`. Ids continue from earlier tests, and the numbers of issues
  * begin at 1. Needs the global setup of this package.
+ *
+ * @param settings sections of app.ini. With them, the test starts a server of its own
  */
-export async function openTestGitea(): Promise<TestGitea> {
-  const shared = await takeServer();
+export async function openTestGitea(settings?: GiteaSettings): Promise<TestGitea> {
+  const shared = await (settings === undefined ? takeServer() : startServer(settings));
   const { server, signedIn } = shared;
   const { url } = server;
   const createToken = async (login: string, scopes: readonly string[] = ['all']) => {
@@ -42,7 +45,7 @@ export async function openTestGitea(): Promise<TestGitea> {
   const admin = new GiteaPerson(url, { authorization });
   const as = (login: string) => new GiteaPerson(url, { authorization, sudo: login });
   const resources = new AsyncDisposableStack();
-  resources.defer(() => returnServer(shared));
+  resources.defer(() => (settings === undefined ? returnServer(shared) : server[Symbol.asyncDispose]()));
   return {
     url,
     databaseFile: server.databaseFile,

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { chown, mkdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { type GiteaServer, startGitea } from '@whoosh/devkit';
+import { type GiteaServer, type GiteaSettings, startGitea } from '@whoosh/devkit';
 import { inject } from 'vitest';
 import { GiteaPerson } from './person.ts';
 
@@ -26,7 +26,7 @@ let idle: SharedServer | undefined;
 export async function takeServer(): Promise<SharedServer> {
   const kept = idle;
   idle = undefined;
-  if (kept === undefined) return start();
+  if (kept === undefined) return startServer();
   try {
     await deleteEverything(kept);
     return kept;
@@ -41,9 +41,9 @@ export async function returnServer(shared: SharedServer): Promise<void> {
   else await shared.server[Symbol.asyncDispose]();
 }
 
-async function start(): Promise<SharedServer> {
+export async function startServer(settings?: GiteaSettings): Promise<SharedServer> {
   const directory = join(inject('temporaryDirectory'), `gitea-${randomUUID()}`);
-  const server = await startGitea({ directory, settings: SETTINGS });
+  const server = await startGitea({ directory, settings: { ...SETTINGS, ...settings } });
   const authorization = `Basic ${btoa(`${server.admin.login}:${server.admin.password}`)}`;
   return { server, signedIn: new GiteaPerson(server.url, { authorization }) };
 }

@@ -9,11 +9,12 @@ import { type GitUpstreamOptions } from './git-upstream.ts';
 import { logRejections } from './log-rejection.ts';
 import { advertise, attachment, receivePack, uploadPack } from './relay-git.ts';
 import { LFS_TYPE, lfsBatch, lfsDownload, lfsLocks, lfsUpload, lfsVerify } from './relay-lfs.ts';
+import { signCommit, type SignOptions } from './sign-commit.ts';
 
 /** Git LFS makes 8 transfers at once in each repository, and asks for the next batch meanwhile. */
 const LFS_WAITING_MAX = 64;
 
-export interface GitRelayOptions extends GitUpstreamOptions, GitAccessOptions {
+export interface GitRelayOptions extends GitUpstreamOptions, GitAccessOptions, SignOptions {
   /** Rejected tokens count towards the rate limit of the sender's address. */
   readonly limit: RequestHandler;
 }
@@ -40,6 +41,7 @@ export function serveGit(options: GitRelayOptions): Router {
   serve('get', 'info/refs', git, advertise);
   serve('post', 'git-upload-pack', git, uploadPack);
   serve('post', 'git-receive-pack', git, receivePack);
+  serve('post', 'sign', git, signCommit);
   serve('get', 'attachments/{id}', git, attachment);
   serve('post', 'info/lfs/objects/batch', lfs, lfsBatch);
   serve('get', 'info/lfs/objects/{oid}', lfs, lfsDownload);

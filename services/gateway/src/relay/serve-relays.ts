@@ -1,9 +1,11 @@
 import { type RequestHandler, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
+import { git } from '@whoosh/contracts';
 import { type ForgeContent } from '@whoosh/forge';
 import { type GatewayConfig } from '../config.ts';
 import { type ForgeCredentials } from '../git/forge-credentials.ts';
 import { serveGit } from '../git/serve-git.ts';
+import { type Signer } from '../git/signer.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { type Log } from '../http/error-handler.ts';
 import { type GatewayMetrics } from '../metrics.ts';
@@ -22,19 +24,21 @@ export function serveRelays(options: {
   readonly config: Pick<GatewayConfig, 'endpoints'>;
   readonly content: ForgeContent;
   readonly credentials: ForgeCredentials;
+  readonly signer: Signer | undefined;
   readonly authenticator: Authenticator;
   readonly limit: RequestHandler;
   readonly log: Log;
   readonly metrics: GatewayMetrics;
   readonly stopping: AbortSignal;
 }): Relays {
-  const { config, content, credentials, metrics, stopping, ...others } = options;
+  const { config, content, credentials, signer, metrics, stopping, ...others } = options;
   const relayed = { ...others, ending: endOfRelays(stopping) };
   const models = new ModelRelay({
     ...relayed,
     endpoints: config.endpoints,
     onCall: (provider, status) => metrics.modelCalls.inc({ provider, status }),
   });
-  const router = Router().use(serveGit({ ...relayed, content, credentials }), models.router);
+  options.bus.serve(git.getSigningKey, () => Promise.resolve({ key: signer?.key ?? null }));
+  const router = Router().use(serveGit({ ...relayed, content, credentials, signer }), models.router);
   return { router, settled: () => models.settled() };
 }

@@ -16,7 +16,7 @@ import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.t
 import { type KnownTask, type TaskStore } from '../tasks/store.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
-import { labelComment } from './triggers/domain/trigger-text.ts';
+import { labelComment, warningComment } from './triggers/domain/trigger-text.ts';
 import { asksForWork, isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
 import { type IssueTextStore } from './triggers/issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
@@ -257,7 +257,8 @@ export class IssueRecorder {
         const recorded = await recordContents(unit, taskType, inputs, isKnown, message?.eventId);
         changed = recorded.length;
         for (const { before, task } of recorded) {
-          const comment = labelComment(before, task, triggers.get(task.externalId));
+          const trigger = triggers.get(task.externalId);
+          const comment = labelComment(before, task, trigger) ?? warningComment(task, trigger);
           await comments.ensureIn(unit, { taskId: task.id, attempt: task.attempt }, comment);
         }
         if (repository.syncStatus === 'active' || !contents.some(asksForWork)) return;

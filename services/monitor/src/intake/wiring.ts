@@ -25,7 +25,8 @@ import { type OwnTrigger, TriggerChecker } from './triggers/trigger-checker.ts';
 import { type WriteAccess } from './triggers/write-access.ts';
 import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
 
-type Settings = 'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs';
+type Settings =
+  'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs' | 'branchPrefix';
 
 interface Needs extends Pick<IssueRecorderDeps, 'forge' | 'comments' | 'readPullRequest'> {
   readonly settings: Pick<MonitorSettings, Settings>;
@@ -61,7 +62,15 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     problems,
     comments,
     readPullRequest: needs.readPullRequest,
-    triggerChecker: new TriggerChecker({ db, clock, forge, access, triggerChecks, issueTexts, ownTriggers }),
+    triggerChecker: new TriggerChecker({
+      ...base,
+      bus: service.bus,
+      branchPrefix: settings.branchPrefix,
+      access,
+      triggerChecks,
+      issueTexts,
+      ownTriggers,
+    }),
   });
   const hints = new ChangeHints({ db, clock, triggerChecks, listeners });
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });

@@ -49,9 +49,9 @@ export function wireKickoffs(service: Service, needs: Needs): KickoffsSubject {
   const wake = new WakeSignal();
   every('kickoffs', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
   return {
-    async add(unit, { id: taskId, attempt, number, baseBranch }, councilId) {
+    async add(unit, { id: taskId, attempt, number, baseBranch, branchPrefix }, councilId) {
       if (number === null || baseBranch === null) return;
-      const branch = kickoffBranch(number, attempt);
+      const branch = kickoffBranch(number, attempt, branchPrefix);
       await kickoffs.add(unit.trx, { councilId, taskId, attempt, branch, baseBranch, at: clock.now() });
       unit.afterCommit(() => wake.wake());
     },

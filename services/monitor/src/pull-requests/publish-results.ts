@@ -10,7 +10,6 @@ import {
   ForgeError,
   type ForgeRepository,
   type PullRequest,
-  type PullRequests,
   isForgeError,
   isUnavailableAfter,
 } from '@whoosh/forge';
@@ -31,6 +30,7 @@ import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
 import { shouldBeDraft } from './domain/draft.ts';
 import { type PullState } from './domain/pull-request-state.ts';
 import { pullRequestText, type TaskCost, reviewText, roundComment } from './domain/pull-request-text.ts';
+import { checkSignatures } from './domain/signatures.ts';
 import { presentBranch, findOwnPull } from './find-own-pull.ts';
 
 export interface PublishDeps {
@@ -146,7 +146,7 @@ async function create(
   const { branch: head, baseBranch } = task.work;
   const heading = `**No pull request yet** for the branch ${code(head)}`;
   const base = await presentBranch(remote, baseBranch);
-  const obstacle = findObstacle(await remote.get()) ?? (await findOtherPull(context, base));
+  const obstacle = findObstacle(await remote.get()) ?? (await findOtherPull(deps, context, base));
   if (obstacle !== undefined) {
     await deps.comments.ensure(due, { topic: 'pull_request', body: `${heading}: ${obstacle}` });
     await deps.setStuck(due, `No pull request yet: ${obstacle}`);
@@ -167,7 +167,11 @@ async function create(
 }
 
 /** Says which pull request of somebody else is in the way. */
-async function findOtherPull({ task, remote }: AttemptContext, base: string): Promise<string | undefined> {
+async function findOtherPull(
+  { forge }: PublishDeps,
+  { task, remote }: AttemptContext,
+  base: string,
+): Promise<string | undefined> {
   const open = await remote.pulls.listOpen();
   if (open.length === 0) return undefined;
   const advice = 'WHOOSH opens its own when you close that one.';
@@ -175,6 +179,7 @@ async function findOtherPull({ task, remote }: AttemptContext, base: string): Pr
     open,
     task.number,
     (await remote.issues.getTimeline(task.number)).closedBy,
+    await forge.getOwnUser(),
   );
   if (other !== undefined) return `#${other.number} already closes this issue. ${advice}`;
   // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
@@ -195,7 +200,7 @@ async function update(
 ): Promise<PullRequest> {
   const { task, due } = context;
   const { pulls } = context.remote;
-  const { secrets, problems, warnings } = await checkFiles(deps, pulls, pull.number);
+  const { secrets, problems, warnings } = await checkCommits(deps, context.remote, pull);
   if (secrets.length > 0) return withdraw(deps, context, pull, secrets);
   const newest = done.at(-1);
   const isDraft = shouldBeDraft({
@@ -252,13 +257,17 @@ function textOf({
   return pullRequestText({ issue: task, first, newest, ...rest });
 }
 
-async function checkFiles(
+async function checkCommits(
   { tokens, filesMax }: PublishDeps,
-  pulls: PullRequests,
-  number: number,
+  { pulls, branches }: ForgeRepository,
+  { number, baseBranch }: PullRequest,
 ): Promise<CheckedDiff> {
-  const files = await pulls.listFiles(number);
-  return checkDiff(files, await pulls.getDiff(number), tokens(), filesMax);
+  const diff = checkDiff(await pulls.listFiles(number), await pulls.getDiff(number), tokens(), filesMax);
+  if (diff.secrets.length > 0) return diff;
+  const rule = await branches.getSignatureRule(baseBranch);
+  if (rule === 'not_required') return diff;
+  const { problems, warnings } = checkSignatures(baseBranch, rule, await pulls.listSignatures(number));
+  return { ...diff, problems: [...diff.problems, ...problems], warnings: [...diff.warnings, ...warnings] };
 }
 
 /**

@@ -8,6 +8,7 @@ export type CommentTopic =
   | 'order_refused'
   | 'title_missing'
   | 'work_stopped'
+  | 'warning'
   | 'council_forming'
   | 'council_formed'
   | 'council_finished'

@@ -1,51 +1,107 @@
 /** Finds what would keep the result of a team, or the plan of a council, from becoming a pull request, before the work has its cost. */
-import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import { type Bus } from '@whoosh/bus';
+import { type Forge, type ForgeRepository, isForgeError, type PullRequest, type User } from '@whoosh/forge';
+import { readRulesFile } from '@whoosh/repository-rules';
+import { code } from '../../comments/domain/status-comment.ts';
+import { sanitizeLine } from '../../comments/domain/sanitize.ts';
 import { kickoffBranch } from '../../kickoffs/domain/kickoff.ts';
+import { signingWarning } from '../../pull-requests/domain/signatures.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
 import { ensureDefaultBranch } from '../../repositories/ensure-default-branch.ts';
 import { Blocked } from '../../shared/domain/blocked.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { branchName } from '../../tasks/domain/work.ts';
+import { checkSigningKey } from './check-signing-key.ts';
 import { closingPullRequest } from './domain/closing-pull-request.ts';
 import { type Trigger } from './domain/trigger.ts';
 
+const PROBLEM_CHARACTERS_MAX = 1_000;
+
+export interface ReaderDeps {
+  readonly bus: Bus;
+  readonly forge: Forge;
+  /** The operator's setting. */
+  readonly branchPrefix: string;
+}
+
+/** What a base branch means for the work on it. */
+interface Base {
+  readonly branchPrefix: string;
+  /** Why its rules file is invalid. Then the operator's prefix applies. */
+  readonly problem: string | undefined;
+  readonly warning: string | undefined;
+}
+
 export interface RepositoryReader {
   readonly remote: ForgeRepository;
+  readonly ownUser: () => Promise<User | undefined>;
   readonly openPulls: () => Promise<PullRequest[]>;
   readonly ensureDefault: () => Promise<void>;
+  readonly base: (name: string) => Promise<Base>;
 }
 
 /** Makes each request only once, so use the result for one batch of issues. */
-export function readOnce(remote: ForgeRepository): RepositoryReader {
+export function readOnce(deps: ReaderDeps, giteaId: number): RepositoryReader {
+  const remote = deps.forge.repository(giteaId);
+  const bases = new Map<string, Promise<Base>>();
   let pulls: Promise<PullRequest[]> | undefined;
   let ensured: Promise<void> | undefined;
   return {
     remote,
+    ownUser: () => deps.forge.getOwnUser(),
     openPulls: () => (pulls ??= remote.pulls.listOpen()),
     ensureDefault: () => (ensured ??= ensureDefaultBranch(remote)),
+    base: (name) => bases.getOrInsertComputed(name, () => readBase(deps, remote, name)),
   };
 }
 
-/** Returns undefined when the work can start. An empty repository then has its default branch, from which agents begin. */
+async function readBase(deps: ReaderDeps, { branches }: ForgeRepository, name: string): Promise<Base> {
+  const reading = branches.findFile(RULES_FILE, name).then(readRulesFile, (error: unknown) => {
+    if (isForgeError(error, 'unexpected_response', 'too_large')) return 'Gitea does not return it as a file';
+    throw error;
+  });
+  const [file, rule] = await Promise.all([reading, branches.getSignatureRule(name)]);
+  const key = rule === 'required' ? await checkSigningKey(deps.bus, deps.forge) : 'usable';
+  const warning = signingWarning(name, key);
+  if (typeof file === 'string') return { branchPrefix: deps.branchPrefix, problem: file, warning };
+  return { branchPrefix: file.branch_prefix ?? deps.branchPrefix, problem: undefined, warning };
+}
+
+/** Returns the trigger as it starts work, or one that says why nothing starts. An empty repository gets its default branch. */
 export async function checkRepository(
-  { remote, openPulls, ensureDefault }: RepositoryReader,
-  { kind, number, title }: Pick<Content, 'kind' | 'number' | 'title'>,
+  read: RepositoryReader,
+  trigger: Trigger,
+  { number, title, baseBranch }: Pick<Content, 'number' | 'title' | 'baseBranch'>,
   closedBy: readonly number[],
-): Promise<Pick<Trigger, 'obstacle' | 'otherPullRequest' | 'protectedBranches'> | undefined> {
-  const obstacle = findObstacle(await remote.get());
-  if (obstacle !== undefined) return { obstacle };
-  const isBrief = kind === 'brief';
+): Promise<Trigger> {
+  const { remote } = read;
+  const refused = { kind: 'other', refused: null } as const;
+  const repository = await remote.get();
+  const obstacle = findObstacle(repository);
+  if (obstacle !== undefined) return { ...refused, obstacle };
+  const [issue, isBrief] = [number ?? 0, trigger.kind === 'brief'];
   // A pull request that closes a brief does not replace its plan.
-  const other = isBrief ? undefined : closingPullRequest(await openPulls(), number ?? 0, closedBy);
-  if (other !== undefined) return { otherPullRequest: other.number };
-  const branch = isBrief ? kickoffBranch(number ?? 0, 1) : branchName(number ?? 0, title, 1);
+  const other = isBrief
+    ? undefined
+    : closingPullRequest(await read.openPulls(), issue, closedBy, await read.ownUser());
+  if (other !== undefined) return { ...refused, otherPullRequest: other.number };
+  const { branchPrefix, problem, warning } = await read.base(baseBranch ?? repository.defaultBranch);
+  const branch = isBrief ? kickoffBranch(issue, 1, branchPrefix) : branchName(issue, title, 1, branchPrefix);
   const rule = await remote.branches.findBlockingRule(branch);
-  if (rule !== undefined) return { protectedBranches: rule };
+  if (rule !== undefined && problem !== undefined) {
+    const blocked = `WHOOSH may not push to ${code(branch)}, and ${code(RULES_FILE)} cannot set another ${code('branch_prefix')}`;
+    return {
+      ...refused,
+      obstacle: `${blocked}, because it is invalid: ${sanitizeLine(problem, PROBLEM_CHARACTERS_MAX)}.`,
+    };
+  }
+  if (rule !== undefined) return { ...refused, protectedBranches: rule, branchPrefix };
   try {
-    await ensureDefault();
-    return undefined;
+    await read.ensureDefault();
+    return { ...trigger, branchPrefix, ...(!isBrief && warning !== undefined && { warning }) };
   } catch (error) {
     if (!(error instanceof Blocked)) throw error;
-    return { obstacle: error.message };
+    return { ...refused, obstacle: error.message };
   }
 }

@@ -1,6 +1,6 @@
 import { type DB } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
-import { type Forge, type TimelineEvent } from '@whoosh/forge';
+import { type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
@@ -10,7 +10,7 @@ import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
-import { type RepositoryReader, checkRepository, readOnce } from './check-repository.ts';
+import { type ReaderDeps, type RepositoryReader, checkRepository, readOnce } from './check-repository.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
   checkTrigger,
@@ -32,9 +32,8 @@ const REMEMBERED_MAX = 10_000;
 /** Whether a label that WHOOSH's own user has set starts work, as for the step of a merged plan. Its other labels start nothing. */
 export type OwnTrigger = (repositoryId: string, content: Content, user: string) => Promise<boolean>;
 
-export interface TriggerCheckerDeps {
+export interface TriggerCheckerDeps extends ReaderDeps {
   readonly db: Kysely<DB>;
-  readonly forge: Forge;
   readonly access: WriteAccess;
   readonly triggerChecks: TriggerCheckStore;
   readonly issueTexts: IssueTextStore;
@@ -89,7 +88,7 @@ export class TriggerChecker {
     const { db, triggerChecks, clock } = this.#deps;
     const waiting = await triggerChecks.waiting(db, repository.id);
     const failed: FailedCheck[] = [];
-    const read = readOnce(this.#deps.forge.repository(repository.giteaId));
+    const read = readOnce(this.#deps, repository.giteaId);
     const check = async (reading: IssueReading): Promise<void> => {
       const number = reading.content.number ?? 0;
       if (waiting.has(number)) return;
@@ -128,12 +127,7 @@ export class TriggerChecker {
     try {
       const isAsking = needsTriggerCheck(known, content);
       const trigger = isAsking
-        ? await this.#check(
-            repository,
-            reading,
-            known,
-            readOnce(this.#deps.forge.repository(repository.giteaId)),
-          )
+        ? await this.#check(repository, reading, known, readOnce(this.#deps, repository.giteaId))
         : undefined;
       await triggerChecks.remove(db, repository.id, number);
       return trigger;
@@ -178,12 +172,11 @@ export class TriggerChecker {
     }
     const refusals = await this.#refusals(repository, content, events);
     const trigger = await this.#checkText(repository, reading, checkTrigger(content, events, refusals));
-    const { kind } = trigger;
-    const refused =
-      kind === 'other' ? undefined : await checkRepository(read, { ...content, kind }, closedBy);
-    if (refused !== undefined) return { kind: 'other', refused: null, ...refused };
-    remember(trigger);
-    return trigger;
+    const checked =
+      trigger.kind === 'other' ? trigger : await checkRepository(read, trigger, content, closedBy);
+    // People can repair the repository without a change of the issue.
+    if (checked.kind === trigger.kind) remember(checked);
+    return checked;
   }
 
   async #refusals(

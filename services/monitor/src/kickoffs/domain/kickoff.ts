@@ -21,8 +21,8 @@ const TITLE_CHARACTERS_MAX = 200;
 const EXTENSION = /\.[a-z][a-z0-9]{0,9}$/i;
 
 /** `whoosh/7-kickoff`, for the second attempt `whoosh/7-kickoff.2`. */
-export function kickoffBranch(issue: number, attempt: number): string {
-  return branchName(issue, 'kickoff', attempt);
+export function kickoffBranch(issue: number, attempt: number, prefix: string | undefined): string {
+  return branchName(issue, 'kickoff', attempt, prefix);
 }
 
 /**
@@ -34,7 +34,7 @@ export function kickoffFiles(
   artifacts: readonly Artifact[],
   folderSuffix = '',
 ): { readonly files: readonly KickoffFile[]; readonly planPath: string | null } {
-  const name = branchName(issue, projectOf(title), attempt).replace('whoosh/', '');
+  const name = branchName(issue, projectOf(title), attempt, '');
   const pathOf = ({ kind, path }: Artifact): string =>
     `docs/kickoff/${name}${folderSuffix}/${kind.replaceAll('_', '-')}${EXTENSION.exec(path)?.[0] ?? '.md'}`;
   const plan = artifacts.find(({ kind }) => kind === PLAN);

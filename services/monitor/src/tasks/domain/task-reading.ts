@@ -25,7 +25,7 @@ function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): Tas
     id: newId,
     status: 'open',
     attempt: 1,
-    triggerEntry: entryOf(trigger),
+    ...startedBy(trigger),
     councilId: null,
     assignedTeamId: null,
     notStarted: null,
@@ -99,9 +99,7 @@ function again(task: Task, { content, trigger, formerUpdatedAt, by, at }: Seen):
     task.status === 'open' &&
     task.councilId === null &&
     task.assignedTeamId === null;
-  const triggered = isFirstTrigger
-    ? { ...moved, triggerEntry: entryOf(trigger) }
-    : newAttempt(moved, trigger);
+  const triggered = isFirstTrigger ? { ...moved, ...startedBy(trigger) } : newAttempt(moved, trigger);
   return change(triggered, tasks.taskOpened, `became ${kind}`);
 }
 
@@ -140,11 +138,11 @@ function newAttempt(task: Task, trigger: Trigger | undefined): Task {
     stuck: null,
     providerWait: null,
   };
-  return { ...task, ...none, attempt: task.attempt + 1, triggerEntry: entryOf(trigger), status: 'open' };
+  return { ...task, ...none, attempt: task.attempt + 1, ...startedBy(trigger), status: 'open' };
 }
 
-function entryOf(trigger: Trigger | undefined): number | null {
-  return trigger?.given?.entry ?? null;
+function startedBy(trigger: Trigger | undefined): Pick<Task, 'triggerEntry' | 'branchPrefix'> {
+  return { triggerEntry: trigger?.given?.entry ?? null, branchPrefix: trigger?.branchPrefix };
 }
 
 /** A new trigger for a team begins the work of this attempt, with the issue's present title. */

@@ -12,6 +12,8 @@ export interface Task extends Content {
   readonly attempt: number;
   /** The entry of the issue's timeline that triggered this attempt. Null without one. */
   readonly triggerEntry: number | null;
+  /** Fixed when the attempt begins. Undefined: the default. */
+  readonly branchPrefix?: string | undefined;
   readonly councilId: string | null;
   readonly assignedTeamId: string | null;
   /** Why its label starts no work, as Markdown. The comment on the issue has the same text. */

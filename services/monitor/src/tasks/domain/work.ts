@@ -15,18 +15,28 @@ export interface Work {
   readonly result: tasks.RoundResult | null;
 }
 
+export const BRANCH_PREFIX_DEFAULT = 'whoosh/';
 /** Branch names stay readable in lists. */
 const SLUG_CHARACTERS_MAX = 40;
 
 /** `whoosh/7-add-retry`, for the second attempt `whoosh/7-add-retry.2`. Computed once per attempt: the title can change later. */
-export function branchName(number: number, title: string, attempt: number): string {
+export function branchName(
+  number: number,
+  title: string,
+  attempt: number,
+  prefix = BRANCH_PREFIX_DEFAULT,
+): string {
   const slug = slugOf(title);
-  return `whoosh/${number}${slug === '' ? '' : `-${slug}`}${attempt === 1 ? '' : `.${attempt}`}`;
+  return `${prefix}${number}${slug === '' ? '' : `-${slug}`}${attempt === 1 ? '' : `.${attempt}`}`;
 }
 
-/** Whether a branch belongs to any attempt at this issue. */
-export function isBranchOf(branch: string, number: number): boolean {
-  return branch === `whoosh/${number}` || /^whoosh\/(\d+)[-.]/.exec(branch)?.[1] === String(number);
+/**
+ * Whether a branch belongs to any attempt at this issue. People also use prefixes such as `feat/`, and earlier attempts can have any. So
+ * a prefix other than the default counts only for a pull request of WHOOSH's own user.
+ */
+export function isBranchOf(branch: string, number: number, isByOwnUser: boolean): boolean {
+  const prefix = isByOwnUser ? '.+' : BRANCH_PREFIX_DEFAULT;
+  return new RegExp(`^${prefix}${number}(?:[-.]|$)`).test(branch);
 }
 
 function slugOf(title: string): string {
@@ -47,11 +57,11 @@ function slugOf(title: string): string {
 
 /** Undefined for a task without an issue in a repository: agents have no place to work. */
 export function newWork(
-  { number, title, baseBranch }: Content,
+  { number, title, baseBranch, branchPrefix }: Content & { readonly branchPrefix?: string | undefined },
   attempt: number,
   files: Work['files'],
 ): Work | undefined {
   if (number === null || baseBranch === null) return undefined;
-  const branch = branchName(number, title, attempt);
+  const branch = branchName(number, title, attempt, branchPrefix);
   return { branch, baseBranch, files, head: null, pullRequest: null, feedback: 0, result: null };
 }

@@ -14,9 +14,19 @@ test.each([
 ])(
   '#9 from $headBranch, which names $closes while the server lists $closedBy, closes issue 7: $isFound',
   ({ closedBy, isFound, ...pull }) => {
-    expect(closingPullRequest([{ number: 9, ...pull }], 7, closedBy) !== undefined).toBe(isFound);
+    expect(
+      closingPullRequest([{ number: 9, author: null, ...pull }], 7, closedBy, undefined) !== undefined,
+    ).toBe(isFound);
   },
 );
+
+test('a branch with another prefix is an earlier attempt only when WHOOSH has opened its pull request', () => {
+  const bot = { id: 1, login: 'whoosh' };
+  const pull = { number: 9, author: bot, headBranch: 'feat/7-add-retry', closes: [7] };
+  expect(closingPullRequest([pull], 7, [], bot)).toBeUndefined();
+  for (const other of [{ author: { id: 2, login: 'dev' } }, { headBranch: 'feat/8-other' }])
+    expect(closingPullRequest([{ ...pull, ...other }], 7, [], bot)).toBeDefined();
+});
 
 test('only a pull request that was closed without a merge lets its issues start', () => {
   const pullRequest = { isMerged: false, closes: [7] };

@@ -1,5 +1,5 @@
 /** Finds another pull request for the same issue, so that people do not get two. */
-import { type Issue, type PullRequest } from '@whoosh/forge';
+import { type Issue, type PullRequest, type User } from '@whoosh/forge';
 import { isBranchOf } from '../../../tasks/domain/work.ts';
 
 /** Everybody can write the text of a pull request, and WHOOSH reads each of these issues. */
@@ -11,13 +11,17 @@ const ISSUES_MAX = 20;
  *
  * @param closedBy the pull requests that close the issue according to the server, which can have closing words of its own
  */
-export function closingPullRequest<Pull extends Pick<PullRequest, 'number' | 'headBranch' | 'closes'>>(
+export function closingPullRequest<
+  Pull extends Pick<PullRequest, 'number' | 'author' | 'headBranch' | 'closes'>,
+>(
   pulls: readonly Pull[],
   issue: number,
   closedBy: readonly number[],
+  ownUser: User | undefined,
 ): Pull | undefined {
-  return pulls.find(({ number, headBranch, closes }) => {
-    if (headBranch === null || isBranchOf(headBranch, issue)) return false;
+  return pulls.find(({ number, author, headBranch, closes }) => {
+    const isByOwnUser = ownUser !== undefined && author?.id === ownUser.id;
+    if (headBranch === null || isBranchOf(headBranch, issue, isByOwnUser)) return false;
     return closes.includes(issue) || closedBy.includes(number);
   });
 }

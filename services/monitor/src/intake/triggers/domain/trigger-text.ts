@@ -4,6 +4,7 @@ import { code, type StatusComment } from '../../../comments/domain/status-commen
 import { BRIEF_LABEL, isChorusLabel } from '../../../repositories/domain/labels.ts';
 import { type Content } from '../../../tasks/domain/content.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
+import { BRANCH_PREFIX_DEFAULT } from '../../../tasks/domain/work.ts';
 import { type RefusedTrigger, type Trigger } from './trigger.ts';
 
 const AFTER_REPAIR =
@@ -22,7 +23,7 @@ export function labelComment(
     return { topic: 'order_refused', body };
   }
   if (trigger?.protectedBranches !== undefined) {
-    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code('whoosh/')}. ${AFTER_REPAIR}`;
+    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code(trigger.branchPrefix ?? BRANCH_PREFIX_DEFAULT)}. Or choose another ${code('branch_prefix')} in ${code('.whoosh.yaml')}. ${AFTER_REPAIR}`;
     return { topic: 'order_refused', body };
   }
   if (trigger?.obstacle !== undefined) {
@@ -43,6 +44,11 @@ export function labelComment(
     return { topic: 'title_missing', body };
   }
   return undefined;
+}
+
+export function warningComment(task: Task, trigger: Trigger | undefined): StatusComment | undefined {
+  const body = trigger?.warning;
+  return body === undefined || task.kind !== 'work' ? undefined : { topic: 'warning', body };
 }
 
 function refusal({ label, user, reason, isReopening }: RefusedTrigger): string {

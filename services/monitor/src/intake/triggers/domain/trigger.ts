@@ -42,6 +42,10 @@ export interface Trigger {
   readonly protectedBranches?: string;
   /** Why the repository can get no pull request, and what to do. */
   readonly obstacle?: string;
+  /** For the branch of the work or the plan. Missing in old histories. */
+  readonly branchPrefix?: string;
+  /** What people should know before the work, as Markdown. */
+  readonly warning?: string;
   /** What triggers the work: the entry for the label, or for reopening the issue with it. */
   readonly given?: { readonly label: string; readonly entry: number; readonly at: Instant };
   /** The text that belongs to the trigger. */
