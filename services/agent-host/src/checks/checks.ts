@@ -1,24 +1,124 @@
-import { join } from 'node:path';
-import { type work } from '@whoosh/contracts';
-import { type Checks, type ChecksOptions } from './types.ts';
+/** Runs the checks on the commit of a change, and on its base when one fails. */
+import { type Check } from '@whoosh/repository-rules';
+import { type Workspace } from '../environment/types.ts';
+import { BaseResults } from './base-results.ts';
+import { type Outcome } from './domain/outcome.ts';
+import { blockedResults, brokenSteps, describeStep, findBlockingStep } from './domain/preparation.ts';
+import { failedResult, passedResult } from './domain/verdict.ts';
+import { type CommitRun, runChecks } from './run-checks.ts';
+import { type CheckRun, type Checks, type ChecksOptions } from './types.ts';
 
-export function createChecks({ plan, environment, source, folder }: ChecksOptions): Checks {
-  const runOn = async (commit: string): Promise<work.CheckResult[]> => {
-    const checkout = join(folder, 'checkout');
-    await source.checkOut(checkout, commit);
-    await using workspace = await environment.open({ checkout, home: join(folder, 'home') });
-    const results: work.CheckResult[] = [];
-    for (const { name, run } of plan.checks) {
-      const { exitCode, output } = await workspace.run(name, run);
-      results.push({ name, status: exitCode === 0 ? 'passed' : 'failed', exit_code: exitCode, output });
+const PATHS_SHOWN_MAX = 5;
+
+/** `steps` is undefined when the outcomes are stored ones. Then the preparation has passed. */
+type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
+  Partial<Pick<CommitRun, 'steps'>>;
+
+export function createChecks(options: ChecksOptions): Checks {
+  return new RepositoryChecks(options);
+}
+
+class RepositoryChecks implements Checks {
+  readonly #options: ChecksOptions;
+  readonly #stored: BaseResults;
+  /** The last run on a base commit. It also has what is not stored, so that each turn of a round need not repeat it. */
+  #last: { readonly commit: string; readonly checks: number; readonly run: BaseRun } | undefined;
+
+  constructor(options: ChecksOptions) {
+    this.#options = options;
+    this.#stored = new BaseResults(options);
+  }
+
+  async run(commits: { readonly head: string; readonly base: string }, beside: Workspace): Promise<CheckRun> {
+    const { checks } = this.#options.plan;
+    if (checks.length === 0) return { results: [], notices: [], hasStoppedBackground: false };
+    const head = await runChecks(this.#options, { commit: commits.head, checks }, beside);
+    const failing = checks.filter((check) => (head.outcomes.get(check)?.exitCode ?? 0) !== 0);
+    const base =
+      commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
+        ? head
+        : await this.#onBase(commits.base, failing, beside);
+    const broken = brokenSteps(head.failedSteps, base.steps);
+    const isBroken = (name: string): boolean => broken.some((result) => result.name === name);
+    const blocking = findBlockingStep(head.failedSteps);
+    const results = [...head.outcomes].map(([check, outcome]) =>
+      outcome.exitCode === 0
+        ? passedResult(check, outcome)
+        : failedResult(check.name, outcome, head.missing, {
+            outcome: base.outcomes.get(check),
+            missing: base.missing,
+          }),
+    );
+    const guessed = head.failedSteps.filter(({ name, isGuessed }) => isGuessed && !isBroken(name));
+    return {
+      results: [
+        ...broken,
+        ...(blocking ? blockedResults(checks, blocking, isBroken(blocking.name)) : results),
+      ],
+      notices: [
+        ...(blocking ? [] : guessed).map(
+          (step) => `${describeStep(step)} It also fails on the base commit. The checks ran without it.`,
+        ),
+        ...changeNotices(head),
+      ],
+      hasStoppedBackground: head.hasStoppedBackground || base.hasStoppedBackground,
+    };
+  }
+
+  /** With no failing check, only the preparation is of interest. */
+  async #onBase(commit: string, failing: readonly Check[], beside: Workspace): Promise<BaseRun> {
+    const { plan, signal, log } = this.#options;
+    // A check can need what an earlier one has built.
+    const checks = plan.checks.slice(0, plan.checks.findLastIndex((check) => failing.includes(check)) + 1);
+    if (this.#last?.commit === commit && this.#last.checks >= checks.length)
+      return { ...this.#last.run, hasStoppedBackground: false };
+    const stored = await this.#findStored(commit, failing.length > 0 ? failing : plan.checks.slice(0, 1));
+    if (stored !== undefined) return { outcomes: stored, missing: [], hasStoppedBackground: false };
+    const background = await beside.countBackground();
+    try {
+      const run = await runChecks(this.#options, { commit, checks, label: 'without the change' }, beside);
+      this.#last = { commit, checks: checks.length, run };
+      if (run.missing.length === 0)
+        for (const [check, outcome] of run.outcomes) await this.#stored.store(commit, check, outcome);
+      return run;
+    } catch (error) {
+      signal.throwIfAborted();
+      log.warn({ err: error, commit }, 'base commit not checked');
+      const hasStoppedBackground = (await beside.countBackground()) < background;
+      return {
+        steps: [],
+        outcomes: new Map(),
+        missing: ['It could not be checked out.'],
+        hasStoppedBackground,
+      };
     }
-    return results;
-  };
-  return {
-    run: async ({ head }) => ({
-      results: plan.checks.length === 0 ? [] : await runOn(head),
-      notices: [],
-      hasStoppedBackground: false,
-    }),
-  };
+  }
+
+  /** Returns undefined unless all are stored. */
+  async #findStored(commit: string, checks: readonly Check[]): Promise<Map<Check, Outcome> | undefined> {
+    const outcomes = new Map<Check, Outcome>();
+    for (const check of checks) {
+      const outcome = await this.#stored.find(commit, check);
+      if (outcome === undefined) return undefined;
+      outcomes.set(check, outcome);
+    }
+    return outcomes;
+  }
+}
+
+function changeNotices({ prepared, changed }: CommitRun): string[] {
+  const notices = [...changed].map(
+    ([{ name }, paths]) =>
+      `The check \`${name}\` has changed ${pathList(paths)}. These changes were undone, and are not in the commit.`,
+  );
+  if (prepared.length === 0) return notices;
+  return [
+    `\`install\` or \`setup\` has changed ${pathList(prepared)}. The checks ran with these changes, which are not in the commit.`,
+    ...notices,
+  ];
+}
+
+function pathList(paths: readonly string[]): string {
+  const shown = paths.slice(0, PATHS_SHOWN_MAX).map((path) => `\`${path}\``);
+  return `${shown.join(', ')}${paths.length > shown.length ? ` and ${paths.length - shown.length} more files` : ''}`;
 }

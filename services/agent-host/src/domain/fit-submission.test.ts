@@ -30,6 +30,32 @@ test('a result with texts that are too long or broken fits the contract', () => 
   expect(result.checks?.[0]?.output).toMatch(/end$/);
 });
 
+test('many checks with long outputs and lists fit into one request, and no failure is left out', () => {
+  const names = Array.from({ length: 60 }, (_, index) => `test ${index} ${'ü'.repeat(400)}`);
+  const output = 'ü'.repeat(5_000);
+  const check = { name: 'old', status: 'failed_before', exit_code: 1, output, base_output: output } as const;
+  const fit = (checks: work.CheckResult[]) =>
+    fitResult({
+      outcome: 'done',
+      head: HEAD,
+      summary: 'Done.',
+      checks,
+      recognised: [BAD],
+      notices: [],
+      has_checks: true,
+      answers: [],
+      feedback: 0,
+    });
+  const failed = { ...check, status: 'failed', new_failures: names, note: BAD } as const;
+  expect(fit([failed]).checks?.[0]?.new_failures?.at(-1)).toBe('… and 11 more');
+
+  const result = fit([...Array.from({ length: 101 }, () => ({ ...check, known_failures: names })), failed]);
+  expect(work.submitResult.request.parse({ ...IDS, ...result })).toMatchObject(result);
+  expect(JSON.stringify(result).length * 2).toBeLessThan(1024 * 1024);
+  expect(result.checks?.[0]?.status).toBe('failed');
+  expect(result.notices).toEqual(['The results of 2 checks are not shown.']);
+});
+
 test('a review with texts that are too long or broken fits the contract', () => {
   const finding = { path: BAD, line: 1, blocking: true, text: BAD };
   const review = fitReview({

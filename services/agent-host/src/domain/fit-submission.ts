@@ -6,24 +6,74 @@ export type ReviewResult = Omit<RequestOf<typeof work.submitReview>, 'id' | 'att
 
 const NO_SUMMARY = 'The agent gave no summary.';
 
+/** The gateway accepts 1 MiB for the whole result. */
+const CHECKS_BYTES_MAX = 400 * 1024;
+
 /** Cleans and shortens a result, because the gateway rejects one that breaks a limit of the contract. */
-export function fitResult({ title, ...result }: ExecutorResult): ExecutorResult {
+export function fitResult({ title, recognised = [], ...result }: ExecutorResult): ExecutorResult {
   const fittingTitle = beginningOf(title ?? '', work.TITLE_CHARACTERS_MAX);
+  const checks = result.checks ?? [];
+  const leftOut = checks.length - work.WORK_ITEMS_MAX;
+  const notices = [
+    ...(leftOut > 0 ? [`The results of ${leftOut} checks are not shown.`] : []),
+    ...(result.notices ?? []),
+  ];
   return {
     ...result,
     ...(fittingTitle && { title: fittingTitle }),
     summary: beginningOf(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
-    notices: itemsOf(result.notices).map((notice) => beginningOf(notice, work.NOTICE_CHARACTERS_MAX)),
-    checks: itemsOf(result.checks).map((check) => ({
-      ...check,
-      name: beginningOf(check.name, work.CHECK_NAME_CHARACTERS_MAX),
-      output: endOf(check.output, work.CHECK_OUTPUT_CHARACTERS_MAX),
-    })),
+    notices: fitList(notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
+    checks: fitChecks(checks),
+    ...(recognised.length > 0 && {
+      recognised: fitList(recognised, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
+    }),
     answers: itemsOf(result.answers).map((answer) => ({
       ...answer,
       text: beginningOf(answer.text, work.ANSWER_CHARACTERS_MAX),
     })),
   };
+}
+
+/** When checks must be left out, those that keep a pull request a draft stay. Many long outputs are shortened further. */
+export function fitChecks(checks: readonly work.CheckResult[]): work.CheckResult[] {
+  const rank = ({ status }: work.CheckResult) =>
+    ['failed', 'could_not_run', 'failed_before', 'passed'].indexOf(status);
+  const kept = itemsOf(
+    checks.length > work.WORK_ITEMS_MAX ? checks.toSorted((a, b) => rank(a) - rank(b)) : checks,
+  );
+  for (let share = 1; ; share /= 2) {
+    const fitted = kept.map((check) => fitCheck(check, share));
+    if (share < 0.01 || new TextEncoder().encode(JSON.stringify(fitted)).length <= CHECKS_BYTES_MAX)
+      return fitted;
+  }
+}
+
+/** @param share the part of each limit that may be used */
+function fitCheck(check: work.CheckResult, share: number): work.CheckResult {
+  const { base_output: baseOutput, new_failures: added, known_failures: known, note } = check;
+  const limit = (max: number) => Math.ceil(max * share);
+  const tests = (names: readonly string[]) =>
+    fitList(names, limit(work.CHECK_TESTS_MAX), work.TEST_NAME_CHARACTERS_MAX);
+  return {
+    ...check,
+    name: beginningOf(check.name, work.CHECK_NAME_CHARACTERS_MAX),
+    output: endOf(check.output, limit(work.CHECK_OUTPUT_CHARACTERS_MAX)),
+    ...(baseOutput !== undefined && {
+      base_output: endOf(baseOutput, limit(work.CHECK_OUTPUT_CHARACTERS_MAX)),
+    }),
+    ...(added !== undefined && { new_failures: tests(added) }),
+    ...(known !== undefined && { known_failures: tests(known) }),
+    ...(note !== undefined && { note: beginningOf(note, work.NOTICE_CHARACTERS_MAX) }),
+  };
+}
+
+/** The last item of a list that is too long says how many are left out. */
+function fitList(items: readonly string[], itemsMax: number, charactersMax: number): string[] {
+  const kept =
+    items.length <= itemsMax
+      ? items
+      : [...items.slice(0, itemsMax - 1), `… and ${items.length - itemsMax + 1} more`];
+  return kept.map((item) => beginningOf(item, charactersMax));
 }
 
 /** As {@link fitResult}, for a review. */

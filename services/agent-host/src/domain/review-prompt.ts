@@ -6,6 +6,12 @@ import { proposalsPrompt } from './proposals.ts';
 
 const DIFF_CHARACTERS_MAX = 200_000;
 const SUMMARY_CHARACTERS_MAX = 8_000;
+const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
+  passed: 'passed',
+  failed: 'failed',
+  failed_before: 'fails on the base in the same way',
+  could_not_run: 'could not run, so nothing is known',
+};
 
 export interface ReviewSubject {
   readonly task: work.TaskWork;
@@ -23,9 +29,7 @@ export interface ReviewSubject {
 /** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
 export function reviewPrompt({ task, files, from, to, diff, proposals, earlier }: ReviewSubject): string {
   const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
-  const checks = (result?.checks ?? []).map(
-    ({ name, status }) => `- \`${name}\`: ${status.replace('_', ' ')}`,
-  );
+  const checks = (result?.checks ?? []).map(({ name, status }) => `- \`${name}\`: ${STATUS_WORDS[status]}`);
   return [
     `You are a reviewer of the repository ${task.repository}. Another agent has worked on an issue. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`,
     orderOf(task, files),

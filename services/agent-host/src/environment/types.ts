@@ -12,6 +12,8 @@ export interface CommandResult {
   readonly output: string;
   /** For reading the results of single tests. A very long one has lost its middle. */
   readonly wholeOutput: string;
+  /** Whether `wholeOutput` has lost its middle. */
+  readonly isCut?: boolean;
 }
 
 /** What preparing a checkout has done. */

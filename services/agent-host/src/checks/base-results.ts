@@ -1,0 +1,43 @@
+import { work } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { canonicalJson, maskSecrets, sha256Hex } from '@whoosh/stdx';
+import { Outcome, OUTCOME_VERSION } from './domain/outcome.ts';
+import { type ChecksOptions } from './types.ts';
+
+/** The outcomes on base commits that the monitor keeps for the repository. When it fails, the check only runs again. */
+export class BaseResults {
+  readonly #options: Pick<ChecksOptions, 'plan' | 'session' | 'log'>;
+
+  constructor(options: Pick<ChecksOptions, 'plan' | 'session' | 'log'>) {
+    this.#options = options;
+  }
+
+  async find(commit: string, check: Check): Promise<Outcome | undefined> {
+    try {
+      const text = await this.#options.session.rest.baseResult(this.#key(commit, check));
+      return text === null ? undefined : Outcome.parse(JSON.parse(text));
+    } catch (error) {
+      this.#options.log.warn({ err: error, commit }, 'result on the base not read, running the check');
+      return undefined;
+    }
+  }
+
+  /** A check that could not run is not stored, because the next task may have what it lacks. */
+  async store(commit: string, check: Check, outcome: Outcome): Promise<void> {
+    const result = JSON.stringify(outcome, (_, value: unknown) =>
+      typeof value === 'string' ? maskSecrets(value) : value,
+    );
+    const hasRun = outcome.exitCode === 0 || outcome.gap === undefined;
+    if (!hasRun || result.length > work.BASE_RESULT_CHARACTERS_MAX) return;
+    try {
+      await this.#options.session.rest.storeBaseResult({ ...this.#key(commit, check), result });
+    } catch (error) {
+      this.#options.log.warn({ err: error, commit }, 'result on the base not stored');
+    }
+  }
+
+  #key(commit: string, check: Check) {
+    const { plan, session } = this.#options;
+    return { id: session.taskId, commit, digest: sha256Hex(canonicalJson([OUTCOME_VERSION, plan, check])) };
+  }
+}

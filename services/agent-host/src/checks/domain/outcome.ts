@@ -1,0 +1,117 @@
+/** How one check has ended on one commit, in the form that can be compared and stored. */
+import { work } from '@whoosh/contracts';
+import * as z from 'zod';
+import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
+import { comparableDigest, findErrors } from './comparable.ts';
+import { readOutput, readReportFiles } from './reports/read-reports.ts';
+import { findAll, numbering, splitLines, type TestReport } from './reports/report.ts';
+
+/** Raise it when the same run would give another outcome, so that stored outcomes are no longer used. */
+export const OUTCOME_VERSION = 1;
+const ERROR_CHARACTERS_MAX = 200;
+
+const Tests = z.object({
+  passed: z.number(),
+  /** `cause` is the digest of the error of a whole file or package. */
+  failures: z.array(z.object({ name: z.string(), cause: z.string().optional() })),
+  isComplete: z.boolean(),
+});
+export type Tests = z.infer<typeof Tests>;
+
+export const Outcome = z.object({
+  exitCode: z.int().nullable(),
+  output: z.string(),
+  outputDigest: z.string(),
+  isCut: z.boolean(),
+  /** The lines that report an error, by their digests. */
+  errors: z.record(z.string(), z.string()),
+  inFiles: Tests.optional(),
+  inOutput: Tests.optional(),
+  /** Which part of the check has not run. */
+  gap: z.enum(['time', 'program', 'tests', 'rest', 'chain']).optional(),
+});
+export type Outcome = z.infer<typeof Outcome>;
+
+export interface FinishedCheck extends CheckLine {
+  readonly exitCode: number | null;
+  readonly output: string;
+  readonly wholeOutput: string;
+  readonly isCut: boolean;
+  /** The texts of the reports that it has written. Undefined stands for one that could not be read. */
+  readonly reports: readonly (string | undefined)[];
+  readonly checkout: string;
+  readonly home: string;
+}
+
+const RUNNER =
+  /\b(?:pytest|unittest|tox|jest|vitest|mocha|ava|rspec|ctest|(?:go|cargo) test|node .*--test|(?:mvnw?|gradlew?) .*\b(?:test|verify|check|build|package|install))(?![\w./-])/;
+const FAIL_FAST =
+  /(?:^|\s)(?:--?fail-?fast|--bail)\b(?![= ](?:0|false))|\b(?:mocha\b.* -b|unittest\b.* -f)\b/;
+const MISSING =
+  /(?:command not found|: not found|Error 12[67])$|Cannot find (?:module|package) '[^./]|No module named|Missing script:/m;
+
+export function outcomeOf(check: FinishedCheck): Outcome {
+  const { exitCode, isCut, checkout, home } = check;
+  const local = (text: string): string =>
+    text
+      .replaceAll(`file://${checkout}/`, '')
+      .replaceAll(`${checkout}/`, '')
+      .replaceAll(checkout, '.')
+      .replaceAll(home, '~');
+  const withoutMark = (text: string): string => local(text).replaceAll(`${LAST_COMMAND_MARK}\n`, '');
+  const text = withoutMark(check.wholeOutput);
+  const lines = splitLines(text);
+  const inFiles = readReportFiles(check.reports.map((report) => report && local(report)));
+  const inOutput = readOutput(lines);
+  const reports = [inFiles, inOutput].filter((report) => report !== undefined);
+  const errors = exitCode === 0 ? [] : [...findErrors(lines)];
+  return {
+    exitCode,
+    output: withoutMark(check.output).slice(-work.CHECK_OUTPUT_CHARACTERS_MAX).toWellFormed(),
+    outputDigest: comparableDigest(exitCode === 0 ? '' : text),
+    isCut,
+    errors: Object.fromEntries(errors.map(([key, line]) => [key, line.slice(0, ERROR_CHARACTERS_MAX)])),
+    inFiles: inFiles && testsOf(inFiles),
+    inOutput: inOutput && testsOf(inOutput),
+    gap: findGap(check, lines, reports),
+  };
+}
+
+function testsOf({ passed, failures, isComplete, isStopped }: TestReport): Tests {
+  const numbered = numbering();
+  const causes = new Map<string, string>();
+  return {
+    passed,
+    failures: failures.map(({ name, detail }) => ({
+      name: numbered(name),
+      cause: detail === undefined ? undefined : causes.getOrInsertComputed(detail, comparableDigest),
+    })),
+    isComplete: isComplete && !isStopped,
+  };
+}
+
+function findGap(
+  check: FinishedCheck,
+  lines: readonly string[],
+  reports: readonly TestReport[],
+): Outcome['gap'] {
+  const { exitCode, line, isChain, wholeOutput } = check;
+  const hasRunTests = reports.some(
+    ({ passed, failures }) => passed > 0 || failures.some(({ detail }) => detail === undefined),
+  );
+  if (exitCode === null) return 'time';
+  if (exitCode === 0) return reports.length > 0 && !hasRunTests ? 'tests' : undefined;
+  if (exitCode === 126 || exitCode === 127) return 'program';
+  if (isChain && !wholeOutput.includes(LAST_COMMAND_MARK)) return 'chain';
+  // npm, pnpm and yarn print the scripts that they run.
+  const scripts = findAll(lines, /^[>$] (?!Task |\d+ \|)(.+)$/);
+  const commands = [line, ...scripts];
+  if (!hasRunTests && MISSING.test(check.output)) return 'program';
+  if (!hasRunTests && (reports.length > 0 || commands.some((each) => RUNNER.test(each)))) return 'tests';
+  // Only a report tells which command of a script has failed.
+  const isLastTest = (script: string) =>
+    hasRunTests && /test|tap|jest|mocha|ava/.test(script.split('&&').at(-1) ?? '');
+  if (scripts.some((script) => script.includes(' && ') && !isLastTest(script))) return 'chain';
+  const isStopped = reports.some((report) => report.isStopped || (!report.isComplete && !check.isCut));
+  return isStopped || (hasRunTests && commands.some((each) => FAIL_FAST.test(each))) ? 'rest' : undefined;
+}

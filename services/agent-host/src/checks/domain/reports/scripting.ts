@@ -1,0 +1,75 @@
+/** The default output of pytest, unittest and RSpec. */
+import { blockAfter, type Failure, findAll, hasLine, type Reader, sumOf } from './report.ts';
+
+export const readPytest: Reader = (lines) => {
+  const summaries = findAll(
+    lines,
+    /^=* ?((?:\d+ [a-z ]+,? ?){1,12}|no tests ran) in [\d.]+s(?: \([\d:]+\))? ?=*$/,
+  );
+  if (summaries.length === 0) return undefined;
+  const sections = (title: string): string[] =>
+    lines.flatMap((line, index) =>
+      line.startsWith('=') && line.includes(`= ${title} =`)
+        ? blockAfter(lines, index, /^=+ .* =+$/).split('\n')
+        : [],
+    );
+  const errors = sections('ERRORS');
+  const detail = [...new Set(findAll(errors, /^E .*/))].join('\n');
+  const short = sections('short test summary info');
+  // The option `-r` can leave failures out of the short summary.
+  const namesOf = (word: string, section: readonly string[]): string[] => {
+    const names = findAll(short, new RegExp(`^${word} ([^[]+?(?:\\[.*?\\])?)(?: - |$)`));
+    return names.length > 0 ? names : findAll(section, /^_+ (?!_ )(.+) _+$/);
+  };
+  const failures: Failure[] = [
+    ...namesOf('(?:FAILED|SUBFAIL(?:ED)?(?:\\(.*?\\)|\\[.*?\\])?)', sections('FAILURES')).map((name) => ({
+      name,
+    })),
+    ...namesOf('ERROR', errors).map((name) => ({ name, detail })),
+  ];
+  return {
+    passed: sumOf(summaries, /(\d+) passed/),
+    failures,
+    isComplete: failures.length === sumOf(summaries, /(\d+) failed/) + sumOf(summaries, /(\d+) error/),
+    isStopped: hasLine(lines, /^!+ .* !+$/),
+  };
+};
+
+export const readUnittest: Reader = (lines) => {
+  const RAN = /^Ran (\d+) tests? in [\d.]+s$/;
+  if (!hasLine(lines, RAN)) return undefined;
+  const failures = lines.flatMap((line, index): Failure[] => {
+    const name = /^(?:FAIL|ERROR|UNEXPECTED SUCCESS): (.+)$/.exec(line)?.[1];
+    if (name === undefined || !lines[index - 1]?.startsWith('======')) return [];
+    const isWhole = /_FailedTest|^(?:setUp|tearDown)(?:Class|Module) /.test(name);
+    return [isWhole ? { name, detail: blockAfter(lines, index, /^(?:======|Ran \d)/) } : { name }];
+  });
+  const summaries = findAll(lines, /^(?:OK|FAILED) \((.*)\)$/);
+  const failed =
+    sumOf(summaries, /(?<!expected )failures=(\d+)/) +
+    sumOf(summaries, /errors=(\d+)/) +
+    sumOf(summaries, /successes=(\d+)/);
+  return {
+    // Subtests and failed classes count as failures, but not as tests.
+    passed: Math.max(0, sumOf(lines, RAN) - failed - sumOf(summaries, /skipped=(\d+)/)),
+    failures,
+    isComplete: failures.length === failed,
+    isStopped: false,
+  };
+};
+
+export const readRspec: Reader = (lines) => {
+  const summaries = findAll(lines, /^\d+ examples?, \d+ failures?.*/);
+  if (summaries.length === 0) return undefined;
+  // The line number is left out, because it changes when a test is added above.
+  const failures = findAll(lines, /^rspec (.+ # .*)$/).map((place) => ({
+    name: place.replace(/^'?(?:\.\/)?(.+?)(?::\d+|\[[\d:]+\]'?) # /, '$1 › '),
+  }));
+  const failed = sumOf(summaries, /(\d+) failure/);
+  return {
+    passed: sumOf(summaries, /(\d+) example/) - failed - sumOf(summaries, /(\d+) pending/),
+    failures,
+    isComplete: failures.length === failed,
+    isStopped: hasLine(summaries, /outside of examples/),
+  };
+};

@@ -1,0 +1,53 @@
+import { glob, lstat, readFile, realpath } from 'node:fs/promises';
+import { join, sep } from 'node:path';
+
+const USUAL_PLACES = [
+  '**/{surefire,failsafe}-reports/TEST-*.xml',
+  '**/{test-results,test-reports}/**/*.{xml,tap}',
+  '**/{junit*,*[.-]junit,report,results,test-results,test-report,test_detail}.xml',
+];
+const OTHERS_FILES = ['**/node_modules', '**/site-packages', '**/{test-classes,resources,testdata,fixtures}'];
+const REPORT_FILES_MAX = 5_000;
+const REPORT_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Call it before a check. The returned function reads the reports that were written since then, so never a committed or stale one. */
+export async function watchReports(
+  checkout: string,
+  patterns: readonly string[],
+): Promise<() => Promise<(string | undefined)[]>> {
+  const before = await listReports(checkout, patterns);
+  return async () => {
+    const texts: (string | undefined)[] = [];
+    let bytes = 0;
+    for (const [path, { version, size }] of await listReports(checkout, patterns)) {
+      if (before.get(path)?.version === version) continue;
+      bytes += size;
+      if (bytes > REPORT_BYTES_MAX || texts.length >= REPORT_FILES_MAX) return [...texts, undefined];
+      texts.push(await readFile(path).then(decode, () => undefined));
+    }
+    return texts;
+  };
+}
+
+async function listReports(checkout: string, patterns: readonly string[]) {
+  const root = await realpath(checkout);
+  const paths = [
+    ...(await Array.fromAsync(glob(USUAL_PLACES, { cwd: root, exclude: OTHERS_FILES }))),
+    ...(patterns.length === 0 ? [] : await Array.fromAsync(glob(patterns, { cwd: root }))),
+  ];
+  const reports = new Map<string, { readonly version: string; readonly size: number }>();
+  for (const name of paths.toSorted()) {
+    // A link can be broken, or lead out of the checkout.
+    const path = await realpath(join(root, name)).catch(() => '');
+    if (!path.startsWith(root + sep)) continue;
+    const stats = await lstat(path, { bigint: true });
+    if (stats.isFile())
+      reports.set(path, { version: `${stats.ino} ${stats.ctimeNs}`, size: Number(stats.size) });
+  }
+  return reports;
+}
+
+function decode(bytes: Buffer): string {
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
+  return new TextDecoder(encoding ?? 'utf-8').decode(bytes);
+}

@@ -1,0 +1,101 @@
+/** Runs checks in a fresh checkout of one commit. */
+import { mkdir, realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { type Check } from '@whoosh/repository-rules';
+import { type Step, type Workspace } from '../environment/types.ts';
+import { prepareLine } from './domain/command-line.ts';
+import { type Outcome, outcomeOf } from './domain/outcome.ts';
+import { describeStep, findBlockingStep } from './domain/preparation.ts';
+import { watchReports } from './report-files.ts';
+import { rememberTrackedFiles } from './tracked-files.ts';
+import { type ChecksOptions } from './types.ts';
+
+/** A server whose port is taken needs a moment to notice it and to end. */
+const SERVER_START_MS = 1_000;
+
+export interface CommitRun {
+  readonly steps: readonly Step[];
+  readonly failedSteps: readonly Step[];
+  /** Sentences about what is missing in its checkout and environment. */
+  readonly missing: readonly string[];
+  /** Empty when a failed step has ended the preparation. */
+  readonly outcomes: ReadonlyMap<Check, Outcome>;
+  /** The tracked files that the preparation has changed. */
+  readonly prepared: readonly string[];
+  /** The tracked files that a check has changed. */
+  readonly changed: ReadonlyMap<Check, readonly string[]>;
+  readonly hasStoppedBackground: boolean;
+}
+
+export interface RunRequest {
+  readonly commit: string;
+  readonly checks: readonly Check[];
+  /** For the titles in the transcript. */
+  readonly label?: string;
+}
+
+/** When a server of the agent's workspace holds a fixed port, the checks would test that server. Then it ends, and they run again. */
+export async function runChecks(
+  options: ChecksOptions,
+  request: RunRequest,
+  beside: Workspace,
+): Promise<CommitRun> {
+  const { run, hasConflict } = await runOnce(options, request, await beside.countBackground());
+  if (!hasConflict) return run;
+  await beside.stopBackground();
+  return { ...(await runOnce(options, request, 0)).run, hasStoppedBackground: true };
+}
+
+async function runOnce(
+  options: ChecksOptions,
+  { commit, checks, label }: RunRequest,
+  processesBeside: number,
+) {
+  const { environment, source, folder, report, signal } = options;
+  await mkdir(folder, { recursive: true });
+  // Programs print real paths.
+  const root = join(await realpath(folder), 'run');
+  const place = { checkout: join(root, 'checkout'), home: join(root, 'home') };
+  await deleteFolder(root);
+  await using resources = new AsyncDisposableStack();
+  resources.defer(() => deleteFolder(root));
+  await mkdir(root);
+  const absent = await source.checkOut(place.checkout, commit);
+  const workspace = resources.use(await environment.open({ ...place, ...(label && { label }) }));
+  const preparedMs = performance.now();
+  const { steps } = workspace;
+  const failedSteps = steps.filter(({ status }) => status === 'failed');
+  const outcomes = new Map<Check, Outcome>();
+  const changed = new Map<Check, readonly string[]>();
+  const tracked = await rememberTrackedFiles(source, workspace);
+  let hasConflict = processesBeside > 0 && failedSteps.some(({ name }) => name === 'setup');
+  for (const check of hasConflict || findBlockingStep(failedSteps) ? [] : checks) {
+    report({ state: 'executing', notes: `check: ${check.name}` });
+    const line = prepareLine(check.run);
+    const readReports = await watchReports(place.checkout, check.reports);
+    const result = await workspace.run(check.name, line.line);
+    outcomes.set(
+      check,
+      outcomeOf({ isCut: false, ...line, ...result, ...place, reports: await readReports() }),
+    );
+    const paths = await tracked.restore();
+    if (paths.length > 0) changed.set(check, paths);
+  }
+  if (processesBeside > 0 && !hasConflict && steps.some(({ name }) => name === 'setup')) {
+    await sleep(Math.max(0, preparedMs + SERVER_START_MS - performance.now()), undefined, { signal });
+    hasConflict = (await workspace.countBackground()) < processesBeside;
+  }
+  const missing = [...absent, ...failedSteps.map(describeStep)];
+  const run: CommitRun = {
+    steps,
+    failedSteps,
+    missing,
+    outcomes,
+    prepared: tracked.prepared,
+    changed,
+    hasStoppedBackground: false,
+  };
+  return { run, hasConflict };
+}
