@@ -116,3 +116,23 @@ test('whatever runs, stops or is busy, the maximum holds', () => {
     }),
   );
 });
+
+test('an install starts although tasks and trials of the setup hold all their places, and the fifth one waits', () => {
+  const ofRun = (role: string, number: number, ...inputs: readonly string[]): Deployment => ({
+    ...ofTeam(`${role}${number}`, `${role}${number}`, ...inputs),
+    ownerKind: 'run',
+    role,
+  });
+  const waiters = [
+    ofTeam('task', 't1', 'begun', 'seen_running'),
+    ...[1, 2, 3, 4].map((number) => ofRun('setup', number, 'begun', 'seen_running')),
+  ];
+  const installs = [1, 2, 3, 4, 5].map((number) => ofRun('install', number));
+  expect(Object.values(stepsOf([...waiters, ...installs], 1)).flat()).toEqual([
+    ...Array.from({ length: 4 }, () => ({ type: 'begin' })),
+    { type: 'hold', reason: '4 runs of the kind install are under way, which is the maximum' },
+  ]);
+  expect(stepsOf([ofRun('install', 1, 'begun', 'seen_running'), ofTeam('task', 't1')], 1)).toEqual({
+    task: [{ type: 'begin' }],
+  });
+});

@@ -42,3 +42,9 @@ test('only the image of a repository gets a program, a user and a work folder be
   });
   expect(JSON.stringify(container(false))).not.toMatch(/opt\/whoosh|"User"|WHOOSH_REPOSITORY_IMAGE/);
 });
+
+test('a run has the limits of an agent and reserves nothing, so that the tasks that wait for it cannot keep it from its node', () => {
+  expect(agentService(newSpec({ ownerKind: 'run' }), OPTIONS).TaskTemplate).toMatchObject({
+    Resources: { Limits: { MemoryBytes: 1 }, Reservations: { NanoCPUs: 0, MemoryBytes: 0 } },
+  });
+});
