@@ -1,5 +1,7 @@
+export { proposedRulesFile } from './file/proposed-rules-file.ts';
 export { readRulesFile } from './file/read-rules-file.ts';
-export { BranchPrefix, type RulesFile, rulesJsonSchema } from './file/rules-file.ts';
+export { BranchPrefix, type RulesFile } from './file/rules-file.ts';
 export * from './plan.ts';
-export { filesToRead, planEnvironment, proposedRulesFile } from './plan-environment.ts';
 export { isImageListEntry, isListedImage } from './image-list.ts';
+export { planEnvironment } from './plan-environment.ts';
+export { filesToRead } from './recognise/find-projects.ts';

@@ -1,53 +1,147 @@
-import { type EnvironmentPlan, type RepositoryFiles } from './plan.ts';
 import { type RulesFile } from './file/rules-file.ts';
+import {
+  type Check,
+  type Command,
+  type EnvironmentPlan,
+  type Install,
+  type RepositoryFiles,
+} from './plan.ts';
+import { planTools } from './plan-tools.ts';
+import { findProjects, type FoundProject, PROJECTS_MAX } from './recognise/find-projects.ts';
+import { Folder, quote } from './recognise/project.ts';
+import { readVersionFiles } from './recognise/version-files.ts';
 
 const NAME_CHARACTERS_MAX = 80;
-
-/** The files whose texts `planEnvironment` needs. */
-export function filesToRead(_paths: readonly string[]): readonly string[] {
-  return [];
-}
+const NOTICES_MAX = 10;
 
 /** What the file sets, completed by what the other files of the repository show. */
-export function planEnvironment(file: RulesFile, _files: RepositoryFiles): EnvironmentPlan {
-  return {
-    tools: (file.tools ?? []).map((tool) =>
-      typeof tool === 'string'
-        ? { spec: tool, isGuessed: false }
-        : {
-            spec: tool.package,
-            isGuessed: false,
-            ...(tool.unless === undefined ? {} : { probe: tool.unless }),
-          },
+export function planEnvironment(file: RulesFile, files: RepositoryFiles): EnvironmentPlan {
+  const found = findProjects(files);
+  const projects = found.slice(0, PROJECTS_MAX);
+  // The guessed setup completes the guessed install, so it is no use after an install of the repository.
+  const installed = projects.filter(
+    ({ ownSetup }) => file.install === undefined && !ownSetup?.test(file.setup || ''),
+  );
+  const folders = new Set([
+    new Folder(files, ''),
+    ...projects.map(({ folder }) => folder).filter(({ name }) => name !== ''),
+  ]);
+  const pins = [...folders].map(readVersionFiles);
+  const fetchesTools = /\bnpm +(i|install) +(-g|--global)\b|\bcorepack\b/.test(
+    JSON.stringify([file.install, file.setup]),
+  );
+  const { tools, recognised } = planTools(file.tools, [
+    ...pins.flatMap((it) => it.tools),
+    ...projects.flatMap((project) => project.tools),
+    ...projects.flatMap((project) =>
+      installed.includes(project) || fetchesTools ? [] : (project.toolsOfOwnInstall ?? []),
     ),
-    install: !file.install
-      ? undefined
-      : typeof file.install === 'string'
-        ? { run: file.install, key: ['**'], isGuessed: false }
-        : { run: file.install.run, key: [file.install.key ?? '**'].flat(), isGuessed: false },
+  ]);
+  const env = projects.flatMap((project) => Object.entries(project.env ?? {}));
+  const path = projects.flatMap(({ folder, path = [] }) =>
+    path.map((it) => (it.startsWith('{') ? it : folder.pathOf(it))),
+  );
+  return {
+    tools,
+    install: planInstall(file, projects, installed),
     services: Object.entries(file.services).map(([name, service]) => ({ name, ...service })),
-    setup: !file.setup ? undefined : { run: file.setup, isGuessed: false },
-    checks: (file.checks ?? []).map((check) => ({
-      ...(typeof check === 'string'
-        ? { name: nameOf(check), run: check }
-        : { name: check.name, run: check.run }),
-      reports: typeof check === 'string' ? [] : [check.report ?? []].flat(),
-      isGuessed: false,
-    })),
-    env: file.env,
-    path: file.path ?? [],
+    setup: planSetup(file, installed),
+    checks: file.checks?.map(declaredCheck) ?? projects.flatMap(guessedChecks),
+    env: { ...Object.fromEntries(env.filter(([name]) => !file.secrets.includes(name))), ...file.env },
+    path: file.path?.length === 0 ? [] : [...new Set([...(file.path ?? []), ...path])],
     secrets: file.secrets,
     image: file.image,
-    recognised: [],
+    recognised: [
+      ...projects.flatMap((project) => describe(project, file, installed.includes(project))),
+      ...(found.length > PROJECTS_MAX
+        ? [`Only the first ${PROJECTS_MAX} of ${found.length} projects are used.`]
+        : []),
+      ...recognised,
+      ...(file.tools === undefined ? pins.flatMap((it) => it.notices).slice(0, NOTICES_MAX) : []),
+    ],
   };
 }
 
-/** The text of `.whoosh.yaml` with the guessed steps of a plan. Undefined when there is nothing to add. */
-export function proposedRulesFile(_source: string | undefined, _plan: EnvironmentPlan): string | undefined {
-  return undefined;
+function planInstall(
+  { install, secrets }: RulesFile,
+  projects: readonly FoundProject[],
+  installed: readonly FoundProject[],
+): Install | undefined {
+  if (install === false) return undefined;
+  if (install === undefined) {
+    const run = joinSteps(installed, (project) => project.install?.steps);
+    return run === '' ? undefined : { run, key: keyOf(installed), isGuessed: true };
+  }
+  const { run, key } = typeof install === 'string' ? { run: install, key: undefined } : install;
+  // Any file can decide the result of an unknown command. But then each change repeats it, and without the secrets it would fail.
+  const recognised = secrets.length === 0 ? [] : keyOf(projects);
+  return { run, key: [key ?? (recognised.length === 0 ? '**' : recognised)].flat(), isGuessed: false };
 }
 
-function nameOf(command: string): string {
-  const line = command.trim().split('\n')[0] ?? '';
-  return line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line;
+function keyOf(projects: readonly FoundProject[]): string[] {
+  return [
+    ...new Set(
+      projects.flatMap(({ folder, install }) => (install?.key ?? []).map((it) => folder.pathOf(it))),
+    ),
+  ];
+}
+
+function planSetup({ setup }: RulesFile, installed: readonly FoundProject[]): Command | undefined {
+  if (setup === false) return undefined;
+  const guessed = joinSteps(installed, (project) => project.setup);
+  if (guessed === '') return setup === undefined ? undefined : { run: setup, isGuessed: false };
+  if (setup === undefined) return { run: guessed, isGuessed: true };
+  // A guess that fails must not stop the repository's own command.
+  return {
+    run: `(${guessed}) || echo 'The recognised part of the setup failed.'\n${setup}`,
+    isGuessed: false,
+  };
+}
+
+function joinSteps(
+  projects: readonly FoundProject[],
+  stepsOf: (project: FoundProject) => readonly string[] | undefined,
+): string {
+  return projects
+    .flatMap((project) => {
+      const steps = stepsOf(project) ?? [];
+      return steps.length === 0 ? [] : [inFolder(project.folder, steps.join(' && '))];
+    })
+    .join(' && ');
+}
+
+function inFolder({ name }: Folder, line: string): string {
+  return name === '' ? line : `(cd ${quote(name)} && ${line})`;
+}
+
+function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
+  if (typeof check !== 'string') {
+    return { name: check.name, run: check.run, reports: [check.report ?? []].flat(), isGuessed: false };
+  }
+  const line = check.trim().split('\n')[0] ?? '';
+  const name = line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line;
+  return { name, run: check, reports: [], isGuessed: false };
+}
+
+function guessedChecks({ folder, checks }: FoundProject): Check[] {
+  return checks.map(({ name, run, reports = [] }) => ({
+    name: folder.name === '' ? name : `${name} (${folder.name})`,
+    run: inFolder(folder, run),
+    reports: reports.map((pattern) => folder.pathOf(pattern)),
+    isGuessed: true,
+  }));
+}
+
+function describe(project: FoundProject, file: RulesFile, isInstalled: boolean): string[] {
+  const checks = project.checks.map(({ name }) => `\`${name}\``).join(' and ');
+  const uses = [
+    ...(isInstalled && project.install !== undefined ? ['installs the dependencies'] : []),
+    ...(isInstalled && file.setup !== false && (project.setup ?? []).length > 0
+      ? ['sets the project up']
+      : []),
+    ...(file.checks === undefined ? [checks === '' ? 'has found no tests' : `checks with ${checks}`] : []),
+  ];
+  if (uses.length === 0) return [];
+  const sentence = new Intl.ListFormat('en-GB').format(uses);
+  return [`${project.name}, from \`${project.folder.pathOf(project.evidence)}\`: WHOOSH ${sentence}.`];
 }

@@ -41,7 +41,7 @@ export interface EnvironmentPlan {
   readonly checks: readonly Check[];
   /** Values may contain `{checkout}`, `{home}`, `{NAME.port}` and `{NAME.data}`. */
   readonly env: Readonly<Record<string, string>>;
-  /** Folders for the beginning of `PATH`, relative to the checkout, such as `.venv/bin`. */
+  /** Folders for the beginning of `PATH`, relative to the checkout, such as `.venv/bin`, or beginning with `{home}/`. */
   readonly path: readonly string[];
   /** Names of the variables that only an install on the default branch gets. */
   readonly secrets: readonly string[];

@@ -1,0 +1,41 @@
+import { type RulesFile } from './file/rules-file.ts';
+import { type Tool } from './plan.ts';
+import { type ToolNeed } from './recognise/tool-needs.ts';
+import { packageName } from './tool-names.ts';
+
+/**
+ * The tools of the file, and the needed ones that it does not name.
+ *
+ * @param needs the first need for a package counts
+ */
+export function planTools(
+  declared: RulesFile['tools'],
+  needs: readonly ToolNeed[],
+): { readonly tools: readonly Tool[]; readonly recognised: readonly string[] } {
+  if (declared?.length === 0) return { tools: [], recognised: [] };
+  const own = (declared ?? []).map((tool): Tool => {
+    if (typeof tool === 'string') return { spec: tool, isGuessed: false };
+    return {
+      spec: tool.package,
+      isGuessed: false,
+      ...(tool.unless === undefined ? {} : { probe: tool.unless }),
+    };
+  });
+  const names = [...own, ...needs].map(({ spec }) => packageName(spec));
+  const chosen = needs.filter(({ spec }, index) => names.indexOf(packageName(spec)) === own.length + index);
+  const guessed = chosen.map(({ spec, probe }): Tool => {
+    // Maven from conda-forge brings a JDK. It must have the right version, even if the machine's JDK would fit.
+    const companions = chosen.filter(({ brings }) => brings === packageName(spec)).map((need) => need.probe);
+    const probes =
+      companions.length === 0 ? probe : [probe, ...companions].map((it) => `(${it})`).join(' && ');
+    return { spec, probe: probes, isGuessed: true };
+  });
+  const listed = chosen.map(({ spec, reason }) => `\`${spec}\`${reason === undefined ? '' : ` (${reason})`}`);
+  return {
+    tools: [...own, ...guessed],
+    recognised:
+      listed.length === 0
+        ? []
+        : [`Tools from conda-forge, unless the machine has fitting ones: ${listed.join(', ')}.`],
+  };
+}

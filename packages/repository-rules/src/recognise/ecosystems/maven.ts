@@ -1,0 +1,38 @@
+import { type Ecosystem } from '../project.ts';
+import { anyVersion, versionInRange } from '../tool-needs.ts';
+import { jdkRange, wrapperOr } from './java.ts';
+
+const TARGET =
+  /<(?:maven\.compiler\.(?:release|source|target)|java\.version|release|source|target)>(?:1\.)?(\d\d?)</g;
+const REPORTS = 'target/surefire-reports/TEST-*.xml';
+
+export const maven: Ecosystem = {
+  reads: /^pom\.xml$/,
+  recognise(folder) {
+    if (!folder.has('pom.xml')) return undefined;
+    const pom = folder.text('pom.xml');
+    // A profile often compiles a few files for a newer Java, and only on such a JDK.
+    const withoutProfiles = pom.replace(/<profiles>[^]*<\/profiles>/, '');
+    const targets = [...withoutProfiles.matchAll(TARGET)].map(([, version]) => Number(version));
+    const range = targets.length === 0 ? undefined : jdkRange(targets.reduce((a, b) => Math.max(a, b)));
+    const mvn = `${folder.has('mvnw') ? wrapperOr('mvnw', 'mvn') : 'mvn'} --batch-mode --no-transfer-progress`;
+    // Maven skips the modules that depend on one with a failed test, so the reports decide instead.
+    const run = pom.includes('<modules>')
+      ? `${mvn} test -Dmaven.test.failure.ignore && ! find . -path '*/${REPORTS}' -exec grep -lE '<(failure|error)[ />]' {} + | grep .`
+      : `${mvn} test`;
+    return {
+      name: 'Maven',
+      evidence: 'pom.xml',
+      tools: [versionInRange('openjdk', range, folder.pathOf('pom.xml')), anyVersion('maven')],
+      install: {
+        // Older versions of the plugin look for the project's own modules in the registry.
+        steps: [`${mvn} --quiet org.apache.maven.plugins:maven-dependency-plugin:3.8.1:go-offline`],
+        key: ['**/pom.xml', '.mvn/**'],
+      },
+      ownSetup: /\bmvnw?\b/,
+      checks: [{ name: 'mvn test', run, reports: [`**/${REPORTS}`] }],
+      // Java takes the home folder from the account, not from HOME.
+      env: { MAVEN_OPTS: '-Dmaven.repo.local={home}/.m2/repository' },
+    };
+  },
+};

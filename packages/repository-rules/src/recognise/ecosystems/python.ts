@@ -1,0 +1,93 @@
+import { type Folder, keysAt, type Project, quote, textAt } from '../project.ts';
+import { type ToolNeed, versionInRange } from '../tool-needs.ts';
+
+export const PYTHON_FILES = /^(pyproject\.toml|setup\.(py|cfg)|(tox|pytest)\.ini)$/;
+export const VENV_PYTHON = '.venv/bin/python';
+/** Python before 3.13 does not hide the folder from git. */
+export const CREATE_VENV = "python3 -m venv .venv && echo '*' > .venv/.gitignore";
+
+const TEST_FILES_NAMED_MAX = 30;
+
+/** What uv, Poetry and pip have in common: the virtual environment `.venv`, and the test runner. */
+export function pythonProject(folder: Folder): Pick<Project, 'checks' | 'path' | 'ownSetup'> & {
+  readonly python: ToolNeed;
+  /** The packages that the guessed check needs. */
+  readonly runner: readonly string[];
+} {
+  const settings = folder.paths
+    .filter((path) => PYTHON_FILES.test(path) || /requirements.*\.txt$/.test(path))
+    .map((path) => folder.text(path))
+    .join('\n');
+  const common = {
+    python: pythonVersion(folder),
+    path: ['.venv/bin'],
+    ownSetup: /\b(pip3?|pipenv|poetry|pdm|uv) +(install|sync)\b|\b(venv|virtualenv)\b|requirements\S*\.txt/,
+  };
+  // With several projects, PATH begins with the environment of the first.
+  const python = `${folder.name === '' ? '' : 'PATH="$PWD/.venv/bin:$PATH" '}python3`;
+  if (folder.has('manage.py') && !/pytest/.test(settings)) {
+    const checks = [{ name: 'manage.py test', run: `${python} manage.py test --verbosity 2` }];
+    return {
+      ...common,
+      runner: [],
+      checks: folder.paths.some((path) => /\btest[^/]*\.py$/.test(path)) ? checks : [],
+    };
+  }
+  const files = testFiles(folder, settings);
+  if (files === undefined) return { ...common, runner: [], checks: [] };
+  // pytest also runs the tests of unittest, whereas unittest passes silently over those of pytest.
+  const report = '.venv/pytest.xml';
+  const run = [
+    `${python} -m pytest --maxfail=0 --continue-on-collection-errors --junitxml=${report}`,
+    ...files,
+  ];
+  return {
+    ...common,
+    runner: /^[^#\n]*--cov\b/m.test(settings) ? ['pytest', 'pytest-cov'] : ['pytest'],
+    checks: [{ name: 'pytest', run: run.join(' '), reports: [report] }],
+  };
+}
+
+/** Returns the arguments that pytest needs to find the tests, or undefined when there are none. */
+function testFiles(folder: Folder, settings: string): string[] | undefined {
+  const usual = folder.paths.filter((path) => /(^|\/)(test_[^/]*|[^/]*_test)\.py$/.test(path));
+  if (/^\s*(testpaths|python_files)\s*=/m.test(settings)) return [];
+  if (usual.length > 0) return [];
+  const others = folder.paths.filter((path) =>
+    /^(\w+\/)?tests?\.py$|^tests?\/(?!conftest|_)\w+\.py$/.test(path),
+  );
+  return others.length === 0 ? undefined : others.slice(0, TEST_FILES_NAMED_MAX).map(quote);
+}
+
+function pythonVersion(folder: Folder): ToolNeed {
+  const pyproject = folder.toml('pyproject.toml');
+  const declared =
+    textAt(pyproject, 'project', 'requires-python') ??
+    textAt(pyproject, 'tool', 'poetry', 'dependencies', 'python');
+  const file = declared === undefined ? (folder.find('setup.cfg') ?? 'setup.py') : 'pyproject.toml';
+  const range = declared ?? /python_requires\s*=\s*['"]?([^'"\n]+)/.exec(folder.text(file))?.[1];
+  return versionInRange('python', range === undefined ? undefined : npmRange(range), folder.pathOf(file));
+}
+
+/** Translates version specifiers of Python, without those that exclude single versions. */
+function npmRange(specifiers: string): string {
+  return specifiers
+    .replaceAll(/!= *[\d.*]+/g, '')
+    .replaceAll(/~= *(\d+\.\d+\.\d+)/g, '~$1')
+    .replaceAll(/~= */g, '^')
+    .replaceAll(/>(?!=)/g, '>=')
+    .replaceAll(/===?|,/g, ' ');
+}
+
+/** Chooses among extras, dependency groups or requirements files: those for tests, or else those for development. */
+export function forTests(names: readonly string[]): string[] {
+  const plain = names.filter((name) => /^\w[\w./-]*$/.test(name));
+  const tests = plain.filter((name) => /(^|[-_./])test(s|ing)?($|\.txt$|[-_]requirements)/.test(name));
+  return tests.length > 0
+    ? tests
+    : plain.filter((name) => /(^|[-_./])dev(el|elop|elopment)?($|\.txt$|[-_]requirements)/.test(name));
+}
+
+export function testExtras(pyproject: unknown): string[] {
+  return forTests(keysAt(pyproject, 'project', 'optional-dependencies'));
+}

@@ -1,0 +1,48 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { type Files, planOf } from '../testing/plan-of.ts';
+
+test.each<[Files, string[]]>([
+  [{ '.nvmrc': '\uFEFF# comment\r\nv18.17.0\r\n' }, ['nodejs=18']],
+  [{ '.nvmrc': 'lts/iron', '.node-version': '22' }, ['nodejs=20']],
+  [{ '.python-version': '3.10.4\n3.9' }, ['python=3.10']],
+  [{ 'rust-toolchain': '1.80.1\n' }, ['rust=1.80']],
+  [{ 'rust-toolchain.toml': '[toolchain]\nchannel = "stable"' }, ['rust']],
+  [
+    { '.tool-versions': 'golang 1.22.3\njava temurin-21.0.2+13\nruby 3.3.0 # web\npython system' },
+    ['go=1.22', 'openjdk=21', 'ruby=3.3'],
+  ],
+])('%j gives %j', (files, specs) => {
+  expect(planOf(files).tools.map(({ spec }) => spec)).toEqual(specs);
+});
+
+test('the plan names the entries that it cannot follow', () => {
+  const files = { '.tool-versions': 'elm 0.19', '.python-version': 'pypy3.10', 'rust-toolchain': 'nightly' };
+  const said = planOf(files).recognised.join('\n');
+  expect(said).toContain('`elm 0.19`. WHOOSH does not follow');
+  expect(said).toContain('`python pypy3.10`. WHOOSH does not follow');
+  expect(said).toContain('only stable Rust');
+});
+
+const engines = (node: string): Files => ({
+  'package.json': { engines: { node }, dependencies: { a: '1' } },
+});
+const MAVEN = { 'pom.xml': '<release>17</release>' };
+
+// Shell functions print what the real programs print.
+test.each<[Files, string, boolean]>([
+  [{ '.nvmrc': '20.11.1' }, 'node() { echo v20.0.0; }', true],
+  [{ '.nvmrc': '20' }, 'node() { echo v21.0.0; }', false],
+  [{ '.nvmrc': '20' }, 'node() { return 127; }', false],
+  [engines('^20.19 || >=22.12'), 'node() { echo v20.9.0; }', false],
+  [engines('^20.19 || >=22.12'), 'node() { echo v24.1.0; }', true],
+  [engines('<22'), 'node() { return 127; }', false],
+  [{ 'go.mod': 'go 1.22.3' }, 'go() { echo go version go1.22.2 linux/amd64; }', false],
+  [{ 'go.mod': 'go 1.9' }, 'go() { echo go version go1.22.2 linux/amd64; }', true],
+  [MAVEN, 'javac() { echo javac 21; }; mvn() { :; }', true],
+  [MAVEN, 'javac() { echo javac 1.8.0_402 >&2; }; mvn() { :; }', false],
+  [MAVEN, 'javac() { echo javac 21; }; mvn() { return 127; }', false],
+])('the probe of %j with `%s` gives %s', (files, programs, fits) => {
+  const { status } = spawnSync('sh', ['-c', `${programs}; ${planOf(files).tools[0]?.probe}`]);
+  expect(status === 0).toBe(fits);
+});

@@ -1,0 +1,23 @@
+import { readRulesFile } from '../file/read-rules-file.ts';
+import { planEnvironment } from '../plan-environment.ts';
+import { type EnvironmentPlan } from '../plan.ts';
+import { filesToRead } from '../recognise/find-projects.ts';
+
+export type Files = Readonly<Record<string, string | object>>;
+
+/** Plans as the host does: recognition gets only the texts that it has asked for. Objects become JSON. */
+export function planOf(files: Files, rules?: string): EnvironmentPlan {
+  const file = readRulesFile(rules);
+  if (typeof file === 'string') throw new Error(file);
+  const paths = Object.keys(files);
+  const texts = filesToRead(paths).map((path) => {
+    const content = files[path];
+    return [path, typeof content === 'string' ? content : JSON.stringify(content)] as const;
+  });
+  return planEnvironment(file, { paths, texts: new Map(texts) });
+}
+
+export const NPM_PROJECT = {
+  'package.json': { scripts: { test: 'vitest run', prepare: 'husky' }, devDependencies: { vitest: '3' } },
+  'package-lock.json': {},
+};
