@@ -101,7 +101,7 @@ test('projects one folder down run in their folders', () => {
   });
   expect(plan.checks).toMatchObject([
     { name: 'npm test (my web)', run: "(cd 'my web' && npm test)" },
-    { name: 'go test (api)', run: '(cd api && go test -v ./...)' },
+    { name: 'go test (api)', run: '(cd api && go test ./...)' },
   ]);
   expect(plan.install?.key).toEqual(expect.arrayContaining(['my web/package.json', 'api/**/go.sum']));
   expect(plan.tools.map(({ spec }) => spec)).toEqual(['nodejs=24', 'go>=1.22']);

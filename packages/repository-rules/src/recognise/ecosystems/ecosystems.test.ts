@@ -107,7 +107,7 @@ dev = []`;
 });
 
 test('Go and Cargo test a whole workspace', () => {
-  expect(checksOf({ 'go.work': 'go 1.23' })).toEqual(["go test -v $(go list -m -f '{{.Path}}/...')"]);
+  expect(checksOf({ 'go.work': 'go 1.23' })).toEqual(["go test $(go list -m -f '{{.Path}}/...')"]);
   expect(checksOf({ 'Cargo.toml': '[workspace]' })).toEqual(['cargo test --workspace --no-fail-fast']);
   expect(installOf({ 'go.mod': '', 'vendor/modules.txt': '' })).toBeUndefined();
 });

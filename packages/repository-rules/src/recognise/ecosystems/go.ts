@@ -17,7 +17,7 @@ export const go: Ecosystem = {
         ? undefined
         : { steps: ['go mod download'], key: ['**/go.mod', '**/go.sum', 'go.work'] },
       ownSetup: /\bgo +(mod|get)\b/,
-      checks: [{ name: 'go test', run: `go test -v ${packages}` }],
+      checks: [{ name: 'go test', run: `go test ${packages}` }],
       // Go makes its module cache read-only, and then the home folder cannot be deleted.
       env: { GOFLAGS: '-modcacherw' },
     };

@@ -18,7 +18,7 @@ export const maven: Ecosystem = {
     const mvn = `${folder.has('mvnw') ? wrapperOr('mvnw', 'mvn') : 'mvn'} --batch-mode --no-transfer-progress`;
     // Maven skips the modules that depend on one with a failed test, so the reports decide instead.
     const run = pom.includes('<modules>')
-      ? `${mvn} test -Dmaven.test.failure.ignore && ! find . -path '*/${REPORTS}' -exec grep -lE '<(failure|error)[ />]' {} + | grep .`
+      ? `${mvn} test -Dmaven.test.failure.ignore && test -z "$(find . -path '*/${REPORTS}' -exec grep -lE '<(failure|error)[ />]' {} +)"`
       : `${mvn} test`;
     return {
       name: 'Maven',
