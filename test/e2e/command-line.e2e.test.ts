@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { giteaProblems, repositoryRoot } from '@whoosh/devkit';
+import { Gitea } from '../main-workflow/gitea.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
@@ -36,7 +37,7 @@ afterAll(async () => {
 });
 
 /** Runs the command in the folder of the suite, with `input` as standard input. */
-async function whoosh(args: readonly string[], input = ''): Promise<Result> {
+async function whoosh(args: readonly string[], input: string | Buffer = ''): Promise<Result> {
   const env = { ...INHERITED_VARIABLES, HOME: suite.directory };
   const main = join(repositoryRoot, 'packages/cli/src/main.ts');
   return await new Promise((resolve) => {
@@ -137,6 +138,41 @@ test('orders a brief, and reads what its council has written', async () => {
     errors: expect.stringContaining('It has kickoff-manifest, '),
   });
 }, 180_000);
+
+test('stores a secret from standard input only, and lists and deletes it', async () => {
+  const set = ['repos', 'secrets', 'set', REPOSITORY, 'NPM_TOKEN'];
+  const asArgument = await whoosh([...set, 'npm_0123']);
+  expect([asArgument.code, asArgument.errors]).toEqual([2, expect.not.stringContaining('npm_0123')]);
+  expect(await whoosh(set, 'npm_0123\n')).toMatchObject({ code: 0 });
+  expect((await whoosh(['repos', 'secrets', REPOSITORY])).out).toMatch(/^NPM_TOKEN +\S+ +stored$/m);
+  expect(await whoosh(['repos', 'secrets', 'delete', REPOSITORY, '..'])).toMatchObject({ code: 2 });
+  const remove = ['repos', 'secrets', 'delete', REPOSITORY, 'NPM_TOKEN'];
+  expect([(await whoosh(remove)).code, (await whoosh(remove)).code]).toEqual([0, 5]);
+});
+
+test('tries the setup with a secret, exits as its check does, and opens the pull request with the file', async () => {
+  const files = {
+    Makefile: 'test:\n\ttest -f installed\n',
+    '.whoosh.yaml': 'secrets: [PIN]\ninstall: echo "got $PIN" && test "$PIN" = 01234567 && touch installed\n',
+  };
+  await new Gitea(gitea.url, await gitea.createToken()).send('POST', `/repos/${REPOSITORY}/contents`, {
+    files: Object.entries(files).map(([path, text]) => ({ operation: 'create', path, content: btoa(text) })),
+  });
+  const set = ['repos', 'secrets', 'set', REPOSITORY, 'PIN'];
+  await whoosh(set, 'a-wrong-value\n');
+  const failed = await whoosh(['repos', 'setup', REPOSITORY]);
+  expect(failed).toMatchObject({ code: 1, out: expect.stringMatching(/failed +install:[^]*\| got /) });
+  expect(failed.out + failed.errors).not.toContain('a-wrong-value');
+
+  await whoosh(set, Buffer.from('\ufeff01234567\r\n', 'utf16le'));
+  const passed = await whoosh(['repos', 'setup', REPOSITORY, '--pull-request']);
+  expect(passed).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/checks have passed\.\nPull request #\d+ proposes/),
+  });
+  const again = await whoosh(['repos', 'setup', REPOSITORY, '--last', '--pull-request', '--json']);
+  expect(JSON.parse(again.out)).toMatchObject({ status: 'passed', pull_request: { is_new: false } });
+}, 120_000);
 
 test('tells that the language model does not answer', async () => {
   expect(await whoosh(['llm', 'check'])).toMatchObject({

@@ -1,4 +1,7 @@
-import { text } from 'node:stream/consumers';
+import { createInterface } from 'node:readline';
+import { Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { CliError, EXIT } from './cli-error.ts';
 
 /** What the command knows about its surroundings. Tests give it other ones. */
 export interface Terminal {
@@ -10,7 +13,12 @@ export interface Terminal {
   write(line: string): void;
   writeError(line: string): void;
   readInput(): Promise<string>;
+  /** Only for an input that is a terminal. The answer ends with Enter. */
+  readonly ask: (question: string, options?: { readonly isHidden?: boolean }) => Promise<string>;
 }
+
+/** The lines of a pasted text arrive within this time. Without the wait, all but the first one would reach the shell. */
+const PASTE_MS = 150;
 
 export function processTerminal(): Terminal {
   return {
@@ -20,6 +28,37 @@ export function processTerminal(): Terminal {
     isInputTerminal: process.stdin.isTTY,
     write: (line) => void process.stdout.write(`${line}\n`),
     writeError: (line) => void process.stderr.write(`${line}\n`),
-    readInput: () => text(process.stdin),
+    readInput: async () => decode(await buffer(process.stdin)),
+    ask,
   };
+}
+
+/** PowerShell writes UTF-16. The decoder removes a byte order mark. */
+function decode(bytes: Buffer): string {
+  const utf16 = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
+  return new TextDecoder(utf16 ?? 'utf-8').decode(bytes);
+}
+
+async function ask(question: string, { isHidden = false } = {}): Promise<string> {
+  const output = isHidden ? new Writable({ write: (_chunk, _encoding, done) => done() }) : process.stderr;
+  const reader = createInterface({ input: process.stdin, output, terminal: true, prompt: question });
+  const { promise, resolve, reject } = Promise.withResolvers<string>();
+  let text = '';
+  let timer: NodeJS.Timeout | undefined;
+  reader.on('line', (line) => {
+    text += `${line}\n`;
+    clearTimeout(timer);
+    timer = setTimeout(() => resolve(text + reader.line), PASTE_MS);
+  });
+  reader.on('close', () => resolve(text));
+  reader.on('SIGINT', () => reject(new CliError(EXIT.failed, 'Cancelled.')));
+  if (isHidden) process.stderr.write(question);
+  else reader.prompt();
+  try {
+    return await promise;
+  } finally {
+    clearTimeout(timer);
+    reader.close();
+    if (isHidden) process.stderr.write('\n');
+  }
 }

@@ -116,6 +116,22 @@ export const getRun = call('monitor', 'run.get', {
   description: 'One run without a coding agent, with the output of its steps and checks',
 });
 
+export const Proposal = z.object({
+  number: z.int().min(1),
+  url: z.string(),
+  is_new: z.boolean().describe('False when this pull request was open already'),
+  replaced: z.array(z.int()).describe('Pull requests with an earlier proposal, which WHOOSH has closed'),
+});
+export type Proposal = z.infer<typeof Proposal>;
+
+export const proposeFile = call('monitor', 'run.propose_file', {
+  request: ById,
+  reply: Proposal,
+  errors: ['not_found', 'failed_precondition', 'permission_denied'],
+  description:
+    'Opens a pull request with the `proposed_file` of a setup run. The same file again returns the same pull request',
+});
+
 export const InstallState = z.object({
   state: z
     .enum(['open', 'cached', 'failed', 'unavailable'])

@@ -221,8 +221,8 @@ export interface Checks {
 
 export interface Commit {
   readonly message: string;
-  /** None of them may exist yet. */
-  readonly files: readonly { readonly path: string; readonly content: string }[];
+  /** A file must exist if it has `replaces`, and must not exist otherwise. */
+  readonly files: readonly { readonly path: string; readonly content: string; readonly replaces?: boolean }[];
 }
 
 export interface Webhook {

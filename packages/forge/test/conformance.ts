@@ -163,6 +163,13 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await bot.branches.findFile('README.md', 'main')).toBe('# Shop\n');
     expect(await bot.branches.findFile('docs/plan ü#1.md', pull.headCommit)).toBe('Größe');
     expect(await bot.branches.findFile('docs/plan ü#1.md', 'main')).toBeUndefined();
+    const replacing = (path: string) => ({
+      message: 'Edit',
+      files: [{ path, content: 'New', replaces: true }],
+    });
+    await expectKind(bot.branches.create('edit', 'main', replacing('missing.md')), 'rejected');
+    await bot.branches.create('edit', 'main', replacing('README.md'));
+    expect(await bot.branches.findFile('README.md', 'edit')).toBe('New');
 
     await world.editRepository(id, { hasPullRequests: false });
     const { pulls, get } = forge.repository(id);

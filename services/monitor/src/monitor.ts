@@ -21,6 +21,7 @@ import { WriteAccess } from './intake/triggers/write-access.ts';
 import { wireIntake } from './intake/wiring.ts';
 import { wireKickoffs } from './kickoffs/wiring.ts';
 import { MonitorMetrics } from './metrics.ts';
+import { wireProposals } from './proposals/wiring.ts';
 import { wireProviderWaits } from './provider-waits/wiring.ts';
 import { wirePullRequests } from './pull-requests/wiring.ts';
 import { wireRepositories } from './repositories/wiring.ts';
@@ -121,6 +122,7 @@ export async function wireSubjects(
 
   const secrets = wireSecrets(service, settings.gitea.secretKeys);
   wireEnvironments(service, { forge, secrets, installs: settings.installs });
+  wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
   const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
   const pullRequests = wirePullRequests(service, {

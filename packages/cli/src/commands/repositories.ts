@@ -7,6 +7,8 @@ import { table } from '../domain/table.ts';
 import { words } from '../domain/words.ts';
 import { findRepository } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
+import { addSecretCommands } from './secrets.ts';
+import { addSetupCommand } from './setup.ts';
 
 type Repository = repositories.RepositoryView;
 
@@ -15,7 +17,7 @@ const SCAN_EVERY_MS = 2_000;
 const PATH = '/api/v1/repositories';
 
 export function addRepositoryCommands(program: Command, run: Run): void {
-  const group = program.command('repos').description('list, add and remove repositories');
+  const group = program.command('repos').description('list, add, set up and remove repositories');
   run(
     group.command('list', { isDefault: true }).description('list the repositories that WHOOSH watches'),
     list,
@@ -25,15 +27,23 @@ export function addRepositoryCommands(program: Command, run: Run): void {
     group.command('add').argument(name).description('watch a repository, and wait for its first scan'),
     add,
   );
-  run(group.command('remove').argument(name).description('watch it no longer'), async (context, [full]) => {
-    const { id, full_name: removed } = await findRepository(context.rest, full);
-    context.print(await context.rest.send('DELETE', `${PATH}/${id}`), `WHOOSH no longer watches ${removed}.`);
-  });
+  run(
+    group.command('remove').argument(name).description('watch it no longer, and delete its secrets'),
+    async (context, [full]) => {
+      const { id, full_name: removed } = await findRepository(context.rest, full);
+      context.print(
+        await context.rest.send('DELETE', `${PATH}/${id}`),
+        `WHOOSH no longer watches ${removed}.`,
+      );
+    },
+  );
   run(group.command('scan').argument(name).description('read all issues again'), async (context, [full]) => {
     const { id } = await findRepository(context.rest, full);
     await context.rest.send('POST', `${PATH}/${id}/sync`, { full: true });
     await waitForScan(context, id);
   });
+  addSetupCommand(group, run);
+  addSecretCommands(group, run);
 }
 
 async function list({ rest, terminal, print }: Context): Promise<void> {

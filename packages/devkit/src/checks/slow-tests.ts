@@ -20,6 +20,7 @@ const DETAILS_OF_GITEA = [
     'gitea-connection',
     'kickoffs',
     'one-bad-object',
+    'proposals',
     'pull-request-checks',
     'pull-request-feedback',
     'repositories',

@@ -116,14 +116,20 @@ export class GiteaBranches implements Branches {
     branches: { branch: string; new_branch?: string },
     { message, files }: Commit,
   ): Promise<void> {
+    const changes = await Promise.all(
+      files.map(async ({ path, content, replaces }) => {
+        const change = { path, content: Buffer.from(content).toString('base64') };
+        if (!replaces) return { ...change, operation: 'create' };
+        const present = await this.#findEntry(path, branches.branch, z.object({ sha: z.string() }));
+        if (present === undefined)
+          throw new ForgeError('rejected', `${branches.branch} has no file ${path}.`);
+        return { ...change, operation: 'update', sha: present.sha };
+      }),
+    );
     await this.#api.send('POST', await this.#scope.path('contents'), {
       ...branches,
       message,
-      files: files.map(({ path, content }) => ({
-        operation: 'create',
-        path,
-        content: Buffer.from(content).toString('base64'),
-      })),
+      files: changes,
     });
   }
 }

@@ -24,8 +24,11 @@ export function commit(
   from?: string,
 ): void {
   const parent = from === undefined ? undefined : branch(repository, from);
-  if (repository.branches.has(name) || files.some(({ path }) => parent?.files.has(path)))
-    refuse('rejected', 'The branch or one of the files exists.');
+  if (
+    repository.branches.has(name) ||
+    files.some(({ path, replaces = false }) => replaces !== (parent?.files.has(path) ?? false))
+  )
+    refuse('rejected', 'The branch or a new file exists, or a file to replace does not.');
   repository.branches.set(name, {
     commit: sha256Hex(JSON.stringify([parent?.commit, message, files])).slice(0, 40),
     files: new Map([...(parent?.files ?? []), ...files.map(({ path, content }) => [path, content] as const)]),

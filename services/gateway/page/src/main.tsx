@@ -8,6 +8,7 @@ import './styles/backbeat.css';
 import './styles/reader.css';
 import './styles/agent.css';
 import './styles/new-work.css';
+import './styles/setup.css';
 
 const root = document.getElementById('app');
 if (root) render(<App />, root);

@@ -69,10 +69,11 @@ describe('the table of routes', () => {
 
   test('names a GET path for the result of each change that a client must not repeat', () => {
     const readable = new Set(ROUTES.filter(({ method }) => method === 'get').map(({ path }) => path));
-    // Agents repeat their requests, which then have no second effect; `analyzeTask` changes nothing.
+    // Agents repeat their requests, which then have no second effect. The same holds for these two.
+    const repeatable = new Set(['analyzeTask', 'proposeRulesFile']);
     const changes = ROUTES.filter(
       ({ method, answer, lenient, operation }) =>
-        method !== 'get' && answer.by === 'call' && !lenient && operation !== 'analyzeTask',
+        method !== 'get' && answer.by === 'call' && !lenient && !repeatable.has(operation),
     );
     expect(changes.length).toBeGreaterThan(10);
     for (const { operation, progressAt } of changes) {

@@ -45,6 +45,17 @@ export const RUN_ROUTES: readonly Route[] = [
   ),
   callRoute(
     {
+      ...ofRun,
+      method: 'post',
+      path: '/api/v1/runs/{runID}/pull-request',
+      who: 'admin',
+      operation: 'proposeRulesFile',
+      message: 'A pull request proposes the file',
+    },
+    environments.proposeFile,
+  ),
+  callRoute(
+    {
       ...ofOwnRun,
       method: 'get',
       path: '/api/v1/runs/{runID}/work',

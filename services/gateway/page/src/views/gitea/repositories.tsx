@@ -1,12 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { repositories } from '@whoosh/contracts';
 import { messageOf } from '../../live/api.ts';
-import type { LiveData } from '../../live/live-data.ts';
+import type { LiveData, Repository } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { bearerOf } from '../../live/session.ts';
 import { EmptyList } from '../../parts/bits.tsx';
 import { AddRepository } from './add-repository.tsx';
 import { Connection } from './connection.tsx';
+import { SecretsDialog } from './secrets.tsx';
+import { SetupDialog } from './setup.tsx';
 import { RepositoryProblems, RepositoryStatus } from '../repository-status.tsx';
 
 type Available = repositories.AvailableRepository;
@@ -44,6 +46,7 @@ export function RepositoriesView({ live }: { live: LiveData }) {
             <RepositoryStatus repository={repository} />
           </header>
           <RepositoryProblems repository={repository} />
+          {isAdmin && <RepositoryActions live={live} repository={repository} />}
         </section>
       ))}
       {isConnected && isAdmin && (
@@ -51,6 +54,29 @@ export function RepositoriesView({ live }: { live: LiveData }) {
       )}
       {isConnected && <AddRepository live={live} />}
     </div>
+  );
+}
+
+function RepositoryActions({ live, repository }: { live: LiveData; repository: Repository }) {
+  const [shown, setShown] = useState<'Setup' | 'Secrets'>();
+  const dialog = { api: live.api, repository, onClose: () => setShown(undefined) };
+  return (
+    <>
+      <div class="actions">
+        {(['Setup', 'Secrets'] as const).map((name) => (
+          <button
+            key={name}
+            type="button"
+            aria-label={`${name} of ${repository.full_name}`}
+            onClick={() => setShown(name)}
+          >
+            {name}
+          </button>
+        ))}
+      </div>
+      {shown === 'Setup' && <SetupDialog {...dialog} />}
+      {shown === 'Secrets' && <SecretsDialog {...dialog} />}
+    </>
   );
 }
 

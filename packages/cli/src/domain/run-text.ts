@@ -1,0 +1,51 @@
+import type { environments, work } from '@whoosh/contracts';
+import { words } from './words.ts';
+
+/** Tells what a setup run has recognised and run. Only a failure shows its output. */
+export function reportText(report: environments.RunReport): string {
+  const { branch, commit, recognised, steps, checks, notices } = report;
+  const file = report.has_rules_file ? 'with' : 'without';
+  return [
+    `${branch} at ${commit.slice(0, 10)}, ${file} .whoosh.yaml`,
+    section('Recognised', recognised, 'nothing'),
+    section('Steps', steps.map(stepText), 'none'),
+    section('Checks', checks.map(checkText), 'none has run'),
+    ...(notices.length === 0 ? [] : [section('Notes', notices, '')]),
+  ].join('\n\n');
+}
+
+export function verdictText({ status, reason, report }: environments.RunView): string {
+  if (status !== 'passed') return `The setup has failed. ${reason ?? ''}`.trim();
+  const checks = report?.checks ?? [];
+  if (checks.length === 0) return 'No step has failed, but nothing was tested: the repository has no checks.';
+  return checks.every((check) => check.has_no_tests)
+    ? 'No step or check has failed, but no test has run.'
+    : 'All steps and checks have passed.';
+}
+
+export function indent(text: string, by = '  '): string {
+  return text.trimEnd().replaceAll(/^(?=.)/gm, by);
+}
+
+function section(title: string, items: readonly string[], empty: string): string {
+  return `${title}\n${indent(items.length === 0 ? empty : items.join('\n'))}`;
+}
+
+function stepText({ name, run, status, is_guessed: isGuessed, ...result }: environments.RunStep): string {
+  const line = `${status.padEnd(7)} ${name}${isGuessed ? ' (recognised)' : ''}: ${run}`;
+  return status === 'failed' ? withOutput(line, result) : line;
+}
+
+function checkText(check: work.CheckResult): string {
+  const note = check.note ?? (check.has_no_tests ? 'It has run no test.' : undefined);
+  const line = `${words(check.status).padEnd(7)} ${check.name}${note === undefined ? '' : `. ${note}`}`;
+  return check.status === 'passed' ? line : withOutput(line, check);
+}
+
+function withOutput(
+  line: string,
+  { exit_code: code, output }: Pick<work.CheckResult, 'exit_code' | 'output'>,
+) {
+  const head = code === null ? line : `${line} (exit code ${code})`;
+  return output.trim() === '' ? head : `${head}\n${indent(output, '        | ')}`;
+}

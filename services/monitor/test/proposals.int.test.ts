@@ -1,0 +1,115 @@
+import { environments } from '@whoosh/contracts';
+import { newId } from '@whoosh/lifecycle';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
+
+interface Pull {
+  readonly state: string;
+  readonly title: string;
+  readonly body: string;
+  readonly head: { readonly ref: string };
+}
+
+const FILE = 'checks: [make test]\n';
+const PASSED = { name: 'make test', status: 'passed', exit_code: 0, output: 'ok' } as const;
+
+let environment: IntakeEnvironment;
+let monitor: AsyncDisposable;
+let repositoryId: string;
+
+beforeAll(async () => {
+  environment = await openIntakeEnvironment();
+  monitor = await environment.startMonitor();
+  repositoryId = await environment.addRepository();
+});
+afterAll(async () => {
+  await monitor[Symbol.asyncDispose]();
+  await environment[Symbol.asyncDispose]();
+});
+
+/** Stores a setup run that has ended on the present commit of `main`. */
+async function endedRun(change: Partial<environments.RunReport>, status = 'passed'): Promise<string> {
+  const { commit } = await get<{ commit: { id: string } }>('branches/main');
+  const report: environments.RunReport = {
+    branch: 'main',
+    commit: commit.id,
+    has_rules_file: false,
+    recognised: ['`Makefile`: `make test`'],
+    steps: [],
+    checks: [PASSED],
+    notices: [],
+    proposed_file: FILE,
+    ...change,
+  };
+  const id = newId();
+  await environment.sql.query(
+    `insert into environment_runs (id, repository_id, kind, install_key, needs_archive, secrets_version, requested_by, status, report, is_released, created_at, ended_at)
+     values ($1, $2, 'setup', '', false, '', 'user:ada', $3, $4, true, now(), now())`,
+    [id, repositoryId, status, report],
+  );
+  return id;
+}
+
+const get = <T>(path: string) => environment.admin.send<T>('GET', `/repos/${REPO}/${path}`);
+const propose = (id: string) => environment.bus.call(environments.proposeFile, { id }, { timeoutMs: 30_000 });
+const fileOf = async ({ head }: Pull) =>
+  atob((await get<{ content: string }>(`contents/.whoosh.yaml?ref=${head.ref}`)).content);
+
+test('the same file has one pull request, and another file replaces it', async () => {
+  const id = await endedRun({});
+  const both = await Promise.all([propose(id), propose(await endedRun({}))]);
+  const [{ number }] = both;
+  expect(both.map((one) => one.number)).toEqual([number, number]);
+  expect(both.filter((one) => one.is_new)).toHaveLength(1);
+  const first = await get<Pull>(`pulls/${number}`);
+  expect(first).toMatchObject({
+    title: 'Add .whoosh.yaml',
+    head: { ref: expect.stringMatching(/^whoosh\/setup-/) },
+  });
+  expect(first.body).toContain('All steps and checks have passed.');
+  expect(await fileOf(first)).toBe(FILE);
+
+  const failed = { ...PASSED, status: 'failed', exit_code: 2, output: '```\nfixes #1 @dev\nboom' } as const;
+  const later = await propose(
+    await endedRun({ proposed_file: `${FILE}setup: make\n`, checks: [failed] }, 'failed'),
+  );
+  expect(later).toMatchObject({ is_new: true, replaced: [number] });
+  expect((await get<Pull>(`pulls/${number}`)).state).toBe('closed');
+  const { title, body } = await get<Pull>(`pulls/${later.number}`);
+  expect(title).toMatch(/^WIP/);
+  expect(body).toMatch(/The run has failed\.[^]*`make test` \*\*failed\*\* \(exit code 2\)[^]*\n {4}boom/);
+  expect(body).not.toMatch(/#1|@dev/);
+
+  // The branch of the closed one is still there.
+  expect(await propose(id)).toMatchObject({ is_new: true, replaced: [later.number] });
+});
+
+test('a run without a file, or with a token in it, opens nothing', async () => {
+  await expect(propose(newId())).rejects.toMatchObject({ code: 'not_found' });
+  await expect(propose(await endedRun({ proposed_file: null }))).rejects.toThrow('nothing to add');
+  const leaking = await endedRun({ proposed_file: `setup: echo ${environment.token}\n` });
+  await expect(propose(leaking)).rejects.toThrow('contains a secret');
+});
+
+test('a present file is replaced on a branch with its prefix, unless it has changed since the run or Gitea refuses', async () => {
+  const { admin } = environment;
+  const outdated = await endedRun({});
+  const present = 'branch_prefix: feat/\n';
+  await admin.commit(REPO, { branch: 'main', files: { '.whoosh.yaml': present } });
+  await expect(propose(outdated)).rejects.toThrow('has changed on main since this run');
+  await expect(propose(await endedRun({ proposed_file: present }))).rejects.toThrow(
+    'main has this .whoosh.yaml already',
+  );
+
+  const id = await endedRun({ has_rules_file: true, proposed_file: present + FILE });
+  await admin.protect(REPO, 'feat/*');
+  await expect(propose(id)).rejects.toThrow(
+    /Gitea has not accepted the branch feat\/setup-.*`branch_prefix`/,
+  );
+  await admin.protect(REPO, 'feat/*', { enable_push: true });
+  const pull = await get<Pull>(`pulls/${(await propose(id)).number}`);
+  expect([pull.head.ref, await fileOf(pull)]).toEqual([
+    expect.stringMatching(/^feat\/setup-/),
+    present + FILE,
+  ]);
+});

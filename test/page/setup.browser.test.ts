@@ -1,0 +1,84 @@
+/** An administrator stores a secret, tries the setup of a repository, and opens the pull request with its `.whoosh.yaml`. */
+import { join } from 'node:path';
+import { type Browser, chromium, type Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { browserPath } from '@whoosh/testkit';
+import { addRepository, REPOSITORY } from '../main-workflow/main-workflow.ts';
+import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
+import { addAxe, DESKTOP, expectAccessible, expectNoSidewaysScroll, openView, PHONE } from './page-checks.ts';
+
+const STEP_MS_MAX = 60_000;
+const MAKEFILE = 'test:\n\t@echo "<b>total is 1, not 0</b>"; exit 3\n';
+
+let whoosh: RunningWhoosh;
+let browser: Browser;
+let page: Page;
+
+beforeAll(async () => {
+  whoosh = await startWhoosh({ env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '0', DEV_PULSES: '1' } });
+  await addRepository(whoosh);
+  browser = await chromium.launch({ executablePath: browserPath() ?? '' });
+  const context = await browser.newContext({ viewport: DESKTOP });
+  context.setDefaultTimeout(STEP_MS_MAX);
+  await addAxe(context);
+  page = await context.newPage();
+  await page.goto(whoosh.run.file().page_url);
+  await openView(page, 'repositories');
+});
+afterAll(async () => {
+  await browser?.close();
+  await whoosh?.[Symbol.asyncDispose]();
+});
+
+const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+
+async function expectUsable(name: string): Promise<void> {
+  for (const [screen, size] of Object.entries({ phone: PHONE, desktop: DESKTOP })) {
+    await page.setViewportSize(size);
+    await expectAccessible(page, `${name} on a ${screen}`);
+    await expectNoSidewaysScroll(page, `${name} on a ${screen}`);
+    const overflow = '((one) => one.scrollWidth - one.clientWidth)(document.querySelector("dialog"))';
+    expect(await page.evaluate(overflow)).toBe(0);
+    if (process.env['SHOTS'])
+      await page.screenshot({ path: join(process.env['SHOTS'], `${name}-${screen}.png`) });
+  }
+}
+
+test('a secret is stored, listed without its value, and deleted', async () => {
+  await click(`Secrets of ${REPOSITORY}`);
+  const store = async (value: string) => {
+    await page.getByLabel('Name', { exact: true }).fill('NPM_TOKEN');
+    await page.getByLabel('Value').fill(value);
+    await click('Store secret');
+  };
+  await store(' ');
+  await page.getByRole('alert').getByText('must not be empty').waitFor();
+  await store('npm_0123456789');
+  await page.getByText('NPM_TOKEN is stored.').waitFor();
+  expect([await page.getByLabel('Value').inputValue(), await page.content()]).toEqual([
+    '',
+    expect.not.stringContaining('npm_0123'),
+  ]);
+  await expectUsable('secrets');
+  await click('Delete');
+  await click('Delete NPM_TOKEN?');
+  await page.getByText('This repository has no secrets.').waitFor();
+  await page.keyboard.press('Escape');
+});
+
+test('a setup shows the output of its failed check as text, and offers the file as a pull request', async () => {
+  await whoosh.gitea.send('POST', `/repos/${REPOSITORY}/contents/Makefile`, { content: btoa(MAKEFILE) });
+  await click(`Setup of ${REPOSITORY}`);
+  await click('Run setup');
+  await page.getByRole('status').getByText('failed', { exact: true }).waitFor();
+  await page.locator('details[open]').getByText('<b>total is 1, not 0</b>').waitFor();
+
+  // The result is still there after the window was closed.
+  await page.keyboard.press('Escape');
+  await click(`Setup of ${REPOSITORY}`);
+  await click('Open a pull request with this file');
+  await page.getByRole('link', { name: /^Pull request #/ }).waitFor();
+  await expectUsable('setup');
+  const pulls = await whoosh.gitea.send<{ body: string }[]>('GET', `/repos/${REPOSITORY}/pulls`);
+  expect(pulls.map(({ body }) => body)).toEqual([expect.stringContaining('total is 1, not 0')]);
+});
