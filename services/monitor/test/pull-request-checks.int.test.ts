@@ -1,7 +1,10 @@
+import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
+import { BASE_RESULTS_MAX } from '../src/tasks/base-result-store.ts';
 import { REPO, untilInGitea } from './running-monitor.ts';
-import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
+import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
 beforeEach(async () => {
@@ -68,4 +71,68 @@ test('waits until the required checks have reported, but not without end', async
   await untilInGitea(async () =>
     (await on.comments(1)).some((body) => body.includes('have not reported: `ci/*`')),
   );
+});
+
+test('a check that could not run keeps a draft, and its output is text in Gitea', async () => {
+  await on.newTask();
+  const output = 'sh: tox: not found\n```\n</details><h1>x</h1> @dev closes #1';
+  const checks = [{ name: 'test', status: 'could_not_run' as const, exit_code: 127, output }];
+  await on.submit({
+    head: await on.commit('a'),
+    has_checks: true,
+    checks,
+    recognised: ['`tox`, from `tox.ini`'],
+  });
+  await untilInGitea(async () =>
+    (await on.comments(1)).some((body) => body.includes('is a draft, because `test` could not run.')),
+  );
+  const { draft, body } = (await on.pulls())[0]!;
+  expect(draft).toBe(true);
+  expect(body).toContain('- `tox`, from `tox.ini`');
+  const page = await (await fetch(`${on.environment.gitea.url}/${REPO}/pulls/2`)).text();
+  expect(page).toMatch(/<details open[^>]*><summary>The end of its output<\/summary>/);
+  expect(/<code class="[^"]*language-text[^]*?<\/code>/.exec(page)?.[0]).toMatch(/tox: not found[^]*closes/);
+});
+
+test('after a push of somebody else, the results are shown as outdated', async () => {
+  await on.newTask();
+  const checks = [{ name: 'test', status: 'passed' as const, exit_code: 0, output: '' }];
+  const head = await on.commit('a');
+  await on.submit({ head, has_checks: true, checks });
+  await until(async () => (await on.task()).pull_request?.state === 'open');
+  expect((await on.pulls())[0]?.body).toContain(`Checks of commit ${head.slice(0, 10)}:`);
+  const push = { branch: BRANCH, message: 'Break it', files: { 'retry.txt': 'broken' } };
+  await on.environment.gitea.as('dev').commit(REPO, push);
+  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('**Outdated:**'));
+  await on.submit({ round: 2, head: await on.commit('b'), has_checks: true, checks });
+  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('Checks of commit'));
+});
+
+test('keeps the first result on a base commit, for the executors of the repository and within limits', async () => {
+  const task = await on.newTask();
+  const { bus, sql } = on.environment;
+  const key = { id: task.id, commit: 'a'.repeat(40), digest: 'b'.repeat(64) };
+  const executor = { principal: on.agentFor(task, 1) };
+  const read = async () => (await bus.call(work.getBaseResult, key, executor)).result;
+  expect(await read()).toBeNull();
+  for (const result of ['first', 'second'])
+    await bus.call(work.storeBaseResult, { ...key, result }, executor);
+  expect(await read()).toBe('first');
+  for (const principal of [on.agentFor({ ...task, id: randomUUID() }, 1), on.agentFor(task, 1, 'reviewer')]) {
+    const denied = { code: 'permission_denied' };
+    await expect(bus.call(work.getBaseResult, key, { principal })).rejects.toMatchObject(denied);
+    await expect(
+      bus.call(work.storeBaseResult, { ...key, result: 'x' }, { principal }),
+    ).rejects.toMatchObject(denied);
+  }
+
+  await sql.query("update base_results set created_at = now() - interval '8 days'");
+  expect(await read()).toBeNull();
+  await sql.query(
+    `insert into base_results select repository_id, commit, n, result, now() - n * interval '1 minute'
+     from base_results, generate_series(1, ${BASE_RESULTS_MAX}) as n`,
+  );
+  await bus.call(work.storeBaseResult, { ...key, result: 'third' }, executor);
+  expect(await read()).toBe('third');
+  expect((await sql.query('select 1 from base_results')).rows).toHaveLength(BASE_RESULTS_MAX);
 });

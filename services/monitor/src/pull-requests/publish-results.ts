@@ -13,7 +13,7 @@ import {
   isForgeError,
   isUnavailableAfter,
 } from '@whoosh/forge';
-import { sha256Hex, type Clock } from '@whoosh/stdx';
+import { assert, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { code, marker } from '../comments/domain/status-comment.ts';
@@ -26,12 +26,14 @@ import { type Work } from '../tasks/domain/work.ts';
 import { type SetStuck } from '../tasks/set-stuck.ts';
 import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/work-store.ts';
 import { costOf } from './cost-of.ts';
+import { outdatedText, withPresentCommit } from './domain/checks-text.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
-import { shouldBeDraft } from './domain/draft.ts';
+import { findDraftReasons, shouldBeDraft, withKnownChecks } from './domain/draft.ts';
 import { type PullState } from './domain/pull-request-state.ts';
 import { pullRequestText, type TaskCost, reviewText, roundComment } from './domain/pull-request-text.ts';
 import { checkSignatures } from './domain/signatures.ts';
 import { presentBranch, findOwnPull } from './find-own-pull.ts';
+import { isOwnText, writeOwnText } from './own-text.ts';
 
 export interface PublishDeps {
   readonly db: Kysely<DB>;
@@ -78,7 +80,9 @@ export async function publishResults(
   context: AttemptContext,
 ): Promise<PullState | undefined> {
   const { task, remote, results } = context;
-  const done = results.filter(({ outcome, head }) => outcome === 'done' && head !== null);
+  const done = results
+    .filter(({ outcome, head }) => outcome === 'done' && head !== null)
+    .map((result, index, all) => withKnownChecks(result, all.slice(0, index)));
   let pull = await findPull(deps, context);
   const newest = done.at(-1);
   const hasNewResult = newest?.isPublished === false;
@@ -92,7 +96,7 @@ export async function publishResults(
     pull = await update(deps, context, { pull, checks }, done);
     const ids = done.filter(({ isPublished }) => !isPublished).map(({ id }) => id);
     await deps.work.resultsPublished(deps.db, ids, deps.clock.now());
-  }
+  } else if (newest !== undefined) pull = await reportOutdated(deps, context, pull, newest);
   if (pull.state === 'closed') return { pull, checks };
   for (const result of results) {
     const isReview = result.outcome === 'approved' || result.outcome === 'changes_requested';
@@ -203,43 +207,68 @@ async function update(
   const { secrets, problems, warnings } = await checkCommits(deps, context.remote, pull);
   if (secrets.length > 0) return withdraw(deps, context, pull, secrets);
   const newest = done.at(-1);
+  assert(newest, 'a pull request has a result');
+  const reasons = findDraftReasons(newest, problems);
   const isDraft = shouldBeDraft({
     // It begins as a draft, also on a server that has not marked it as one.
     isDraft: pull.isDraft || due.textSha256 === null,
-    hasNewResult: newest?.isPublished === false,
-    needsPerson: problems.length > 0 || newest?.checks.some(({ status }) => status === 'failed') === true,
+    hasNewResult: !newest.isPublished,
+    needsPerson: reasons.length > 0,
     checks,
   });
-  // A title and text that a person has changed stay. Only the prefix of drafts changes.
-  const isOwnText = due.textSha256 === null || [due.textSha256, due.nextTextSha256].includes(digest(pull));
-  const cost = await costOf(deps, task.id);
   const found = [...problems, ...warnings];
-  const text = isOwnText ? textOf({ task, done, problems: found, cost }) : { title: pull.title };
-  const key = { taskId: task.id, attempt: task.attempt };
+  const { title, body } = textOf({ task, done, problems: found, cost: await costOf(deps, task.id) });
+  const text = { title, body: withPresentCommit(body, newest.head ?? '', pull.headCommit), isDraft };
   await requireWanted(deps, task);
-  // Before and after: a crash in between must not turn the text into one of a person, and Gitea may shorten the title.
-  if ('body' in text) await deps.work.writingText(deps.db, key, digest(text));
-  const edited = await pulls.update(pull.number, { ...text, isDraft });
-  if (isOwnText) await deps.work.textWritten(deps.db, key, digest(edited));
+  // A title and text that a person has changed stay. Only the prefix of drafts changes.
+  const edited = isOwnText(due, pull)
+    ? await writeOwnText(deps, context, pull.number, text)
+    : await pulls.update(pull.number, { title: pull.title, isDraft });
   await deps.comments.ensure(
     due,
     pullRequestComment(pull.number, {
       isDraft,
       isMarked: edited.isDraft,
       isChecking: checks === 'pending',
+      reasons: checks === 'failure' ? [...reasons, 'its checks in Gitea fail'] : reasons,
       missing,
     }),
   );
-  if (done.length > 1 && newest !== undefined) {
-    const feedback = await deps.work.feedback(deps.db, key);
-    const body = roundComment(newest, feedback, found);
-    await deps.comments.ensure(due, { topic: `round_${newest.round}`, body, pullRequest: pull.number });
+  if (done.length > 1) {
+    const feedback = await deps.work.feedback(deps.db, due);
+    const comment = roundComment(newest, feedback, found);
+    await deps.comments.ensure(due, {
+      topic: `round_${newest.round}`,
+      body: comment,
+      pullRequest: pull.number,
+    });
   }
   return edited;
 }
 
-function digest({ title, body }: Pick<PullRequest, 'title' | 'body'>): string {
-  return sha256Hex(JSON.stringify([title, body.replaceAll('\r\n', '\n')]));
+/** After a push, the results of the checks are about an earlier commit. A text that a person has changed stays, so a comment says it then. */
+async function reportOutdated(
+  deps: PublishDeps,
+  context: AttemptContext,
+  pull: PullRequest,
+  { head, checks, round }: StoredResult,
+): Promise<PullRequest> {
+  const { task, due } = context;
+  if (head === null || checks.length === 0) return pull;
+  if (!isOwnText(due, pull)) {
+    // While an agent works, the new commits can be its own, and its result follows.
+    if (head !== pull.headCommit && task.status === 'in_review')
+      await deps.comments.ensure(due, {
+        topic: `outdated_${round}`,
+        body: outdatedText(head),
+        pullRequest: pull.number,
+      });
+    return pull;
+  }
+  const body = withPresentCommit(pull.body, head, pull.headCommit);
+  if (body === pull.body) return pull;
+  await requireWanted(deps, task);
+  return writeOwnText(deps, context, pull.number, { title: pull.title, body, isDraft: pull.isDraft });
 }
 
 function textOf({

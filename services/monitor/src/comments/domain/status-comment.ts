@@ -22,6 +22,7 @@ export type CommentTopic =
   | `provider_wait_${number}`
   | `long_${string}`
   | `checks_${number}`
+  | `outdated_${number}`
   | `round_${number}`;
 
 export interface StatusComment {

@@ -77,7 +77,20 @@ test.each([
 });
 
 test.each([
-  { isDraft: true, isChecking: false, missing: [], text: 'is a draft, because it needs your attention' },
+  {
+    isDraft: true,
+    isChecking: true,
+    reasons: ['`a` failed', '`b` could not run'],
+    missing: [],
+    text: 'is a draft, because `a` failed, and `b` could not run',
+  },
+  {
+    isDraft: false,
+    isChecking: false,
+    reasons: ['`a` failed'],
+    missing: [],
+    text: 'is ready for review, although `a` failed',
+  },
   { isDraft: true, isChecking: true, missing: ['ci'], text: 'is a draft while its checks run' },
   { isDraft: false, isChecking: true, missing: [], text: 'is ready for review' },
   {

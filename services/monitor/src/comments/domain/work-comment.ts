@@ -116,6 +116,7 @@ export function resultComment(
 
 /**
  * @param isMarked whether the server shows it as a draft, which depends on the server's prefixes for drafts
+ * @param reasons why it is a draft. Without one, it waits for its checks in Gitea
  * @param missing required checks that have not reported in time
  */
 export function pullRequestComment(
@@ -124,22 +125,26 @@ export function pullRequestComment(
     isDraft,
     isMarked = isDraft,
     isChecking,
+    reasons = [],
     missing,
   }: {
     readonly isDraft: boolean;
     readonly isMarked?: boolean;
     readonly isChecking: boolean;
+    readonly reasons?: readonly string[];
     readonly missing: readonly string[];
   },
 ): StatusComment {
-  const why = isChecking ? ' while its checks run' : ', because it needs your attention';
+  const why = reasons.length === 0 ? ' while its checks run' : `, because ${reasons.join(', and ')}`;
   const draft = isMarked
     ? `is a draft${why}`
     : `is not ready${why}. Do not merge it yet: this Gitea has other prefixes for drafts, so WHOOSH cannot mark it as one`;
   const ready = isMarked
     ? 'is ready for review, but Gitea still shows it as a draft. Remove the prefix of its title'
     : 'is ready for review';
-  const state = isDraft ? draft : ready;
+  const state = isDraft
+    ? draft
+    : `${ready}${reasons.length === 0 ? '' : `, although ${reasons.join(', and ')}`}`;
   const names = missing.slice(0, LIST_ITEMS_MAX).map(code).join(', ');
   const silent = isChecking || names === '' ? '' : ` Required checks have not reported: ${names}.`;
   return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${silent}` };

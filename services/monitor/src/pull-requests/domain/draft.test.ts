@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shouldBeDraft } from './draft.ts';
+import { findDraftReasons, shouldBeDraft, withKnownChecks } from './draft.ts';
 
 const READY = { isDraft: false, hasNewResult: false, needsPerson: false, checks: 'success' } as const;
 const DRAFT = { ...READY, isDraft: true } as const;
@@ -23,4 +23,23 @@ test.each([
   },
 ] as const)('$name should be a draft: $is', ({ facts, is }) => {
   expect(shouldBeDraft(facts)).toBe(is);
+});
+
+test.each([
+  ['passed', []],
+  ['failed_before', []],
+  ['failed', ['`test` failed']],
+  ['could_not_run', ['`test` could not run']],
+] as const)('a check with the status %s gives the reasons %j', (status, reasons) => {
+  const checks = [{ name: 'test', status, exit_code: 1, output: '' }];
+  expect(findDraftReasons({ head: 'a', hasChecks: true, checks }, [])).toEqual(reasons);
+});
+
+test('a result without the results of its checks is not ready, unless an earlier round has checked the same commit', () => {
+  const checks = [{ name: 'test', status: 'passed', exit_code: 0, output: '' } as const];
+  const earlier = [{ head: 'a', hasChecks: true, checks }];
+  const reasons = (head: string) =>
+    findDraftReasons(withKnownChecks({ head, hasChecks: true, checks: [] }, earlier), []);
+  expect(reasons('a')).toEqual([]);
+  expect(reasons('b')).toEqual(['its checks have no results']);
 });

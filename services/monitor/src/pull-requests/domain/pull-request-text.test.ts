@@ -11,6 +11,8 @@ const RESULT: ResultText = {
   notices: [],
   checks: [],
   hasChecks: false,
+  head: 'a'.repeat(40),
+  recognised: [],
   findings: [],
   answers: [],
 };
@@ -43,11 +45,20 @@ describe('the pull request', () => {
     expect(body).toMatch(/^- ⚠️ Changes CI files\.\n- ⚠️ Deleted the test/);
   });
 
+  test('folds the notices after the tenth, and says what was recognised', () => {
+    const notices = Array.from({ length: 12 }, (_, index) => `Notice ${index + 1}.`);
+    const { body } = text({ notices, recognised: ['`npm test`, from `package.json`'] });
+    expect(body).toContain(
+      'Notice 10.\n\n<details><summary>⚠️ 2 more</summary>\n\n- ⚠️ Notice 11.\n- ⚠️ Notice 12.',
+    );
+    expect(body).toContain('\n- `npm test`, from `package.json`\n');
+  });
+
   test('names passed and failed checks', () => {
     const checks = [check('test', 'passed'), check('lint', 'failed'), check('e2e', 'failed_before')];
     const { body } = text({ hasChecks: true, checks });
     expect(body).toContain(
-      '**Failed:** `lint`\n**Passed:** `test`\n**Failed before this change too:** `e2e`',
+      '**Failed:** `lint`\n**Passed:** `test`\n**Fails on the base in the same way:** `e2e`',
     );
   });
 

@@ -2,17 +2,17 @@
 import { type work } from '@whoosh/contracts';
 import { findCode } from '../../comments/domain/find-code.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { type CheckedCommit, checksText, code } from './checks-text.ts';
 
 /** What the texts need of a submitted result. */
-export interface ResultText {
+export interface ResultText extends CheckedCommit {
   readonly round: number;
   readonly outcome: work.RoundRecord['outcome'];
   readonly agent: string;
   readonly title: string | null;
   readonly summary: string;
   readonly notices: readonly string[];
-  readonly checks: readonly work.CheckResult[];
-  readonly hasChecks: boolean;
+  readonly recognised: readonly string[];
   readonly findings: readonly work.Finding[];
   readonly answers: readonly work.Answer[];
 }
@@ -22,7 +22,7 @@ const TITLE_CHARACTERS_MAX = 200;
 const IN_PROGRESS = /^((wip:|\[wip\]:?)\s*)+/i;
 /** The rest of a longer summary is folded. */
 const SUMMARY_LINES_MAX = 8;
-const NOTICES_MAX = 10;
+const NOTICES_SHOWN_MAX = 10;
 
 /** What the agents of a task have spent on models, in US dollars. */
 export type TaskCost =
@@ -48,7 +48,8 @@ export function pullRequestText({ issue, first, newest, problems, cost }: PullRe
   const parts = [
     warningList([...problems, ...newest.notices]),
     folded(sanitizeMarkdown(first.summary)),
-    checkText(newest),
+    checksText(newest),
+    recognisedList(newest.recognised),
     costLine(cost),
     `Written by ${code(newest.agent)} for this issue: closes #${issue.number}`,
   ];
@@ -60,10 +61,10 @@ export function pullRequestText({ issue, first, newest, problems, cost }: PullRe
 
 /** What a person must know first. */
 export function warningList(warnings: readonly string[]): string {
-  return warnings
-    .slice(0, NOTICES_MAX)
-    .map((warning) => `- ⚠️ ${sanitizeLine(warning, 1_000)}`)
-    .join('\n');
+  const rows = warnings.map((warning) => `- ⚠️ ${sanitizeLine(warning, 1_000)}`);
+  const [shown, rest] = [rows.slice(0, NOTICES_SHOWN_MAX).join('\n'), rows.slice(NOTICES_SHOWN_MAX)];
+  if (rest.length === 0) return shown;
+  return `${shown}\n\n<details><summary>⚠️ ${rest.length} more</summary>\n\n${rest.join('\n')}\n\n</details>`;
 }
 
 /** Empty when nothing was spent. */
@@ -86,23 +87,10 @@ function dollars(amount: number): string {
   return amount < 0.01 ? 'less than $0.01' : `$${amount.toFixed(2)}`;
 }
 
-/** What a person can rely on, and what not. */
-function checkText({ checks, hasChecks }: ResultText): string {
-  if (!hasChecks)
-    return '**Not checked:** this repository defines no checks. Name them in a file `.whoosh.yaml`, for example `checks: [npm test]`.';
-  const named = (status: work.CheckResult['status']): string =>
-    checks
-      .filter((check) => check.status === status)
-      .map(({ name }) => code(name))
-      .join(', ');
-  const [passed, failed, before] = [named('passed'), named('failed'), named('failed_before')];
-  return [
-    failed !== '' && `**Failed:** ${failed}`,
-    passed !== '' && `**Passed:** ${passed}`,
-    before !== '' && `**Failed before this change too:** ${before}`,
-  ]
-    .filter((line) => line !== false)
-    .join('\n');
+function recognisedList(recognised: readonly string[]): string {
+  if (recognised.length === 0) return '';
+  const rows = recognised.map((line) => `- ${sanitizeLine(line, 1_000)}`);
+  return `WHOOSH has recognised this in the files of the repository. \`.whoosh.yaml\` can set it differently.\n\n${rows.join('\n')}`;
 }
 
 /**
@@ -119,7 +107,7 @@ export function roundComment(
     warningList([...problems, ...result.notices]),
     folded(sanitizeMarkdown(result.summary)),
     answerList(result.answers, feedback),
-    checkText(result),
+    checksText(result),
   ];
   return parts.filter((part) => part !== '').join('\n\n');
 }
@@ -162,8 +150,4 @@ function folded(text: string): string {
       : `${shown}\n\n<details><summary>More</summary>\n\n${rest}\n\n</details>`;
   }
   return text;
-}
-
-function code(text: string): string {
-  return `\`${sanitizeLine(text, 300).replaceAll('`', "'")}\``;
 }

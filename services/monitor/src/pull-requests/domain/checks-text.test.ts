@@ -1,0 +1,47 @@
+import { type work } from '@whoosh/contracts';
+import { expect, test } from 'vitest';
+import { findCode } from '../../comments/domain/find-code.ts';
+import { checksText, withPresentCommit } from './checks-text.ts';
+
+const [HEAD, OTHER] = ['a'.repeat(40), 'b'.repeat(40)];
+const FAILED: work.CheckResult = { name: 'test', status: 'failed', exit_code: 1, output: 'wrong sum' };
+const text = (...checks: Partial<work.CheckResult>[]) =>
+  checksText({ head: HEAD, hasChecks: true, checks: checks.map((check) => ({ ...FAILED, ...check })) });
+
+test.each<[Partial<work.CheckResult>, string[]]>([
+  [
+    { status: 'could_not_run', note: 'A program is missing.' },
+    ['**Could not run:** `test`', 'is missing.', 'wrong sum'],
+  ],
+  [{ status: 'failed_before', known_failures: ['reads rows'] }, ['reads rows']],
+  [{ status: 'failed_before', base_output: 'on main' }, ['wrong sum', 'on main']],
+  [{ status: 'passed', has_no_tests: true }, ['no test has run']],
+])('the result %j is neither passed nor failed, and shows %j', (check, parts) => {
+  for (const part of parts) expect(text(check)).toContain(part);
+  expect(text(check)).not.toMatch(/Passed|Failed/);
+});
+
+test('an output stays in its block, and mentions and closes nothing', () => {
+  const output = 'a\r```\r</details>\n`````\n~~~\n@dev closes #3 <!-- checks -->\n\nlast';
+  const lines = text({ output, new_failures: ['```', 'fixes #4'], note: '@dev [a](b)' }).split('\n');
+  const { isCode, missingEnd } = findCode(lines);
+  expect(missingEnd).toBeUndefined();
+  expect([isCode[lines.indexOf('last')], isCode.at(-1)]).toEqual([true, false]);
+  expect(lines.slice(1).join('\n')).not.toMatch(/@dev|#\d|<!--| \[a\]/);
+});
+
+test('many long outputs are left out with their number, and every check is named', () => {
+  const body = text(
+    ...Array.from({ length: 100 }, (_, index) => ({ name: `c${index}`, output: 'x'.repeat(4_000) })),
+  );
+  expect(body.length).toBeLessThan(35_000);
+  expect(body).toMatch(/`c99`[^]*The output of 93 more checks/);
+});
+
+test('the results are outdated while the branch has another commit', () => {
+  const body = text({ status: 'passed' });
+  expect(body).toContain('Checks of commit aaaaaaaaaa:');
+  const outdated = withPresentCommit(body, HEAD, OTHER);
+  expect(outdated).toMatch(/\*\*Outdated:\*\* .* aaaaaaaaaa/);
+  expect(withPresentCommit(outdated, HEAD, HEAD)).toBe(body);
+});
