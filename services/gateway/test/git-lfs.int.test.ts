@@ -51,9 +51,16 @@ async function send(method: string, path: string, body?: object, repository = 'a
   const answer = await fetch(`${run.url}/git/${repository}.git/info/lfs/${path}`, {
     method,
     headers: { authorization: `Basic ${btoa(`agent:${agent}`)}` },
-    ...(body && { body: Buffer.isBuffer(body) ? new Uint8Array(body) : JSON.stringify(body) }),
+    ...(body && { body: Buffer.isBuffer(body) ? new Blob([new Uint8Array(body)]) : JSON.stringify(body) }),
   });
   return { status: answer.status, text: await answer.text() };
+}
+
+async function storeInLibrary(content: Buffer): Promise<void> {
+  const { oid, size } = objectOf(content);
+  const headers = { authorization: `Basic ${btoa(`a:${giteaToken}`)}` };
+  const sent = { method: 'PUT', headers, body: new Uint8Array(content) };
+  expect((await fetch(`${gitea.url}/acme/lib.git/info/lfs/objects/${oid}/${size}`, sent)).status).toBe(200);
 }
 
 const batch = (operation: string, object: object, repository?: string) =>
@@ -107,11 +114,7 @@ test('an answer has only addresses of the relay, and a download can continue', a
 test('the files of a submodule can only be read, and only while it is allowed', async () => {
   const content = Buffer.from('of the library');
   const { oid, size } = objectOf(content);
-  await fetch(`${gitea.url}/acme/lib.git/info/lfs/objects/${oid}/${size}`, {
-    method: 'PUT',
-    headers: { authorization: `Basic ${btoa(`a:${giteaToken}`)}` },
-    body: content,
-  });
+  await storeInLibrary(content);
   expect(await send('GET', `objects/${oid}`, undefined, 'acme/lib')).toEqual({
     status: 200,
     text: 'of the library',
@@ -123,6 +126,30 @@ test('the files of a submodule can only be read, and only while it is allowed', 
   );
   work.submodules = [];
   expect(await send('GET', `objects/${oid}`, undefined, 'acme/lib')).toEqual(refusal(403, 'may not read'));
+});
+
+test('the digest alone does not get an agent the file of another repository', async () => {
+  const content = randomBytes(8_000_000);
+  const { oid, size } = objectOf(content);
+  await storeInLibrary(content);
+  work.submodules = [];
+  expect((await batch('upload', { oid, size })).text).toContain('"upload"');
+  for (const query of ['', `?proof=${oid}`])
+    expect(await send('PUT', `objects/${oid}/${size}${query}`, randomBytes(1))).toEqual(
+      refusal(422, 'differs'),
+    );
+  expect((await send('GET', `objects/${oid}`)).status).toBe(404);
+  // Gitea accepts the real file without reading it.
+  const checkout = join(folder, 'copy');
+  await git(folder, agent, 'clone', `${run.url}/git/acme/orders.git`, checkout);
+  await git(checkout, agent, 'lfs', 'track', '*.dat');
+  writeFileSync(join(checkout, 'copy.dat'), content);
+  await git(checkout, agent, 'add', '.');
+  expect(await git(checkout, agent, 'lfs', 'push', '--object-id', 'origin', oid)).toMatchObject({ code: 0 });
+  expect(JSON.parse((await batch('upload', { oid, size })).text)).toEqual({
+    transfer: 'basic',
+    objects: [{ oid, size }],
+  });
 });
 
 test('an agent without a branch uploads nothing', async () => {

@@ -20,7 +20,6 @@ export const BatchReply = z.object({
   objects: z
     .array(
       LfsObject.extend({
-        actions: z.record(z.string(), z.unknown()).nullish(),
         error: z.object({ code: z.int(), message: z.string() }).nullish(),
       }),
     )
@@ -35,20 +34,21 @@ export function tooLarge(operation: Operation): string {
  * Builds the answer for the agent. It takes no address and no header from the forge's answer: those contain the token of WHOOSH, or
  * lead to a storage that the agent cannot reach.
  *
+ * @param reply of the forge to the operation `download`, which tells the files that the repository has
  * @param lfsUrl the relay's address of the repository, up to `info/lfs`
  */
-export function relayedBatch(operation: Operation, { objects }: z.infer<typeof BatchReply>, lfsUrl: string) {
+export function relayedBatch(operation: Operation, reply: z.infer<typeof BatchReply>, lfsUrl: string) {
   return {
     transfer: 'basic',
-    objects: (objects ?? []).map(({ oid, size, actions, error }) => {
-      if (error) return { oid, size, error };
-      // The forge has this file already.
-      if (actions?.[operation] === undefined) return { oid, size };
+    objects: (reply.objects ?? []).map(({ oid, size, error }) => {
+      const isUpload = operation === 'upload';
+      if (error && !(isUpload && error.code === 404)) return { oid, size, error };
+      if (isUpload && !error) return { oid, size };
       if (size > LFS_BYTES_MAX[operation])
         return { oid, size, error: { code: 422, message: tooLarge(operation) } };
       const href = `${lfsUrl}/objects/${oid}`;
       const upload = { upload: { href: `${href}/${size}` }, verify: { href: `${lfsUrl}/verify` } };
-      return { oid, size, actions: operation === 'download' ? { download: { href } } : upload };
+      return { oid, size, actions: isUpload ? upload : { download: { href } } };
     }),
   };
 }
