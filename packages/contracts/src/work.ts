@@ -88,6 +88,7 @@ export const RoundRecord = z.object({
   round: z.int().min(1),
   outcome: z.enum(ROUND_OUTCOMES),
   head: GitObjectId.nullable(),
+  title: z.string().optional().describe('What the agent has given as the title of the pull request'),
   summary: z.string(),
   checks: z.array(CheckResult),
   findings: z.array(Finding),

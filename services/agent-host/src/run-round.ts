@@ -4,13 +4,14 @@ import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { inSpan, type Log } from '@whoosh/telemetry';
-import { toolEnvironment } from './coding-agent/environment.ts';
+import { openCache } from './cache/cache.ts';
 import { startAgent } from './coding-agent/start-agent.ts';
 import { type Env } from './config.ts';
 import { type Activity } from './domain/activity.ts';
 import { type ExecutorResult, fitResult, fitReview, type ReviewResult } from './domain/fit-submission.ts';
+import { trustedInstalls } from './environment/trusted-installs.ts';
 import { readAttachment } from './git/read-attachment.ts';
-import { WorkRepository } from './git/work-repository.ts';
+import { openRepository } from './git/open-repository.ts';
 import { Transcript } from './transcript/transcript.ts';
 import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
@@ -67,11 +68,12 @@ async function workOnRound(options: RoundOptions): Promise<void> {
   await options.onFolder?.(folder);
   await using limit = new FolderLimit({ folder, mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB, log });
   await using transcript = new Transcript({ agentId: session.agentId, rest, log });
+  await using resources = new AsyncDisposableStack();
   try {
     const folderFull = limit.full;
     const known = { task, answeredFeedback: result?.feedback ?? 0, transcript, signal, folderFull, log };
     const common = { attempt: task.attempt, round: env.WHOOSH_ROUND, agent: env.WHOOSH_AGENT_PROFILE.id };
-    const submit = await workOf(() => openRound(options, place, known), role, known);
+    const submit = await workOf(() => openRound(options, place, known, resources), role, known);
     await withRetry(() => submit(session, common), signal, log).catch((cause: unknown) => {
       if (signal.aborted || !(cause instanceof RestError)) throw cause;
       log.warn({ err: cause }, 'result rejected');
@@ -161,6 +163,7 @@ async function openRound(
   { env, session, report }: RoundOptions,
   { run, folder: folderName }: Place,
   known: KnownRound,
+  resources: AsyncDisposableStack,
 ): Promise<Round> {
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
   assert(endpoint, 'checked when the environment was read');
@@ -170,18 +173,35 @@ async function openRound(
   const attempt = `${task.task_id}.${task.attempt}`;
   const folder = await RoundFolder.open(env.WHOOSH_WORK_DIR, attempt, folderName);
   const readTask = () => withRetry(() => session.rest.work(task.task_id), signal, log);
-  const url = async () => `${endpoint.replace(/\/+$/, '')}/git/${(await readTask()).repository}.git`;
-  const onUnavailable = (cause: Error, attempt: number) =>
-    log.info({ err: cause, attempt }, 'git transfer failed, trying again');
-  const access = { url, token: () => session.token, onUnavailable };
+  const access = {
+    endpoint,
+    repository: async () => (await readTask()).repository,
+    token: () => session.token,
+  };
+  const cache = openCache(env, log);
+  const workingTime = await workingTimeOf(session, signal, log);
+  const git = await openRepository({
+    cache,
+    run,
+    log,
+    folder: folder.path,
+    remote: access,
+    facts: task.git,
+    branches: { own: task.branch, base: task.base_branch },
+    signal: delayed(signal, SAVE_WITHIN_MS),
+  });
   return {
     ...known,
     number: env.WHOOSH_ROUND,
     profile,
     folder,
-    workingTime: await workingTimeOf(session, signal, log),
-    repository: await WorkRepository.open(folder.repository, access, delayed(signal, SAVE_WITHIN_MS)),
-    tools: { environment: toolEnvironment(folder.home), run },
+    workingTime,
+    git: resources.use(git),
+    cache,
+    installs: trustedInstalls({ endpoint, session, signal, log }),
+    env,
+    session,
+    run,
     secrets: () => [session.token, session.modelToken].filter((token) => token !== undefined),
     startAgent: (agent) => startAgent({ env, session, folder, run, transcript, log }, agent),
     endPrograms: async () => void (await killProcessesWith('WHOOSH_RUN', run)),

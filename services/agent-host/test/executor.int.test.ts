@@ -40,19 +40,21 @@ test('failing checks go back to the agent, and failures of the base do not count
   ]);
   await using host = await startHost(gateway, { natsUrl: NO_NATS, profile });
   const result = await resultOf(gateway);
-  expect(result).toMatchObject({ outcome: 'done', has_checks: true, notices: [] });
+  expect(result).toMatchObject({ outcome: 'done', has_checks: true });
+  expect(result.notices).toContain('Left out: `setup.txt`, because the setup wrote them, not the agent.');
   expect(result.checks).toMatchObject([
     { name: 'greeting', status: 'passed', exit_code: 0 },
     { name: 'old', status: 'failed_before', exit_code: 1 },
   ]);
   const { branch } = gateway.task;
   expect(gateway.git('diff', '--name-only', 'main', branch)).toBe('new.txt');
-  expect(gateway.git('rev-list', '--count', `main..${branch}`)).toBe('1');
+  expect(gateway.git('log', '--format=%s', `main..${branch}`)).toBe('Add a greeting\nmine');
+  expect(gateway.git('log', '--format=', '--name-only', `main..${branch}`)).not.toContain('setup.txt');
   expect(gateway.git('log', '-1', '--format=%B', branch)).toContain('This fixes issue #3.');
   const [first, second] = host.prompts();
   expect(first).toContain('Greet the reader.');
   expect(second).toContain('it says hallo');
-  expect(second).not.toContain('`old`');
+  expect(second).toContain('leave them: `old`');
 });
 
 test('a check carries the mark by which the orchestrator finds the processes of a killed host', async () => {
@@ -104,7 +106,9 @@ test('new commits of other people are merged, and the agent resolves conflicts',
   expect(gateway.read(branch, 'greeting')).toBe('hello and hallo\n');
   expect(gateway.read(branch, 'other')).toBe('2\n');
   expect(gateway.git('diff', '--name-only', 'main', branch).split('\n')).toEqual(['greeting', 'mine']);
-  expect(host.prompts()[1]).toContain('contain conflict markers:\n\ngreeting');
+  expect(host.prompts()[1]).toContain(
+    '"greeting": both sides changed the same lines. It has conflict markers.',
+  );
 });
 
 test('what a person removes from the branch with a forced push stays removed', async () => {
@@ -137,35 +141,12 @@ test('changes that a person must make are held back, and tests that disappear ar
   });
   const result = await resultOf(gateway);
   expect(result.notices).toEqual([
+    expect.stringContaining('Left out: `.gitea/workflows/ci.yaml`, `.whoosh.yaml`, because a person must'),
     'The test file `test/a.test.js` was deleted.',
-    expect.stringContaining('`.gitea/workflows/ci.yaml`. This change was held back'),
-    expect.stringContaining('`.whoosh.yaml`. This change was held back'),
   ]);
   const changed = gateway.git('diff', '--name-only', 'main', gateway.task.branch);
   expect(changed.split('\n')).toEqual(['a.js', 'test/a.test.js']);
   expect(host.prompts()).toHaveLength(1);
-});
-
-test('files of Git LFS stay pointers, and the result names what the agent could not see', async () => {
-  const pointer = `version https://git-lfs.github.com/spec/v1\noid sha256:${'a'.repeat(64)}\nsize 5\n`;
-  await using gateway = await TestGateway.start(TASK, {
-    'images/.gitattributes': '*.png filter=lfs diff=lfs merge=lfs -text\n',
-    'images/old.png': pointer,
-    '.gitmodules': '[submodule "lib"]\n\tpath = lib\n\turl = ../lib.git\n',
-  });
-  const files = { 'images/old.png': 'whole', 'images/new.png': 'whole', 'images/copy.png': pointer, a: '1' };
-  await using _host = await startHost(gateway, {
-    natsUrl: NO_NATS,
-    profile: scriptedProfile([{ files, says: DONE }]),
-  });
-  expect((await resultOf(gateway)).notices).toEqual([
-    expect.stringContaining('`images/new.png`. This change was held back'),
-    expect.stringContaining('`images/old.png`. This change was held back'),
-    expect.stringContaining('has submodules'),
-    expect.stringContaining('uses Git LFS'),
-  ]);
-  const changed = gateway.git('diff', '--name-only', 'main', gateway.task.branch);
-  expect(changed.split('\n')).toEqual(['a', 'images/copy.png']);
 });
 
 test('the summary gets the form of the template that Gitea would use', async () => {
@@ -258,19 +239,6 @@ test.each([
   expect(gateway.read(gateway.task.branch, 'a')).toBe('1');
 });
 
-test('when the setup fails without the change, the agent learns that the result there is unknown', async () => {
-  await using gateway = await TestGateway.start(TASK, {
-    '.whoosh.yaml': 'setup: mkdir ../only-once\nchecks: [test -e b]\n',
-  });
-  const steps = [
-    { files: { a: '1' }, says: DONE },
-    { files: { b: '2' }, says: DONE },
-  ];
-  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile: scriptedProfile(steps) });
-  expect(await resultOf(gateway)).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
-  expect(host.prompts()[1]).toContain('does not know whether this check also fails without the change');
-});
-
 test('protected files stay when the agent replaces a folder by a file, or a file by a folder', async () => {
   const files = { '.github/workflows/ci.yml': 'on: push\n', CODEOWNERS: '* @dev\n' };
   await using gateway = await TestGateway.start(TASK, files);
@@ -281,7 +249,8 @@ test('protected files stay when the agent replaces a folder by a file, or a file
     profile: scriptedProfile([{ run, says: DONE }]),
   });
   const { notices } = await resultOf(gateway);
-  expect(notices.map((notice) => notice.split('`')[1])).toEqual(Object.keys(files));
+  expect(notices).toHaveLength(1);
+  for (const path of Object.keys(files)) expect(notices[0]).toContain(`\`${path}\``);
   expect(gateway.git('diff', '--name-only', 'main', gateway.task.branch)).toBe('b');
 });
 

@@ -12,6 +12,7 @@ import { RELAY_HEADERS } from '@whoosh/model-providers';
 import { type TestCouncil } from './test-council.ts';
 
 export const AGENT_TOKEN = 'agent-token';
+export const BOT = { name: 'whoosh', email: 'whoosh@example.com' };
 const REPOSITORY = 'dev/shop';
 
 type Result = RequestOf<typeof work.submitResult>;
@@ -79,13 +80,20 @@ export class TestGateway implements AsyncDisposable {
       url: null,
       base_branch: 'main',
       branch: 'whoosh/7-hello',
+      git: {
+        repository_id: randomUUID(),
+        default_branch: 'main',
+        server_urls: ['https://git.example.com/'],
+        author: BOT,
+      },
       pull_request: null,
       feedback: [],
       rounds: [],
       ...task,
     });
     execFileSync('git', ['init', '-q', '--bare', '-b', 'main', join(root, `${REPOSITORY}.git`)]);
-    gateway.git('config', 'http.receivepack', 'true');
+    for (const key of ['http.receivepack', 'uploadpack.allowFilter', 'uploadpack.allowAnySHA1InWant'])
+      gateway.git('config', key, 'true');
     gateway.commit('main', files);
     gateway.#server.listen(0, '127.0.0.1');
     await once(gateway.#server, 'listening');
@@ -111,18 +119,26 @@ export class TestGateway implements AsyncDisposable {
   }
 
   /** Adds a commit to a branch, as a person would. The branch begins at `main`. */
-  commit(branch: string, files: Readonly<Record<string, string | Buffer>>): string {
+  commit(
+    branch: string,
+    files: Readonly<Record<string, string | Buffer | null>>,
+    email = 'dev@example.com',
+  ): string {
     const env = { GIT_INDEX_FILE: join(this.#root, 'index') };
     const parent = [branch, 'main'].find((name) => this.#hasBranch(name));
     if (parent === undefined) this.#git(['read-tree', '--empty'], { env });
     else this.#git(['read-tree', parent], { env });
     for (const [path, content] of Object.entries(files)) {
+      if (content === null) {
+        this.#git(['update-index', '--index-info'], { env, input: `0 ${'0'.repeat(40)}\t${path}\n` });
+        continue;
+      }
       const id = this.#git(['hash-object', '-w', '--stdin'], { input: content });
       this.#git(['update-index', '--add', '--cacheinfo', `100644,${id},${path}`], { env });
     }
     const tree = this.#git(['write-tree'], { env });
     const parents = parent === undefined ? [] : ['-p', this.git('rev-parse', parent)];
-    const author = ['-c', 'user.name=dev', '-c', 'user.email=dev@example.com'];
+    const author = ['-c', 'user.name=dev', '-c', `user.email=${email}`];
     const commit = this.git(...author, 'commit-tree', tree, ...parents, '-m', 'by a person');
     this.git('update-ref', `refs/heads/${branch}`, commit);
     return commit;
@@ -312,6 +328,10 @@ export class TestGateway implements AsyncDisposable {
     }
     if (!pathname.startsWith(`/git/${this.task.repository}.git/`)) {
       response.writeHead(403).end('The task of this agent is not in this repository.\n');
+      return;
+    }
+    if (pathname.endsWith('.git/sign')) {
+      response.writeHead(204).end();
       return;
     }
     const attachment = /\.git\/attachments\/(.+)$/.exec(pathname)?.[1];

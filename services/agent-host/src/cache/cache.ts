@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { sha256Hex } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
+import { type Env } from '../config.ts';
 import { sizeMib } from '../work/folder-limit.ts';
 
 export interface CacheOptions {
@@ -33,7 +34,19 @@ const IN_USE_MS = 10 * 60_000;
 const KEY_CHARACTERS = 24;
 const ENTRY = /^[a-z]+-[0-9a-f]+$/;
 
-/** Folders that outlive a round. Beside each entry are the time of its last use and its lock. */
+export function openCache(
+  env: Pick<Env, 'WHOOSH_WORK_DIR' | 'WHOOSH_AGENT_CACHE_SHARED' | 'WHOOSH_AGENT_CACHE_MAX_MIB'>,
+  log: Log,
+): Cache {
+  const {
+    WHOOSH_WORK_DIR: work,
+    WHOOSH_AGENT_CACHE_SHARED: isShared,
+    WHOOSH_AGENT_CACHE_MAX_MIB: mibMax,
+  } = env;
+  return new Cache({ folder: join(work, 'cache'), isShared, mibMax, log });
+}
+
+/** Folders that outlive a round. Beside each entry are the time of its last use, its size and its lock. */
 export class Cache {
   readonly #options: CacheOptions;
 
@@ -66,7 +79,7 @@ export class Cache {
         const path = join(folder, name);
         if (name.endsWith('.deleted')) await deleteFolder(path);
         if (!ENTRY.test(name)) continue;
-        entries.push({ path, mib: await sizeMib(path, signal), ageMs: await ageOf(`${path}.used`) });
+        entries.push({ path, mib: await sizeOf(path, signal), ageMs: await ageOf(`${path}.used`) });
       }
       let total = entries.reduce((sum, { mib }) => sum + mib, 0);
       for (const { path, mib } of entries.toSorted((one, other) => other.ageMs - one.ageMs)) {
@@ -74,7 +87,7 @@ export class Cache {
         // No host sees half of an entry.
         const deleted = `${path}.${randomUUID()}.deleted`;
         await rename(path, deleted);
-        await rm(`${path}.used`, { force: true });
+        await Promise.all(['used', 'size'].map((ending) => rm(`${path}.${ending}`, { force: true })));
         await deleteFolder(deleted);
         total -= mib;
       }
@@ -88,22 +101,42 @@ export class Cache {
 async function lock(path: string, signal: AbortSignal): Promise<AsyncDisposable> {
   for (;;) {
     try {
-      await mkdir(path);
+      await writeFile(path, String(process.pid), { flag: 'wx' });
       break;
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== 'EEXIST') throw cause;
     }
-    const ageMs = await ageOf(path, 0);
-    if (ageMs > LOCK_EXPIRES_MS) await rm(path, { recursive: true, force: true });
+    if (await isAbandoned(path)) await rm(path, { force: true });
     else await wait(LOCK_POLL_MS, undefined, { signal });
   }
   const touching = keepFresh(path);
   return {
     async [Symbol.asyncDispose]() {
       clearInterval(touching);
-      await rm(path, { recursive: true, force: true });
+      await rm(path, { force: true });
     },
   };
+}
+
+/** The pid of a killed host can belong to another process now. Then the age decides. */
+async function isAbandoned(path: string): Promise<boolean> {
+  const pid = Number(await readFile(path, 'utf8').catch(() => ''));
+  try {
+    if (pid > 0) process.kill(pid, 0);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ESRCH') return true;
+  }
+  return (await ageOf(path, 0)) > LOCK_EXPIRES_MS;
+}
+
+/** Measures an entry only when it was used since the last time. */
+async function sizeOf(path: string, signal: AbortSignal): Promise<number> {
+  const isKnown = (await ageOf(`${path}.size`)) + TOUCH_INTERVAL_MS < (await ageOf(`${path}.used`));
+  if (isKnown) return Number(await readFile(`${path}.size`, 'utf8'));
+  const mib = await sizeMib(path, signal);
+  signal.throwIfAborted();
+  await writeFile(`${path}.size`, String(mib));
+  return mib;
 }
 
 function keepFresh(path: string): NodeJS.Timeout {

@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { councils, type tasks } from '@whoosh/contracts';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
+import { openCache } from '../cache/cache.ts';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { startAgent } from '../coding-agent/start-agent.ts';
 import { publishable } from '../domain/fit-submission.ts';
 import { limited } from '../domain/marked.ts';
-import { WorkRepository } from '../git/work-repository.ts';
+import { openRepository } from '../git/open-repository.ts';
 import { type HostWork } from '../agent-host.ts';
 import { Transcript } from '../transcript/transcript.ts';
 import { withRetry } from '../with-retry.ts';
@@ -48,7 +49,7 @@ export async function runCouncil(options: HostWork): Promise<void> {
     const workingTime = await workingTimeOf(session, signal, log);
     const endPrograms = async () => void (await killProcessesWith('WHOOSH_RUN', run));
     const begin = async (): Promise<Workplace> => {
-      const hasFiles = await checkOut(options, task, folder);
+      const hasFiles = await checkOut(options, task, folder, run);
       const turns = await Turns.start(
         {
           signal: AbortSignal.any([signal, limit.full]),
@@ -96,18 +97,30 @@ export async function runCouncil(options: HostWork): Promise<void> {
 async function checkOut(
   { env, session, signal, log }: HostWork,
   { repository: name }: Pick<tasks.TaskView, 'repository'>,
-  { checkout, repository }: RoundFolder,
+  { checkout, path }: RoundFolder,
+  run: string,
 ): Promise<boolean> {
   await rm(checkout, { recursive: true, force: true });
   await mkdir(checkout, { recursive: true, mode: 0o700 });
   if (name === null) return false;
-  const url = `${env.WHOOSH_ENDPOINT?.replace(/\/+$/, '')}/git/${name}.git`;
-  const access = { url: () => Promise.resolve(url), token: () => session.token };
+  const remote = {
+    endpoint: env.WHOOSH_ENDPOINT ?? '',
+    repository: () => Promise.resolve(name),
+    token: () => session.token,
+  };
   const limit = AbortSignal.any([signal, AbortSignal.timeout(CHECKOUT_WITHIN_MS)]);
   try {
-    const own = await WorkRepository.open(repository, access, limit);
-    const head = await own.fetchDefault();
-    if (head !== undefined) await own.createCheckout(checkout, head, 'council');
+    await using git = await openRepository({
+      folder: path,
+      cache: openCache(env, log),
+      remote,
+      facts: undefined,
+      run,
+      signal: limit,
+      log,
+    });
+    const head = await git.repository.fetchDefault();
+    if (head !== undefined) await git.source.checkOut(checkout, head);
     return head !== undefined;
   } catch (cause) {
     signal.throwIfAborted();

@@ -1,8 +1,33 @@
-/** One changed file between two trees. The modes and ids are git's; zeros mean that the file does not exist. */
+/** A path in a tree. The mode and the id are git's; zeros mean that the path does not exist. */
+export interface Entry {
+  readonly mode: string;
+  readonly id: string;
+}
+
+/** One changed file between two trees. */
 export interface FileChange {
   readonly path: string;
-  readonly before: { readonly mode: string; readonly id: string };
-  readonly after: { readonly mode: string; readonly id: string };
+  readonly before: Entry;
+  readonly after: Entry;
+}
+
+export const GONE: Entry = { mode: '000000', id: '0'.repeat(40) };
+
+export function isGone({ mode }: Entry): boolean {
+  return mode === GONE.mode;
+}
+
+export function isFile({ mode }: Entry): boolean {
+  return mode.startsWith('100');
+}
+
+/** A submodule, or another repository. */
+export function isGitLink({ mode }: Entry): boolean {
+  return mode === '160000';
+}
+
+export function isSame(one: Entry, other: Entry): boolean {
+  return one.mode === other.mode && one.id === other.id;
 }
 
 /** The changed lines of one file. */

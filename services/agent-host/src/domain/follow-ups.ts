@@ -1,4 +1,3 @@
-import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type work } from '@whoosh/contracts';
 import { limited, marked } from './marked.ts';
 import { answersRule } from './prompts.ts';
@@ -9,31 +8,22 @@ const END = 'Then end with the result again, as one JSON object for all of your 
 const ITEMS_MAX = 50;
 const QUOTE_CHARACTERS_MAX = 200;
 
-/** After checks that fail with the change and pass without it. */
-export function failedChecksPrompt(checks: readonly work.CheckResult[]): string {
-  return `These checks of the repository fail with your change. The ones that also fail without it are not in this list.
-
-${checks.map(checkOf).join('\n\n')}
-
-For each: run it again, and find out whether your change, a random failure or the environment causes it. Fix only what your change causes, at its cause. Never delete, skip or loosen a test to make it pass. Mention the others in the summary.
-
-${END}`;
+/** A further turn with this request. */
+export function followUp(request: string): string {
+  return `${request}\n\n${END}`;
 }
 
-function checkOf({ name, exit_code, output }: work.CheckResult): string {
-  const end = exit_code === null ? 'was stopped at its time limit' : `ended with exit code ${exit_code}`;
-  return `The check \`${name}\` ${end}. The end of its output:\n${marked('output', output.trim() || '(nothing)')}`;
-}
+/** After a git hook of the repository has refused a commit or the push. */
+export function hookPrompt({ name, output }: work.CheckResult, message: string | undefined): string {
+  const tried =
+    message === undefined
+      ? ''
+      : ` WHOOSH has tried to commit what you had left, with the subject ${JSON.stringify(message.split('\n')[0])}.`;
+  return followUp(`The ${name} refused your work.${tried} The output:
 
-/** After a merge with conflicts. */
-export function conflictPrompt(branch: string, files: readonly string[]): string {
-  return `The branch ${branch} has new commits that conflict with yours. They are merged in the current folder now. These files contain conflict markers:
+${marked('output', output.trim() || '(nothing)')}
 
-${files.slice(0, ITEMS_MAX).join('\n').toWellFormed()}
-
-Resolve each conflict so that the intentions of both sides remain. Remove all markers. Change nothing else.
-
-${END}`;
+Fix the cause, and commit your work yourself. Do not skip or change a hook.`);
 }
 
 /** After a change that must not leave this machine as it is. */
@@ -79,9 +69,4 @@ export function unansweredNotice({ number, author, body }: work.Feedback): strin
 /** For an agent that keeps no session between two turns. */
 export function withHistory(first: string, prompt: string): string {
   return `${first}\n\n# What happened since\n\nYou have worked on this before. Your changes are in the current folder. Now this has to be done:\n\n${limited(prompt, 100_000)}`;
-}
-
-/** Shown first in the pull request. */
-export function heldBackNotice(path: string): string {
-  return `The agent also changed \`${path}\`. This change was held back, because a person must make it. \`paths.allowed\` in \`${RULES_FILE}\` can allow it.`;
 }

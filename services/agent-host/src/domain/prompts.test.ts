@@ -1,7 +1,8 @@
 import { type work } from '@whoosh/contracts';
+import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
 import { executorPrompt, pointsToAnswer } from './prompts.ts';
-import { readRules, type RepositoryRules } from './repository-rules.ts';
+import { rulesOf } from './repository-rules.ts';
 
 const at = '2026-01-01T00:00:00.000Z';
 const record = (round: number, change: Partial<work.RoundRecord>): work.RoundRecord => ({
@@ -37,9 +38,17 @@ const task = (rounds: work.RoundRecord[]): work.TaskWork => ({
   feedback: [],
   rounds,
 });
-const rulesOf = (source: string) =>
-  readRules(source, { turn_minutes: 30, task_minutes: 240 }) as RepositoryRules;
-const common = { rules: rulesOf(''), template: undefined, proposals: [], files: [] };
+function surroundingsOf(source: string) {
+  const file = readRulesFile(source) as RulesFile;
+  const plan = planEnvironment(file, { paths: [], texts: new Map() });
+  return {
+    rules: rulesOf(file, { turn_minutes: 30, task_minutes: 240 }),
+    plan,
+    problems: [],
+    pushWarning: undefined,
+  };
+}
+const common = { surroundings: surroundingsOf(''), template: undefined, proposals: [], files: [] };
 
 test('the first round has the order and nothing else', () => {
   const prompt = executorPrompt(task([]), { ...common, hasCommits: false, feedback: [] });
@@ -94,7 +103,7 @@ test.each([
 checks: [npm test, { name: lint, run: npm run lint }]
 limits: { turn_minutes: 20, task_minutes: 120, files: 50 }
 paths: { protected: [/legal/], allowed: [.gitea/workflows/docs.yaml] }`;
-  const reasons = { ...common, rules: rulesOf(source), hasCommits: true, feedback: [comment] };
+  const reasons = { ...common, surroundings: surroundingsOf(source), hasCommits: true, feedback: [comment] };
   const prompt = executorPrompt(task(rounds), reasons);
   expect(prompt).toContain('```sh\nnpm test\n# lint\nnpm run lint\n```');
   expect(prompt).toMatch(/Only a person may change .*`CODEOWNERS`.*`\/legal\/`\./);

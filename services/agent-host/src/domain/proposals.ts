@@ -1,4 +1,4 @@
-import { type FileChange } from './diff.ts';
+import { type FileChange, GONE } from './diff.ts';
 import { isInstruction } from './protected-files.ts';
 
 /**
@@ -6,7 +6,6 @@ import { isInstruction } from './protected-files.ts';
  * versions of the working branch under names with this ending. What the agent changes there is committed under the real name.
  */
 const ENDING = '.proposed';
-const GONE = { mode: '000000', id: '0'.repeat(40) };
 
 export function isProposal(path: string): boolean {
   return path.endsWith(ENDING) && isInstruction(path.slice(0, -ENDING.length));

@@ -22,12 +22,23 @@ export interface ReviewSubject {
   readonly diff: string;
   /** Files of the checkout with the branch's own versions of instructions. */
   readonly proposals: readonly string[];
+  /** What the checkout or its environment lacks. */
+  readonly notices: readonly string[];
   /** The last review of this pull request, when there is one. */
   readonly earlier: work.RoundRecord | undefined;
 }
 
 /** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
-export function reviewPrompt({ task, files, from, to, diff, proposals, earlier }: ReviewSubject): string {
+export function reviewPrompt({
+  task,
+  files,
+  from,
+  to,
+  diff,
+  proposals,
+  earlier,
+  notices,
+}: ReviewSubject): string {
   const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
   const checks = (result?.checks ?? []).map(({ name, status }) => `- \`${name}\`: ${STATUS_WORDS[status]}`);
   return [
@@ -35,6 +46,9 @@ export function reviewPrompt({ task, files, from, to, diff, proposals, earlier }
     orderOf(task, files),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
+    ...(notices.length === 0
+      ? []
+      : [`# What the checkout lacks\n\n${marked('notices', notices.join('\n'))}`]),
     ...(result === undefined
       ? []
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),

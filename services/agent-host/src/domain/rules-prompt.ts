@@ -1,26 +1,66 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
-import { limited } from './marked.ts';
-import { type Check, type RepositoryRules } from './repository-rules.ts';
+import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
+import { limited, marked } from './marked.ts';
+import { type RepositoryRules } from './repository-rules.ts';
 
 const CHECKS_CHARACTERS_MAX = 20_000;
 
-/** The rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
-export function rulesPrompt({ checks, limits, paths }: RepositoryRules): string {
-  const commands = limited(checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX);
+export interface Surroundings {
+  readonly rules: RepositoryRules;
+  readonly plan: EnvironmentPlan;
+  /** What the checkout lacks, and which steps have failed in it. */
+  readonly problems: readonly string[];
+  /** What the server has said against a trial commit. */
+  readonly pushWarning: string | undefined;
+}
+
+/** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
+export function rulesPrompt(
+  branches: { readonly branch: string; readonly base_branch: string },
+  { rules, plan, problems, pushWarning }: Surroundings,
+): string {
+  const { limits, paths } = rules;
+  const commands = limited(plan.checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX);
   return [
+    '# This checkout',
+    `It is a clone on the branch ${branches.branch}. The pull request goes into ${branches.base_branch}, which is also origin/${branches.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
+    'Commit your work on this branch, with messages and sign-offs as the repository wants them. You may amend your own commits. WHOOSH commits what you leave, with your title as the subject.',
+    ...preparationOf(plan),
+    ...problems,
+    ...(pushWarning === undefined
+      ? []
+      : [
+          `The server has rejected a trial commit. Your commits must follow its rule:\n${marked('output', pushWarning)}`,
+        ]),
     '# Rules of this repository',
-    checks.length === 0
+    plan.checks.length === 0
       ? 'The repository defines no checks. Run the tests that it has.'
-      : `These checks run after your turn. Run them yourself before you end it:\n\n\`\`\`sh\n${commands}\n\`\`\``,
+      : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n\`\`\`sh\n${commands}\n\`\`\``,
     [
       `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}.`,
       ...(paths.allowed.length === 0
         ? []
         : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),
-      `- Your branch may change at most ${limits.files} files.`,
+      `- Your branch may change at most ${limits.files} files. A rename counts once.`,
       `- Each turn ends after ${limits.turnMinutes} minutes, and all turns together after ${limits.taskMinutes} minutes.`,
     ].join('\n'),
   ].join('\n\n');
+}
+
+function preparationOf({ install, setup, services, env }: EnvironmentPlan): string[] {
+  const commands = [install, setup].flatMap((step) => step?.run ?? []);
+  const names = Object.keys(env);
+  return [
+    ...(commands.length === 0
+      ? []
+      : [
+          `WHOOSH prepares each checkout with these commands, also this one:\n\n\`\`\`sh\n${limited(commands.join('\n'), CHECKS_CHARACTERS_MAX)}\n\`\`\``,
+        ]),
+    ...(services.length === 0
+      ? []
+      : [`WHOOSH starts these services for you: ${listOf(services.map(({ name }) => name))}.`]),
+    ...(names.length === 0 ? [] : [`These variables are set: ${listOf(names)}.`]),
+  ];
 }
 
 function commandOf({ name, run }: Check): string {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { buffer, text } from 'node:stream/consumers';
 import { inSpan } from '@whoosh/telemetry';
-import { decodePaths, encodePaths } from '../domain/path-bytes.ts';
+import { decodePaths, encodePaths } from './domain/path-bytes.ts';
 
 export interface GitOptions {
   readonly cwd?: string;
@@ -10,12 +10,14 @@ export interface GitOptions {
   readonly input?: string;
   /** The output is a list of paths with NUL between them (`-z`). Their bytes are kept, also when they are not UTF-8. */
   readonly hasPaths?: boolean;
+  /** The output is a text file as people save it, also in UTF-16. */
+  readonly isFile?: boolean;
   readonly signal?: AbortSignal;
   /** Exit codes that are an answer, not an error. */
   readonly accept?: readonly number[];
 }
 
-interface GitResult {
+export interface GitResult {
   readonly code: number;
   readonly output: string;
 }
@@ -36,7 +38,7 @@ const STDERR_CHARACTERS_MAX = 1_000;
 /** From the environment of this process. Everything else would let the operator's settings change the result. */
 const PASSED = /^(?:PATH|TMPDIR|LANG|SSL_CERT_(?:FILE|DIR)|GIT_SSL_CAINFO|(?:https?|no|all)_proxy)$/i;
 
-/** Neither hooks nor settings of the checkout run programs: the coding agent can write them, and this process has a token. */
+/** The host runs no hook unnoticed, and leaves no process in the background. */
 const SETTINGS: Readonly<Record<string, string>> = {
   'core.hooksPath': '/dev/null',
   'core.fsmonitor': 'false',
@@ -44,14 +46,13 @@ const SETTINGS: Readonly<Record<string, string>> = {
   'core.autocrlf': 'false',
   'gc.auto': '0',
   'maintenance.auto': 'false',
-  'http.followRedirects': 'false',
   'protocol.ext.allow': 'never',
 };
 
 /** Commands that use the network. The trace of the task shows them. */
 const TRACED = new Set(['clone', 'fetch', 'push']);
 
-/** Runs one git command and returns its output. Settings are passed in the environment, so no file and no argument contains a token. */
+/** Runs one git command and returns its output. Settings are passed in the environment, so no file and no argument contains the address for pushes. */
 export async function git(
   args: readonly string[],
   options: GitOptions = {},
@@ -65,7 +66,7 @@ export async function git(
 async function runGit(
   command: string,
   args: readonly string[],
-  { cwd, env, input = '', signal, accept = [0], hasPaths = false }: GitOptions,
+  { cwd, env, input = '', signal, accept = [0], hasPaths = false, isFile = false }: GitOptions,
   settings: Readonly<Record<string, string>>,
 ): Promise<GitResult> {
   const passed = Object.entries(process.env).filter(([name]) => PASSED.test(name));
@@ -91,10 +92,17 @@ async function runGit(
     child.on('error', (cause) => reject(new GitError(command, cause.message, { cause })));
     child.on('close', (code) => resolve(code ?? -1));
   });
-  const printed = hasPaths ? buffer(child.stdout).then(decodePaths) : text(child.stdout);
+  const printed = buffer(child.stdout).then((bytes) =>
+    hasPaths ? decodePaths(bytes) : new TextDecoder(isFile ? encodingOf(bytes) : 'utf-8').decode(bytes),
+  );
   const [code, output, stderr] = await Promise.all([ended, printed, text(child.stderr)]);
   if (!accept.includes(code)) throw new GitError(command, stderr);
   return { code, output };
+}
+
+function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 function settingVariables(settings: Readonly<Record<string, string>>): Record<string, string> {

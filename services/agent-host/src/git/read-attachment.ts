@@ -1,23 +1,23 @@
 import { RestError } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/telemetry';
 import { withRetry } from '../with-retry.ts';
-import { type RemoteAccess } from './work-repository.ts';
+import { relayLogin, relayUrl, type RemoteAccess } from './local-relay.ts';
 
 /** The agent can work without a file that Gitea cannot read. */
 const ATTEMPTS_MAX = 6;
 
 /** Reads a file of the issue through the git relay. Rejects with a {@link RestError} that says why the file is missing. */
 export function readAttachment(
-  { url, token }: RemoteAccess,
+  { endpoint, repository, token }: RemoteAccess,
   id: string,
   { signal, log }: { readonly signal: AbortSignal; readonly log: Log },
 ): Promise<Uint8Array> {
   const read = async (): Promise<Uint8Array> => {
-    const address = `${await url()}/attachments/${encodeURIComponent(id)}`;
+    const address = `${relayUrl(endpoint, await repository())}/attachments/${encodeURIComponent(id)}`;
     // Read last: the request for the address renews an expired token.
-    const login = Buffer.from(`agent:${token()}`).toString('base64');
+    const authorization = relayLogin(token());
     try {
-      const response = await fetch(address, { headers: { authorization: `Basic ${login}` }, signal });
+      const response = await fetch(address, { headers: { authorization }, signal });
       if (response.ok) return new Uint8Array(await response.arrayBuffer());
       throw new RestError((await response.text()).trim(), { status: response.status });
     } catch (cause) {

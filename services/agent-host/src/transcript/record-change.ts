@@ -3,13 +3,13 @@ import { diffEntries } from './domain/diff-entries.ts';
 
 /** Adds the difference between two commits to the transcript. Never rejects, because the work goes on without it. */
 export async function recordChange(
-  { repository, transcript, log }: Pick<Round, 'repository' | 'transcript' | 'log'>,
+  { git, transcript, log }: Pick<Round, 'git' | 'transcript' | 'log'>,
   from: string,
   to: string,
 ): Promise<void> {
   if (from === to) return;
   try {
-    transcript.add(...diffEntries(await repository.readableDiff(from, to)));
+    transcript.add(...diffEntries(await git.repository.readableDiff(from, to)));
   } catch (cause) {
     log.info({ err: cause }, 'change not added to the transcript');
   }

@@ -1,22 +1,33 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
+import { Publisher } from '../branch/publisher.ts';
+import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
+import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
 import { isHeldBack } from '../domain/protected-files.ts';
-import { blockingBranches } from '../domain/transfer-problem.ts';
-import { type IssueFile } from '../domain/issue-files.ts';
-import { readRules, type RepositoryRules } from '../domain/repository-rules.ts';
-import { RepositoryChecks } from './checks.ts';
+import { type RepositoryRules, rulesOf } from '../domain/repository-rules.ts';
+import { failedStepNotices, stoppingFailure } from '../domain/steps.ts';
+import { checkImage } from '../environment/image.ts';
+import { type Environment, type Workspace } from '../environment/types.ts';
+import { type Checkout } from '../git/checkout.ts';
+import { checkPush } from './check-push.ts';
+import { openEnvironment } from './open-environment.ts';
+import { type ReadPlan, readPlan } from './read-plan.ts';
+import { type Progress } from './round-folder.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { saveAttachments } from './save-attachments.ts';
-import { WorkingBranch } from './working-branch.ts';
 
-/** A checkout that is ready for the coding agent. */
-export interface Prepared {
+/** A checkout that is ready for the coding agent. Dispose ends its services. */
+export interface Prepared extends AsyncDisposable {
   readonly rules: RepositoryRules;
-  readonly checks: RepositoryChecks;
+  readonly read: ReadPlan;
+  readonly environment: Environment;
+  readonly workspace: Workspace;
+  readonly checkout: Checkout;
   readonly branch: WorkingBranch;
+  readonly publisher: Publisher;
   /** The commit that the round began with. */
   readonly start: string;
-  /** The newest commit of the base branch. */
+  /** The newest commit of the base branch when the round began. */
   readonly base: string;
   /** Whether the branch has commits of an earlier round or of a stopped process. */
   readonly hasCommits: boolean;
@@ -24,55 +35,122 @@ export interface Prepared {
   readonly session: string | undefined;
   /** The files of the issue. */
   readonly files: readonly IssueFile[];
+  /** What the checkout or its container lacks. The agent and the people read it. */
+  readonly missing: readonly string[];
+  /** The steps that failed before the agent began. */
+  readonly stepNotices: readonly string[];
+  /** What the server has said about a trial commit. */
+  readonly pushWarning: string | undefined;
 }
 
-/** Fetches the branches, reads the rules, and creates the checkout. Continues the checkout of a process that was stopped in this round. */
-export async function prepare(round: Round): Promise<Prepared> {
-  const { number, task, repository, folder, report, profile, log } = round;
+/** Fetches the branches, reads the rules, and prepares the checkout. Continues the checkout of a process that was stopped in this round. */
+export async function prepare(round: Round, { willPush }: { readonly willPush: boolean }): Promise<Prepared> {
+  const { number, task, git, folder, report, profile, log } = round;
+  const { repository, remote } = git;
   report({ state: 'planning', notes: 'fetches the repository' });
   const heads = await repository.fetch([task.base_branch, task.branch]);
-  const base = heads.get(task.base_branch);
+  const [base, pushed] = [heads.get(task.base_branch), heads.get(task.branch)];
   if (base === undefined) {
     throw new RoundFailure(`The branch ${task.base_branch} does not exist in ${task.repository}.`);
   }
-  if (!heads.has(task.branch)) await requireFreeName(round);
-  const rules = readRules(await repository.read(base, RULES_FILE), profile.limits);
-  if (typeof rules === 'string') {
-    throw new RoundFailure(`\`${RULES_FILE}\` on the branch ${task.base_branch} is invalid: ${rules}.`);
+  const read = await readPlan(repository, base);
+  if (typeof read === 'string') {
+    throw new RoundFailure(`\`${RULES_FILE}\` on the branch ${task.base_branch} is invalid: ${read}.`);
   }
-  const files = await saveAttachments(round);
-  const checks = new RepositoryChecks(round, rules, base);
-  const held = (path: string) => isHeldBack(path, rules);
+  const image = checkImage(read.plan.image, round.env);
+  if (image.problem !== undefined) throw new RoundFailure(image.problem);
+  const rules = rulesOf(read.file, { ...profile.limits, files: task.files_max });
   const left = await folder.readProgress(number);
-  if (left !== undefined) {
-    log.info({ head: left.head }, 'continuing an interrupted round');
-    const branch = new WorkingBranch({ round, head: left.head, baseline: left.baseline, isHeldBack: held });
-    const { start, session } = left;
-    return { rules, checks, branch, start, base, hasCommits: heads.has(task.branch), session, files };
-  }
-  const head = heads.get(task.branch) ?? base;
-  await repository.createCheckout(folder.checkout, head, task.branch);
-  await useInstructionsOf(base, head, round);
-  await checks.setUp(folder.checkout);
-  const baseline = await repository.snapshot(folder.checkout);
-  await folder.saveProgress({ round: number, start: head, head, baseline });
-  const branch = new WorkingBranch({ round, head, baseline, isHeldBack: held });
-  const hasCommits = heads.has(task.branch);
-  return { rules, checks, branch, start: head, base, hasCommits, session: undefined, files };
+  if (left !== undefined) log.info({ head: left.head }, 'continuing an interrupted round');
+  const head = left?.head ?? pushed ?? base;
+  const checkout = git.checkout(folder.checkout);
+  const [pushWarning, missing, files] = await allSettled([
+    willPush && left === undefined ? checkPush(round, head) : undefined,
+    left === undefined ? createCheckout(round, checkout, base, head) : [],
+    saveAttachments(round),
+  ]);
+  await using resources = new AsyncDisposableStack();
+  const environment = resources.use(await openEnvironment(round, read.plan, rules, base));
+  const parts: BranchParts = {
+    repository,
+    remote,
+    checkout,
+    name: task.branch,
+    base: { name: task.base_branch, commit: base },
+    isHeldBack: (path) => isHeldBack(path, rules),
+    secrets: round.secrets,
+  };
+  const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
+  resources.use(workspace);
+  const failure = stoppingFailure(workspace.steps);
+  // An earlier round can have broken it. Then only an agent can repair it.
+  if (failure !== undefined && pushed === undefined && left === undefined) throw new RoundFailure(failure);
+  const publisher = new Publisher(parts, branch, left?.pushed ?? { known: pushed }, rules.limits.files);
+  const [start, session] = [left?.start ?? head, left?.session];
+  await folder.saveProgress({
+    ...left,
+    round: number,
+    start,
+    head,
+    baseline: branch.baseline,
+    pushed: publisher.pushed,
+  });
+  const opened = resources.move();
+  return {
+    rules,
+    read,
+    environment,
+    workspace,
+    checkout,
+    branch,
+    publisher,
+    start,
+    base,
+    session,
+    files,
+    pushWarning,
+    missing: image.notice === undefined ? missing : [image.notice, ...missing],
+    stepNotices: failedStepNotices(workspace.steps),
+    hasCommits: pushed !== undefined,
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
 }
 
 /** Replaces the instructions for coding agents by those of the base branch, and keeps the ones of the working branch beside them. */
-async function useInstructionsOf(base: string, head: string, { repository, folder }: Round): Promise<void> {
+async function createCheckout(
+  { git }: Round,
+  checkout: Checkout,
+  base: string,
+  head: string,
+): Promise<readonly string[]> {
+  const { repository } = git;
+  const missing = await checkout.create(head);
   const own = await repository.changes(await repository.mergeBase(base, head), head);
   const changes = withProposals(await repository.changes(head, base), new Set(own.map(({ path }) => path)));
-  if (changes.length > 0) await repository.writeFiles(folder.checkout, await repository.apply(head, changes));
+  if (changes.length > 0) await checkout.writeFiles(await repository.apply(head, changes));
+  return missing;
 }
 
-/** Throws when the branch of the task cannot be created. The agent would cost something, and its result could not be pushed. */
-async function requireFreeName({ repository, task: { branch } }: Round): Promise<void> {
-  const blocking = [...(await repository.heads(blockingBranches(branch))).keys()].join(', ');
-  if (blocking === '') return;
-  throw new RoundFailure(
-    `The branch \`${blocking}\` exists, so git cannot create the branch \`${branch}\`. Rename or delete \`${blocking}\`.`,
-  );
+/** @param from the commit of a new checkout, or the progress in an existing one */
+async function openWorkspace(
+  { folder }: Round,
+  environment: Environment,
+  parts: BranchParts,
+  from: string | Progress,
+): Promise<{ readonly workspace: Workspace; readonly branch: WorkingBranch }> {
+  const isResumed = typeof from !== 'string';
+  const branch = new WorkingBranch(parts, isResumed ? from : { head: from, baseline: from });
+  if (isResumed) await parts.checkout.repair(from.head);
+  const before = isResumed ? (await parts.checkout.snapshot()).tree : from;
+  const workspace = await environment.open({ checkout: folder.checkout, home: folder.home, isResumed });
+  await branch.ignoreChangesSince(before);
+  return { workspace, branch };
+}
+
+/** As `Promise.all`, but nothing still runs when it rejects. */
+async function allSettled<const Values extends readonly unknown[]>(
+  values: Values,
+): Promise<{ -readonly [Key in keyof Values]: Awaited<Values[Key]> }> {
+  await Promise.allSettled(values);
+  return await Promise.all(values);
 }

@@ -1,6 +1,6 @@
 import { type Log } from '@whoosh/telemetry';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
-import { rejectionReason } from '../domain/transfer-problem.ts';
+import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';
 import { RoundFailure } from './round.ts';
 

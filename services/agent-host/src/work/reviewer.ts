@@ -5,24 +5,32 @@ import { VERDICT_PROMPT } from '../domain/follow-ups.ts';
 import { isReview } from '../domain/prompts.ts';
 import { reviewPrompt } from '../domain/review-prompt.ts';
 import { prepare } from './prepare.ts';
-import { endOfWork, type Round, RoundFailure } from './round.ts';
-import { Turns } from './turns.ts';
+import { type Round, RoundFailure } from './round.ts';
+import { startTurns } from './start-turns.ts';
 
 /** Reviews the branch with a fresh session. What the agent changes in its checkout is lost. */
 export async function reviewRound(round: Round): Promise<ReviewResult> {
-  const { task, repository } = round;
-  const { start: to, base, branch, hasCommits, rules, session, files } = await prepare(round);
+  const { task } = round;
+  const { repository } = round.git;
+  await using prepared = await prepare(round, { willPush: false });
+  const { start: to, base, branch, hasCommits, files, missing, stepNotices } = prepared;
   if (!hasCommits)
     throw new RoundFailure(`The branch ${task.branch} does not exist, so there is nothing to review.`);
   const earlier = task.rounds.findLast(isReview);
   const from = await reviewedState(round, earlier, await repository.mergeBase(base, to));
   const diff = await repository.readableDiff(from, to);
-  await using turns = await Turns.start({ ...round, signal: endOfWork(round) }, rules.limits, {
-    state: 'reviewing',
-    resume: session,
-  });
+  await using turns = await startTurns(round, prepared, 'reviewing');
   const proposals = await branch.proposals();
-  const prompt = reviewPrompt({ task, files, from, to, diff, proposals, earlier });
+  const prompt = reviewPrompt({
+    task,
+    files,
+    from,
+    to,
+    diff,
+    proposals,
+    earlier,
+    notices: [...missing, ...stepNotices],
+  });
   const answer =
     readReviewerAnswer(await turns.take(prompt)) ?? readReviewerAnswer(await turns.take(VERDICT_PROMPT));
   if (answer === undefined) throw new RoundFailure(turns.refusal ?? 'The reviewer gave no verdict.');
@@ -40,7 +48,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
  * seen, together with this commit. So the diff has only changes of the branch itself, also how it resolved conflicts.
  */
 async function reviewedState(
-  { repository }: Round,
+  { git: { repository } }: Round,
   earlier: work.RoundRecord | undefined,
   mergeBase: string,
 ): Promise<string> {

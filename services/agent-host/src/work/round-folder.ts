@@ -11,27 +11,31 @@ const Progress = z.object({
   head: z.string(),
   /** The files of the checkout that the agent did not change, as a tree. */
   baseline: z.string(),
+  pushed: z.object({ known: z.string().optional(), pushing: z.string().optional() }).default({}),
   session: z.string().optional(),
 });
 export type Progress = z.infer<typeof Progress>;
 
 /** The folder of one role of a task attempt: `<work folder>/<task>.<attempt>/<role>`. */
 export class RoundFolder {
+  readonly path: string;
   readonly home: string;
   /** The files of the issue. In the home folder, because the agent may read there. */
   readonly attachments: string;
   readonly checkout: string;
-  /** A checkout without the change, for checks that fail. */
-  readonly base: string;
-  readonly repository: string;
+  /** For the checkouts of the checks. */
+  readonly checks: string;
+  /** For what the environment keeps during the round. */
+  readonly environment: string;
   readonly #progress: string;
 
   private constructor(folder: string) {
+    this.path = folder;
     this.home = join(folder, 'home');
     this.attachments = join(this.home, 'attachments');
     this.checkout = join(folder, 'checkout');
-    this.base = join(folder, 'base');
-    this.repository = join(folder, 'repository.git');
+    this.checks = join(folder, 'checks');
+    this.environment = join(folder, 'environment');
     this.#progress = join(folder, 'progress.json');
   }
 

@@ -1,9 +1,13 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type work } from '@whoosh/contracts';
+import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/telemetry';
+import { type Cache } from '../cache/cache.ts';
 import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
+import { type Env } from '../config.ts';
 import { type Activity } from '../domain/activity.ts';
-import { type WorkRepository } from '../git/work-repository.ts';
+import { type TrustedInstalls } from '../environment/types.ts';
+import { type OpenRepository } from '../git/open-repository.ts';
 import { type Transcript } from '../transcript/transcript.ts';
 import { type ReportWait } from './provider-wait.ts';
 import { type RoundFolder } from './round-folder.ts';
@@ -19,13 +23,17 @@ export interface Round {
   readonly folder: RoundFolder;
   /** Of all rounds of this attempt. */
   readonly workingTime: WorkingTime;
-  readonly repository: WorkRepository;
-  /** The environment of the commands in `.whoosh.yaml`, and the mark of all processes of this round. */
-  readonly tools: { readonly environment: Readonly<Record<string, string>>; readonly run: string };
+  readonly git: OpenRepository;
+  readonly cache: Cache;
+  readonly installs: TrustedInstalls;
+  readonly env: Readonly<Env>;
+  readonly session: Pick<AgentSession, 'rest' | 'taskId'>;
+  /** Marks all processes of this round. */
+  readonly run: string;
   /** Values that must never be pushed. */
   readonly secrets: () => readonly string[];
   readonly startAgent: (options: AgentStart) => Promise<CodingAgent>;
-  /** Kills all programs of this round at once. */
+  /** Kills the coding agent and all that it has started. The services of the repository go on. */
   readonly endPrograms: () => Promise<void>;
   /** Reads the work again: people can write feedback while the agent works. */
   readonly readTask: () => Promise<work.TaskWork>;

@@ -283,7 +283,9 @@ function textOf({
 }): { title: string; body: string } {
   const [first, newest] = [done[0], done.at(-1)];
   if (first === undefined || newest === undefined) throw new TypeError('a pull request needs a result');
-  return pullRequestText({ issue: task, first, newest, ...rest });
+  // A later round can correct the title.
+  const title = done.findLast((result) => result.title !== null)?.title ?? null;
+  return pullRequestText({ issue: task, first: { ...first, title }, newest, ...rest });
 }
 
 async function checkCommits(

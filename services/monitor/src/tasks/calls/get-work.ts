@@ -70,10 +70,11 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(
-        results.map(({ round, outcome, head, summary, checks, findings, at }) => ({
+        results.map(({ round, outcome, head, title, summary, checks, findings, at }) => ({
           round,
           outcome,
           head,
+          ...(title !== null && { title }),
           summary,
           checks: [...checks],
           findings: [...findings],

@@ -68,6 +68,6 @@ test.each([
 });
 
 test('each folder in the name of a branch can be the name of another one', () => {
-  expect(blockingBranches('a/b/c')).toEqual(['a', 'a/b']);
-  expect(blockingBranches('main')).toEqual([]);
+  expect(blockingBranches('a/b', ['a', 'a/b', 'a/b/c', 'a/bc'])).toEqual(['a', 'a/b/c']);
+  expect(blockingBranches('main', ['main'])).toEqual([]);
 });

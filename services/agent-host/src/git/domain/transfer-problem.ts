@@ -9,6 +9,8 @@ const UNAVAILABLE = [
   /returned error: (?:429|50[0234])/,
   /Failed to connect to|Could not resolve host|Connection (?:refused|reset|timed out)/i,
   /Empty reply from server|Recv failure|transfer closed|HTTP 50[0234]/,
+  // Git LFS.
+  /Server error.*(?: from HTTP 50[0234])|Rate limit exceeded/,
   // The connection broke, for example while a laptop slept.
   /RPC failed; curl \d|Operation timed out|SSL_ERROR_SYSCALL/,
 ];
@@ -28,20 +30,26 @@ function isServerUnavailable(stderr: string): boolean {
 
 /** Whether a push failed because other people have pushed to the branch. */
 export function hasMoved(stderr: string): boolean {
-  return /fetch first|non-fast-forward|cannot lock ref/.test(stderr) && !/exists; cannot create/.test(stderr);
+  return (
+    /fetch first|stale info|non-fast-forward|cannot lock ref/.test(stderr) &&
+    !/exists; cannot create/.test(stderr)
+  );
 }
 
-/** The branches that prevent a branch of this name: git cannot store `whoosh` and `whoosh/7-hello` at once. */
-export function blockingBranches(branch: string): string[] {
-  const parts = branch.split('/');
-  return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join('/'));
+/** The existing branches that prevent a branch of this name: git cannot store `whoosh` and `whoosh/7-hello` at once. */
+export function blockingBranches(branch: string, existing: Iterable<string>): string[] {
+  return [...existing].filter((other) => branch.startsWith(`${other}/`) || other.startsWith(`${branch}/`));
 }
 
 /** Why Gitea or the git relay rejects a push for good, for the people at the issue. Undefined for other errors. */
 export function rejectionReason(stderr: string): string | undefined {
   const branch = /Not allowed to push to protected branch (\S+)/.exec(stderr)?.[1];
   if (branch !== undefined) {
-    return `A rule in Gitea protects the branch \`${branch}\`. Allow WHOOSH's user to push to \`${branch.replace(/\/.*/, '/*')}\`: add a rule for these branches in the settings of the repository, above the present one.`;
+    return `A rule in Gitea protects the branch \`${branch}\`. Allow WHOOSH's user to push to \`${branch.replace(/\/.*/, '/*')}\`: add a rule for these branches in the settings of the repository, above the present one. Or set \`branch_prefix\` in \`.whoosh.yaml\` to a prefix that the rules allow.`;
+  }
+  const unsigned = /branch (\S+) is protected from unverified commit/.exec(stderr)?.[1];
+  if (unsigned !== undefined) {
+    return `A rule in Gitea requires signed commits on the branch \`${unsigned}\`. An operator must give WHOOSH a signing key, and add it to the account of WHOOSH in Gitea.`;
   }
   // The relay explains what Gitea rejects in sentences. Git's own reasons are words such as `pre-receive hook declined`.
   return /\[remote rejected\] .* -> \S+ \((.+\.)\)$/m.exec(stderr)?.[1];

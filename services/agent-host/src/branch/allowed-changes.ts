@@ -1,0 +1,68 @@
+import { type FileChange, isGitLink } from '../domain/diff.ts';
+import { type Checkout } from '../git/checkout.ts';
+import { filesOutsideLfs } from '../git/lfs.ts';
+import { type WorkRepository } from '../git/work-repository.ts';
+import { agentChanges, type LeftOut, type LeftOutReason } from './domain/left-out.ts';
+
+export interface ChangeRules {
+  readonly repository: WorkRepository;
+  readonly checkout: Checkout;
+  readonly isHeldBack: (path: string) => boolean;
+}
+
+export interface AllowedTree {
+  readonly tree: string;
+  readonly leftOut: readonly (LeftOut & FileChange)[];
+}
+
+/**
+ * The tree of `reference` with those changes towards `wanted` that the agent has made, and may make.
+ *
+ * @param overlay how the checkout differed from its commit before the agent worked
+ */
+export async function allowedTree(
+  rules: ChangeRules,
+  reference: string,
+  wanted: string,
+  overlay: readonly FileChange[],
+): Promise<AllowedTree> {
+  const { repository, isHeldBack } = rules;
+  const changes = agentChanges(await repository.changes(reference, wanted), overlay);
+  const outsideLfs = new Set(await filesOutsideLfs(repository, wanted, changes));
+  const leftOut: (LeftOut & FileChange)[] = [];
+  const kept: FileChange[] = [];
+  for (const change of changes) {
+    const reason = outsideLfs.has(change.path) ? 'lfs' : await reasonAgainst(change, rules);
+    if (reason === undefined) kept.push(change);
+    else leftOut.push({ ...change, reason });
+  }
+  const tree = await repository.apply(reference, kept);
+  // A file in the place of a protected folder would remove what is in it, and a folder in the place of a protected file would remove the file.
+  const removed =
+    kept.length === 0
+      ? []
+      : (await repository.changes(reference, tree)).filter(({ path }) => isHeldBack(path));
+  if (removed.length === 0) return { tree, leftOut };
+  const isInTheWay = ({ path }: FileChange) =>
+    removed.some((held) => held.path.startsWith(`${path}/`) || path.startsWith(`${held.path}/`));
+  return {
+    tree: await repository.apply(
+      reference,
+      kept.filter((change) => !isInTheWay(change)),
+    ),
+    leftOut: [
+      ...leftOut,
+      ...kept.filter(isInTheWay).map((change) => ({ ...change, reason: 'protected' as const })),
+    ],
+  };
+}
+
+async function reasonAgainst(
+  { path, after }: FileChange,
+  { isHeldBack, checkout }: ChangeRules,
+): Promise<LeftOutReason | undefined> {
+  if (isHeldBack(path)) return 'protected';
+  if (!isGitLink(after)) return undefined;
+  if (!(await checkout.submodules.paths()).includes(path)) return 'link';
+  return (await checkout.submodules.isLocalCommit(path, after.id)) ? 'localSubmodule' : undefined;
+}

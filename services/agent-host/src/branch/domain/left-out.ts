@@ -1,0 +1,52 @@
+/** What git would commit, and WHOOSH does not. The pull request names all of it. */
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import { type FileChange, isSame } from '../../domain/diff.ts';
+import { pathList } from '../../domain/path-list.ts';
+import { isProposal, withRealNames } from '../../domain/proposals.ts';
+import { isInstruction } from '../../domain/protected-files.ts';
+
+const REASONS = {
+  protected: `a person must make this change. \`paths.allowed\` in \`${RULES_FILE}\` can allow it`,
+  lfs: 'they belong into Git LFS, and git-lfs did not store them',
+  link: 'they are other working trees or repositories, and `.gitmodules` does not name them',
+  localSubmodule: 'these submodules are at commits that exist only where the agent worked',
+  inSubmodule: 'WHOOSH cannot push changes inside a submodule',
+  setup: 'the setup wrote them, not the agent',
+  cache: 'they are well-known caches. A line with `!` in `.gitignore` can allow them',
+  elsewhere: 'the agent left these commits in a stash or on another branch',
+};
+export type LeftOutReason = keyof typeof REASONS;
+
+export interface LeftOut {
+  readonly path: string;
+  readonly reason: LeftOutReason;
+}
+
+export function leftOutNotices(leftOut: readonly LeftOut[]): string[] {
+  return Object.entries(REASONS).flatMap(([name, text]) => {
+    const paths = new Set(leftOut.filter(({ reason }) => reason === name).map(({ path }) => path));
+    return paths.size === 0 ? [] : [`Left out: ${pathList([...paths].toSorted())}, because ${text}.`];
+  });
+}
+
+/**
+ * The changes that the agent itself has made.
+ *
+ * @param overlay how the checkout differed from its commit before the agent worked: by the setup, and by the instructions of the base branch
+ */
+export function agentChanges(changes: readonly FileChange[], overlay: readonly FileChange[]): FileChange[] {
+  const given = new Map(overlay.map((change) => [change.path, change]));
+  const own = changes.map((change) => {
+    const found = given.get(change.path);
+    return found !== undefined && isSame(found.after, change.after)
+      ? { ...change, after: found.before }
+      : change;
+  });
+  return withRealNames(own.filter(({ before, after }) => !isSame(before, after)));
+}
+
+export function writtenBySetup(overlay: readonly FileChange[]): LeftOut[] {
+  return overlay
+    .filter(({ path }) => !isInstruction(path) && !isProposal(path))
+    .map(({ path }) => ({ path, reason: 'setup' }));
+}

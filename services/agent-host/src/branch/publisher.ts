@@ -1,0 +1,142 @@
+import { type FileDiff, parseDiff } from '../domain/diff.ts';
+import { type MergeConflicts } from './domain/conflicts.ts';
+import { hasSecrets, secretsBetween, secretsInLfs, squash } from './unpushed.ts';
+import { type BranchParts, type WorkingBranch } from './working-branch.ts';
+
+/** The branch at Gitea, as far as the host has seen it. */
+export interface Pushed {
+  /** The newest commit that the host has merged or pushed. */
+  readonly known?: string | undefined;
+  /** A commit whose push has begun. After a crash, the branch can be there. */
+  readonly pushing?: string | undefined;
+}
+
+/** Decides whether commits may leave this machine, and pushes them. */
+export class Publisher {
+  readonly #parts: BranchParts;
+  readonly #branch: WorkingBranch;
+  readonly #filesMax: number;
+  #pushed: Pushed;
+
+  constructor(parts: BranchParts, branch: WorkingBranch, pushed: Pushed, filesMax: number) {
+    this.#parts = parts;
+    this.#branch = branch;
+    this.#pushed = pushed;
+    this.#filesMax = filesMax;
+  }
+
+  get pushed(): Pushed {
+    return this.#pushed;
+  }
+
+  /** What the branch changes, compared with its base. */
+  async difference(): Promise<{ readonly files: readonly FileDiff[]; readonly deleted: readonly string[] }> {
+    const { repository } = this.#parts;
+    const { head, base } = this.#branch;
+    const from = await repository.mergeBase(base, head);
+    return {
+      files: parseDiff(await repository.diff(from, head)),
+      deleted: (await repository.summary(from, head)).deleted,
+    };
+  }
+
+  /** Why the files of a commit must not be pushed. */
+  async problems(head: string): Promise<string[]> {
+    const { repository } = this.#parts;
+    const from = await repository.mergeBase(this.#branch.base, head);
+    const { count } = await repository.summary(from, head);
+    if (count > this.#filesMax) return [`it has ${count} files, and the limit is ${this.#filesMax}`];
+    const flat = await repository.line(['commit-tree', `${head}^{tree}`, '-p', from], {
+      input: 'only for a search',
+    });
+    return [
+      ...(await secretsBetween(this.#parts, from, head)),
+      ...(await secretsInLfs(this.#parts, flat, [from])),
+    ];
+  }
+
+  /** Removes commits with secrets from the history, after the files have none any more. */
+  async cleanHistory(): Promise<void> {
+    const head = await this.#withoutSecrets(this.#branch.head);
+    if (head !== this.#branch.head)
+      await this.#branch.replaceHead(
+        head,
+        'The new commits of the agent became one commit, because one of them contained a secret.',
+      );
+  }
+
+  /** Merges what other people have pushed to the branch. */
+  async mergeTheirs(theirs: string | undefined): Promise<MergeConflicts | undefined> {
+    const { repository, name } = this.#parts;
+    const { pushing, known: last } = this.#pushed;
+    const known = theirs !== undefined && theirs === pushing ? pushing : last;
+    if (theirs === undefined || theirs === known) {
+      this.#pushed = { known: theirs };
+      return undefined;
+    }
+    const isContinued =
+      known === undefined ||
+      ((await repository.isAncestor(known, theirs)) &&
+        (await repository.isAncestor(known, this.#branch.head)));
+    const conflicts = await this.#branch.merge(theirs, name, isContinued ? undefined : known);
+    // Until they are merged, a push must not replace them.
+    this.#pushed = { known: conflicts === undefined ? theirs : known };
+    return conflicts;
+  }
+
+  /** Returns false when the branch has another commit now: that of other people, or a new one of WHOOSH that is not checked yet. */
+  async push(beforePush: () => Promise<void>): Promise<boolean> {
+    const { head } = this.#branch;
+    const { known } = this.#pushed;
+    const result = await this.#push(head, beforePush);
+    if (result === 'kept') {
+      const notice =
+        'The agent has rewritten commits, but Gitea allows no forced push to this branch. So they stay, and its changes are one commit on top.';
+      await this.#branch.replaceHead(
+        await squash(this.#parts, head, await this.#unpushed(head), known),
+        notice,
+      );
+    } else if (result === 'pushed') await this.#branch.replaceHead(head);
+    return result === 'pushed';
+  }
+
+  /** Pushes unfinished work, which the next push replaces. Returns the pushed commit. */
+  async pushDraft(draft: string, beforePush: () => Promise<void>): Promise<string | undefined> {
+    if ((await this.problems(draft)).length > 0) return undefined;
+    let commit = await this.#withoutSecrets(draft);
+    let result = await this.#push(commit, beforePush);
+    if (result === 'kept') {
+      commit = await squash(this.#parts, commit, await this.#unpushed(commit), this.#pushed.known);
+      result = await this.#push(commit, beforePush);
+    }
+    return result === 'pushed' ? commit : undefined;
+  }
+
+  async #push(commit: string, beforePush: () => Promise<void>): Promise<'pushed' | 'moved' | 'kept'> {
+    const { known } = this.#pushed;
+    this.#pushed = { known, pushing: commit };
+    await beforePush();
+    const result = await this.#parts.remote.push(commit, this.#parts.name, known);
+    this.#pushed = { known: result === 'pushed' ? commit : known };
+    return result;
+  }
+
+  async #withoutSecrets(head: string): Promise<string> {
+    const commits = await this.#unpushed(head);
+    const isClean =
+      !(await hasSecrets(this.#parts, commits)) &&
+      (await secretsInLfs(this.#parts, head, this.#published)).length === 0;
+    return isClean ? head : await squash(this.#parts, head, commits);
+  }
+
+  get #published(): readonly string[] {
+    const { repository, name } = this.#parts;
+    return [this.#branch.base, this.#pushed.known, repository.branches.get(name)].filter(
+      (commit) => commit !== undefined,
+    );
+  }
+
+  #unpushed(head: string) {
+    return this.#parts.repository.commits(head, this.#published);
+  }
+}

@@ -1,0 +1,306 @@
+import { type work } from '@whoosh/contracts';
+import { assert } from '@whoosh/stdx';
+import { type FileChange } from '../domain/diff.ts';
+import { pathList } from '../domain/path-list.ts';
+import { isProposal, mergedProposals } from '../domain/proposals.ts';
+import { type Snapshot } from '../git/checkout.ts';
+import { type MergedTree } from '../git/domain/merge-output.ts';
+import { type AllowedTree, allowedTree } from './allowed-changes.ts';
+import { type MergeConflicts, undoneChanges } from './domain/conflicts.ts';
+import { type LeftOut, leftOutNotices, writtenBySetup } from './domain/left-out.ts';
+import { mergeMessage, safeMessage, withSignOffOf } from './domain/messages.ts';
+import { type Hooks } from './hooks.ts';
+import { referenceOf, replay, type ReplayParts } from './replay.ts';
+import { resolutionOf, resolutionsOf } from './resolutions.ts';
+import { unchanged } from './unpushed.ts';
+
+export interface BranchParts extends ReplayParts {
+  readonly name: string;
+  readonly base: { readonly name: string; readonly commit: string };
+}
+
+/** A merge whose conflicts the agent resolves in the checkout. */
+interface OpenMerge extends MergeConflicts, MergedTree {
+  readonly parents: readonly string[];
+  readonly message: string;
+  /** The files of the checkout before the merge, and its baseline. */
+  readonly before: { readonly files: string; readonly baseline: string };
+}
+
+/** The work in the checkout, as far as it may be committed. */
+interface Work extends AllowedTree {
+  readonly snapshot: Snapshot;
+  /** Of the commit for what the agent has left uncommitted. */
+  readonly parents: readonly [string, ...string[]];
+  readonly message: string;
+  readonly notices: readonly string[];
+}
+
+/** The commits of this round: it takes the work of the agent from the checkout, and merges the work of other people into it. */
+export class WorkingBranch {
+  readonly #parts: BranchParts;
+  readonly #notices = new Set<string>();
+  #leftOut: readonly LeftOut[] = [];
+  #head: string;
+  /** The files of the checkout without a change of the agent. They differ from the head by what the setup wrote, and by the instructions. */
+  #baseline: string;
+  /** The parent of the newest commit, while WHOOSH has made that for the agent and nobody else has it. Then the next one replaces it. */
+  #openParent: string | undefined;
+  #merge: OpenMerge | undefined;
+
+  constructor(parts: BranchParts, { head, baseline }: { readonly head: string; readonly baseline: string }) {
+    this.#parts = parts;
+    this.#head = head;
+    this.#baseline = baseline;
+  }
+
+  get head(): string {
+    return this.#head;
+  }
+
+  get baseline(): string {
+    return this.#baseline;
+  }
+
+  /** The newest known commit of the base branch. */
+  get base(): string {
+    const { repository, base } = this.#parts;
+    return repository.branches.get(base.name) ?? base.commit;
+  }
+
+  get isMerging(): boolean {
+    return this.#merge !== undefined;
+  }
+
+  /** Files of the checkout with the branch's own versions of instructions. */
+  async proposals(): Promise<readonly string[]> {
+    return (await this.#overlay()).map(({ path }) => path).filter(isProposal);
+  }
+
+  /** What was left out, how conflicts were resolved, and what else differs from what the agent did. */
+  async notices(): Promise<string[]> {
+    const { name, base } = this.#parts;
+    const resolutions = await resolutionsOf(
+      this.#parts,
+      this.#head,
+      { name: base.name, commit: this.base },
+      name,
+    );
+    return [
+      ...resolutions,
+      ...this.#notices,
+      ...leftOutNotices([...this.#leftOut, ...writtenBySetup(await this.#overlay())]),
+    ];
+  }
+
+  /** What has changed in the checkout since it had this tree is no change of the agent. */
+  async ignoreChangesSince(before: string): Promise<void> {
+    const { repository, checkout } = this.#parts;
+    const conflicts = new Set(this.#merge?.conflicts.map(({ path }) => path));
+    const present = (await checkout.snapshot()).tree;
+    const changes = (await repository.changes(before, present)).filter(({ path }) => !conflicts.has(path));
+    this.#baseline = await repository.apply(this.#baseline, changes);
+  }
+
+  /**
+   * Takes the commits of the agent, and commits what it has left. During a merge, it completes the merge when the conflicts are resolved.
+   *
+   * @returns how a hook has refused the commit. Then nothing has changed
+   */
+  async commit(message: string, hooks?: Hooks): Promise<work.CheckResult | undefined> {
+    const { repository, checkout } = this.#parts;
+    await checkout.repair(this.#head);
+    if (this.#merge !== undefined) return void (await this.#completeMerge(this.#merge));
+    const found = await this.#readWork(message);
+    for (const notice of found.notices) this.#notices.add(notice);
+    const [first, second] = found.parents;
+    const isComplete = (await unchanged(repository, found.parents, found.tree)) !== undefined;
+    const parents =
+      !isComplete && first === this.#head && second === undefined
+        ? [this.#openParent ?? first]
+        : found.parents;
+    const existing = await unchanged(repository, parents, found.tree);
+    if (existing === undefined && second === undefined && (await hooks?.watchCommits())) {
+      await checkout.moveTo(parents[0] ?? first, found.tree);
+      const refusal = await hooks?.commit(found.message);
+      if (refusal === undefined) return await this.commit(message);
+      await checkout.moveTo(found.snapshot.head ?? this.#head);
+      return refusal;
+    }
+    const head =
+      existing ?? (await this.#parts.remote.commit({ tree: found.tree, parents, message: found.message }));
+    if (head !== this.#head)
+      this.#openParent = existing === undefined && second === undefined ? parents[0] : undefined;
+    await this.#adopt(head, found);
+    return undefined;
+  }
+
+  /** A commit with the present work. The branch and the checkout stay as they are, so the agent may still run. */
+  async draft(message: string): Promise<string> {
+    if (this.#merge !== undefined) return this.#head;
+    const { repository, remote } = this.#parts;
+    const found = await this.#readWork(message);
+    return (await unchanged(repository, found.parents, found.tree)) ?? (await remote.commit(found));
+  }
+
+  /** Continues with another commit that has the same files. */
+  async replaceHead(head: string, notice?: string): Promise<void> {
+    if (notice !== undefined) this.#notices.add(notice);
+    this.#head = head;
+    this.#openParent = undefined;
+    await this.#parts.checkout.moveTo(head);
+  }
+
+  /**
+   * Merges a commit of other people. Returns the conflicts; then the checkout shows them.
+   *
+   * @param since the commit at which both sides have begun, when their histories do not show it. Then only the changes since then are put on
+   *   theirs: a merge would bring back what one side has removed
+   */
+  async merge(theirs: string, name: string, since?: string): Promise<MergeConflicts | undefined> {
+    const { repository, remote, checkout, name: own } = this.#parts;
+    const ours = this.#head;
+    if (await repository.isAncestor(theirs, ours)) return undefined;
+    const merged = await (since === undefined
+      ? repository.merge(ours, theirs)
+      : repository.mergeSince(since, ours, theirs));
+    const parents = since === undefined ? [ours, theirs] : [theirs];
+    const last = (await repository.commits(ours, [this.base])).findLast(
+      (commit) => commit.parents.length === 1,
+    );
+    const message = (since === undefined ? undefined : last?.message) ?? mergeMessage(name, own);
+    const paths = merged.conflicts.map(({ path }) => path);
+    const changes = mergedProposals(
+      await repository.changes(ours, merged.tree),
+      await this.proposals(),
+      paths,
+    );
+    const before = { files: (await checkout.snapshot()).tree, baseline: this.#baseline };
+    if (paths.length > 0) this.#merge = { ...merged, name, ours, theirs, parents, message, before };
+    else {
+      const isBehind = since === undefined && (await repository.isAncestor(ours, theirs));
+      this.#head = isBehind ? theirs : await remote.commit({ tree: merged.tree, parents, message });
+      this.#openParent = undefined;
+    }
+    await this.#show(
+      await repository.apply(before.files, changes),
+      await repository.apply(before.baseline, changes),
+    );
+    return this.#merge;
+  }
+
+  /** Gives up a merge that the agent did not resolve. What it has changed in other files stays in the checkout. */
+  async abandonMerge(): Promise<void> {
+    const { repository, checkout } = this.#parts;
+    assert(this.#merge, 'a merge is open');
+    const { before, tree, conflicts } = this.#merge;
+    const present = (await checkout.snapshot()).tree;
+    const touched = new Set(
+      [...(await repository.changes(this.#head, tree)), ...conflicts].map(({ path }) => path),
+    );
+    const differing = new Set((await repository.changes(before.files, present)).map(({ path }) => path));
+    const own = (await repository.changes(this.#baseline, present)).filter(({ path }) => differing.has(path));
+    const lost = own.map(({ path }) => path).filter((path) => touched.has(path));
+    if (lost.length > 0)
+      this.#notices.add(
+        `Left out: what the agent changed in ${pathList(lost)} during a merge that it did not finish.`,
+      );
+    this.#merge = undefined;
+    await this.#show(
+      await repository.apply(
+        before.files,
+        own.filter(({ path }) => !touched.has(path)),
+      ),
+      before.baseline,
+    );
+  }
+
+  async #readWork(fallback: string): Promise<Work> {
+    const { repository, remote, checkout, name, base, secrets } = this.#parts;
+    const [snapshot, overlay] = [await checkout.snapshot(), await this.#overlay()];
+    const head = this.#head;
+    const hasCommits = snapshot.head !== head || snapshot.mergeHead !== undefined;
+    // The agent can have fetched newer commits than the host knows.
+    const known = hasCommits ? [this.base, ...(await repository.fetch([name, base.name])).values()] : [];
+    const { parents, notices, message } = hasCommits
+      ? await replay(this.#parts, snapshot, { head, base: this.base, known, overlay })
+      : { parents: [head] as const, notices: [], message: undefined };
+    const allowed = await allowedTree(
+      this.#parts,
+      await referenceOf(repository, parents),
+      snapshot.tree,
+      overlay,
+    );
+    const before = (await repository.commits(parents[0], [this.base])).findLast(
+      (commit) => commit.parents.length === 1,
+    );
+    return {
+      ...allowed,
+      snapshot,
+      parents,
+      notices,
+      message: message ?? withSignOffOf(before, safeMessage(fallback, secrets()), remote.author),
+    };
+  }
+
+  async #completeMerge(merge: OpenMerge): Promise<void> {
+    const { repository, remote, checkout } = this.#parts;
+    const { name, ours, parents, message, conflicts } = merge;
+    const snapshot = await checkout.snapshot();
+    const allowed = await allowedTree(this.#parts, merge.tree, snapshot.tree, await this.#overlay());
+    const [merged, resolved] = [
+      await repository.changes(ours, merge.tree),
+      await repository.changes(ours, allowed.tree),
+    ];
+    for (const { path, after } of resolved) {
+      const isConflict = after.mode.startsWith('100') && conflicts.some((conflict) => conflict.path === path);
+      if (isConflict && (await repository.hasMarkers(after.id))) return;
+    }
+    // After `git merge --abort`, no marker is left either. A merge commit with these files would undo the other side.
+    const undone = undoneChanges(conflicts, merged, resolved).length;
+    const isAborted =
+      snapshot.mergeHead === undefined && !(await repository.isAncestor(merge.theirs, snapshot.head ?? ours));
+    if (isAborted && undone === undoneChanges(conflicts, merged, []).length) return;
+    const head = await remote.commit({ tree: allowed.tree, parents, message });
+    // The notices of a commit with two parents are found in the history.
+    if (parents.length === 1)
+      for (const notice of await resolutionOf(repository, name, ours, merge, head)) this.#notices.add(notice);
+    this.#merge = undefined;
+    this.#openParent = undefined;
+    await this.#adopt(head, { ...allowed, snapshot });
+  }
+
+  async #adopt(head: string, { snapshot, leftOut }: Pick<Work, 'snapshot' | 'leftOut'>): Promise<void> {
+    const { repository, checkout } = this.#parts;
+    const named = (reason: LeftOut['reason'], paths: readonly string[]) =>
+      paths.map((path) => ({ path, reason }));
+    this.#leftOut = [
+      ...leftOut,
+      ...named('cache', await checkout.caches()),
+      ...named('inSubmodule', await checkout.submodules.changed()),
+      ...named('elsewhere', await checkout.workElsewhere()),
+    ];
+    // What was left out remains a change of the agent.
+    this.#baseline = await repository.apply(
+      snapshot.tree,
+      leftOut.map((change) => ({ ...change, after: change.before })),
+    );
+    this.#head = head;
+    await checkout.moveTo(head);
+  }
+
+  async #show(files: string, baseline: string): Promise<void> {
+    const { checkout } = this.#parts;
+    for (const notice of await checkout.writeFiles(files)) this.#notices.add(notice);
+    await (this.#merge === undefined
+      ? checkout.moveTo(this.#head)
+      : checkout.showMerge(this.#head, this.#merge.theirs, this.#merge));
+    this.#baseline = baseline;
+    // A submodule that could not be moved is no change of the agent.
+    await this.ignoreChangesSince(files);
+  }
+
+  #overlay(): Promise<readonly FileChange[]> {
+    return this.#parts.repository.changes(this.#merge?.tree ?? this.#head, this.#baseline);
+  }
+}

@@ -1,0 +1,283 @@
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { localConfig, type Origin } from './domain/git-config.ts';
+import { EXCLUDED, isAgentFile } from './domain/ignored.ts';
+import { type MergedTree } from './domain/merge-output.ts';
+import { lfsNotice } from './domain/missing-files.ts';
+import { type GitRunner } from './git-runner.ts';
+import { GitError, type GitOptions } from './git.ts';
+import { usesLfs } from './lfs.ts';
+import { type Mirror } from './mirror.ts';
+import { addNestedRepositories } from './nested-repositories.ts';
+import { Submodules } from './submodules.ts';
+import { type WorkRepository } from './work-repository.ts';
+
+export interface CheckoutParts {
+  readonly repository: WorkRepository;
+  readonly mirror: Mirror;
+  readonly git: GitRunner;
+  readonly origin: Origin;
+  readonly hasLfs: boolean;
+  /** Why the relay has refused other repositories. */
+  readonly refusals: ReadonlyMap<string, string>;
+}
+
+export interface Branches {
+  /** The branch that is checked out. */
+  readonly own: string;
+  readonly base: string;
+  /** The branch of `origin/HEAD`. */
+  readonly main: string;
+}
+
+/** The state of a checkout. Its commits and its tree are in the host's repository. */
+export interface Snapshot {
+  /** Undefined on a branch without a commit. */
+  readonly head: string | undefined;
+  /** The other parent of a merge that is not committed yet. */
+  readonly mergeHead: string | undefined;
+  /** What `git add --all` would stage. */
+  readonly tree: string;
+}
+
+/** What a merge, a rebase or a cherry-pick leaves while it is unfinished. */
+const UNFINISHED = [
+  'MERGE_HEAD',
+  'MERGE_MSG',
+  'MERGE_MODE',
+  'CHERRY_PICK_HEAD',
+  'REVERT_HEAD',
+  'rebase-merge',
+  'rebase-apply',
+  'sequencer',
+];
+
+/** An ordinary clone that borrows its objects. The host's commands run no hook in it, and have no right to push. */
+export class Checkout {
+  readonly folder: string;
+  readonly submodules: Submodules;
+  readonly #branches: Branches;
+  readonly #parts: CheckoutParts;
+  readonly #gitFolder: string;
+  /** For snapshots, which leave the index of the agent as it is. */
+  readonly #index: Readonly<Record<'GIT_INDEX_FILE', string>>;
+
+  constructor(folder: string, branches: Branches, parts: CheckoutParts) {
+    this.folder = folder;
+    this.#branches = branches;
+    this.#parts = parts;
+    this.#gitFolder = join(folder, '.git');
+    this.#index = { GIT_INDEX_FILE: `${folder}.index` };
+    this.submodules = new Submodules(folder, parts);
+  }
+
+  /** Replaces the folder. Returns what is missing in it. */
+  async create(commit: string): Promise<readonly string[]> {
+    await deleteFolder(this.folder);
+    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    await this.#init();
+    await this.#moveRefs(commit);
+    return await this.#fill(commit, {});
+  }
+
+  /** Repairs what the agent or an earlier version has changed in `.git`. Only while nothing else runs git in the checkout. */
+  async repair(commit: string): Promise<void> {
+    await rm(join(this.#gitFolder, 'index.lock'), { force: true }).catch(() => undefined);
+    const [known, origin] = await Promise.all([
+      this.#find(`${commit}^{tree}`),
+      this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
+    ]);
+    if (known !== undefined && origin !== '') return;
+    await deleteFolder(this.#gitFolder);
+    await this.#init();
+    await this.moveTo(commit);
+  }
+
+  async snapshot(): Promise<Snapshot> {
+    const [head, mergeHead] = await Promise.all([this.#find('HEAD'), this.#find('MERGE_HEAD')]);
+    const tree = await this.#stage();
+    const parents = [head, mergeHead].flatMap((parent) => (parent === undefined ? [] : ['-p', parent]));
+    const all = await this.#run(['commit-tree', '--no-gpg-sign', tree, ...parents], { input: 'snapshot' });
+    await this.#parts.repository.take(this.folder, all.trim());
+    return { head, mergeHead, tree };
+  }
+
+  /** Files and folders of the last snapshot that only the list of well-known caches excludes. */
+  async caches(): Promise<readonly string[]> {
+    const args = [
+      'ls-files',
+      '--others',
+      '--directory',
+      '--no-empty-directory',
+      '--exclude-per-directory=.gitignore',
+      '-z',
+    ];
+    const others = await this.#run(args, { env: this.#index, hasPaths: true });
+    return others.split('\0').filter((path) => path !== '' && !isAgentFile(path));
+  }
+
+  /** Stashes, and other local branches, with commits that are neither checked out nor at Gitea. */
+  async workElsewhere(): Promise<readonly string[]> {
+    const refs = await this.#run(['for-each-ref', '--format=%(refname:short)', 'refs/heads', 'refs/stash']);
+    const found: string[] = [];
+    for (const name of refs.split('\n').filter((one) => one !== '' && one !== this.#branches.own)) {
+      // Changes, not commits: the host signs the commits of the agent again.
+      const known = await this.#run(['rev-list', '--count', name, '--not', '--remotes', 'HEAD', '--']);
+      if (known.trim() !== '0' && /^\+/m.test(await this.#run(['cherry', 'HEAD', name]))) found.push(name);
+    }
+    return found;
+  }
+
+  /** Puts the branch and the index at a commit, and keeps the files. */
+  async moveTo(commit: string, staged: string = commit): Promise<void> {
+    await Promise.all(
+      UNFINISHED.map((name) => rm(join(this.#gitFolder, name), { recursive: true, force: true })),
+    );
+    await this.#moveRefs(commit);
+    await this.#run(['read-tree', '--reset', staged]);
+  }
+
+  /** Makes the files those of a tree. Ignored files stay. Returns what is missing. */
+  async writeFiles(tree: string): Promise<readonly string[]> {
+    await this.#stage();
+    return await this.#fill(tree, this.#index);
+  }
+
+  /** Makes git show the conflicts as after `git merge`, so that `git status` and `git checkout --theirs` work. */
+  async showMerge(head: string, theirs: string, { tree, conflicts }: MergedTree): Promise<void> {
+    await this.moveTo(head, tree);
+    const entries = conflicts.flatMap(({ path, base, ours, theirs: other }) => [
+      `0 ${'0'.repeat(head.length)}\t${path}\0`,
+      ...[base, ours, other].flatMap((entry, index) =>
+        entry ? [`${entry.mode} ${entry.id} ${index + 1}\t${path}\0`] : [],
+      ),
+    ]);
+    await this.#run(['update-index', '-z', '--index-info'], { input: entries.join('') });
+    await writeFile(join(this.#gitFolder, 'MERGE_HEAD'), `${theirs}\n`);
+  }
+
+  /** Undoes changes of tracked files, and returns their paths. */
+  async restore(commit: string): Promise<readonly string[]> {
+    const args = ['diff', '--name-only', '--no-renames', '--ignore-submodules', '-z', commit, '--'];
+    const changed = (await this.#run(args, { hasPaths: true })).split('\0').slice(0, -1);
+    if (changed.length > 0) await this.#run(['reset', '--quiet', '--hard', commit]);
+    return changed;
+  }
+
+  /** The paths of those of these hooks that are installed. */
+  async hooks(names: readonly string[]): Promise<readonly string[]> {
+    // The host's own setting is last, and switches all hooks off.
+    const listed = await this.#run(['config', '--type=path', '--get-all', 'core.hooksPath']);
+    const folder = resolve(this.folder, listed.trim().split('\n').at(-2) ?? '.git/hooks');
+    const found = await Promise.all(
+      names.map(async (name) => {
+        const path = join(folder, name);
+        const mode = await stat(path).then(
+          (file) => (file.isFile() ? file.mode : 0),
+          () => 0,
+        );
+        // The host uploads the files of Git LFS by itself.
+        const isOwn =
+          (mode & 0o100) !== 0 &&
+          !/^#!.*\ncommand -v git-lfs.*\ngit lfs \S+ "\$@"\s*$/.test(await readFile(path, 'utf8'));
+        return isOwn ? [path] : [];
+      }),
+    );
+    return found.flat();
+  }
+
+  async #init(): Promise<void> {
+    const { repository, mirror, origin } = this.#parts;
+    const { own, main } = this.#branches;
+    await this.#parts.git.run(['init', '--quiet', '--template=', `--initial-branch=${own}`, this.folder], {});
+    const write = async (path: string, text: string, flag = 'w') => {
+      await mkdir(join(this.#gitFolder, path, '..'), { recursive: true });
+      await writeFile(join(this.#gitFolder, path), text, { flag });
+    };
+    const refs = [...mirror.refs].map(
+      ([ref, id]) => `${id} ${ref.replace(/^refs\/heads\//, 'refs/remotes/origin/')}\n`,
+    );
+    await Promise.all([
+      mkdir(join(this.#gitFolder, 'hooks')),
+      write('config', localConfig(origin, join(repository.folder, 'lfs')), 'a'),
+      write('objects/info/alternates', `${join(repository.folder, 'objects')}\n${mirror.objects}\n`),
+      write('info/exclude', EXCLUDED),
+      write('packed-refs', refs.join('')),
+      repository.branches.has(main) &&
+        write('refs/remotes/origin/HEAD', `ref: refs/remotes/origin/${main}\n`),
+    ]);
+  }
+
+  async #moveRefs(commit: string): Promise<void> {
+    const { own, base } = this.#branches;
+    const { branches } = this.#parts.repository;
+    const refs = new Map([
+      [`refs/remotes/origin/${own}`, branches.get(own)],
+      [`refs/remotes/origin/${base}`, branches.get(base)],
+      [`refs/heads/${base}`, branches.get(base)],
+      [`refs/heads/${own}`, commit],
+    ]);
+    const input = [...refs]
+      .flatMap(([ref, id]) => (id === undefined ? [] : [`update ${ref} ${id}\n`]))
+      .join('');
+    await this.#run(['update-ref', '--stdin'], { input });
+    await writeFile(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${own}\n`);
+  }
+
+  /** Writes the files of a tree, with those of Git LFS and of submodules. */
+  async #fill(tree: string, env: Readonly<Record<string, string>>): Promise<readonly string[]> {
+    const { repository, mirror, hasLfs } = this.#parts;
+    const needsLfs = await usesLfs(repository, tree);
+    const fetched = [...repository.branches].filter(
+      ([name]) => name === this.#branches.base || name === this.#branches.own,
+    );
+    if (needsLfs && hasLfs) for (const [, commit] of fetched) await mirror.fetchLfs(commit);
+    await this.#run(
+      ['read-tree', '--reset', '-u', '--no-recurse-submodules', tree],
+      { env },
+      { 'checkout.workers': '0' },
+    );
+    const missing = await this.submodules.update(env);
+    if (!needsLfs) return missing;
+    const listed = hasLfs ? await this.#run(['lfs', 'ls-files']) : undefined;
+    return [...missing, ...lfsNotice(listed)];
+  }
+
+  async #stage(): Promise<string> {
+    const env = this.#index;
+    const own = join(this.#gitFolder, 'index');
+    await rm(env.GIT_INDEX_FILE, { force: true });
+    await rm(`${env.GIT_INDEX_FILE}.lock`, { force: true });
+    if (existsSync(own)) {
+      // Git compares the content of files that are as new as the index.
+      const { atime, mtime } = await stat(own);
+      await copyFile(own, env.GIT_INDEX_FILE);
+      await utimes(env.GIT_INDEX_FILE, atime, mtime);
+    }
+    const run = (args: readonly string[], options?: GitOptions) => this.#run(args, { ...options, env });
+    await addNestedRepositories(this.folder, await this.submodules.paths(), run);
+    await run(['add', '--all', '.']);
+    return (await run(['write-tree', '--missing-ok'])).trim();
+  }
+
+  async #find(name: string): Promise<string | undefined> {
+    try {
+      return (await this.#run(['rev-parse', '--verify', '--quiet', name])).trim();
+    } catch (cause) {
+      this.#parts.git.signal.throwIfAborted();
+      if (cause instanceof GitError) return undefined;
+      throw cause;
+    }
+  }
+
+  async #run(
+    args: readonly string[],
+    options: GitOptions = {},
+    settings?: Readonly<Record<string, string>>,
+  ): Promise<string> {
+    const env = { GIT_DIR: this.#gitFolder, GIT_WORK_TREE: this.folder, ...options.env };
+    return (await this.#parts.git.run(args, { cwd: this.folder, ...options, env }, settings)).output;
+  }
+}

@@ -1,0 +1,24 @@
+/** What a checkout lacks. The agent reads it in its prompt, and people in the pull request. */
+import { pathList } from '../../domain/path-list.ts';
+
+const REASON_CHARACTERS_MAX = 500;
+
+/** @param listed the output of `git lfs ls-files`; undefined when the machine has no git-lfs */
+export function lfsNotice(listed: string | undefined): string[] {
+  if (listed === undefined) {
+    return [
+      'This repository uses Git LFS, but git-lfs is not installed where the agent runs. The checkout has only the pointers to these files.',
+    ];
+  }
+  const pointers = [...listed.matchAll(/^\w+ - (.+)$/gm)].map(([, path = '']) => path);
+  return pointers.length === 0
+    ? []
+    : [`Git LFS could not download ${pathList(pointers)}. The checkout has only the pointers.`];
+}
+
+/** @param refusals why the relay has refused repositories, by their names */
+export function submoduleNotice(path: string, stderr: string, refusals: ReadonlyMap<string, string>): string {
+  const refusal = [...refusals].find(([name]) => stderr.toLowerCase().includes(name))?.[1];
+  const reason = refusal ?? /^fatal: (.*)/m.exec(stderr)?.[1] ?? stderr.trim();
+  return `The submodule ${pathList([path])} is missing or incomplete in the checkout: ${reason.slice(0, REASON_CHARACTERS_MAX)}`;
+}

@@ -1,0 +1,30 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { GitRunner } from './git-runner.ts';
+import { GitError } from './git.ts';
+
+const HOUR_MS = 3_600_000;
+const nothing = () => undefined;
+
+afterEach(() => void vi.useRealTimers());
+
+test('while Gitea is unavailable, the transfers of a round together are repeated for a day', async () => {
+  vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] });
+  const log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
+  const runner = new GitRunner({
+    config: '/dev/null',
+    run: 'test',
+    signal: new AbortController().signal,
+    log,
+  });
+  let attempts = 0;
+  const transfer = () => {
+    attempts += 1;
+    vi.advanceTimersByTime(13 * HOUR_MS);
+    return Promise.reject(new GitError('fetch', 'The requested URL returned error: 503'));
+  };
+  await expect(runner.repeat(transfer)).rejects.toThrow('503');
+  expect(attempts).toBeGreaterThan(1);
+  attempts = 0;
+  await expect(runner.repeat(transfer)).rejects.toThrow('503');
+  expect(attempts).toBe(1);
+});

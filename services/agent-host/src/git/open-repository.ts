@@ -1,0 +1,107 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type work } from '@whoosh/contracts';
+import { assert } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { type Cache } from '../cache/cache.ts';
+import { type CheckoutSource } from '../environment/types.ts';
+import { type Branches, Checkout } from './checkout.ts';
+import { type Author, globalConfig } from './domain/git-config.ts';
+import { GitRunner } from './git-runner.ts';
+import { git } from './git.ts';
+import { LocalRelay, type RemoteAccess } from './local-relay.ts';
+import { Mirror } from './mirror.ts';
+import { Remote } from './remote.ts';
+import { WorkRepository } from './work-repository.ts';
+
+/** For a monitor of an earlier version, and one whose token may not read its user. */
+export const UNKNOWN_AUTHOR: Author = { name: 'WHOOSH', email: 'whoosh@localhost' };
+const UNKNOWN_SERVER = 'https://gitea.invalid/';
+
+export interface RepositoryOptions {
+  /** The folder of the round. */
+  readonly folder: string;
+  readonly cache: Cache;
+  readonly remote: RemoteAccess;
+  readonly facts: work.GitFacts | undefined;
+  /** By default, checkouts are on the default branch. */
+  readonly branches?: Omit<Branches, 'main'>;
+  /** Marks all processes of the round. */
+  readonly run: string;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+export interface OpenRepository extends AsyncDisposable {
+  /** Names the repository in the cache. */
+  readonly key: string;
+  readonly repository: WorkRepository;
+  readonly remote: Remote;
+  readonly source: CheckoutSource;
+  /** What git needs in a checkout. */
+  readonly gitVariables: Readonly<Record<string, string>>;
+  checkout(folder: string): Checkout;
+  /** Packs the objects in the cache. It may run while the agent works. */
+  tidy(): Promise<void>;
+}
+
+/** Connects the git of one round: the local relay, the mirror in the cache, and the host's own repository. It fetches nothing yet. */
+export async function openRepository(options: RepositoryOptions): Promise<OpenRepository> {
+  const { folder, cache, facts, run, signal, log } = options;
+  const {
+    author = UNKNOWN_AUTHOR,
+    server_urls: serverUrls = [UNKNOWN_SERVER],
+    default_branch: main,
+  } = facts ?? {};
+  const [serverUrl = UNKNOWN_SERVER] = serverUrls;
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await using resources = new AsyncDisposableStack();
+  const findingLfs = git(['lfs', 'version'], { cwd: '/' }).then(
+    () => true,
+    () => false,
+  );
+  const relay = resources.use(await LocalRelay.start(options.remote, serverUrl));
+  const hasLfs = await findingLfs;
+  // The agent can change its own copy, as `git config --global` does.
+  const [own, shared] = [join(folder, 'host.gitconfig'), join(folder, 'gitconfig')];
+  const config = globalConfig({ author, serverUrls, relayUrl: relay.url('read'), hasLfs });
+  await Promise.all([own, shared].map((path) => writeFile(path, config, { mode: 0o600 })));
+  const runner = new GitRunner({ config: own, run, signal, log });
+  const origin = { url: `${serverUrl}${relay.name}.git`, isPartial: !cache.isShared };
+  const key = facts?.repository_id ?? `${options.remote.endpoint} ${relay.name}`;
+  const mirror = new Mirror(
+    resources.use(await cache.use('repository', `${key} ${origin.isPartial}`)),
+    origin,
+    runner,
+  );
+  const repository = await WorkRepository.open(join(folder, 'repository.git'), origin, mirror, runner);
+  const { base = main ?? 'main', own: branch = base } = options.branches ?? {};
+  const parts = { repository, mirror, git: runner, origin, hasLfs, refusals: relay.refusals };
+  const checkout = (path: string) => new Checkout(path, { own: branch, base, main: main ?? base }, parts);
+  const opened = resources.move();
+  return {
+    key,
+    repository,
+    remote: new Remote({ repository, relay, git: runner, author, hasAccount: facts?.author !== undefined }),
+    source: sourceOf(checkout),
+    gitVariables: { GIT_CONFIG_GLOBAL: shared },
+    checkout,
+    tidy: () => mirror.tidy(),
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
+}
+
+function sourceOf(checkout: (folder: string) => Checkout): CheckoutSource {
+  const commits = new Map<string, string>();
+  return {
+    checkOut(folder, commit) {
+      commits.set(folder, commit);
+      return checkout(folder).create(commit);
+    },
+    restore(folder) {
+      const commit = commits.get(folder);
+      assert(commit, 'the folder was checked out');
+      return checkout(folder).restore(commit);
+    },
+  };
+}

@@ -1,0 +1,78 @@
+import { type work } from '@whoosh/contracts';
+import { type ExecutorAnswer, readExecutorAnswer } from '../domain/answer.ts';
+import { incompletePrompt } from '../domain/follow-ups.ts';
+import { noResult } from '../domain/no-result.ts';
+import { RoundFailure } from './round.ts';
+import { type Turns } from './turns.ts';
+
+/** Saves the work during a turn, because a machine can fail. */
+export interface Saving {
+  readonly everyMs: number;
+  /** Never rejects. */
+  readonly save: () => Promise<unknown>;
+}
+
+/** Asks an executor for its work, and collects its answers of all turns. */
+export class Conversation {
+  /** The agent was asked for their answers twice. */
+  readonly unanswered: work.Feedback[] = [];
+  readonly #turns: Turns;
+  readonly #saving: Saving;
+  /** By the number of the feedback. */
+  readonly #answers = new Map<number, work.Answer>();
+  #last: ExecutorAnswer | undefined;
+
+  constructor(turns: Turns, saving: Saving) {
+    this.#turns = turns;
+    this.#saving = saving;
+  }
+
+  get isResumed(): boolean {
+    return this.#turns.isResumed;
+  }
+
+  get sessionId(): string | undefined {
+    return this.#turns.sessionId;
+  }
+
+  /** The newest result, with the answers of all turns. */
+  get answer(): ExecutorAnswer | undefined {
+    return this.#last && { ...this.#last, answers: [...this.#answers.values()] };
+  }
+
+  /** Asks once more for a result that is missing, or has no answers to these points. Some agents just end after an error of the model. */
+  async ask(prompt: string, points: readonly work.Feedback[]): Promise<ExecutorAnswer> {
+    const message = await this.#turn(prompt);
+    const first = this.#read(message);
+    const unanswered = () => points.filter(({ number }) => !this.#answers.has(number));
+    if (first !== undefined && (first.outcome === 'question' || unanswered().length === 0)) return first;
+    // Without the model, the agent cannot complete its result.
+    const last = this.#turns.refusal === undefined ? await this.#turn(incompletePrompt(unanswered())) : '';
+    const answer = this.#read(last) ?? first;
+    if (answer === undefined)
+      throw new RoundFailure(this.#turns.refusal ?? noResult(last.trim() || message.trim()));
+    this.unanswered.push(...unanswered());
+    return answer;
+  }
+
+  #read(message: string): ExecutorAnswer | undefined {
+    const answer = readExecutorAnswer(message);
+    if (answer === undefined) return undefined;
+    for (const one of answer.answers) this.#answers.set(one.feedback, one);
+    this.#last = { ...answer, title: answer.title ?? this.#last?.title };
+    return this.#last;
+  }
+
+  async #turn(prompt: string): Promise<string> {
+    let saving = Promise.resolve();
+    const timer = setInterval(() => {
+      saving = saving.then(async () => void (await this.#saving.save()));
+    }, this.#saving.everyMs);
+    try {
+      return await this.#turns.take(prompt);
+    } finally {
+      clearInterval(timer);
+      await saving;
+    }
+  }
+}

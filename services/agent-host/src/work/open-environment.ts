@@ -1,0 +1,51 @@
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type RepositoryRules } from '../domain/repository-rules.ts';
+import { createEnvironment } from '../environment/environment.ts';
+import { type Environment, type EnvironmentOptions } from '../environment/types.ts';
+import { readPlan } from './read-plan.ts';
+import { endOfWork, type Round } from './round.ts';
+
+const MINUTE_MS = 60_000;
+
+/** @param base the commit that the plan belongs to, unless it was recognised in the change itself */
+export async function openEnvironment(
+  round: Round,
+  plan: EnvironmentPlan,
+  { limits }: RepositoryRules,
+  base: string | undefined,
+): Promise<Environment> {
+  const { git, cache, installs, profile, run, transcript, report, log } = round;
+  return createEnvironment({
+    plan,
+    cache,
+    installs,
+    profile,
+    run,
+    transcript,
+    report,
+    log,
+    repositoryKey: git.key,
+    defaultBranch: base === undefined ? undefined : await defaultBranchOf(round, plan, base),
+    source: git.source,
+    folder: round.folder.environment,
+    gitVariables: git.gitVariables,
+    timeoutMs: limits.turnMinutes * MINUTE_MS,
+    signal: endOfWork(round),
+  });
+}
+
+async function defaultBranchOf(
+  { task, git }: Round,
+  plan: EnvironmentPlan,
+  base: string,
+): Promise<EnvironmentOptions['defaultBranch']> {
+  const name = task.git?.default_branch;
+  if (name === task.base_branch) return { commit: base, plan };
+  const commit =
+    name === undefined || plan.install === undefined
+      ? undefined
+      : (await git.repository.fetch([name])).get(name);
+  if (commit === undefined) return undefined;
+  const read = await readPlan(git.repository, commit);
+  return typeof read === 'string' ? undefined : { commit, plan: read.plan };
+}

@@ -1,0 +1,61 @@
+import { type work } from '@whoosh/contracts';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { createChecks } from '../checks/checks.ts';
+import { type CheckRun } from '../checks/types.ts';
+import { openEnvironment } from './open-environment.ts';
+import { type Prepared } from './prepare.ts';
+import { planOf } from './read-plan.ts';
+import { endOfWork, type Round } from './round.ts';
+
+/** Runs the checks, and remembers which commit their results are about. */
+export class Verifier {
+  readonly #round: Round;
+  readonly #prepared: Prepared;
+  #plan: EnvironmentPlan;
+  #last: (CheckRun & { readonly head: string }) | undefined;
+
+  constructor(round: Round, prepared: Prepared) {
+    this.#round = round;
+    this.#prepared = prepared;
+    this.#plan = prepared.read.plan;
+  }
+
+  /** That of the last run. */
+  get plan(): EnvironmentPlan {
+    return this.#plan;
+  }
+
+  /** Undefined when the checks have not run on the present head. */
+  get present(): CheckRun | undefined {
+    return this.#last?.head === this.#prepared.branch.head ? this.#last : undefined;
+  }
+
+  /** Results with a failure are not reused, because a test can fail at random. */
+  async run(): Promise<readonly work.CheckResult[]> {
+    const { git, folder, session, report, log } = this.#round;
+    const { branch, read, rules, workspace } = this.#prepared;
+    const { head } = branch;
+    if (this.present?.results.every(({ status }) => status !== 'failed')) return this.present.results;
+    // A change can bring the first tests of a repository, or a whole new project.
+    const isUnchecked = read.plan.checks.length === 0;
+    const own = isUnchecked ? await planOf(git.repository, head, read.file) : undefined;
+    const plan = own !== undefined && own.checks.length > 0 ? own : read.plan;
+    await using other =
+      plan === read.plan ? undefined : await openEnvironment(this.#round, plan, rules, undefined);
+    const environment = other ?? this.#prepared.environment;
+    const checks = createChecks({
+      plan,
+      environment,
+      source: git.source,
+      folder: folder.checks,
+      session,
+      report,
+      signal: endOfWork(this.#round),
+      log,
+    });
+    const base = await git.repository.mergeBase(branch.base, head);
+    this.#last = { ...(await checks.run({ head, base }, workspace)), head };
+    this.#plan = plan;
+    return this.#last.results;
+  }
+}

@@ -1,0 +1,36 @@
+import { until } from '@whoosh/testkit';
+import { type HostOptions, scriptedProfile, startHost } from './start-host.ts';
+import { type Step } from './step.ts';
+import { type TestGateway } from './test-gateway.ts';
+
+export const TASK = { title: 'Add a greeting', body: 'Greet the reader.' };
+export const DONE = { outcome: 'done', title: 'Add a greeting', summary: 'It greets.' };
+
+/** Plays one round with an agent that runs one shell script per turn, and returns its result. */
+export async function playRound(
+  gateway: TestGateway,
+  turns: readonly (string | Step)[],
+  options: Partial<HostOptions> = {},
+) {
+  const steps = turns.map((turn) =>
+    typeof turn === 'string' ? { run: `set -e\n${turn}`, says: DONE } : turn,
+  );
+  const before = gateway.results.length;
+  await using host = await startHost(gateway, {
+    natsUrl: 'nats://127.0.0.1:1',
+    profile: scriptedProfile(steps),
+    ...options,
+  });
+  await until(() => gateway.results.length > before, { timeoutMs: 60_000, describe: () => host.log() });
+  const result = gateway.results[before];
+  if (result === undefined) throw new Error('no result');
+  const { branch } = gateway.task;
+  return {
+    ...result,
+    prompts: host.prompts(),
+    /** Of the commits of the branch, oldest first. */
+    log: (format = '%s') =>
+      gateway.git('log', '--reverse', '--topo-order', `--format=${format}`, `main..${branch}`).split('\n'),
+    files: () => gateway.git('diff', '--name-only', '--no-renames', `main...${branch}`).split('\n'),
+  };
+}
