@@ -38,9 +38,7 @@ export function planEnvironment(file: RulesFile, files: RepositoryFiles): Enviro
     ),
   ]);
   const env = projects.flatMap((project) => Object.entries(project.env ?? {}));
-  const path = projects.flatMap(({ folder, path = [] }) =>
-    path.map((it) => (it.startsWith('{') ? it : folder.pathOf(it))),
-  );
+  const path = projects.flatMap(({ folder, path = [] }) => path.map((it) => folder.pathOf(it)));
   return {
     tools,
     install: planInstall(file, projects, installed),

@@ -23,13 +23,7 @@ export function planTools(
   });
   const names = [...own, ...needs].map(({ spec }) => packageName(spec));
   const chosen = needs.filter(({ spec }, index) => names.indexOf(packageName(spec)) === own.length + index);
-  const guessed = chosen.map(({ spec, probe }): Tool => {
-    // Maven from conda-forge brings a JDK. It must have the right version, even if the machine's JDK would fit.
-    const companions = chosen.filter(({ brings }) => brings === packageName(spec)).map((need) => need.probe);
-    const probes =
-      companions.length === 0 ? probe : [probe, ...companions].map((it) => `(${it})`).join(' && ');
-    return { spec, probe: probes, isGuessed: true };
-  });
+  const guessed = chosen.map(({ spec, probe }): Tool => ({ spec, probe, isGuessed: true }));
   const listed = chosen.map(({ spec, reason }) => `\`${spec}\`${reason === undefined ? '' : ` (${reason})`}`);
   return {
     tools: [...own, ...guessed],

@@ -23,7 +23,7 @@ const LANGUAGES: readonly (readonly Ecosystem[])[] = [
 /** Projects of all languages have these files, so they count only where nothing else has a check. */
 const BUILD_TOOLS: readonly Ecosystem[] = [cmake, make];
 
-const FILES_READ_MAX = 300;
+const FILES_READ_MAX = 150;
 const FOLDERS_MAX = 30;
 export const PROJECTS_MAX = 8;
 

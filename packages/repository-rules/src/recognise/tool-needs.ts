@@ -7,8 +7,6 @@ export interface ToolNeed {
   readonly probe: string;
   /** Why this version, as Markdown. */
   readonly reason?: string | undefined;
-  /** A package that conda-forge installs with this one, and that would hide the machine's program. */
-  readonly brings?: string | undefined;
 }
 
 interface Program {
@@ -18,7 +16,6 @@ interface Program {
   readonly lineLength: 1 | 2;
   /** The release lines to install when a project accepts several, best first. Without them it gets the newest. */
   readonly preferred?: readonly string[];
-  readonly brings?: string;
 }
 
 /** By the name of the package at conda-forge. */
@@ -38,11 +35,11 @@ const PROGRAMS = {
     lineLength: 1,
     preferred: ['17', '21', '25', '11', '8'],
   },
-  maven: { version: 'mvn --version', lineLength: 1, brings: 'openjdk' },
-  gradle: { version: "gradle --version | grep '^Gradle'", lineLength: 1, brings: 'openjdk' },
-  poetry: { version: 'poetry --version', lineLength: 1, brings: 'python' },
-  pnpm: { version: 'pnpm --version', lineLength: 1, brings: 'nodejs' },
-  yarn: { version: 'yarn --version', lineLength: 1, brings: 'nodejs' },
+  maven: { version: 'mvn --version', lineLength: 1 },
+  gradle: { version: "gradle --version | grep '^Gradle'", lineLength: 1 },
+  poetry: { version: 'poetry --version', lineLength: 1 },
+  pnpm: { version: 'pnpm --version', lineLength: 1 },
+  yarn: { version: 'yarn --version', lineLength: 1 },
   uv: { version: 'uv --version', lineLength: 2 },
   cmake: { version: 'cmake --version', lineLength: 2 },
   make: { version: 'make --version', lineLength: 1 },
@@ -65,8 +62,8 @@ export function isProgram(name: string): name is ProgramName {
 }
 
 export function anyVersion(name: ProgramName): ToolNeed {
-  const { version, preferred, brings }: Program = PROGRAMS[name];
-  return { spec: preferred === undefined ? name : `${name}=${preferred[0]}`, probe: version, brings };
+  const { version, preferred }: Program = PROGRAMS[name];
+  return { spec: preferred === undefined ? name : `${name}=${preferred[0]}`, probe: version };
 }
 
 /**
@@ -75,7 +72,7 @@ export function anyVersion(name: ProgramName): ToolNeed {
  * @param file the file that names the version
  */
 export function pinnedVersion(name: ProgramName, version: string, file: string): ToolNeed | undefined {
-  const { lineLength, brings }: Program = PROGRAMS[name];
+  const { lineLength }: Program = PROGRAMS[name];
   const numbers = /\d{1,6}(\.\d{1,6}){0,2}/.exec(version)?.[0];
   if (numbers === undefined) return undefined;
   const line = numbers.split('.').slice(0, lineLength).map(Number).join('.');
@@ -83,7 +80,6 @@ export function pinnedVersion(name: ProgramName, version: string, file: string):
     spec: `${name}=${line}`,
     probe: probeOf(name, new semver.Range(line)),
     reason: `\`${file}\` names ${numbers}`,
-    brings,
   };
 }
 
@@ -95,14 +91,14 @@ export function versionInRange(name: ProgramName, range: string | undefined, fil
   const parsed = new semver.Range(range);
   const lowest = semver.minVersion(parsed);
   if (lowest === null || parsed.range === '') return anyVersion(name);
-  const { lineLength, preferred, brings }: Program = PROGRAMS[name];
+  const { lineLength, preferred }: Program = PROGRAMS[name];
   const lowestLine = [lowest.major, lowest.minor].slice(0, lineLength).join('.');
   const newestOf = (line: string): string => `${line}.999.999`.split('.').slice(0, 3).join('.');
   const spec =
     preferred === undefined && parsed.test('999.0.0')
       ? `${name}>=${shortVersion(lowest)}`
       : `${name}=${preferred?.find((line) => parsed.test(newestOf(line))) ?? lowestLine}`;
-  return { spec, probe: probeOf(name, parsed), reason: `to fit \`${file}\``, brings };
+  return { spec, probe: probeOf(name, parsed), reason: `to fit \`${file}\`` };
 }
 
 /** The probe succeeds when the lower bound, the version and the upper bound are in order. */

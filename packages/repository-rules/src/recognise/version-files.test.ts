@@ -39,9 +39,8 @@ test.each<[Files, string, boolean]>([
   [engines('<22'), 'node() { return 127; }', false],
   [{ 'go.mod': 'go 1.22.3' }, 'go() { echo go version go1.22.2 linux/amd64; }', false],
   [{ 'go.mod': 'go 1.9' }, 'go() { echo go version go1.22.2 linux/amd64; }', true],
-  [MAVEN, 'javac() { echo javac 21; }; mvn() { :; }', true],
-  [MAVEN, 'javac() { echo javac 1.8.0_402 >&2; }; mvn() { :; }', false],
-  [MAVEN, 'javac() { echo javac 21; }; mvn() { return 127; }', false],
+  [MAVEN, 'javac() { echo javac 21; }', true],
+  [MAVEN, 'javac() { echo javac 1.8.0_402 >&2; }', false],
 ])('the probe of %j with `%s` gives %s', (files, programs, fits) => {
   const { status } = spawnSync('sh', ['-c', `${programs}; ${planOf(files).tools[0]?.probe}`]);
   expect(status === 0).toBe(fits);

@@ -40,7 +40,7 @@ describe('Node.js', () => {
   });
 
   test('a workspace without a test script runs those of its members', () => {
-    const files = { ...manifest({ workspaces: ['*'] }), 'core/package.json': { scripts: { test: 'ava' } } };
+    const files = { ...manifest({ workspaces: ['*'] }), 'core/a.test.ts': '' };
     expect(checksOf(files)).toEqual(['npm test --workspaces --if-present']);
     expect(planOf(files).install?.key).toContain('**/package.json');
   });
@@ -92,6 +92,17 @@ dev = []`;
     [{ 'manage.py': '', 'shop/tests.py': '' }, [/manage\.py test/]],
   ])('%j has the checks %s', (files, checks) => {
     expect(checksOf({ 'setup.py': '', ...files })).toEqual(checks.map((it) => expect.stringMatching(it)));
+  });
+
+  test('Poetry gets a Python for which its lock file has wheels, if the project accepts it', () => {
+    const lock = `[[package]]
+files = [{file = "a-1.0-cp310-cp310-win32.whl"}, {file = "a-1.0-cp311-cp311-win32.whl"}]
+[[package]]
+files = [{file = "b-1.0-cp39-cp39-win32.whl"}, {file = "b-1.0-py3-none-any.whl"}]`;
+    const toolsFor = (range: string) =>
+      toolsOf({ 'poetry.lock': lock, 'pyproject.toml': `[tool.poetry.dependencies]\npython = "${range}"` });
+    expect(toolsFor('^3.8')).toEqual(['python=3.11', 'poetry']);
+    expect(toolsFor('^3.13')).toEqual(['python=3.13', 'poetry']);
   });
 
   test.each([

@@ -44,8 +44,6 @@ export const gradle: Ecosystem = {
           reports: ['**/build/test-results/**/*.xml'],
         },
       ],
-      // Java takes the home folder from the account, not from HOME.
-      env: { GRADLE_USER_HOME: '{home}/.gradle' },
     };
   },
 };

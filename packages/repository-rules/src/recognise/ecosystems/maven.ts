@@ -31,8 +31,6 @@ export const maven: Ecosystem = {
       },
       ownSetup: /\bmvnw?\b/,
       checks: [{ name: 'mvn test', run, reports: [`**/${REPORTS}`] }],
-      // Java takes the home folder from the account, not from HOME.
-      env: { MAVEN_OPTS: '-Dmaven.repo.local={home}/.m2/repository' },
     };
   },
 };

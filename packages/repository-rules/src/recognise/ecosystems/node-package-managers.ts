@@ -28,7 +28,7 @@ export function choosePackageManager(folder: Folder, manifest: unknown): Package
 
 /** The npm registry has every version of pnpm and yarn. conda-forge has few, each for one version of Node.js. */
 function fetchManager(spec: string): string {
-  return `npm install --global --prefix "$HOME/.local" ${spec}`;
+  return `npm install --global ${spec}`;
 }
 
 function npm(folder: Folder, manifest: unknown): PackageManager {

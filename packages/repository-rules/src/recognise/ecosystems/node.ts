@@ -2,10 +2,10 @@ import { type Ecosystem, type Folder, keysAt, type ProjectCheck, textAt, valueAt
 import { versionInRange } from '../tool-needs.ts';
 import { choosePackageManager, type PackageManager } from './node-package-managers.ts';
 
-const MEMBER = /^[^/]+\/([^/]+\/)?package\.json$/;
+const TEST_FILE = /(\.(test|spec)|\/(tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
 
 export const node: Ecosystem = {
-  reads: /^(([^/]+\/){0,2}package\.json|pnpm-lock\.yaml|\.yarnrc\.yml)$/,
+  reads: /^(package\.json|pnpm-lock\.yaml|\.yarnrc\.yml)$/,
   recognise(folder) {
     if (!folder.has('package.json')) return undefined;
     const manifest = folder.json('package.json');
@@ -31,7 +31,6 @@ export const node: Ecosystem = {
       ownSetup:
         /\b(npm|pnpm|yarn|bun) +(ci|i|install|clean-install)\b|\byarn *($|[;&|]|--)|\bcorepack\b|node_modules(?!\/\.bin)/m,
       checks,
-      path: manager.name === 'npm' ? [] : ['{home}/.local/bin'],
     };
   },
 };
@@ -43,7 +42,7 @@ function checksOf(folder: Folder, manager: PackageManager, isWorkspace: boolean)
   let test: string;
   if (name !== undefined) {
     test = name === 'test' ? `${manager.name} test` : `${manager.name} run ${name}`;
-  } else if (isWorkspace && hasMemberWithTests(folder)) {
+  } else if (isWorkspace && folder.paths.some((path) => TEST_FILE.test(path))) {
     test = manager.testMembers;
   } else return [];
   // After the first failure, the other tests would have no result to compare with the base.
@@ -60,16 +59,9 @@ function checksOf(folder: Folder, manager: PackageManager, isWorkspace: boolean)
 
 function runsTests(script: string | undefined): boolean {
   if (script === undefined) return false;
-  const isPlaceholder = /^\s*((echo\b("[^"]*"|'[^']*'|[^&|;"'])*|exit \d+|true|:)\s*((&&|;)\s*|$))*$/.test(
-    script.slice(0, 200),
-  );
+  const commands = script.replaceAll(/"[^"]*"|'[^']*'/g, '').split(/[&|;]+/);
+  const isPlaceholder = commands.every((command) => /^(echo\b.*|exit \d+|true|:|)$/.test(command.trim()));
   return !isPlaceholder && !/--watch(All)?(?![\w=-])/.test(script);
-}
-
-function hasMemberWithTests(folder: Folder): boolean {
-  return folder.paths.some(
-    (path) => MEMBER.test(path) && runsTests(textAt(folder.json(path), 'scripts', 'test')),
-  );
 }
 
 /** Whether the package's entry point is a result of its build. Tests often import it. */

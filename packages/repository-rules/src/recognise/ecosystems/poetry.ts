@@ -2,13 +2,19 @@ import { type Ecosystem, keysAt, valueAt } from '../project.ts';
 import { anyVersion } from '../tool-needs.ts';
 import { CREATE_VENV, forTests, PYTHON_FILES, pythonProject, testExtras, VENV_PYTHON } from './python.ts';
 
+/** Poetry 2 does not run on an older Python. */
+const PYTHON_MINOR_MIN = 9;
+
 export const poetry: Ecosystem = {
-  reads: PYTHON_FILES,
+  reads: new RegExp(`${PYTHON_FILES.source}|^poetry\\.lock$`),
   recognise(folder) {
     const pyproject = folder.toml('pyproject.toml');
     const settings = valueAt(pyproject, 'tool', 'poetry');
     if (!folder.has('poetry.lock') && settings === undefined) return undefined;
-    const { python, runner, ...project } = pythonProject(folder);
+    const { python, runner, ...project } = pythonProject(
+      folder,
+      newestWithWheels(folder.text('poetry.lock')),
+    );
     const install = [
       'poetry install --no-interaction',
       ...forTests([...keysAt(settings, 'group'), ...keysAt(pyproject, 'dependency-groups')]).map(
@@ -34,6 +40,19 @@ export const poetry: Ecosystem = {
     };
   },
 };
+
+/** On a newer Python, Poetry would compile the locked versions of native packages. That takes minutes, and often fails. */
+function newestWithWheels(lock: string): string | undefined {
+  const minors = new Map<string, number>();
+  for (const entry of lock.split('[[package]]')) {
+    if (/-none-any|-abi3-|^markers = .*python_(full_)?version/m.test(entry)) continue;
+    for (const [, name = '', minor] of entry.matchAll(/"(\w+)-[^"-]+-cp3(\d\d?)-/g)) {
+      minors.set(name, Math.max(minors.get(name) ?? 0, Number(minor)));
+    }
+  }
+  const lowest = Math.min(...minors.values());
+  return minors.size === 0 || lowest < PYTHON_MINOR_MIN ? undefined : `3.${lowest}`;
+}
 
 function hasPackage(paths: readonly string[], pyproject: unknown): boolean {
   if (valueAt(pyproject, 'tool', 'poetry', 'packages') !== undefined) return true;

@@ -1,3 +1,4 @@
+import semver from 'semver';
 import { type Folder, keysAt, type Project, quote, textAt } from '../project.ts';
 import { type ToolNeed, versionInRange } from '../tool-needs.ts';
 
@@ -8,8 +9,15 @@ export const CREATE_VENV = "python3 -m venv .venv && echo '*' > .venv/.gitignore
 
 const TEST_FILES_NAMED_MAX = 30;
 
-/** What uv, Poetry and pip have in common: the virtual environment `.venv`, and the test runner. */
-export function pythonProject(folder: Folder): Pick<Project, 'checks' | 'path' | 'ownSetup'> & {
+/**
+ * What uv, Poetry and pip have in common: the virtual environment `.venv`, and the test runner.
+ *
+ * @param newest the newest release line of Python to use, if the project accepts it
+ */
+export function pythonProject(
+  folder: Folder,
+  newest?: string,
+): Pick<Project, 'checks' | 'path' | 'ownSetup'> & {
   readonly python: ToolNeed;
   /** The packages that the guessed check needs. */
   readonly runner: readonly string[];
@@ -19,7 +27,7 @@ export function pythonProject(folder: Folder): Pick<Project, 'checks' | 'path' |
     .map((path) => folder.text(path))
     .join('\n');
   const common = {
-    python: pythonVersion(folder),
+    python: pythonVersion(folder, newest),
     path: ['.venv/bin'],
     ownSetup: /\b(pip3?|pipenv|poetry|pdm|uv) +(install|sync)\b|\b(venv|virtualenv)\b|requirements\S*\.txt/,
   };
@@ -59,14 +67,19 @@ function testFiles(folder: Folder, settings: string): string[] | undefined {
   return others.length === 0 ? undefined : others.slice(0, TEST_FILES_NAMED_MAX).map(quote);
 }
 
-function pythonVersion(folder: Folder): ToolNeed {
+function pythonVersion(folder: Folder, newest: string | undefined): ToolNeed {
   const pyproject = folder.toml('pyproject.toml');
   const declared =
     textAt(pyproject, 'project', 'requires-python') ??
     textAt(pyproject, 'tool', 'poetry', 'dependencies', 'python');
   const file = declared === undefined ? (folder.find('setup.cfg') ?? 'setup.py') : 'pyproject.toml';
   const range = declared ?? /python_requires\s*=\s*['"]?([^'"\n]+)/.exec(folder.text(file))?.[1];
-  return versionInRange('python', range === undefined ? undefined : npmRange(range), folder.pathOf(file));
+  const accepted = npmRange(range ?? '');
+  const limited = `${accepted} <=${newest}`;
+  const canLimit = semver.validRange(limited) !== null && semver.minVersion(limited) !== null;
+  return canLimit
+    ? versionInRange('python', limited, folder.pathOf('poetry.lock'))
+    : versionInRange('python', accepted, folder.pathOf(file));
 }
 
 /** Translates version specifiers of Python, without those that exclude single versions. */
