@@ -147,9 +147,8 @@ async function readJson(message: IncomingMessage, bytesMax: number): Promise<unk
 function checked<T>(schema: z.ZodType<T>, value: unknown): T {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
-  const [{ path = [], message = '' } = {}] = error.issues;
-  throw new CallError(
-    'invalid_argument',
-    `Invalid request of Git LFS: ${path.join('.') || 'body'}: ${message}.`,
-  );
+  const problems = error.issues
+    .slice(0, 1)
+    .map(({ path, message }) => `${path.join('.') || 'body'}: ${message}`);
+  throw new CallError('invalid_argument', `Invalid request of Git LFS: ${problems.join('')}.`);
 }
