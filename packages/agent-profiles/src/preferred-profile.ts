@@ -1,4 +1,5 @@
 import { parseDocument } from 'yaml';
+import { cleanFile } from '@whoosh/stdx';
 import { AgentProfile, profileAgentId } from './profile.ts';
 
 /**
@@ -6,7 +7,7 @@ import { AgentProfile, profileAgentId } from './profile.ts';
  * is wrong with it.
  */
 export function preferredProfile(source: string): string | undefined {
-  const document = parseDocument(source);
+  const document = parseDocument(cleanFile(source));
   if (document.errors.length > 0) return undefined;
   const id = AgentProfile.shape.id.safeParse(document.get('agent'));
   return id.success ? profileAgentId({ id: id.data }) : undefined;

@@ -1,6 +1,7 @@
 export { assert, AssertionFailure, unreachable } from './assert.ts';
 export { backoffCeilingMs, backoffMs, type Backoff, isDue } from './backoff.ts';
 export { canonicalJson } from './canonical-json.ts';
+export { cleanFile } from './clean-file.ts';
 export { cleanText } from './clean-text.ts';
 export { type Clock, type Instant } from './clock.ts';
 export { parseDurationMs } from './duration.ts';

@@ -1,5 +1,5 @@
 import { parseDocument, stringify } from 'yaml';
-import { cleanFile } from '../clean-file.ts';
+import { cleanFile } from '@whoosh/stdx';
 import { type EnvironmentPlan } from '../plan.ts';
 import { readRulesFile } from './read-rules-file.ts';
 

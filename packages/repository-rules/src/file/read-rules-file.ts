@@ -1,5 +1,5 @@
 import { type Document, isAlias, isMap, isNode, isScalar, LineCounter, parseDocument } from 'yaml';
-import { cleanFile } from '../clean-file.ts';
+import { cleanFile } from '@whoosh/stdx';
 import { explainIssue, findProblems, type Problem } from './problems.ts';
 import { RulesFile } from './rules-file.ts';
 

@@ -1,5 +1,5 @@
 import { parse } from 'smol-toml';
-import { cleanFile } from '../clean-file.ts';
+import { cleanFile } from '@whoosh/stdx';
 import { type RepositoryFiles } from '../plan.ts';
 import { type ToolNeed } from './tool-needs.ts';
 
