@@ -130,9 +130,15 @@ test.each(['rsa 2048', 'ecdsa 256', 'ecdsa 384', 'ecdsa 521'])(
   async (kind) => {
     const [type = '', bits = ''] = kind.split(' ');
     const { path, privateKey } = sshKey(kind, '-t', type, '-b', bits);
-    writeFileSync(`${path}.sig`, await (await openSigner(privateKey)).sign(Buffer.from('text')));
+    const signer = await openSigner(privateKey);
     const words = ['-Y', 'check-novalidate', '-n', 'git', '-s', `${path}.sig`];
-    expect(execFileSync('ssh-keygen', words, { input: 'text' }).toString()).toContain('Good "git" signature');
+    // The length of an ECDSA signature is random.
+    for (let count = 0; count < 10; count += 1) {
+      writeFileSync(`${path}.sig`, await signer.sign(Buffer.from('text')));
+      expect(execFileSync('ssh-keygen', words, { input: 'text' }).toString()).toContain(
+        'Good "git" signature',
+      );
+    }
   },
 );
 

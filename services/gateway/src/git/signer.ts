@@ -61,7 +61,11 @@ async function openSsh(text: string): Promise<Signer | string> {
     sign(commit) {
       const signing = key.createSign(key.type === 'ecdsa' ? key.toPublic().defaultHashAlgorithm() : 'sha512');
       signing.update(Buffer.concat([magic, ...scope, field(createHash('sha512').update(commit).digest())]));
-      const [publicKey, signature] = [key.toPublic().toBuffer('rfc4253'), signing.sign().toBuffer('ssh')];
+      const made = signing.sign().toBuffer('ssh');
+      // The library guesses the curve from the length of the signature, which is sometimes wrong.
+      const named = [field(Buffer.from(`ecdsa-sha2-${key.curve}`)), made.subarray(4 + made.readUInt32BE())];
+      const signature = key.type === 'ecdsa' ? Buffer.concat(named) : made;
+      const publicKey = key.toPublic().toBuffer('rfc4253');
       const blob = Buffer.concat([magic, uint32(1), field(publicKey), ...scope, field(signature)]);
       const lines = blob.toString('base64').replaceAll(/.{1,70}/g, '$&\n');
       return Promise.resolve(`-----BEGIN SSH SIGNATURE-----\n${lines}-----END SSH SIGNATURE-----\n`);
