@@ -1,3 +1,7 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type Files, planOf } from '../../testing/plan-of.ts';
 
@@ -166,4 +170,15 @@ test('no text of a file reaches a command or a tool', () => {
 
 test('a manifest that cannot be parsed is left to its tool', () => {
   expect(checksOf({ 'Cargo.toml': '[[[', 'package.json': '{' })).toEqual(['cargo test --no-fail-fast']);
+});
+
+test.each([
+  ['<failure message="a"/>', 1],
+  ['<flakyFailure message="a"/>', 0],
+])('the check of Maven modules with the report %s exits with %i', (result, exitCode) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-maven-'));
+  const reports = 'core/target/surefire-reports';
+  const mvn = `mvn() { mkdir -p ${reports}; echo '<testcase>${result}</testcase>' > ${reports}/TEST-A.xml; }`;
+  const [check] = checksOf({ 'pom.xml': '<modules>' });
+  expect(spawnSync('sh', ['-c', `${mvn}; ${check}`], { cwd: folder.path }).status).toBe(exitCode);
 });

@@ -5,6 +5,8 @@ import { jdkRange, wrapperOr } from './java.ts';
 const TARGET =
   /<(?:maven\.compiler\.(?:release|source|target)|java\.version|release|source|target)>(?:1\.)?(\d\d?)</g;
 const REPORTS = 'target/surefire-reports/TEST-*.xml';
+const FIND_FAILURES = `find . -path '*/${REPORTS}' -exec grep -lE '<(failure|error)[ />]' {} +`;
+const JUDGE_REPORTS = `if [ -n "$(${FIND_FAILURES})" ]; then echo 'Tests have failed, although the build has succeeded.'; false; fi`;
 
 export const maven: Ecosystem = {
   reads: /^pom\.xml$/,
@@ -18,7 +20,7 @@ export const maven: Ecosystem = {
     const mvn = `${folder.has('mvnw') ? wrapperOr('mvnw', 'mvn') : 'mvn'} --batch-mode --no-transfer-progress`;
     // Maven skips the modules that depend on one with a failed test, so the reports decide instead.
     const run = pom.includes('<modules>')
-      ? `${mvn} test -Dmaven.test.failure.ignore && test -z "$(find . -path '*/${REPORTS}' -exec grep -lE '<(failure|error)[ />]' {} +)"`
+      ? `${mvn} test -Dmaven.test.failure.ignore && ${JUDGE_REPORTS}`
       : `${mvn} test`;
     return {
       name: 'Maven',
