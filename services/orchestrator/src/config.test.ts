@@ -10,6 +10,9 @@ const addresses = { endpoint: 'http://127.0.0.1:8080', natsUrl: 'nats://127.0.0.
 test('an agent process gets the trusted keys by an absolute path, and no secret of this service', () => {
   const environment = agentProcessEnvironment(
     {
+      PIP_INDEX_URL: 'https://ada:hunter2@pypi.example.com/simple',
+      JAVA_HOME: '/opt/jdk',
+      NPM_TOKEN: 'hunter2',
       NODE_COMPILE_CACHE: '/var/cache/node',
       BACKBEAT_KEYS_FILE: 'secrets/keys',
       BACKBEAT_REQUIRE_SIGNATURES: 'true',
@@ -27,6 +30,8 @@ test('an agent process gets the trusted keys by an absolute path, and no secret 
     addresses,
   );
   expect(environment).toEqual({
+    PIP_INDEX_URL: 'https://pypi.example.com/simple',
+    JAVA_HOME: '/opt/jdk',
     NODE_COMPILE_CACHE: '/var/cache/node',
     BACKBEAT_KEYS_FILE: resolve('secrets/keys'),
     BACKBEAT_REQUIRE_SIGNATURES: 'true',

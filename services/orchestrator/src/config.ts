@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { type AgentProfile } from '@whoosh/agent-profiles';
+import { type AgentProfile, machineVariables } from '@whoosh/agent-profiles';
 import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
 import { trustProblems } from '@whoosh/beat-signatures';
 import {
@@ -239,13 +239,7 @@ const PASSED_ON = [
 ];
 
 /** Variables with paths of this machine. Only agent processes get them. */
-const OF_THIS_MACHINE = [
-  'PATH',
-  'NODE_EXTRA_CA_CERTS',
-  'NODE_COMPILE_CACHE',
-  'BACKBEAT_KEYS',
-  'BACKBEAT_KEYS_FILE',
-];
+const OF_THIS_MACHINE = ['NODE_COMPILE_CACHE', 'BACKBEAT_KEYS', 'BACKBEAT_KEYS_FILE'];
 
 interface AgentAddresses {
   readonly endpoint: string;
@@ -260,6 +254,7 @@ export function agentProcessEnvironment(
 ): Record<string, string> {
   const { WHOOSH_AGENT_NATS_CREDENTIALS: credentials, WHOOSH_AGENT_NATS_CREDENTIALS_FILE: file } = own;
   return {
+    ...machineVariables(own),
     ...agentEnvironment(own, [...OF_THIS_MACHINE, ...PASSED_ON], addresses),
     ...(credentials && { NATS_CREDENTIALS: credentials }),
     ...(file && { NATS_CREDENTIALS_FILE: resolve(file) }),

@@ -124,6 +124,7 @@ export class AcpAgent implements CodingAgent {
       command: [...options.command, ...added],
       environment: { ...options.environment, ...variables, ...hook?.variables, ...sockets },
       checkout: options.checkout,
+      programPath: options.programPath,
     });
     return new AcpAgent(options, program, permissions, resources.move());
   }

@@ -2,6 +2,7 @@ import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Failure } from '@whoosh/model-providers';
 import { type Log } from '@whoosh/telemetry';
+import { type Workspace } from '../environment/types.ts';
 
 /** How a turn ended. The text is the agent's last message. */
 export interface TurnEnd {
@@ -34,6 +35,10 @@ export interface CodingAgentOptions {
   /** Program and arguments, with all values filled in. */
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
+  /** The PATH on which its program is found. By default, the one in its environment. */
+  readonly programPath?: string | undefined;
+  /** Other folders that it may read, such as those of the tools. */
+  readonly readableFolders?: readonly string[];
   readonly checkout: string;
   readonly home: string;
   /** An earlier session to continue. */
@@ -47,6 +52,8 @@ export interface CodingAgentOptions {
 /** What a round decides about the agent that it starts. */
 export type AgentStart = Pick<CodingAgentOptions, 'onEvent' | 'resume'> & {
   readonly watcher: ProviderWatcher;
+  /** The agent gets its variables, and may read its tools. */
+  readonly workspace?: Pick<Workspace, 'variables' | 'readableFolders'> | undefined;
 };
 
 /** The coding agent cannot work, and another attempt would fail too. The message is for the people at the issue. */

@@ -3,14 +3,18 @@ import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type AgentProfile } from '@whoosh/agent-profiles';
+import { killProcessesWith } from '@whoosh/lifecycle';
+import { agentVariables } from '../domain/environment/variables.ts';
 import { fill } from '../domain/fill.ts';
+import { toolEnvironment } from '../environment/machine.ts';
+import { writeAgentPrograms } from './agent-program.ts';
+import { type AgentStart, type CodingAgentOptions } from './coding-agent.ts';
 
 /** The program of the built-in agent. It is a process of its own, as every coding agent. */
 const BUILTIN = fileURLToPath(new URL('../../../agent-sim/src/builtin-agent.ts', import.meta.url));
 
-/** Programs, language, time zone, certificates and proxies. Everything else in this process's environment may be a secret. */
-const PASSED =
-  /^(?:PATH|LANG|LANGUAGE|LC_[A-Z]+|TZ|SSL_CERT_FILE|SSL_CERT_DIR|NODE_EXTRA_CA_CERTS|REQUESTS_CA_BUNDLE|CURL_CA_BUNDLE|GIT_SSL_CAINFO|(?:HTTPS?|NO)_PROXY|(?:https?|no)_proxy)$/;
+/** Marks the coding agent and what it starts. The services of the round do not have it. */
+const AGENT_MARK = 'WHOOSH_AGENT_RUN';
 
 export interface AgentPlace {
   readonly profile: AgentProfile;
@@ -20,16 +24,17 @@ export interface AgentPlace {
   readonly run: string;
   /** Where the agent sends its model calls, and with which key. Undefined: it calls no model, or finds its provider by itself. */
   readonly model: { readonly url: string; readonly key: string } | undefined;
+  readonly workspace?: AgentStart['workspace'];
 }
 
-export interface PreparedAgent {
-  readonly command: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
-}
+export type PreparedAgent = Pick<
+  CodingAgentOptions,
+  'command' | 'environment' | 'programPath' | 'readableFolders'
+>;
 
 /** Writes the files of the profile into the agent's home folder, and returns its command and environment. */
 export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
-  const { profile, home, checkout, run, model } = place;
+  const { profile, home, checkout, run, model, workspace } = place;
   const values = {
     home,
     checkout,
@@ -44,39 +49,30 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
     await writeFile(path, fill(content, values), { mode: 0o600 });
     await chmod(path, content.startsWith('#!') ? 0o700 : 0o600);
   }
-  const variables = Object.entries(profile.variables).map(([name, value]) => [name, fill(value, values)]);
+  const own = Object.fromEntries(
+    Object.entries(profile.variables).map(([name, value]) => [name, fill(value, values)]),
+  );
+  const command = profile.command.map((argument) => fill(argument, values));
+  const variables = agentVariables(toolEnvironment(home), workspace?.variables ?? {}, own);
+  const programPath = own['PATH'] ?? process.env['PATH'];
+  const programs = join(home, '.whoosh/bin');
+  const toolPath = variables['PATH'] ?? '';
+  await writeAgentPrograms(programs, { command, path: programPath, toolPath });
   return {
-    command: profile.command.map((argument) => fill(argument, values)),
+    command,
+    programPath,
+    readableFolders: workspace?.readableFolders ?? [],
     environment: {
-      ...toolEnvironment(home),
-      ...(profile.login === 'operator' && { HOME: homedir() }),
-      ...(Object.fromEntries(variables) as Record<string, string>),
+      ...variables,
+      PATH: `${programs}:${toolPath}`,
+      HOME: own['HOME'] ?? (profile.login === 'operator' ? homedir() : home),
       WHOOSH_RUN: run,
+      [AGENT_MARK]: run,
     },
   };
 }
 
-/** What the coding agent and the commands of the repository have in common. It contains no secret. */
-export function toolEnvironment(home: string): Readonly<Record<string, string>> {
-  const passed = Object.entries(process.env).filter(([name]) => PASSED.test(name));
-  return {
-    ...(Object.fromEntries(passed) as Record<string, string>),
-    ...withoutProxyForLoopback(process.env),
-    HOME: home,
-    TMPDIR: join(home, 'tmp'),
-    TERM: 'dumb',
-    GIT_TERMINAL_PROMPT: '0',
-    GIT_AUTHOR_NAME: 'agent',
-    GIT_AUTHOR_EMAIL: 'agent@localhost',
-    GIT_COMMITTER_NAME: 'agent',
-    GIT_COMMITTER_EMAIL: 'agent@localhost',
-  };
-}
-
-/** The agent calls its model at this machine, which a company's proxy cannot reach. */
-function withoutProxyForLoopback(env: NodeJS.ProcessEnv): Record<string, string> {
-  const hosts = env['no_proxy'] || env['NO_PROXY'];
-  if (!Object.keys(env).some((name) => /^https?_proxy$/i.test(name)) || hosts === '*') return {};
-  const all = [...new Set([...(hosts?.split(',') ?? []), 'localhost', '127.0.0.1'])].join(',');
-  return { NO_PROXY: all, no_proxy: all };
+/** Kills the coding agent and all that it has started. Services and the processes of `setup` continue. */
+export async function endAgentPrograms(run: string): Promise<void> {
+  await killProcessesWith(AGENT_MARK, run);
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { type Readable, type Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { missingProgram } from '@whoosh/agent-profiles';
+import { pinCommand } from './agent-program.ts';
 import { AgentUnusable, type CodingAgentOptions } from './coding-agent.ts';
 
 const OUTPUT_CHARACTERS_MAX = 4_000;
@@ -20,8 +21,10 @@ export async function startProgram({
   command,
   environment,
   checkout,
-}: Pick<CodingAgentOptions, 'command' | 'environment' | 'checkout'>): Promise<Program> {
-  const [program = '', ...args] = command;
+  programPath = environment['PATH'],
+}: Pick<CodingAgentOptions, 'command' | 'environment' | 'checkout' | 'programPath'>): Promise<Program> {
+  const [program, ...args] = (await pinCommand(command, programPath)) ?? [];
+  if (program === undefined) throw new AgentUnusable(missingProgram({ command: [...command] }));
   const child = spawn(program, args, {
     cwd: checkout,
     env: { ...environment },

@@ -23,7 +23,7 @@ export interface AgentPlace {
 /** Starts the coding agent of the profile in its folder. */
 export async function startAgent(
   { env, session, folder, run, transcript, log }: AgentPlace,
-  { watcher, ...agent }: AgentStart,
+  { watcher, workspace, ...agent }: AgentStart,
 ): Promise<CodingAgent> {
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
   assert(endpoint, 'checked when the environment was read');
@@ -40,7 +40,7 @@ export async function startAgent(
     const relay = { url: endpoint, provider, endpoint: profile.endpoint, token: () => session.modelToken };
     calls = resources.use(await ModelCalls.start({ ...relay, watcher, onRemoved, log }));
   }
-  const prepared = await prepareAgent({ profile, home, checkout, run, model: calls });
+  const prepared = await prepareAgent({ profile, home, checkout, run, model: calls, workspace });
   const onUpdate: CodingAgentOptions['onUpdate'] = (update) => transcript.read(update);
   const onEvent: CodingAgentOptions['onEvent'] = (event) => {
     // Nobody sees the calls of an agent with its own login. A tool shows that its provider answers; a new process only tries again.

@@ -1,47 +1,26 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
-import { toolEnvironment } from '../coding-agent/environment.ts';
-import { runCommand } from '../work/run-command.ts';
-import { type Environment, type EnvironmentOptions, type Step, type Workspace } from './types.ts';
+import { DefaultInstall } from './install/default-install.ts';
+import { Installer } from './install/installer.ts';
+import { preparePlace } from './place.ts';
+import { Services } from './services/services.ts';
+import { Tools } from './tools/tools.ts';
+import { type Environment, type EnvironmentOptions } from './types.ts';
+import { PreparedWorkspace } from './workspace.ts';
 
+/** Dispose also ends the workspaces that are still open. */
 export function createEnvironment(options: EnvironmentOptions): Environment {
-  const { plan, run: mark, signal, timeoutMs, gitVariables } = options;
-  const open: Environment['open'] = async ({ checkout, home }) => {
-    await mkdir(join(home, 'tmp'), { recursive: true, mode: 0o700 });
-    const variables = { ...toolEnvironment(home), ...gitVariables };
-    const steps: Step[] = [];
-    const run: Workspace['run'] = async (_name, line) => {
-      const result = await runCommand(
-        line,
-        { folder: checkout, environment: variables, run: mark, signal },
-        timeoutMs,
-      );
-      return { ...result, wholeOutput: result.output };
-    };
-    const refresh = async () => {
-      if (plan.setup === undefined) return;
-      const { exitCode, output } = await run('setup', plan.setup.run);
-      steps[0] = {
-        name: 'setup',
-        ...plan.setup,
-        status: exitCode === 0 ? 'passed' : 'failed',
-        exitCode,
-        output,
-      };
-    };
-    await refresh();
-    const nothing = () => Promise.resolve();
-    const background = { countBackground: () => Promise.resolve(0), stopBackground: nothing };
-    return {
-      checkout,
-      variables,
-      readableFolders: [],
-      steps,
-      run,
-      refresh,
-      ...background,
-      [Symbol.asyncDispose]: nothing,
-    };
+  const resources = new AsyncDisposableStack();
+  const tools = resources.use(new Tools(options));
+  const defaultInstall = resources.use(new DefaultInstall(options, tools));
+  const open: Environment['open'] = async ({ checkout, home, label, isResumed = false }) => {
+    await using unfinished = new AsyncDisposableStack();
+    const services = unfinished.use(await Services.reserve(options, home));
+    const request = { checkout, home, label, services: services.values, defaults: services.clientVariables };
+    const place = await preparePlace(options, tools, request);
+    const installer = new Installer(options, defaultInstall, place);
+    const workspace = unfinished.use(new PreparedWorkspace(options, { place, installer, services }));
+    await workspace.prepare(isResumed);
+    resources.use(unfinished.move());
+    return workspace;
   };
-  return { open, [Symbol.asyncDispose]: () => Promise.resolve() };
+  return { open, [Symbol.asyncDispose]: () => resources.disposeAsync() };
 }

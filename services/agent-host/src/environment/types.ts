@@ -56,7 +56,8 @@ export interface CheckoutSource {
 
 /** How an install on the default branch has ended. */
 export type TrustedInstall =
-  | { readonly state: 'cached' }
+  /** The notices name files that were left out, because they contain a secret. */
+  | { readonly state: 'cached'; readonly notices?: readonly string[] }
   /** The reason has no secret. */
   | { readonly state: 'failed'; readonly exitCode: number | null; readonly output: string }
   /** This installation cannot run one now. */

@@ -26,6 +26,7 @@ export class Permissions {
     this.#scope = {
       checkout,
       folders: [home, adapter?.outputFolder?.(options) ?? home],
+      readableFolders: options.readableFolders ?? [],
       variables: environment,
       canSearchWeb: profile.web_search === true,
       mcpServers: Object.keys(profile.mcp_servers ?? {}),

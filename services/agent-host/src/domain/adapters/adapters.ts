@@ -31,6 +31,9 @@ const ADAPTERS: readonly Adapter[] = [
   },
 ];
 
+/** The programs of coding agents. pi-acp starts `pi` from its PATH. */
+export const AGENT_PROGRAMS: readonly string[] = [...ADAPTERS.map(({ program }) => program), 'pi'];
+
 /** The usual names of the mode in which a program asks. */
 const ASKING_MODES = ['always-ask', 'approve', 'default'];
 

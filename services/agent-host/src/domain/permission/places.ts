@@ -13,6 +13,8 @@ export interface Scope {
   readonly checkout: string;
   /** Its other folders, such as its home folder. */
   readonly folders: readonly string[];
+  /** It may read and run the files in these folders, such as toolchains. */
+  readonly readableFolders?: readonly string[];
   /** Its environment. With the operator's login, `HOME` is not one of its folders. */
   readonly variables: Readonly<Record<string, string>>;
   readonly canSearchWeb: boolean;
@@ -74,7 +76,7 @@ export function pathProblem(path: string, access: Access, scope: Scope): string 
   if (access === 'write') return `${real} is outside the checkout`;
   const programs = (variables['PATH'] ?? '').split(':').filter((folder) => folder.startsWith('/'));
   // A folder above the checkout also holds the folders of other tasks.
-  const shared = [...SYSTEM, ...programs]
+  const shared = [...SYSTEM, ...programs, ...(scope.readableFolders ?? [])]
     .map((folder) => realPath(folder, disk))
     .filter((folder) => !isWithin(realPath(checkout, disk), folder));
   // Programs are often links: from the PATH into a package, or from a virtual environment to the installed Python.

@@ -1,0 +1,91 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import picomatch from 'picomatch';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { canonicalJson, sha256Hex } from '@whoosh/stdx';
+import { type Place } from '../place.ts';
+import { runProgram } from '../programs.ts';
+
+/** Changes with the layout of an entry. */
+const FORMAT = 1;
+const SUBMODULE_MODE = '160000';
+
+interface KeySources {
+  readonly plan: EnvironmentPlan;
+  readonly repositoryKey: string;
+  readonly place: Place;
+}
+
+/** The key of an install on the files of a commit. */
+export async function keyOfCommit(sources: KeySources, commit: string): Promise<string> {
+  const files = await gitList(sources.place, ['ls-tree', '-r', '-z', commit]);
+  return keyOf(
+    sources,
+    files.map((line) => line.replace(/ (?:blob|commit) /, ' ')),
+    [],
+  );
+}
+
+/** The key of an install on the tracked files as they are now. Without changes, it is the key of their commit. */
+export async function keyOfCheckout(sources: KeySources): Promise<string> {
+  const { place, plan } = sources;
+  const [files, modified] = await Promise.all([
+    gitList(place, ['ls-files', '--stage', '-z']),
+    gitList(place, ['ls-files', '--modified', '-z']),
+  ]);
+  const changes: string[] = [];
+  for (const path of modified.filter(keyMatcher(plan))) {
+    changes.push(
+      `${path} ${sha256Hex(await readFile(join(place.checkout, path), 'latin1').catch(() => ''))}`,
+    );
+  }
+  return keyOf(
+    sources,
+    files.map((line) => line.replace(/ 0\t/, '\t')),
+    changes,
+  );
+}
+
+/** Runs the operator's git in the checkout. */
+export async function git({ checkout, commands }: Place, args: readonly string[]): Promise<string> {
+  const env = { ...commands.environment, PATH: process.env['PATH'] };
+  return await runProgram('git', args, { cwd: checkout, env, signal: commands.signal });
+}
+
+export async function gitList(place: Place, args: readonly string[]): Promise<string[]> {
+  return (await git(place, args)).split('\0').filter((line) => line !== '');
+}
+
+/** @param files lines of the form `<mode> <object>\t<path>` */
+function keyOf(
+  { plan, repositoryKey, place }: KeySources,
+  files: readonly string[],
+  changes: readonly string[],
+): string {
+  const isKey = keyMatcher(plan);
+  // The files of a submodule are not listed, so each submodule counts.
+  const keyFiles = files.filter(
+    (line) => line.startsWith(SUBMODULE_MODE) || isKey(line.slice(line.indexOf('\t') + 1)),
+  );
+  const { install, env, path, secrets, image } = plan;
+  const machine = [process.platform, process.arch, image ?? '', place.toolchain];
+  const settings = { run: install?.run ?? '', tools: toolSpecs(plan), env, path, secrets };
+  return sha256Hex(canonicalJson([FORMAT, repositoryKey, machine, settings, keyFiles.toSorted(), changes]));
+}
+
+export function toolSpecs({ tools }: EnvironmentPlan): string {
+  return tools
+    .map(({ spec }) => spec)
+    .toSorted()
+    .join('\n');
+}
+
+function keyMatcher({ install }: EnvironmentPlan): (path: string) => boolean {
+  const patterns = (install?.key ?? []).map((pattern) => pattern.replaceAll(/^\.?\/|\/$/g, '') || '**');
+  const matches = picomatch(
+    patterns.flatMap((pattern) => [pattern, `${pattern}/**`]),
+    { dot: true },
+  );
+  // A name such as `app/[id]/package.json` is also taken literally.
+  return (path) => patterns.includes(path) || matches(path);
+}

@@ -1,0 +1,127 @@
+import { isUtf8 } from 'node:buffer';
+import { existsSync } from 'node:fs';
+import { chmod, lstat, lutimes, readFile, realpath, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { type Move, relocate } from '../../domain/environment/relocation.ts';
+import { type Place } from '../place.ts';
+import { runProgram } from '../programs.ts';
+import { type Entry, type Side } from './entry.ts';
+import { git, gitList } from './install-key.ts';
+
+/** Copies all files of an entry into a place. Tracked files stay as they are. */
+export async function restoreEntry(entry: Entry, place: Place): Promise<void> {
+  const { manifest } = entry;
+  const tracked = await gitList(place, ['ls-files', '--recurse-submodules', '-z']);
+  const { roots } = manifest.checkout;
+  // The branch can track a file that the install has made, or a link in place of its folder.
+  const rootPaths = new Set(roots.flatMap(withParents));
+  const rootSet = new Set(roots);
+  const kept = tracked.filter((path) => rootPaths.has(path) || isBelowAny(path, rootSet));
+  const keptPaths = new Set(kept.flatMap(withParents));
+  const keptSet = new Set(kept);
+  for (const root of roots) {
+    if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await deleteFolder(join(place.checkout, root));
+  }
+  await restoreSide(entry, place, 'checkout', kept);
+  await restoreSide(entry, place, 'home', []);
+  if (manifest.hooksPath !== undefined) {
+    await git(place, [
+      'config',
+      '--local',
+      'core.hooksPath',
+      relocate(manifest.hooksPath, await movesOf(entry, place)),
+    ]);
+  }
+  // Build tools compare times. What the install has built from another version of a file must look older than this file.
+  const changed = await gitList(place, [
+    'diff',
+    '--name-only',
+    '--no-renames',
+    '--no-ext-diff',
+    '-z',
+    manifest.commit,
+    '--',
+  ]).catch(() => tracked);
+  const now = new Date();
+  for (const path of changed) await lutimes(join(place.checkout, path), now, now).catch(() => undefined);
+}
+
+/** Copies only the downloads of an entry. Its installed packages could hide that the branch has removed one. */
+export async function restoreDownloads(entry: Entry, place: Place): Promise<void> {
+  await restoreSide(entry, place, 'home', [
+    '.local/bin',
+    '.local/lib',
+    '.local/gems',
+    '.local/specifications',
+    '.cargo/bin',
+    '.cargo/.crates.toml',
+    '.cargo/.crates2.json',
+    'go/bin',
+  ]);
+}
+
+/** @param excluded files and folders that are not copied */
+async function restoreSide(
+  entry: Entry,
+  place: Place,
+  side: Side,
+  excluded: readonly string[],
+): Promise<void> {
+  const { roots, texts, links } = entry.manifest[side];
+  const root = place[side];
+  const { signal } = place.commands;
+  // A home folder outlives a round, and Go leaves read-only folders in it.
+  if (side === 'home' && roots.includes('go') && existsSync(join(root, 'go'))) {
+    await runProgram('chmod', ['-R', 'u+w', join(root, 'go')], { signal });
+  }
+  const list = join(place.home, 'tmp/whoosh-excluded');
+  await writeFile(
+    list,
+    excluded
+      .map((path) => `./${path.replaceAll(/[*?[\\]/g, String.raw`\$&`).replaceAll('\n', '?')}\n`)
+      .join(''),
+  );
+  await runProgram(
+    'tar',
+    ['-xf', join(entry.folder, `${side}.tar`), '--no-same-owner', '-C', root, '-X', list],
+    { signal },
+  );
+  await rm(list);
+  const moves = await movesOf(entry, place);
+  const skipped = new Set(excluded);
+  for (const path of texts.filter((one) => !isBelowAny(one, skipped))) await rewrite(join(root, path), moves);
+  for (const [path, target] of links.filter(([one]) => !isBelowAny(one, skipped))) {
+    await rm(join(root, path));
+    await symlink(relocate(target, moves), join(root, path));
+  }
+}
+
+async function movesOf({ manifest }: Entry, { checkout, home, prefix }: Place): Promise<Move[]> {
+  return [
+    [manifest.checkout.folder, await realpath(checkout)],
+    [manifest.home.folder, await realpath(home)],
+    ...(manifest.prefix === undefined || prefix === undefined ? [] : [[manifest.prefix, prefix] as const]),
+  ];
+}
+
+async function rewrite(file: string, moves: readonly Move[]): Promise<void> {
+  const { mode, mtime } = await lstat(file);
+  const content = await readFile(file);
+  const encoding = isUtf8(content) ? 'utf8' : 'latin1';
+  // The file can be read-only.
+  await rm(file);
+  await writeFile(file, relocate(content.toString(encoding), moves), encoding);
+  await chmod(file, mode);
+  await utimes(file, mtime, mtime);
+}
+
+/** `a/b` gives `a` and `a/b`. */
+function withParents(path: string): string[] {
+  return path.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
+}
+
+/** Also true for the path itself. */
+function isBelowAny(path: string, folders: ReadonlySet<string>): boolean {
+  return folders.size > 0 && withParents(path).some((one) => folders.has(one));
+}

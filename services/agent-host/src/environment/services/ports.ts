@@ -1,0 +1,51 @@
+import { randomInt } from 'node:crypto';
+import { connect, createServer, type Server } from 'node:net';
+
+/** Below the ports that the system gives to outgoing connections. */
+const PORT_MIN = 10_000;
+const PORT_COUNT = 5_000;
+const TRIES_MAX = 200;
+const CONNECT_TIMEOUT_MS = 1_000;
+
+export interface ReservedPort extends Disposable {
+  readonly port: number;
+}
+
+/**
+ * A free port that no other host gets. A service opens its port later and may restart, so the host listens on a second port, which stands
+ * for the first. The system releases it when the host ends.
+ */
+export async function reservePort(): Promise<ReservedPort> {
+  for (let tries = 0; tries < TRIES_MAX; tries += 1) {
+    const port = PORT_MIN + randomInt(PORT_COUNT);
+    const reservation = await listen(port + PORT_COUNT);
+    if (reservation === undefined) continue;
+    const trial = await listen(port);
+    if (trial !== undefined) {
+      await new Promise((resolve) => trial.close(resolve));
+      return { port, [Symbol.dispose]: () => void reservation.close() };
+    }
+    reservation.close();
+  }
+  throw new Error(`No free port for a service was found between ${PORT_MIN} and ${PORT_MIN + PORT_COUNT}.`);
+}
+
+export async function acceptsConnections(port: number): Promise<boolean> {
+  const accepts = (host: string) =>
+    new Promise<boolean>((resolve) => {
+      const end = (isOpen: boolean) => () => {
+        socket.destroy();
+        resolve(isOpen);
+      };
+      const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
+      socket.on('connect', end(true)).on('error', end(false)).on('timeout', end(false));
+    });
+  return (await accepts('127.0.0.1')) || (await accepts('::1'));
+}
+
+function listen(port: number): Promise<Server | undefined> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy()).unref();
+    server.on('error', () => resolve(undefined)).listen(port, '127.0.0.1', () => resolve(server));
+  });
+}

@@ -1,0 +1,53 @@
+import { shorten } from '../transcript/domain/shorten.ts';
+import { refusedConnections } from './refused-connections.ts';
+import { type CommandResult, type EnvironmentOptions, type Step } from './types.ts';
+
+const TEXT_CHARACTERS_MAX = 4_000;
+
+export interface Display {
+  readonly transcript: EnvironmentOptions['transcript'];
+  /** Is added to each title. */
+  readonly label: string | undefined;
+}
+
+/** Shows a command and its result in the transcript. The output of a failed one also names the hosts that it could not reach. */
+export async function showCommand(
+  { transcript, label }: Display,
+  { name, run }: Pick<Step, 'name' | 'run'>,
+  execute: () => Promise<CommandResult>,
+): Promise<CommandResult> {
+  const entry = { kind: 'check', id: transcript.newId(), title: label ? `${name} ${label}` : name } as const;
+  transcript.add({ ...entry, status: 'running', text: shorten(`$ ${run}`, TEXT_CHARACTERS_MAX) });
+  const startedMs = performance.now();
+  const ended = await execute();
+  // Many programs only print that a download failed.
+  const refusals = ended.exitCode === 0 ? [] : await refusedConnections(startedMs);
+  const result = withNotes(ended, refusals);
+  const text = shorten(`$ ${run}\n\n${result.output}`, TEXT_CHARACTERS_MAX);
+  transcript.add({ ...entry, status: result.exitCode === 0 ? 'done' : 'failed', text });
+  return result;
+}
+
+export function withNotes(result: CommandResult, notes: readonly string[]): CommandResult {
+  const added = notes.filter((note) => !result.output.includes(note));
+  return added.length === 0
+    ? result
+    : { ...result, output: [result.output, ...added].join('\n\n').trimStart() };
+}
+
+/** The result of a step that the host has done or refused by itself. */
+export function resultOf(exitCode: number | null, output: string): CommandResult {
+  return { exitCode, output, wholeOutput: output };
+}
+
+export function stepOf(
+  step: Pick<Step, 'name' | 'run' | 'isGuessed'>,
+  { exitCode, output }: CommandResult,
+): Step {
+  const { name, run, isGuessed } = step;
+  return { name, run, isGuessed, status: exitCode === 0 ? 'passed' : 'failed', exitCode, output };
+}
+
+export function endsPreparation(step: Step): boolean {
+  return step.status === 'failed' && !step.isGuessed;
+}

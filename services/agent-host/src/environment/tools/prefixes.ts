@@ -1,0 +1,99 @@
+import { readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { deleteFolder } from '@whoosh/lifecycle';
+import { type Activation } from '../../domain/environment/variables.ts';
+import { resultOf } from '../shown-command.ts';
+import { type CommandResult, type EnvironmentOptions } from '../types.ts';
+import { Micromamba } from './micromamba.ts';
+
+/** A folder with packages of conda-forge. Its programs contain its path, so it cannot be moved. */
+export interface Prefix extends Activation {
+  readonly folder: string;
+}
+
+type Options = Pick<EnvironmentOptions, 'cache' | 'run' | 'signal' | 'timeoutMs'>;
+
+/** It is written last, so a prefix without it is unfinished. */
+const ACTIVATION_FILE = 'whoosh-activation.json';
+const StoredActivation = z.object({ variables: z.record(z.string(), z.string()), path: z.array(z.string()) });
+/** A name and a version. Another channel, an address and an option do not match. */
+const SPEC = /^[a-z0-9_][\w.+-]*(?:[ =<>!~][\w.*+,|=<>!~ -]*)?$/i;
+
+/** The prefixes in the cache. Those that this round has used stay there until dispose. */
+export class Prefixes implements Disposable {
+  readonly #options: Options;
+  readonly #used = new DisposableStack();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  async find(specs: readonly string[]): Promise<Prefix | undefined> {
+    return await readPrefix(await this.#folder(specs));
+  }
+
+  /** Returns the result of micromamba when it fails. */
+  async create(specs: readonly string[]): Promise<Prefix | CommandResult> {
+    const folder = await this.#folder(specs);
+    return await this.#withMicromamba(specs, async (micromamba) => {
+      // Another host may have created it while this one waited for the lock.
+      const found = await readPrefix(folder);
+      if (found !== undefined) return found;
+      await deleteFolder(folder);
+      const created = await micromamba.create(folder, specs, false);
+      const activation = created.exitCode === 0 ? await micromamba.activate(folder) : created;
+      if ('exitCode' in activation) {
+        await deleteFolder(folder);
+        return activation;
+      }
+      const file = join(folder, ACTIVATION_FILE);
+      await writeFile(`${file}.new`, JSON.stringify(activation));
+      await rename(`${file}.new`, file);
+      return { ...activation, folder };
+    });
+  }
+
+  /** Finds out whether the packages exist and fit together. */
+  async solve(specs: readonly string[]): Promise<CommandResult> {
+    if ((await this.find(specs)) !== undefined) return resultOf(0, '');
+    return await this.#withMicromamba(specs, (micromamba, folder) =>
+      micromamba.create(join(folder, 'trial'), specs, true),
+    );
+  }
+
+  [Symbol.dispose](): void {
+    this.#used.dispose();
+  }
+
+  async #folder(specs: readonly string[]): Promise<string> {
+    const key = JSON.stringify([process.platform, process.arch, specs.toSorted()]);
+    return this.#used.use(await this.#options.cache.use('tools', key)).folder;
+  }
+
+  /** All prefixes share one folder of downloads, so its lock also protects them. */
+  async #withMicromamba<T>(
+    specs: readonly string[],
+    work: (micromamba: Micromamba, folder: string) => Promise<T>,
+  ): Promise<T | CommandResult> {
+    const invalid = specs.find(
+      (spec) => !SPEC.test(spec) || /\.(?:conda|tar\.bz2|ya?ml|txt|lock)$/.test(spec),
+    );
+    if (invalid !== undefined)
+      return resultOf(1, `${invalid} is no package of conda-forge, such as python=3.12.`);
+    using downloads = await this.#options.cache.use('tools', 'downloads');
+    await using _lock = await downloads.lock(this.#options.signal);
+    return await work(new Micromamba(downloads.folder, this.#options), downloads.folder);
+  }
+}
+
+async function readPrefix(folder: string): Promise<Prefix | undefined> {
+  try {
+    return {
+      ...StoredActivation.parse(JSON.parse(await readFile(join(folder, ACTIVATION_FILE), 'utf8'))),
+      folder,
+    };
+  } catch {
+    return undefined;
+  }
+}
