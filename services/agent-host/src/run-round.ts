@@ -5,6 +5,7 @@ import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { inSpan, type Log } from '@whoosh/telemetry';
 import { openCache } from './cache/cache.ts';
+import { endAgentPrograms } from './coding-agent/environment.ts';
 import { startAgent } from './coding-agent/start-agent.ts';
 import { type Env } from './config.ts';
 import { type Activity } from './domain/activity.ts';
@@ -204,7 +205,7 @@ async function openRound(
     run,
     secrets: () => [session.token, session.modelToken].filter((token) => token !== undefined),
     startAgent: (agent) => startAgent({ env, session, folder, run, transcript, log }, agent),
-    endPrograms: async () => void (await killProcessesWith('WHOOSH_RUN', run)),
+    endPrograms: () => endAgentPrograms(run),
     readTask,
     readAttachment: (id) => readAttachment(access, id, { signal, log }),
     report,

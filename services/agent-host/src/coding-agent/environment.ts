@@ -16,6 +16,14 @@ const BUILTIN = fileURLToPath(new URL('../../../agent-sim/src/builtin-agent.ts',
 /** Marks the coding agent and what it starts. The services of the round do not have it. */
 const AGENT_MARK = 'WHOOSH_AGENT_RUN';
 
+/** In a workspace, git has the identity of the bot. */
+const GIT_IDENTITY = {
+  GIT_AUTHOR_NAME: 'agent',
+  GIT_AUTHOR_EMAIL: 'agent@localhost',
+  GIT_COMMITTER_NAME: 'agent',
+  GIT_COMMITTER_EMAIL: 'agent@localhost',
+};
+
 export interface AgentPlace {
   readonly profile: AgentProfile;
   readonly home: string;
@@ -53,7 +61,7 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
     Object.entries(profile.variables).map(([name, value]) => [name, fill(value, values)]),
   );
   const command = profile.command.map((argument) => fill(argument, values));
-  const variables = agentVariables(toolEnvironment(home), workspace?.variables ?? {}, own);
+  const variables = agentVariables(toolEnvironment(home), workspace?.variables ?? GIT_IDENTITY, own);
   const programPath = own['PATH'] ?? process.env['PATH'];
   const programs = join(home, '.whoosh/bin');
   const toolPath = variables['PATH'] ?? '';

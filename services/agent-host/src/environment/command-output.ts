@@ -1,4 +1,5 @@
 import { type SecretMask } from '../domain/environment/secret-mask.ts';
+import { type CommandResult } from './types.ts';
 
 const END_CHARACTERS_MAX = 4_000;
 /** The whole output keeps this much of its beginning, and of its end. */
@@ -26,12 +27,16 @@ export class CommandOutput {
     this.#isCut = true;
   }
 
-  read(): { readonly output: string; readonly wholeOutput: string } {
+  read(): Omit<CommandResult, 'exitCode'> {
     const gap = this.#isCut ? '\n… the middle of the output is left out …\n' : '';
     const text = withoutControls(this.#beginning + gap + this.#end + this.#unmasked);
     // Colours can divide a secret, so it may be whole only now.
     const wholeOutput = (this.#mask?.mask(text) ?? text).toWellFormed();
-    return { output: wholeOutput.slice(-END_CHARACTERS_MAX).toWellFormed(), wholeOutput };
+    return {
+      output: wholeOutput.slice(-END_CHARACTERS_MAX).toWellFormed(),
+      wholeOutput,
+      ...(this.#isCut && { isCut: true }),
+    };
   }
 }
 

@@ -50,10 +50,6 @@ export function toolEnvironment(home: string): Variables {
     TMPDIR: join(home, 'tmp'),
     TERM: 'dumb',
     GIT_TERMINAL_PROMPT: '0',
-    GIT_AUTHOR_NAME: 'agent',
-    GIT_AUTHOR_EMAIL: 'agent@localhost',
-    GIT_COMMITTER_NAME: 'agent',
-    GIT_COMMITTER_EMAIL: 'agent@localhost',
   };
 }
 

@@ -9,7 +9,7 @@ export async function startTurns(
   state: 'executing' | 'reviewing',
 ): Promise<Turns> {
   const { git, cache, signal, log } = round;
-  const startAgent: Round['startAgent'] = (agent) => round.startAgent(Object.assign(agent, { workspace }));
+  const startAgent: Round['startAgent'] = (agent) => round.startAgent({ ...agent, workspace });
   const turns = await Turns.start({ ...round, startAgent, signal: endOfWork(round) }, rules.limits, {
     state,
     resume: session,

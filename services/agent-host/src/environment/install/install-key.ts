@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import picomatch from 'picomatch';
@@ -64,13 +65,29 @@ function keyOf(
 ): string {
   const isKey = keyMatcher(plan);
   // The files of a submodule are not listed, so each submodule counts.
-  const keyFiles = files.filter(
-    (line) => line.startsWith(SUBMODULE_MODE) || isKey(line.slice(line.indexOf('\t') + 1)),
+  const keyFiles = files.filter((line) => line.startsWith(SUBMODULE_MODE) || isKey(pathOf(line)));
+  // An install can pass without a submodule that its task may not read.
+  const missing = keyFiles.filter(
+    (line) => line.startsWith(SUBMODULE_MODE) && !existsSync(join(place.checkout, pathOf(line), '.git')),
   );
   const { install, env, path, secrets, image } = plan;
   const machine = [process.platform, process.arch, image ?? '', place.toolchain];
   const settings = { run: install?.run ?? '', tools: toolSpecs(plan), env, path, secrets };
-  return sha256Hex(canonicalJson([FORMAT, repositoryKey, machine, settings, keyFiles.toSorted(), changes]));
+  return sha256Hex(
+    canonicalJson([
+      FORMAT,
+      repositoryKey,
+      machine,
+      settings,
+      keyFiles.toSorted(),
+      missing.toSorted(),
+      changes,
+    ]),
+  );
+}
+
+function pathOf(line: string): string {
+  return line.slice(line.indexOf('\t') + 1);
 }
 
 export function toolSpecs({ tools }: EnvironmentPlan): string {
