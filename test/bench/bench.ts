@@ -22,6 +22,7 @@ import { takeOver } from './backbeat/take-over-row.ts';
 import { eventReaders } from './event-readers-row.ts';
 import { inboxThroughput } from './inbox-row.ts';
 import { initialScan } from './intake-row.ts';
+import { largeRepository } from './large-repository-row.ts';
 import { taskToTeam, webhookToCouncil } from './main-workflow-rows.ts';
 import { pageLoad } from './page-row.ts';
 import { issueToPullRequest } from './pull-request-row.ts';
@@ -42,6 +43,7 @@ const ROWS: readonly Row[] = [
   restRequests,
   eventReaders,
   pageLoad,
+  largeRepository,
   killedLeader,
   takeOver,
   frozenLeader,
