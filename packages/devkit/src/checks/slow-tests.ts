@@ -31,7 +31,13 @@ const DETAILS_OF_GITEA = [
 ];
 
 const LONG_WORK_OF_AGENTS = [
-  ...integration('services/agent-host/test', ['council', 'rounds', 'stop-and-resume']),
+  ...integration('services/agent-host/test', [
+    'commits',
+    'conflicts',
+    'council',
+    'rounds',
+    'stop-and-resume',
+  ]),
   ...integration('services/agent-sim/test', ['fleet-runner']),
   ...integration('services/gateway/test', ['transcripts']),
   ...integration('test/integration', ['own-role']),

@@ -1,0 +1,59 @@
+import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Cache } from './cache.ts';
+
+const nothing = () => undefined;
+const { signal } = new AbortController();
+
+async function openCache(mibMax: number) {
+  const folder = await mkdtemp(join(tmpdir(), 'whoosh-cache-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  return new Cache({
+    folder,
+    isShared: true,
+    mibMax,
+    log: { debug: nothing, info: nothing, warn: nothing, error: nothing },
+  });
+}
+
+/** Fills an entry with 1 MiB. */
+async function fill(cache: Cache, key: string, hoursAgo: number) {
+  using entry = await cache.use('install', key);
+  await mkdir(entry.folder);
+  await writeFile(join(entry.folder, 'file'), randomBytes(2 ** 20));
+  const used = new Date(Date.now() - hoursAgo * 3_600_000);
+  await utimes(`${entry.folder}.used`, used, used);
+  return entry.folder;
+}
+
+test.each([
+  { mibMax: 4, kept: [true, true, true] },
+  { mibMax: 2.5, kept: [true, false, true] },
+  { mibMax: 0.5, kept: [false, false, true] },
+])(
+  'a limit of $mibMax MiB deletes the least recently used entries, and none that is in use',
+  async ({ mibMax, kept }) => {
+    const cache = await openCache(mibMax);
+    const folders = [
+      await fill(cache, 'old', 1),
+      await fill(cache, 'oldest', 2),
+      await fill(cache, 'in use', 0),
+    ];
+    await cache.trim(signal);
+    expect(folders.map((folder) => existsSync(folder))).toEqual(kept);
+  },
+);
+
+test('a lock keeps others waiting, unless its host has ended', async () => {
+  using entry = await (await openCache(1)).use('tools', 'a');
+  await writeFile(`${entry.folder}.lock`, String(spawnSync('true').pid));
+  const first = await entry.lock(signal);
+  await expect(entry.lock(AbortSignal.timeout(200))).rejects.toThrow(/abort/);
+  await first[Symbol.asyncDispose]();
+  await using _second = await entry.lock(signal);
+});
