@@ -87,3 +87,15 @@ test('the setup runs again after a merge of the base, and what it writes is not 
   expect(gateway.read(gateway.task.branch, 'seen')).toBe('a b\n');
   expect(round.files()).toEqual(['mine', 'seen']);
 });
+
+test('a rebase that the agent leaves in the middle goes back to it', async () => {
+  await using gateway = await diverged({ greeting: 'hi\n' }, { mine: '1\n' }, { other: '1\n' });
+  const steps = [
+    { run: 'git rebase -q --exec false origin/main || true', says },
+    { run: 'git rebase --continue', says },
+  ];
+  const round = await playRound(gateway, steps, { round: 2 });
+  expect(round.prompts[1]).toContain('rebase in progress');
+  expect(round).toMatchObject({ outcome: 'done', checks: [] });
+  expect(round.files()).toEqual(['mine']);
+});

@@ -45,7 +45,10 @@ export class Publisher {
     const { repository } = this.#parts;
     const from = await repository.mergeBase(this.#branch.base, head);
     const { count } = await repository.summary(from, head);
-    if (count > this.#filesMax) return [`it has ${count} files, and the limit is ${this.#filesMax}`];
+    if (count > this.#filesMax)
+      return [
+        `it has ${count} files, and the limit is ${this.#filesMax} (\`WHOOSH_PULL_REQUEST_FILES_MAX\`, or a lower \`limits.files\`)`,
+      ];
     const flat = await repository.line(['commit-tree', `${head}^{tree}`, '-p', from], {
       input: 'only for a search',
     });
@@ -104,7 +107,10 @@ export class Publisher {
   async pushDraft(draft: string, beforePush: () => Promise<void>): Promise<string | undefined> {
     if ((await this.problems(draft)).length > 0) return undefined;
     let commit = await this.#withoutSecrets(draft);
-    let result = await this.#push(commit, beforePush);
+    // The agent can be in the middle of a rebase. Then the draft lacks finished commits.
+    let result = (await this.#parts.repository.isAncestor(this.#branch.head, commit))
+      ? await this.#push(commit, beforePush)
+      : 'kept';
     if (result === 'kept') {
       commit = await squash(this.#parts, commit, await this.#unpushed(commit), this.#pushed.known);
       result = await this.#push(commit, beforePush);

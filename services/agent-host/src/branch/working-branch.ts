@@ -105,12 +105,15 @@ export class WorkingBranch {
   /**
    * Takes the commits of the agent, and commits what it has left. During a merge, it completes the merge when the conflicts are resolved.
    *
-   * @returns how a hook has refused the commit. Then nothing has changed
+   * @param hooks without them, nothing can refuse the commit
+   * @returns why the commit was refused. Then nothing has changed
    */
   async commit(message: string, hooks?: Hooks): Promise<work.CheckResult | undefined> {
     const { repository, checkout } = this.#parts;
     await checkout.repair(this.#head);
     if (this.#merge !== undefined) return void (await this.#completeMerge(this.#merge));
+    const status = hooks && (await checkout.unfinished());
+    if (status) return { name: 'unfinished rebase or merge', status: 'failed', exit_code: 1, output: status };
     const found = await this.#readWork(message);
     for (const notice of found.notices) this.#notices.add(notice);
     const [first, second] = found.parents;

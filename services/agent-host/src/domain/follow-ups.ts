@@ -13,13 +13,13 @@ export function followUp(request: string): string {
   return `${request}\n\n${END}`;
 }
 
-/** After a git hook of the repository has refused a commit or the push. */
+/** After git or a hook of the repository has refused a commit or the push. */
 export function hookPrompt({ name, output }: work.CheckResult, message: string | undefined): string {
   const tried =
     message === undefined
       ? ''
       : ` WHOOSH has tried to commit what you had left, with the subject ${JSON.stringify(message.split('\n')[0])}.`;
-  return followUp(`The ${name} refused your work.${tried} The output:
+  return followUp(`Your work cannot be committed or pushed, because of the ${name}.${tried} The output:
 
 ${marked('output', output.trim() || '(nothing)')}
 

@@ -5,7 +5,7 @@ import { deleteFolder } from '@whoosh/lifecycle';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { EXCLUDED, isAgentFile } from './domain/ignored.ts';
 import { type MergedTree } from './domain/merge-output.ts';
-import { lfsNotice } from './domain/missing-files.ts';
+import { lfsNotice, lfsServerNotice } from './domain/missing-files.ts';
 import { type GitRunner } from './git-runner.ts';
 import { GitError, type GitOptions } from './git.ts';
 import { usesLfs } from './lfs.ts';
@@ -130,6 +130,15 @@ export class Checkout {
     return found;
   }
 
+  /** What `git status` prints during a rebase, or while git knows of conflicts. Then the files are not what the agent means. */
+  async unfinished(): Promise<string | undefined> {
+    const isRebasing = ['rebase-merge', 'rebase-apply'].some((name) =>
+      existsSync(join(this.#gitFolder, name)),
+    );
+    const isUnfinished = isRebasing || (await this.#run(['ls-files', '--unmerged'])) !== '';
+    return isUnfinished ? await this.#run(['status']) : undefined;
+  }
+
   /** Puts the branch and the index at a commit, and keeps the files. */
   async moveTo(commit: string, staged: string = commit): Promise<void> {
     await Promise.all(
@@ -228,7 +237,7 @@ export class Checkout {
 
   /** Writes the files of a tree, with those of Git LFS and of submodules. */
   async #fill(tree: string, env: Readonly<Record<string, string>>): Promise<readonly string[]> {
-    const { repository, mirror, hasLfs } = this.#parts;
+    const { repository, mirror, origin, hasLfs } = this.#parts;
     const needsLfs = await usesLfs(repository, tree);
     const fetched = [...repository.branches].filter(
       ([name]) => name === this.#branches.base || name === this.#branches.own,
@@ -242,7 +251,11 @@ export class Checkout {
     const missing = await this.submodules.update(env);
     if (!needsLfs) return missing;
     const listed = hasLfs ? await this.#run(['lfs', 'ls-files']) : undefined;
-    return [...missing, ...lfsNotice(listed)];
+    return [
+      ...missing,
+      ...lfsNotice(listed),
+      ...lfsServerNotice(await repository.read(tree, '.lfsconfig'), origin.url),
+    ];
   }
 
   async #stage(): Promise<string> {

@@ -16,6 +16,14 @@ export function lfsNotice(listed: string | undefined): string[] {
     : [`Git LFS could not download ${pathList(pointers)}. The checkout has only the pointers.`];
 }
 
+/** @param config the text of `.lfsconfig` */
+export function lfsServerNotice(config: string | undefined, originUrl: string): string[] {
+  const host = URL.parse(/^\s*(?:lfs)?url\s*=\s*"?([^"\s]+)/im.exec(config ?? '')?.[1] ?? '')?.host;
+  return host === undefined || host === URL.parse(originUrl)?.host
+    ? []
+    : ['`.lfsconfig` names another server for Git LFS. WHOOSH uploads new files only to Gitea.'];
+}
+
 /** @param refusals why the relay has refused repositories, by their names */
 export function submoduleNotice(path: string, stderr: string, refusals: ReadonlyMap<string, string>): string {
   const refusal = [...refusals].find(([name]) => stderr.toLowerCase().includes(name))?.[1];
