@@ -100,6 +100,16 @@ test('an answer has only addresses of the relay, and a download can continue', a
     answerWith({ upload: { href: `${lfs}/objects/${oid}/${size}` }, verify: { href: `${lfs}/verify` } }),
   );
   expect((await send('PUT', `objects/${oid}/${size}`, content)).status).toBe(200);
+  const own = { authorization: `Basic ${btoa(`agent:${agent}`)}`, prefer: 'no-redirect' };
+  const checked = await fetch(`${lfs}/objects/${oid}/${size}`, {
+    method: 'PUT',
+    headers: own,
+    body: content,
+  });
+  expect([checked.status, checked.headers.get('location')]).toEqual([
+    202,
+    expect.stringMatching(/^10\?proof=/),
+  ]);
   // With SERVE_DIRECT, Gitea hands out a signed address of its object storage.
   const stored = answerWith({ download: { href: `${proxy.url}/bucket/${oid}?X-Amz-Signature=1` } });
   proxy.setFaults({ path: '*/objects/batch', body: JSON.stringify(stored) });

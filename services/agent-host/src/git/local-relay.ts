@@ -22,7 +22,7 @@ const REQUEST_HEADERS = [
   'git-protocol',
   'range',
 ];
-const RESPONSE_HEADERS = ['content-type', 'content-range', 'retry-after'];
+const RESPONSE_HEADERS = ['content-type', 'content-range', 'retry-after', 'location'];
 const READ_ONLY = 'This checkout cannot push. WHOOSH pushes its commits after it has checked them.';
 
 export function relayUrl(endpoint: string, repository: string): string {
@@ -109,7 +109,7 @@ export class LocalRelay implements AsyncDisposable {
       return void response.writeHead(302, { location: `${this.#serverUrl}${name}.git/${path.rest}` }).end();
     }
     response.writeHead(
-      from.status,
+      from.headers.has('location') ? 307 : from.status,
       Object.fromEntries([...from.headers].filter(([one]) => RESPONSE_HEADERS.includes(one))),
     );
     if (isBatch && from.ok) response.end(withLocalLinks(await from.text(), this.url(access)));
@@ -131,7 +131,11 @@ export class LocalRelay implements AsyncDisposable {
     const { method = 'GET' } = request;
     return fetch(`${relayUrl(this.#access.endpoint, name)}/${rest}`, {
       method,
-      headers: { ...Object.fromEntries(passed), authorization: relayLogin(this.#access.token()) },
+      headers: {
+        ...Object.fromEntries(passed),
+        prefer: 'no-redirect',
+        authorization: relayLogin(this.#access.token()),
+      },
       // With any other mode, fetch keeps a copy of the whole body.
       redirect: 'error',
       window: null,

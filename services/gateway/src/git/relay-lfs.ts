@@ -86,7 +86,9 @@ export async function lfsUpload(options: GitUpstreamOptions, git: GitRequest): P
     for await (const chunk of body) hash.update(chunk);
     if (hash.digest('hex') !== oid)
       throw new CallError('not_qualified', `The content of the file ${oid} differs from its digest.`);
-    response.status(307).location(`${size}?proof=${proof}`).end();
+    // `fetch` shows a redirect only when it has kept a copy of the body. So the agent host asks for 202, and redirects by itself.
+    const status = request.get('prefer') === 'no-redirect' ? 202 : 307;
+    response.status(status).location(`${size}?proof=${proof}`).end();
     return;
   }
   const headers = {
