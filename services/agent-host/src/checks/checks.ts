@@ -24,6 +24,9 @@ class RepositoryChecks implements Checks {
   /** The last run on a base commit. It also has what is not stored, so that each turn of a round need not repeat it. */
   #last: { readonly commit: string; readonly checks: number; readonly run: BaseRun } | undefined;
 
+  /** Whether a server in the workspace of the agent has been in the way. Then it ends at once, and the checks run only once. */
+  #hasFixedPort = false;
+
   constructor(options: ChecksOptions) {
     this.#options = options;
     this.#stored = new BaseResults(options);
@@ -32,12 +35,14 @@ class RepositoryChecks implements Checks {
   async run(commits: { readonly head: string; readonly base: string }, beside: Workspace): Promise<CheckRun> {
     const { checks } = this.#options.plan;
     if (checks.length === 0) return { results: [], notices: [], hasStoppedBackground: false };
+    if (this.#hasFixedPort) await beside.stopBackground();
     const head = await runChecks(this.#options, { commit: commits.head, checks }, beside);
     const failing = checks.filter((check) => (head.outcomes.get(check)?.exitCode ?? 0) !== 0);
     const base =
       commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
         ? head
         : await this.#onBase(commits.base, failing, beside);
+    this.#hasFixedPort ||= head.hasStoppedBackground || base.hasStoppedBackground;
     const broken = brokenSteps(head.failedSteps, base.steps);
     const isBroken = (name: string): boolean => broken.some((result) => result.name === name);
     const blocking = findBlockingStep(head.failedSteps);
@@ -61,7 +66,7 @@ class RepositoryChecks implements Checks {
         ),
         ...changeNotices(head),
       ],
-      hasStoppedBackground: head.hasStoppedBackground || base.hasStoppedBackground,
+      hasStoppedBackground: this.#hasFixedPort,
     };
   }
 

@@ -79,12 +79,19 @@ export const readJest: Reader = (lines) => {
 export const readVitest: Reader = (lines) => {
   const summaries = findAll(lines, /^ +Tests {2}(no tests|\d+ .*\(\d+\))$/);
   if (summaries.length === 0) return undefined;
-  const failures = lines.flatMap((line, index): Failure[] => {
-    const name = /^ FAIL {2}(.+)$/.exec(line)?.[1];
-    if (name === undefined) return [];
-    const file = /^(.+) \[ .+ \]$/.exec(name)?.[1];
-    return [file === undefined ? { name } : { name: file, detail: blockAfter(lines, index, /^⎯/) }];
-  });
+  const failures: Failure[] = [];
+  // Files with the same error are listed together, and the error follows once.
+  let files: string[] = [];
+  for (const [index, line] of lines.entries()) {
+    const [, name, isFile] = /^ FAIL {2}(.+?)( \[ .+ \])?$/.exec(line) ?? [];
+    if (name === undefined) continue;
+    if (isFile === undefined) failures.push({ name });
+    else files.push(name);
+    if (files.length === 0 || lines[index + 1]?.startsWith(' FAIL ')) continue;
+    const detail = blockAfter(lines, index, /^(?:⎯| FAIL )/);
+    for (const file of files) failures.push({ name: file, detail });
+    files = [];
+  }
   const totals = findAll(lines, /^ +(?:Tests|Test Files) {2}(\d+ .*\(\d+\))$/).map((summary) =>
     (summary.match(/\d+/g) ?? []).map(Number),
   );
@@ -133,7 +140,11 @@ export const readAva: Reader = (lines) => {
   const isComplete = failures.length === sumOf(lines, /^ {2}(\d+) (?:tests?|hooks?) failed$/);
   for (const [index, line] of lines.entries()) {
     const name = /^ {2}(?:Uncaught exception|Unhandled rejection) in (.+)$/.exec(line)?.[1];
-    if (name !== undefined) failures.push({ name, detail: blockAfter(lines, index, /^ {2}[✔✘✖─-]/) });
+    if (name !== undefined)
+      failures.push({
+        name,
+        detail: blockAfter(lines, index, /^ {2}(?:[✔✘✖─-]|Uncaught exception|Unhandled rejection)/),
+      });
   }
   const isStopped = hasLine(lines, /`--fail-fast` is on|remained pending after a timeout/);
   return { passed: findAll(lines, /^ {2}✔ /).length, failures, isComplete, isStopped };

@@ -9,9 +9,7 @@ export const readPytest: Reader = (lines) => {
   if (summaries.length === 0) return undefined;
   const sections = (title: string): string[] =>
     lines.flatMap((line, index) =>
-      line.startsWith('=') && line.includes(`= ${title} =`)
-        ? blockAfter(lines, index, /^=+ .* =+$/).split('\n')
-        : [],
+      /^=+ (.*) =+$/.exec(line)?.[1] === title ? blockAfter(lines, index, /^=+ .* =+$/).split('\n') : [],
     );
   const errors = sections('ERRORS');
   const detail = [...new Set(findAll(errors, /^E .*/))].join('\n');

@@ -1,0 +1,162 @@
+/** The checks with real checkouts, workspaces and test runs. */
+import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Rest } from '@whoosh/deployed-agent';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { freePort } from '@whoosh/testkit';
+import { afterEach, expect, test } from 'vitest';
+import { createChecks } from '../src/checks/checks.ts';
+import { createEnvironment } from '../src/environment/environment.ts';
+import { TestRepository } from './environment/test-repository.ts';
+
+const NODE = JSON.stringify(process.execPath);
+let resources = new AsyncDisposableStack();
+afterEach(async () => {
+  await resources.disposeAsync();
+  resources = new AsyncDisposableStack();
+});
+
+function restore(cwd: string): Promise<string[]> {
+  const paths = execFileSync('git', ['diff', '--name-only', 'HEAD'], { cwd, encoding: 'utf8' });
+  execFileSync('git', ['reset', '-q', '--hard'], { cwd });
+  return Promise.resolve(paths.split('\n').filter((path) => path !== ''));
+}
+
+async function open(
+  lines: Record<string, string>,
+  files: Record<string, string>,
+  plan: Partial<EnvironmentPlan> = {},
+) {
+  const checks = Object.entries(lines).map(([name, run]) => ({
+    name,
+    run,
+    isGuessed: false,
+    reports: ['out/*'],
+  }));
+  const repository = resources.use(new TestRepository({ checks, ...plan }, files));
+  const options = repository.options();
+  const beside = resources.use(await repository.open());
+  const store = { results: new Map<string, string>(), isAway: false };
+  const rest: Pick<Rest, 'baseResult' | 'storeBaseResult'> = {
+    async baseResult({ commit, digest }) {
+      if (store.isAway) throw new Error('The gateway is away.');
+      return store.results.get(commit + digest) ?? null;
+    },
+    async storeBaseResult({ commit, digest, result }) {
+      if (store.isAway) throw new Error('The gateway is away.');
+      store.results.getOrInsert(commit + digest, result);
+    },
+  };
+  const folder = join(repository.folder, 'checks');
+  const environment = resources.use(createEnvironment(options));
+  const source = { ...repository.source, restore };
+  return {
+    store,
+    folder,
+    countBaseRuns: () =>
+      repository.transcript.filter(
+        ({ title, status }) => title?.includes('without the change') && status === 'running',
+      ).length,
+    /** Commits the files, and checks them as a new task would. */
+    check: (changed: Record<string, string>) =>
+      createChecks({
+        ...options,
+        environment,
+        source,
+        folder,
+        session: { rest: rest as Rest, taskId: 'task' },
+      }).run({ head: repository.commit(changed), base: repository.main }, beside),
+  };
+}
+
+test('tells a new failure from a known one, and runs the base once for all tasks', async () => {
+  const add = (operator: string) => ({ 'add.mjs': `export default (a, b) => a ${operator} b;\n` });
+  const { check, countBaseRuns, store, folder } = await open(
+    { test: `${NODE} --test` },
+    {
+      ...add('+'),
+      'add.test.mjs': `import add from './add.mjs'; if (add(1, 2) !== 3) throw new Error('wrong sum');\n`,
+      'database.test.mjs': `throw new Error('no database');\n`,
+    },
+  );
+  const known = { known_failures: ['database.test.mjs'] };
+  expect((await check({ 'a.txt': 'a' })).results).toMatchObject([{ status: 'failed_before', ...known }]);
+  expect((await check(add('-'))).results).toMatchObject([
+    { status: 'failed', new_failures: ['add.test.mjs'], ...known },
+  ]);
+  expect(countBaseRuns()).toBe(1);
+  store.isAway = true;
+  expect((await check(add('+'))).results).toMatchObject([{ status: 'failed_before' }]);
+  expect(countBaseRuns()).toBe(2);
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('a formatter cannot make a later check pass, and every check sees what the setup has changed', async () => {
+  const { check } = await open(
+    { format: 'echo good > app', lint: 'grep good app', config: 'grep local config' },
+    { app: 'good\n', config: 'template\n' },
+    { setup: { run: 'echo local > config', isGuessed: false } },
+  );
+  const { results, notices } = await check({ app: 'bad\n' });
+  expect(results.map(({ status }) => status)).toEqual(['passed', 'failed', 'passed']);
+  expect(notices).toEqual([
+    expect.stringContaining('`setup` has changed `config`.'),
+    expect.stringContaining('`format` has changed `app`.'),
+  ]);
+});
+
+test('reads only the reports that the check has written', async () => {
+  const report = (name: string) => `<testsuite><testcase name="${name}"><failure/></testcase></testsuite>`;
+  const { check } = await open(
+    { writes: 'mkdir out; cp result out/unit.xml; cat message; false', other: 'cat message; false' },
+    { 'junit.xml': report('committed'), result: `\uFEFF${report('written')}`, message: 'one' },
+  );
+  expect((await check({ message: 'two' })).results).toEqual([
+    expect.objectContaining({ status: 'failed_before', known_failures: ['written'] }),
+    expect.objectContaining({ status: 'failed', output: 'two', base_output: 'one' }),
+  ]);
+});
+
+test('a chain that stops early and a missing program could not run, and are not stored', async () => {
+  const { check, store } = await open(
+    { early: 'false && true', missing: 'no-such-program', late: 'true && false' },
+    {},
+  );
+  const { results } = await check({});
+  expect(results.map(({ status }) => status)).toEqual(['could_not_run', 'could_not_run', 'failed_before']);
+  expect(results[2]?.output).toBe('');
+  expect(store.results.size).toBe(1);
+});
+
+test.each([
+  { isGuessed: false, base: 'true', results: ['setup: failed', 'good: could_not_run', 'bad: could_not_run'] },
+  { isGuessed: false, base: 'false', results: ['good: could_not_run', 'bad: could_not_run'] },
+  { isGuessed: true, base: 'true', results: ['setup: failed', 'good: passed', 'bad: failed'] },
+  { isGuessed: true, base: 'false', results: ['good: passed', 'bad: could_not_run'] },
+])('a failed setup (recognised: $isGuessed, on the base: $base) gives $results', async (row) => {
+  const setup = { run: 'sh setup.sh', isGuessed: row.isGuessed };
+  const { check } = await open({ good: 'true', bad: 'false' }, { 'setup.sh': row.base }, { setup });
+  const { results } = await check({ 'setup.sh': 'echo no package; false' });
+  expect(results.map(({ name, status }) => `${name}: ${status}`)).toEqual(row.results);
+  expect(results.some(({ output }) => output.includes('no package'))).toBe(true);
+});
+
+test("does not test the agent's server when the setup uses a fixed port", async () => {
+  const port = await freePort();
+  const server = `require('http').createServer((_, r) => r.end(require('fs').readFileSync('answer'))).listen(${port}, '127.0.0.1');`;
+  const ask = `curl -fsS --noproxy '*' http://127.0.0.1:${port}`;
+  const setup = {
+    run: `${NODE} server.cjs >/dev/null 2>&1 & until ${ask}; do sleep 0.1; done`,
+    isGuessed: false,
+  };
+  const { check } = await open(
+    { test: `${ask} | grep good` },
+    { 'server.cjs': server, answer: 'good' },
+    { setup },
+  );
+  expect(await check({ answer: 'bad' })).toMatchObject({
+    results: [{ status: 'failed' }],
+    hasStoppedBackground: true,
+  });
+});
