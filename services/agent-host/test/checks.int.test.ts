@@ -139,7 +139,7 @@ test.each([
   const { check } = await open({ good: 'true', bad: 'false' }, { 'setup.sh': row.base }, { setup });
   const { results } = await check({ 'setup.sh': 'echo no package; false' });
   expect(results.map(({ name, status }) => `${name}: ${status}`)).toEqual(row.results);
-  expect(results.some(({ output }) => output.includes('no package'))).toBe(true);
+  expect(JSON.stringify(results)).toContain('no package');
 });
 
 test("does not test the agent's server when the setup uses a fixed port", async () => {

@@ -7,7 +7,7 @@ import { type Check } from '@whoosh/repository-rules';
 import { type Step, type Workspace } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { type Outcome, outcomeOf } from './domain/outcome.ts';
-import { describeStep, findBlockingStep } from './domain/preparation.ts';
+import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
 import { watchReports } from './report-files.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
 import { type ChecksOptions } from './types.ts';
@@ -87,7 +87,7 @@ async function runOnce(
     await sleep(Math.max(0, preparedMs + SERVER_START_MS - performance.now()), undefined, { signal });
     hasConflict = (await workspace.countBackground()) < processesBeside;
   }
-  const missing = [...absent, ...failedSteps.map(describeStep)];
+  const missing = [...absent, ...failedSteps.map(describeStepWithOutput)];
   const run: CommitRun = {
     steps,
     failedSteps,

@@ -3,8 +3,16 @@ import { type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { type Step } from '../../environment/types.ts';
 
+const REASON_CHARACTERS_MAX = 400;
+
 export function describeStep({ name, isGuessed }: Step): string {
   return `The ${isGuessed ? 'recognised ' : ''}step \`${name}\` has failed.`;
+}
+
+/** For a step without a result of its own. */
+export function describeStepWithOutput(step: Step): string {
+  const end = step.output.trim().slice(-REASON_CHARACTERS_MAX).toWellFormed();
+  return end === '' ? describeStep(step) : `${describeStep(step)} The end of its output: “${end}”`;
 }
 
 /** A step that `.whoosh.yaml` declares ends the preparation, so no check starts. */
