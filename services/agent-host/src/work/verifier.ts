@@ -1,7 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { createChecks } from '../checks/checks.ts';
-import { type CheckRun } from '../checks/types.ts';
+import { type CheckRun, type Checks } from '../checks/types.ts';
 import { openEnvironment } from './open-environment.ts';
 import { type Prepared } from './prepare.ts';
 import { planOf } from './read-plan.ts';
@@ -12,6 +12,8 @@ export class Verifier {
   readonly #round: Round;
   readonly #prepared: Prepared;
   #plan: EnvironmentPlan;
+  /** Kept between turns, because it remembers its run on the base. */
+  #checks: Checks | undefined;
   #last: (CheckRun & { readonly head: string }) | undefined;
 
   constructor(round: Round, prepared: Prepared) {
@@ -43,16 +45,19 @@ export class Verifier {
     await using other =
       plan === read.plan ? undefined : await openEnvironment(this.#round, plan, rules, undefined);
     const environment = other ?? this.#prepared.environment;
-    const checks = createChecks({
-      plan,
-      environment,
-      source: git.source,
-      folder: folder.checks,
-      session,
-      report,
-      signal: endOfWork(this.#round),
-      log,
-    });
+    const checks =
+      (other === undefined ? this.#checks : undefined) ??
+      createChecks({
+        plan,
+        environment,
+        source: git.source,
+        folder: folder.checks,
+        session,
+        report,
+        signal: endOfWork(this.#round),
+        log,
+      });
+    if (other === undefined) this.#checks = checks;
     const base = await git.repository.mergeBase(branch.base, head);
     this.#last = { ...(await checks.run({ head, base }, workspace)), head };
     this.#plan = plan;

@@ -75,7 +75,7 @@ export const TASK_ROUTES: readonly Route[] = [
     work.getBaseResult,
   ),
   callRoute(
-    { ...ofBaseResult, method: 'put', operation: 'storeBaseResult', message: 'Result stored' },
+    { ...ofBaseResult, method: 'put', operation: 'storeBaseResult', lenient: true, message: 'Result stored' },
     work.storeBaseResult,
   ),
   callRoute(

@@ -17,7 +17,7 @@ function recorded(runner: string, variant = 'base'): Run {
   return (JSON.parse(readFileSync(file, 'utf8')) as Record<string, Run>)[variant]!;
 }
 
-const PLACE = { line: 'sh test.sh', isChain: false, isCut: false, checkout: '/checkout', home: '/home/run' };
+const PLACE = { line: 'sh test.sh', isChain: false, isCut: false, checkout: '/checkout', home: '/run/home' };
 const outcome = (run: Run) =>
   outcomeOf({ ...PLACE, exitCode: 1, reports: [], wholeOutput: run.output, ...run });
 const compare = (head: Run, base: Run, missing: string[] = []) =>
