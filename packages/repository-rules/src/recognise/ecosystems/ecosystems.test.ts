@@ -92,6 +92,7 @@ dev = []`;
   test.each<[Files, RegExp[]]>([
     [{}, []],
     [tests, [/-m pytest .*pytest\.xml$/]],
+    [{ ...tests, 'src/a/__init__.py': '' }, [/^PYTHONPATH="\$PWD\/src.* python3 -m pytest/]],
     [{ 'tests.py': '' }, [/-m pytest .* tests\.py$/]],
     [{ 'manage.py': '', 'shop/tests.py': '' }, [/manage\.py test/]],
   ])('%j has the checks %s', (files, checks) => {

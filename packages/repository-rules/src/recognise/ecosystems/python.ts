@@ -31,8 +31,7 @@ export function pythonProject(
     path: ['.venv/bin'],
     ownSetup: /\b(pip3?|pipenv|poetry|pdm|uv) +(install|sync)\b|\b(venv|virtualenv)\b|requirements\S*\.txt/,
   };
-  // With several projects, PATH begins with the environment of the first.
-  const python = `${folder.name === '' ? '' : 'PATH="$PWD/.venv/bin:$PATH" '}python3`;
+  const python = pythonCommand(folder);
   if (folder.has('manage.py') && !/pytest/.test(settings)) {
     const checks = [{ name: 'manage.py test', run: `${python} manage.py test --verbosity 2` }];
     return {
@@ -54,6 +53,19 @@ export function pythonProject(
     runner: /^[^#\n]*--cov\b/m.test(settings) ? ['pytest', 'pytest-cov'] : ['pytest'],
     checks: [{ name: 'pytest', run: run.join(' '), reports: [report] }],
   };
+}
+
+function pythonCommand({ name, paths }: Folder): string {
+  const hasSrcLayout =
+    paths.some((path) => /^src\/\w+\/__init__\.py$/.test(path)) &&
+    !paths.some((path) => /^src\/\w+\.py$/.test(path));
+  return [
+    // With several projects, PATH begins with the environment of the first.
+    ...(name === '' ? [] : ['PATH="$PWD/.venv/bin:$PATH"']),
+    // After a failed install, the tests would import the machine's copy of the package.
+    ...(hasSrcLayout ? ['PYTHONPATH="$PWD/src${PYTHONPATH:+:$PYTHONPATH}"'] : []),
+    'python3',
+  ].join(' ');
 }
 
 /** Returns the arguments that pytest needs to find the tests, or undefined when there are none. */
