@@ -105,13 +105,14 @@ export class UserRepository {
           `/api/v1/tasks?number=${issue}&limit=200`,
         );
         const result = items.find(({ repository }) => repository === this.fullName)?.result;
-        if (result && result.outcome !== 'done') throw new Error(`${result.outcome}: ${result.reason}`);
+        if (result && result.outcome !== 'done') return new Error(`${result.outcome}: ${result.reason}`);
         return (await gitea.comments(this.fullName, issue))
           .map(({ body }) => ended.exec(body)?.[1])
           .find(Boolean);
       },
       { timeoutMs: WAIT_MS, everyMs: 500, describe: `the pull request for ${this.fullName}#${issue}` },
     );
+    if (number instanceof Error) throw number;
     return await this.api('GET', `/pulls/${number}`);
   }
 }

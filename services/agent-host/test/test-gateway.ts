@@ -356,7 +356,8 @@ export class TestGateway implements AsyncDisposable {
       },
       stdio: ['pipe', 'pipe', 'inherit'],
     });
-    request.pipe(program.stdin);
+    // It ends without reading a request that it does not know.
+    request.pipe(program.stdin.on('error', () => undefined));
     const output = Buffer.concat(await program.stdout.toArray());
     const bodyAt = output.indexOf('\r\n\r\n') + 4;
     const headers = output
