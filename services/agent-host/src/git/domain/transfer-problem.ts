@@ -45,7 +45,7 @@ export function blockingBranches(branch: string, existing: Iterable<string>): st
 export function rejectionReason(stderr: string): string | undefined {
   const branch = /Not allowed to push to protected branch (\S+)/.exec(stderr)?.[1];
   if (branch !== undefined) {
-    return `A rule in Gitea protects the branch \`${branch}\`. Allow WHOOSH's user to push to \`${branch.replace(/\/.*/, '/*')}\`: add a rule for these branches in the settings of the repository, above the present one. Or set \`branch_prefix\` in \`.whoosh.yaml\` to a prefix that the rules allow.`;
+    return `A rule in Gitea protects the branch \`${branch}\`. Allow WHOOSH's user to push to \`${branch.replace(/\/.*/, '/*')}\`: add a rule for these branches in the settings of the repository, above the present one. Or set \`branch_prefix\` in \`.whoosh.yaml\` to a prefix that the rules allow; a new prefix counts after you remove the label and set it again.`;
   }
   const unsigned = /branch (\S+) is protected from unverified commit/.exec(stderr)?.[1];
   if (unsigned !== undefined) {
