@@ -63,8 +63,8 @@ export class Micromamba {
     const script = 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))';
     const result = await this.#run([
       this.#program,
-      'run',
       '--no-rc',
+      'run',
       '--prefix',
       prefix,
       process.execPath,
