@@ -4,10 +4,10 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { quietLog } from '@whoosh/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cache } from './cache.ts';
 
-const nothing = () => undefined;
 const { signal } = new AbortController();
 
 async function openCache(mibMax: number) {
@@ -17,7 +17,7 @@ async function openCache(mibMax: number) {
     folder,
     isShared: true,
     mibMax,
-    log: { debug: nothing, info: nothing, warn: nothing, error: nothing },
+    log: quietLog(),
   });
 }
 

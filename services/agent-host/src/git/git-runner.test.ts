@@ -1,15 +1,15 @@
+import { quietLog } from '@whoosh/testkit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { GitRunner } from './git-runner.ts';
 import { GitError } from './git.ts';
 
 const HOUR_MS = 3_600_000;
-const nothing = () => undefined;
 
 afterEach(() => void vi.useRealTimers());
 
 test('while Gitea is unavailable, the transfers of a round together are repeated for a day', async () => {
   vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] });
-  const log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
+  const log = quietLog();
   const runner = new GitRunner({
     config: '/dev/null',
     run: 'test',
