@@ -2,10 +2,9 @@ import { usage } from '@whoosh/contracts';
 import { type KnownAgent, PROVIDER_VARIABLES, type Provider } from './agents/known-agent.ts';
 import { type Entry } from './entry.ts';
 import { API_VARIABLE, knownAgent } from './known-agents.ts';
-import { type AgentProfile } from './profile.ts';
+import { type AgentProfile, TURN_MINUTES_DEFAULT } from './profile.ts';
 
 const AGENTS_MAX_DEFAULT = 4;
-const TURN_MINUTES_DEFAULT = 30;
 const TASK_MINUTES_DEFAULT = 240;
 
 export function agentOfEntry(entry: Entry): KnownAgent | undefined {

@@ -69,5 +69,8 @@ export function profileAgentId({ id }: Pick<AgentProfile, 'id'>): string {
   return `profile:${id}`;
 }
 
+/** The limit of one turn, and of each command of a repository, unless a profile sets another. */
+export const TURN_MINUTES_DEFAULT = 30;
+
 /** The file on the base branch with the rules of a repository for its agents. */
 export const RULES_FILE = '.whoosh.yaml';

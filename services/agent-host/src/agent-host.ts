@@ -1,8 +1,9 @@
 import { type Agent } from '@whoosh/backbeat-sdk';
 import { AgentSession, isPoolAgent, stopSelf } from '@whoosh/deployed-agent';
 import { type ServiceContext, supervise } from '@whoosh/lifecycle';
+import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { type Env } from './config.ts';
+import { type Env, type StartEnv } from './config.ts';
 import { PollTimer } from './council/poll-timer.ts';
 import { type Activity, claimOf } from './domain/activity.ts';
 import { sendHeartbeats } from './heartbeats.ts';
@@ -18,16 +19,17 @@ export interface HostWork {
 }
 
 /**
- * Runs one round of work on a task, or one member of a council: registers, works, submits the result, and claims `completed` until the
+ * Runs one round of work on a task, one member of a council, or one run without a coding agent: registers, works, submits the result, and claims `completed` until the
  * orchestrator stops it. The agent of a pool works on one task after another. The work does not wait for the beat.
  */
-export async function startAgentHost(ctx: ServiceContext<Env>): Promise<void> {
+export async function startAgentHost(ctx: ServiceContext<StartEnv>): Promise<void> {
   const { env, log, resources, stopping } = ctx;
   const [session, work] = await Promise.all([
     AgentSession.start(ctx, { onResult: () => undefined }),
     loadWork(env),
   ]);
-  const taskId = env.CHORUS_TASK_ID;
+  const { WHOOSH_AGENT_RUN_ID: runId } = env;
+  const taskId = runId === undefined ? env.CHORUS_TASK_ID : `run:${runId}`;
   let activity: Activity = { state: taskId === undefined ? 'idle' : 'planning' };
   let agent: Agent | undefined;
   const claim = (tempoBpm: number) => claimOf(activity, { taskId, tempoBpm, nowMs: performance.now() });
@@ -35,7 +37,7 @@ export async function startAgentHost(ctx: ServiceContext<Env>): Promise<void> {
     activity = next;
   };
   const polls = new PollTimer();
-  const working = work({ env, session, report, signal: stopping, log, polls }).catch((cause: unknown) => {
+  const working = work({ session, report, signal: stopping, log, polls }).catch((cause: unknown) => {
     if (stopping.aborted) return;
     log.error({ err: cause }, 'work ended without a result');
     // Nobody else learns of the failure: the orchestrator starts this agent again, and its deployment shows the reason.
@@ -63,7 +65,18 @@ export async function startAgentHost(ctx: ServiceContext<Env>): Promise<void> {
 }
 
 /** Most modules of this program belong to the work. They are loaded while the gateway registers the agent. */
-async function loadWork(env: Env): Promise<(work: HostWork) => Promise<void>> {
+async function loadWork(env: StartEnv): Promise<(work: Omit<HostWork, 'env'>) => Promise<void>> {
+  if (env.WHOOSH_AGENT_RUN_ID !== undefined) {
+    const { carryOutRun } = await import('./runs/carry-out-run.ts');
+    return (work) => carryOutRun({ ...work, env });
+  }
+  const { WHOOSH_AGENT_PROFILE } = env;
+  assert(WHOOSH_AGENT_PROFILE, 'checked when the environment was read');
+  const withAgent = await loadWorkOfAgent(env);
+  return (work) => withAgent({ ...work, env: { ...env, WHOOSH_AGENT_PROFILE } });
+}
+
+async function loadWorkOfAgent(env: StartEnv): Promise<(work: HostWork) => Promise<void>> {
   if (isPoolAgent(env)) return (await import('./assignments/take-assignments.ts')).takeAssignments;
   if (env.CHORUS_COUNCIL_ID !== undefined) return (await import('./council/run-council.ts')).runCouncil;
   return (await import('./run-round.ts')).runRound;

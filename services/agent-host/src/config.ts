@@ -30,13 +30,13 @@ const profileJson = z.string().transform((text, context) => {
   return z.NEVER;
 });
 
-export const Env = z.object({
+export const StartEnv = z.object({
   ...natsEnv,
   ...backbeatEnv,
   ...trustEnv,
   ...agentEnv,
   CHORUS_TASK_ATTEMPT: requiredInteger({ min: 1 }).optional().describe('The attempt of the task'),
-  WHOOSH_AGENT_PROFILE: profileJson.describe('How to run the coding agent, as JSON'),
+  WHOOSH_AGENT_PROFILE: profileJson.optional().describe('How to run the coding agent, as JSON'),
   WHOOSH_ROUND: integer(1, { min: 1, max: ROUNDS_MAX }).describe('The round of the team'),
   WHOOSH_WORK_DIR: z
     .string()
@@ -59,10 +59,13 @@ export const Env = z.object({
     'The size of cached repositories, tools and installs. The least recently used ones are deleted',
   ),
 });
-export type Env = z.infer<typeof Env>;
+export type StartEnv = z.infer<typeof StartEnv>;
+/** Only a run without a coding agent can lack the profile. */
+export type Env = StartEnv & { WHOOSH_AGENT_PROFILE: AgentProfile };
 
-export function problems(env: Partial<Env>): string[] {
+export function problems(env: Partial<StartEnv>): string[] {
   const { CHORUS_AGENT_ID: agentId } = env;
+  const isRun = env.WHOOSH_AGENT_RUN_ID !== undefined;
   return [
     ...clusterProblems(env),
     ...natsAddressProblems('CHORUS_BACKBEAT_NATS_URL', env.CHORUS_BACKBEAT_NATS_URL),
@@ -72,6 +75,7 @@ export function problems(env: Partial<Env>): string[] {
       agentIds: agentId === undefined ? [] : [agentId],
     }),
     ...(env.CHORUS_AGENT_NAME === undefined ? ['CHORUS_AGENT_NAME is required'] : []),
-    ...(isPoolAgent(env) ? poolAgentProblems(env) : agentProblems(env)),
+    ...(env.WHOOSH_AGENT_PROFILE === undefined && !isRun ? ['WHOOSH_AGENT_PROFILE is required'] : []),
+    ...(isRun || isPoolAgent(env) ? poolAgentProblems(env) : agentProblems(env)),
   ];
 }

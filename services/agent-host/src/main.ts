@@ -1,11 +1,11 @@
 import { runService } from '@whoosh/lifecycle';
 import { withRemoteTrace } from '@whoosh/telemetry';
 import { startAgentHost } from './agent-host.ts';
-import { Env, problems } from './config.ts';
+import { problems, StartEnv } from './config.ts';
 
 await runService({
   service: 'agent-host',
-  env: Env,
+  env: StartEnv,
   check: problems,
   start: (ctx) => withRemoteTrace(ctx.env.TRACEPARENT, () => startAgentHost(ctx)),
 });

@@ -199,7 +199,7 @@ async function openRound(
     workingTime,
     git: resources.use(git),
     cache,
-    installs: trustedInstalls({ endpoint, session, signal, log }),
+    installs: trustedInstalls({ session, signal, log }),
     env,
     session,
     run,

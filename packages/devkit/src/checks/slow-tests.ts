@@ -58,6 +58,7 @@ const END_TO_END = [
   'backup',
   'claimed-seats',
   'command-line',
+  'repository-secrets',
   'rest-fuzz',
   'running-agents',
   'trace',

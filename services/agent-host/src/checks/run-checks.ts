@@ -48,11 +48,14 @@ export async function runChecks(
   return { ...(await runOnce(options, request, 0)).run, hasStoppedBackground: true };
 }
 
-async function runOnce(
-  options: ChecksOptions,
-  { commit, checks, label }: RunRequest,
-  processesBeside: number,
-) {
+/** Runs the checks where no agent has a workspace. */
+export async function runChecksAlone(options: RunPlace, request: RunRequest): Promise<CommitRun> {
+  return (await runOnce(options, request, 0)).run;
+}
+
+type RunPlace = Pick<ChecksOptions, 'environment' | 'source' | 'folder' | 'report' | 'signal'>;
+
+async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest, processesBeside: number) {
   const { environment, source, folder, report, signal } = options;
   await mkdir(folder, { recursive: true });
   // Programs print real paths.

@@ -68,7 +68,7 @@ function fitCheck(check: work.CheckResult, share: number): work.CheckResult {
 }
 
 /** The last item of a list that is too long says how many are left out. */
-function fitList(items: readonly string[], itemsMax: number, charactersMax: number): string[] {
+export function fitList(items: readonly string[], itemsMax: number, charactersMax: number): string[] {
   const kept =
     items.length <= itemsMax
       ? items
@@ -102,14 +102,14 @@ function itemsOf<Item>(items: readonly Item[] | undefined): readonly Item[] {
 }
 
 /** `max` counts code points, as the contract does. */
-function beginningOf(text: string, max: number): string {
+export function beginningOf(text: string, max: number): string {
   // A code point has one or two units.
   return Array.from(publishable(text).slice(0, 2 * max))
     .slice(0, max)
     .join('');
 }
 
-function endOf(text: string, max: number): string {
+export function endOf(text: string, max: number): string {
   return Array.from(publishable(text).slice(-2 * max))
     .slice(-max)
     .join('');

@@ -7,7 +7,6 @@ import { withRetry } from '../with-retry.ts';
 import { type TrustedInstall, type TrustedInstalls } from './types.ts';
 
 export interface TrustedInstallsOptions {
-  readonly endpoint: string;
   readonly session: ArchiveSession;
   readonly signal: AbortSignal;
   readonly log: Log;

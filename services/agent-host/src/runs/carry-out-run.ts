@@ -1,0 +1,120 @@
+/** A run without a coding agent, on the default branch of a repository. */
+import { join } from 'node:path';
+import { RULES_FILE, TURN_MINUTES_DEFAULT } from '@whoosh/agent-profiles';
+import { type environments } from '@whoosh/contracts';
+import { type AgentSession, RestError } from '@whoosh/deployed-agent';
+import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
+import { assert } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { openCache } from '../cache/cache.ts';
+import { type StartEnv } from '../config.ts';
+import { type Activity } from '../domain/activity.ts';
+import { checkImage } from '../environment/image.ts';
+import { openRepository } from '../git/open-repository.ts';
+import { withRetry } from '../with-retry.ts';
+import { FolderLimit } from '../work/folder-limit.ts';
+import { readPlan } from '../work/read-plan.ts';
+import { reasonOf } from '../work/reason-of.ts';
+import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
+import { type OpenRun } from './open-run.ts';
+import { runInstall } from './run-install.ts';
+import { trySetup } from './try-setup.ts';
+
+export interface RunOptions {
+  readonly env: Readonly<StartEnv>;
+  readonly session: AgentSession;
+  readonly report: (activity: Activity) => void;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+/** About two minutes. Then the reason, such as an outage of Gitea, is the result. */
+const READ_ATTEMPTS_MAX = 25;
+const MINUTE_MS = 60_000;
+
+/** Any error is a result with a reason. A host that was stopped submits nothing, and the next one begins again. */
+export async function carryOutRun(options: RunOptions): Promise<void> {
+  const { env, session, signal, log } = options;
+  const { WHOOSH_AGENT_RUN_ID: id } = env;
+  assert(id, 'this host was started for a run');
+  const folder = join(env.WHOOSH_WORK_DIR, `run.${id}`);
+  // An install can write a secret into its files, so nothing stays.
+  const clean = async (): Promise<void> => {
+    await killProcessesWith('WHOOSH_RUN', session.agentId);
+    await deleteFolder(folder);
+  };
+  await clean();
+  const result = await workInFolder(options, id, folder).finally(clean);
+  log.info({ outcome: result.outcome }, 'run ended');
+  const submit = (sent: RunResult) => withRetry(() => session.rest.submitRun(id, fitRun(sent)), signal, log);
+  await submit(result).catch((cause: unknown) => {
+    if (signal.aborted || !(cause instanceof RestError)) throw cause;
+    return submit(failedRun(`The run has finished, but its result was rejected: ${cause.message}`));
+  });
+  options.report({ state: 'completed' });
+}
+
+async function workInFolder(options: RunOptions, id: string, folder: string): Promise<RunResult> {
+  const { env, session, log } = options;
+  await using limit = new FolderLimit({ folder, mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB, log });
+  const signal = AbortSignal.any([options.signal, limit.full]);
+  const readWork = () => withRetry(() => session.rest.runWork(id), signal, log, READ_ATTEMPTS_MAX);
+  try {
+    const result = await workOnBranch({ ...options, signal }, readWork, folder);
+    signal.throwIfAborted();
+    return result;
+  } catch (cause) {
+    options.signal.throwIfAborted();
+    if (limit.full.aborted) return failedRun(reasonOf(limit.full.reason, log));
+    return failedRun(cause instanceof RestError ? cause.message : reasonOf(cause, log));
+  }
+}
+
+async function workOnBranch(
+  { env, session, report, signal, log }: RunOptions,
+  readWork: () => Promise<environments.RunWork>,
+  folder: string,
+): Promise<RunResult> {
+  const { WHOOSH_ENDPOINT: endpoint, WHOOSH_AGENT_PROFILE: profile } = env;
+  assert(endpoint, 'checked when the environment was read');
+  const work = await readWork();
+  const { default_branch: branch } = work.git;
+  const common = { cache: openCache(env, log), run: session.agentId, signal, log };
+  const remote = {
+    endpoint,
+    repository: async () => (await readWork()).repository,
+    token: () => session.token,
+  };
+  report({ state: 'planning', notes: 'fetches the repository' });
+  await using opened = await openRepository({ ...common, folder, remote, facts: work.git });
+  const commit = (await opened.repository.fetch([branch])).get(branch);
+  if (commit === undefined)
+    return failedRun(`${work.repository} has no commit on its default branch \`${branch}\`. Push one first.`);
+  const rules = await readPlan(opened.repository, commit);
+  if (typeof rules === 'string')
+    return failedRun(`\`${RULES_FILE}\` on the branch ${branch} is invalid: ${rules}.`);
+  const { problem, notice } = checkImage(rules.plan.image, env);
+  if (problem !== undefined) return failedRun(problem);
+  const minutesMax = profile?.limits.turn_minutes ?? TURN_MINUTES_DEFAULT;
+  const run: OpenRun = {
+    work,
+    session,
+    commit,
+    rules,
+    notices: notice === undefined ? [] : [notice],
+    options: {
+      ...common,
+      plan: rules.plan,
+      repositoryKey: opened.key,
+      source: opened.source,
+      gitVariables: opened.gitVariables,
+      folder: join(folder, 'environment'),
+      profile,
+      timeoutMs: Math.min(minutesMax, rules.file.limits.turn_minutes ?? minutesMax) * MINUTE_MS,
+      // The output is in the result. A transcript would store it in a stream of NATS.
+      transcript: { add: () => undefined, newId },
+      report,
+    },
+  };
+  return await (work.kind === 'install' ? runInstall(run) : trySetup(run));
+}

@@ -1,0 +1,91 @@
+/** What a trial of the setup reports. It has no change to compare, so each failure is one of the default branch. */
+import { type environments, type work } from '@whoosh/contracts';
+import { type Check } from '@whoosh/repository-rules';
+import { type Outcome } from '../../checks/domain/outcome.ts';
+import { describeStep, findBlockingStep } from '../../checks/domain/preparation.ts';
+import { passedResult } from '../../checks/domain/verdict.ts';
+import { type Step } from '../../environment/types.ts';
+import { type RunResult } from './run-result.ts';
+
+const PATHS_SHOWN_MAX = 5;
+const NO_CHECKS =
+  'WHOOSH has found no checks, so nothing has tested this commit. List them under `checks` in `.whoosh.yaml`.';
+
+export interface TriedSetup {
+  readonly steps: readonly Step[];
+  /** Sentences about what is missing in the checkout, and about the failed steps. */
+  readonly missing: readonly string[];
+  readonly outcomes: ReadonlyMap<Check, Outcome>;
+  /** The tracked files that the preparation has changed. */
+  readonly prepared: readonly string[];
+}
+
+export function setupResult(
+  report: environments.RunReport,
+  checks: readonly Check[],
+  { steps, missing, outcomes, prepared }: TriedSetup,
+): RunResult {
+  const failedSteps = steps.filter(({ status }) => status === 'failed');
+  const ofSteps = failedSteps.map(describeStep);
+  const results = checks.map((check) =>
+    checkResult(check, outcomes.get(check), findBlockingStep(failedSteps)),
+  );
+  const problems = [
+    ...ofSteps,
+    ...results
+      .filter(({ status }) => status !== 'passed')
+      .map(
+        ({ name, status }) =>
+          `The check \`${name}\` ${status === 'failed' ? 'has failed' : 'could not run'}.`,
+      ),
+  ];
+  const changed = prepared.slice(0, PATHS_SHOWN_MAX).map((path) => `\`${path}\``);
+  return {
+    outcome: problems.length === 0 ? 'passed' : 'failed',
+    reason: problems.length === 0 ? null : problems.join(' '),
+    report: {
+      ...report,
+      steps: steps.map(({ name, run, status, isGuessed, exitCode, output }) => ({
+        name,
+        run,
+        status,
+        is_guessed: isGuessed,
+        exit_code: exitCode,
+        output,
+      })),
+      checks: results,
+      notices: [
+        ...report.notices,
+        ...missing.filter((sentence) => !ofSteps.includes(sentence)),
+        ...(checks.length === 0 ? [NO_CHECKS] : []),
+        ...(changed.length === 0
+          ? []
+          : [`\`install\` or \`setup\` changes files that are in git, such as ${changed.join(', ')}.`]),
+      ],
+    },
+  };
+}
+
+function checkResult(
+  check: Check,
+  outcome: Outcome | undefined,
+  blocking: Step | undefined,
+): work.CheckResult {
+  const { name } = check;
+  if (outcome === undefined)
+    return {
+      name,
+      status: 'could_not_run',
+      exit_code: null,
+      output: '',
+      ...(blocking && { note: describeStep(blocking) }),
+    };
+  if (outcome.exitCode === 0) return passedResult(check, outcome);
+  const ended = { name, exit_code: outcome.exitCode, output: outcome.output };
+  if (outcome.gap === 'program') {
+    const note = 'A program or package is missing. `tools` and `install` in `.whoosh.yaml` can provide it.';
+    return { ...ended, status: 'could_not_run', note };
+  }
+  const note = 'It was stopped at its time limit, `limits.turn_minutes`.';
+  return { ...ended, status: 'failed', ...(outcome.gap === 'time' && { note }) };
+}

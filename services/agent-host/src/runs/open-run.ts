@@ -1,0 +1,28 @@
+import { type environments } from '@whoosh/contracts';
+import { type AgentSession } from '@whoosh/deployed-agent';
+import { type EnvironmentOptions } from '../environment/types.ts';
+import { type ReadPlan } from '../work/read-plan.ts';
+
+/** A run whose default branch has been fetched, and has valid rules. */
+export interface OpenRun {
+  readonly work: environments.RunWork;
+  readonly session: Pick<AgentSession, 'rest' | 'token'>;
+  readonly commit: string;
+  readonly rules: ReadPlan;
+  readonly notices: readonly string[];
+  readonly options: Omit<EnvironmentOptions, 'installs' | 'defaultBranch'>;
+}
+
+/** The report of a run that has done nothing yet. */
+export function emptyReport({ work, commit, rules, notices }: OpenRun): environments.RunReport {
+  return {
+    branch: work.git.default_branch,
+    commit,
+    has_rules_file: rules.source !== undefined,
+    recognised: [...rules.plan.recognised],
+    steps: [],
+    checks: [],
+    notices: [...notices],
+    proposed_file: null,
+  };
+}
