@@ -106,9 +106,11 @@ function probeOf(name: ProgramName, range: semver.Range): string {
   const version = `${PROGRAMS[name].version} | grep -Eo '[0-9][0-9.]*' | head -1 | grep . || echo 0`;
   return range.set
     .map((comparators) => {
-      const bound = (operators: RegExp): semver.Comparator | undefined =>
-        comparators.find(({ operator, value }) => value !== '' && operators.test(operator));
-      const [lower, upper] = [bound(/^(>=?|)$/), bound(/^(<=?|)$/)];
+      const bounds = (operators: RegExp): semver.Comparator[] =>
+        comparators
+          .filter(({ operator, value }) => value !== '' && operators.test(operator))
+          .toSorted((a, b) => a.semver.compare(b.semver));
+      const [lower, upper] = [bounds(/^(>=?|)$/).at(-1), bounds(/^(<=?|)$/).at(0)];
       const lines = [`echo ${lower === undefined ? '0.0.1' : shortVersion(lower.semver)}`, version];
       // For `sort`, 23.0.0 comes after 23, so the short form excludes the bound.
       if (upper?.operator === '<') lines.push(`echo ${shortVersion(upper.semver)}`);

@@ -36,6 +36,8 @@ test.each<[Files, string, boolean]>([
   [{ '.nvmrc': '20' }, 'node() { return 127; }', false],
   [engines('^20.19 || >=22.12'), 'node() { echo v20.9.0; }', false],
   [engines('^20.19 || >=22.12'), 'node() { echo v24.1.0; }', true],
+  [engines('>=18 <30 <=20'), 'node() { echo v22.1.0; }', false],
+  [engines('>=18 >=22'), 'node() { echo v20.1.0; }', false],
   [engines('<22'), 'node() { return 127; }', false],
   [{ 'go.mod': 'go 1.22.3' }, 'go() { echo go version go1.22.2 linux/amd64; }', false],
   [{ 'go.mod': 'go 1.9' }, 'go() { echo go version go1.22.2 linux/amd64; }', true],
