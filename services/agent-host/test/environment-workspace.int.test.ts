@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -7,6 +8,7 @@ import { assert } from '@whoosh/stdx';
 import { quietLog, until } from '@whoosh/testkit';
 import { CommandAgent } from '../src/coding-agent/command-agent.ts';
 import { endAgentPrograms, prepareAgent } from '../src/coding-agent/environment.ts';
+import { acceptsConnections, reservePort } from '../src/environment/services/ports.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
 
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../node_modules/.bin');
@@ -195,6 +197,21 @@ test.each([
     { name: 'service db', status: 'failed', exitCode, output: expect.stringMatching(output) as string },
   ]);
   expect(await processesWith('WHOOSH_RUN', repository.run)).toEqual([]);
+});
+
+test('a server that has overwritten its environment ends when its host is killed', async () => {
+  await using repository = new TestRepository({}, FILES);
+  const { checkout } = await repository.open();
+  using reserved = await reservePort();
+  const line = `exec env -i ${NODE} server.cjs ${reserved.port}`;
+  const script = `import { Command } from ${JSON.stringify(import.meta.dirname + '/../src/environment/run-command.ts')};
+    new Command(process.argv[1], { folder: '.', environment: {}, run: 'run' }).endWithHost();`;
+  const host = spawn(process.execPath, ['--input-type=module', '-e', script, line], {
+    cwd: checkout,
+    stdio: 'inherit',
+  });
+  await until(() => acceptsConnections(reserved.port)).finally(() => host.kill('SIGKILL'));
+  await expect(until(async () => !(await acceptsConnections(reserved.port)))).resolves.toBe(true);
 });
 
 test('a resumed workspace keeps its install, and starts its services and its setup again', async () => {

@@ -41,6 +41,7 @@ export class Command implements AsyncDisposable {
   readonly #signal: AbortSignal;
   /** Once a process group is empty, its id can go to another one. */
   #hasGroup = true;
+  #watchdog: ChildProcess | undefined;
 
   constructor(line: string, { folder, environment, run, signal, mask, input, launcher = [] }: CommandPlace) {
     // One pipe for both outputs keeps their order.
@@ -81,6 +82,19 @@ export class Command implements AsyncDisposable {
     return exitCode;
   }
 
+  /** Kills its process group when the host is killed. Redis and nginx overwrite their environment, so nobody could find them afterwards. */
+  endWithHost(): void {
+    const script = 'read -r line; kill -s KILL -- "-$0"';
+    const group = this.#child.pid;
+    if (group === undefined) return;
+    this.#watchdog = spawn('/bin/sh', ['-c', script, String(group)], {
+      env: {},
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+    });
+    this.#watchdog.on('error', () => undefined).unref();
+  }
+
   async readOutput(): Promise<Omit<CommandResult, 'exitCode'>> {
     await Promise.race([this.#closed, wait(OUTPUT_END_TIMEOUT_MS, undefined, { ref: false })]);
     return this.#output.read();
@@ -106,12 +120,14 @@ export class Command implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#signalGroup('SIGKILL');
     this.#hasGroup = false;
+    this.#watchdog?.kill('SIGKILL');
     await killProcessesWith(MARK, this.#id);
   }
 
   #signalGroup(signal: NodeJS.Signals | 0): boolean {
     const { pid } = this.#child;
     this.#hasGroup &&= pid !== undefined && sendSignal(-pid, signal);
+    if (!this.#hasGroup) this.#watchdog?.kill('SIGKILL');
     return this.#hasGroup;
   }
 }

@@ -6,16 +6,13 @@ interface SettingsFile {
   readonly keep: (text: string) => string;
 }
 
-const PIP = lines(
-  /^(?:\[(?:global|install)\]|(?:(?:extra[-_])?index[-_]url|trusted[-_]host|find[-_]links|cert|timeout)\s*[=:])/,
-);
 const GO = lines(/^GO(?:PROXY|SUMDB|NOSUMDB|NOPROXY|PRIVATE|TOOLCHAIN)=/);
 
 /** These files also hold credentials. So only the known settings for mirrors, certificates and versions are copied. */
 export const SETTINGS_FILES: readonly SettingsFile[] = [
   { path: '.npmrc', keep: lines(/^(?:(?:@[\w.-]+:)?registry|cafile|strict-ssl)\s*=/) },
-  { path: '.config/pip/pip.conf', keep: PIP },
-  { path: '.pip/pip.conf', keep: PIP },
+  { path: '.config/pip/pip.conf', keep: pipMirrors },
+  { path: '.pip/pip.conf', keep: pipMirrors },
   { path: '.config/go/env', keep: GO },
   { path: 'Library/Application Support/go/env', keep: GO },
   { path: '.cargo/config.toml', keep: cargoSources },
@@ -31,6 +28,17 @@ function lines(kept: RegExp): SettingsFile['keep'] {
       .filter((line) => kept.test(line))
       .map((line) => `${withoutLogins(line)}\n`)
       .join('');
+}
+
+/** An indented line continues the value before it. */
+function pipMirrors(text: string): string {
+  const kept = /^(?:\[|(?:(?:extra[-_])?index[-_]url|trusted[-_]host|find[-_]links|cert|timeout)\s*[=:])/;
+  return text
+    .trim()
+    .split(/\r?\n(?![ \t])/)
+    .filter((setting) => kept.test(setting))
+    .map((setting) => `${withoutLogins(setting)}\n`)
+    .join('');
 }
 
 function cargoSources(text: string): string {

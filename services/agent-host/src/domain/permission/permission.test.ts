@@ -160,6 +160,13 @@ test("with the operator's login, ~ is not a folder of the agent", () => {
   expect(findProblem(command('cat ~/.netrc'), scope)).toBe('/srv/people/me/.netrc is outside the checkout');
 });
 
+test('the agent may run and read the tools of its workspace, but not change them', () => {
+  const scope = { ...SCOPE, readableFolders: ['/srv/people'] };
+  expect(findProblem(command('cat /srv/people/me'), SCOPE)).toBeTypeOf('string');
+  expect(findProblem(command('/srv/people/me; cat /srv/people/me'), scope)).toBeUndefined();
+  expect(findProblem(command('rm /srv/people/me'), scope)).toBeTypeOf('string');
+});
+
 test('web search is allowed only when the profile allows it', () => {
   const search = call({ kind: 'fetch', _meta: { toolName: 'WebSearch' }, rawInput: { query: 'a' } });
   expect(findProblem(search, SCOPE)).toContain('does not allow web search');

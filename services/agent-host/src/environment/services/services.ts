@@ -137,6 +137,7 @@ export class Services implements AsyncDisposable {
     };
     await using failed = new AsyncDisposableStack();
     const command = failed.use(new Command(described.run, this.#asServiceUser(place.commands)));
+    command.endWithHost();
     void command.exited.then((exitCode) => {
       if (!failed.disposed || slot.started?.command === command) slot.exitCode = exitCode;
     });
