@@ -53,7 +53,7 @@ export class Micromamba {
     const downloaded = await this.#download();
     if (downloaded.exitCode !== 0) return withNotes(downloaded, [ADVICE]);
     const channel = ['--override-channels', '--channel', this.#channel];
-    const options = ['--no-rc', '--yes', '--quiet', ...channel, ...(isTrial ? ['--dry-run'] : [])];
+    const options = ['--no-rc', '--yes', ...channel, ...(isTrial ? ['--dry-run'] : [])];
     return await this.#run([this.#program, 'create', '--prefix', prefix, ...options, ...specs]);
   }
 
