@@ -4,7 +4,7 @@ import { type Workspace } from '../environment/types.ts';
 import { BaseResults } from './base-results.ts';
 import { type Outcome } from './domain/outcome.ts';
 import { blockedResults, brokenSteps, describeStep, findBlockingStep } from './domain/preparation.ts';
-import { failedResult, passedResult } from './domain/verdict.ts';
+import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
 import { type CommitRun, runChecks } from './run-checks.ts';
 import { type CheckRun, type Checks, type ChecksOptions } from './types.ts';
 
@@ -64,6 +64,7 @@ class RepositoryChecks implements Checks {
         ...(blocking ? [] : guessed).map(
           (step) => `${describeStep(step)} It also fails on the base commit. The checks ran without it.`,
         ),
+        ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
         ...changeNotices(head),
       ],
       hasStoppedBackground: this.#hasFixedPort,

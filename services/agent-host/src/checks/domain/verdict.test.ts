@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { LAST_COMMAND_MARK, prepareLine } from './command-line.ts';
 import { type FinishedCheck, outcomeOf } from './outcome.ts';
 import { checksPrompt } from './prompt.ts';
-import { failedResult, passedResult } from './verdict.ts';
+import { failedResult, ignoredFailureNotices, passedResult } from './verdict.ts';
 
 type Run = Partial<FinishedCheck> & { readonly output: string; readonly report?: string };
 
@@ -201,6 +201,13 @@ test('after a failed recognised step, an equal failure could not run, and a new 
   const missing = ['The step has failed.'];
   expect(compare(recorded('jest'), recorded('jest'), missing).status).toBe('could_not_run');
   expect(compare(recorded('jest', 'new'), recorded('jest'), missing).status).toBe('failed');
+});
+
+test('a failed test behind the exit code 0 gets a notice', () => {
+  const check = { name: 'test', run: 'pytest | tee log', isGuessed: false, reports: [] };
+  const notices = (exitCode: number) =>
+    ignoredFailureNotices(check, outcome({ ...recorded('pytest'), exitCode }));
+  expect([notices(0), notices(1)]).toEqual([[expect.stringContaining('test_reads_rows')], []]);
 });
 
 test('a recognised check that passes without a test says so', () => {

@@ -34,6 +34,13 @@ export function passedResult({ name, isGuessed }: Check, { output, gap }: Outcom
   };
 }
 
+/** A pipe or `|| true` can swallow the exit code of a runner. */
+export function ignoredFailureNotices({ name }: Check, outcome: Outcome): string[] {
+  const [failure] = SOURCES.flatMap((source) => outcome[source]?.failures ?? []);
+  if (outcome.exitCode !== 0 || failure === undefined) return [];
+  return [`The check \`${name}\` has the exit code 0, but it reports a failed test: ${failure.name}`];
+}
+
 /** @param missing sentences about what is missing in the environment of the change */
 export function failedResult(
   name: string,
