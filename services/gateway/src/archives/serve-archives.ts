@@ -16,6 +16,9 @@ const { ARCHIVE_PART_BYTES, ARCHIVE_DIGEST_HEADER } = environments;
 export const ARCHIVE_UPLOAD_PATH = '/api/v1/runs/{runID}/archive';
 export const ARCHIVE_DOWNLOAD_PATH = '/api/v1/installs/{key}/archive';
 
+/** The first part of an archive can delete others to make room. */
+const WRITE_TIMEOUT_MS = 25_000;
+
 export interface ArchiveOptions {
   readonly bus: Pick<Bus, 'call'>;
   /** Authentication and the general rate limit. */
@@ -70,7 +73,11 @@ async function upload({ bus, request, response, call, signal }: Transfer): Promi
     // The last part makes the archive readable.
     if ((part + 1) * ARCHIVE_PART_BYTES >= bytes && hash.digest('hex') !== sha256)
       throw new CallError('invalid_argument', `The archive does not match ${ARCHIVE_DIGEST_HEADER}.`);
-    await bus.call(environments.writeArchivePart, { ...archive, part, data: data.toString('base64') }, call);
+    await bus.call(
+      environments.writeArchivePart,
+      { ...archive, part, data: data.toString('base64') },
+      { ...call, timeoutMs: WRITE_TIMEOUT_MS },
+    );
     part += 1;
   }
   response.status(204).end();
