@@ -66,7 +66,7 @@ test('parallel and later tasks share one install, and each gets a copy with its 
 
 test('a restored virtual environment runs the code of its own checkout', async () => {
   const site = `$(.venv/bin/python -c 'import sysconfig; print(sysconfig.get_path("purelib"))')`;
-  const script = `python3 -m venv --without-pip .venv && echo "$PWD/src" > ${site}/app.pth && printf '#!%s\\nimport app\\n' "$PWD/.venv/bin/python" > .venv/bin/app && chmod +x .venv/bin/app`;
+  const script = `python3 -m venv --without-pip .venv && echo "$PWD/src" > "${site}/app.pth" && printf '#!/bin/sh\\nexec "%s" -m app\\n' "$PWD/.venv/bin/python" > .venv/bin/app && chmod +x .venv/bin/app`;
   await using repository = new TestRepository(
     { ...installing(script), path: ['.venv/bin'] },
     { lock: '', 'src/app.py': 'print("main")' },

@@ -210,7 +210,7 @@ test('a server that has overwritten its environment ends when its host is killed
     cwd: checkout,
     stdio: 'inherit',
   });
-  await until(() => acceptsConnections(reserved.port)).finally(() => host.kill('SIGKILL'));
+  await until(() => acceptsConnections(reserved.port)).finally(() => void host.kill('SIGKILL'));
   await expect(until(async () => !(await acceptsConnections(reserved.port)))).resolves.toBe(true);
 });
 

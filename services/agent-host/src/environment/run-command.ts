@@ -45,7 +45,7 @@ export class Command implements AsyncDisposable {
 
   constructor(line: string, { folder, environment, run, signal, mask, input, launcher = [] }: CommandPlace) {
     // One pipe for both outputs keeps their order.
-    const [program = '', ...args] = [...launcher, '/bin/sh', '-c', 'exec /bin/sh -c "$0" sh 2>&1', line];
+    const [program, ...args] = [...launcher, '/bin/sh', '-c', 'exec /bin/sh -c "$0" sh 2>&1', line];
     const child = spawn(program, args, {
       cwd: folder,
       env: { CI: 'true', ...environment, WHOOSH_RUN: run, [MARK]: this.#id },
@@ -138,8 +138,10 @@ export async function runCommand(
   place: CommandPlace,
   timeoutMs: number,
 ): Promise<CommandResult> {
-  const command = new Command(line, place);
-  const exitCode = await command.wait(timeoutMs).finally(() => command[Symbol.asyncDispose]());
+  await using command = new Command(line, place);
+  const exitCode = await command.wait(timeoutMs);
+  // The output ends only with the last process.
+  await command[Symbol.asyncDispose]();
   return { exitCode, ...(await command.readOutput()) };
 }
 

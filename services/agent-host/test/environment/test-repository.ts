@@ -41,7 +41,7 @@ export async function outputOf(workspace: Workspace, line: string): Promise<stri
 
 /** A git repository with a cache, in a private folder. Each `open` is a task of its own. */
 export class TestRepository implements AsyncDisposable {
-  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'whoosh-environment-')));
+  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'whoosh environment-')));
   readonly run = randomUUID();
   readonly transcript: NewEntry[] = [];
   readonly plan: EnvironmentPlan;

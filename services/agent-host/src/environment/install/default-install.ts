@@ -66,7 +66,8 @@ export class DefaultInstall implements Disposable {
     const result = await this.#build(key, branch, archive);
     if (result.state !== 'cached') return { ...result, key };
     if (archive !== undefined) {
-      await unpackEntry(archive, await this.#folder(key), signal).finally(() => rm(archive, { force: true }));
+      await unpackEntry(archive, await this.#folder(key), signal);
+      await rm(archive);
     }
     const entry = await this.findCached(key);
     return entry ?? { state: 'unavailable', reason: 'Its result is not in the cache.' };

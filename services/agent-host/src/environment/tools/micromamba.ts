@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtempDisposable, readFile, rename } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { type Activation, type Variables } from '../../domain/environment/variables.ts';
@@ -26,6 +26,10 @@ const ADVICE = 'WHOOSH needs micromamba to install tools. An operator can put it
 /** With CONDA_PREFIX, uv and Poetry would install into the prefix, which other tasks use. */
 const NOT_ACTIVATED =
   /^(?:_\w*|PATH|PWD|OLDPWD|SHLVL|PS1|CI|WHOOSH_\w+|MAMBA_\w+|CONDA_(?!BUILD_|TOOLCHAIN_)\w+)$/;
+
+const ACTIVATE = `_node=$0 _file=$1; set --
+for _script in "$CONDA_PREFIX"/etc/conda/activate.d/*.sh; do [ ! -f "$_script" ] || . "$_script"; done
+exec "$_node" -e 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))' "$_file"`;
 
 type Options = Pick<EnvironmentOptions, 'run' | 'signal' | 'timeoutMs'>;
 
@@ -57,23 +61,18 @@ export class Micromamba {
     return await this.#run([this.#program, 'create', '--prefix', prefix, ...options, ...specs]);
   }
 
-  /** Runs the activation scripts of the packages, and returns what they change. */
+  /** Runs the activation scripts of the packages, and returns what they change. `micromamba run` can fail at this without an error. */
   async activate(prefix: string): Promise<Activation | CommandResult> {
     const file = join(this.#folder, 'activated.json');
-    const script = 'fs.writeFileSync(process.argv[1], JSON.stringify(process.env))';
-    const result = await this.#run([
-      this.#program,
-      '--no-rc',
-      'run',
-      '--prefix',
-      prefix,
-      process.execPath,
-      '-e',
-      script,
-      file,
-    ]);
+    const variables = { CONDA_PREFIX: prefix, PATH: `${prefix}/bin:${this.#environment['PATH']}` };
+    const declared = join(prefix, 'etc/conda/env_vars.d');
+    for (const name of (await readdir(declared).catch((): string[] => [])).toSorted()) {
+      Object.assign(variables, await readVariables(join(declared, name)));
+    }
+    const shell = findProgram('bash', variables.PATH) ?? '/bin/sh';
+    const result = await this.#run([shell, '-c', ACTIVATE, process.execPath, file], variables);
     if (result.exitCode !== 0) return result;
-    const activated = z.record(z.string(), z.string()).parse(JSON.parse(await readFile(file, 'utf8')));
+    const activated = await readVariables(file);
     const changed = Object.entries(activated).filter(
       ([name, value]) => this.#environment[name] !== value && !NOT_ACTIVATED.test(name),
     );
@@ -106,9 +105,13 @@ export class Micromamba {
     return result;
   }
 
-  #run(words: readonly string[]): Promise<CommandResult> {
+  #run(words: readonly string[], variables: Variables = {}): Promise<CommandResult> {
     const { run, signal, timeoutMs } = this.#options;
-    const place = { folder: this.#folder, environment: this.#environment, run, signal };
+    const place = { folder: this.#folder, environment: { ...this.#environment, ...variables }, run, signal };
     return runCommand(words.map(shellWord).join(' '), place, timeoutMs);
   }
+}
+
+async function readVariables(file: string): Promise<Variables> {
+  return z.record(z.string(), z.string()).parse(JSON.parse(await readFile(file, 'utf8')));
 }
