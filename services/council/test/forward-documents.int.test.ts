@@ -111,7 +111,9 @@ test('another SLURP server gets submitted documents and ratified artifacts, each
   // Only ratified artifacts leave the council.
   expect(received.map(({ content }) => content)).toEqual(['one', 'refused', 'two', 'three']);
   expect(new Set(received.map(({ token }) => token))).toEqual(new Set(['Bearer a-token']));
-  for (const _phase of ['critique', 'revise', 'vote']) await running.nextPhase(task.id);
+  // A council that began before its service knew a beat needs one bar more: the first one only moves it to the pulse.
+  let view = council;
+  while (view.round?.phase !== 'vote') view = await running.nextPhase(task.id);
   for (const role of CORE) await running.vote(artifact, role, 'yes');
   await running.bar();
   await until(() => received.length === 5, { describe: 'the ratified artifact arrived' });

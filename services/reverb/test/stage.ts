@@ -162,8 +162,15 @@ export class Stage implements AsyncDisposable {
   }
 }
 
+/** All parts of a test share one thread. With the fast pings of the profile `beat`, a large message would end their connections. */
 export async function openBus(servers: string, service: string): Promise<Bus> {
-  return connectBus({ servers, service, profile: 'beat', log: quietLog(), registry: newRegistry(service) });
+  return connectBus({
+    servers,
+    service,
+    profile: 'service',
+    log: quietLog(),
+    registry: newRegistry(service),
+  });
 }
 
 /** Stores a message in the claims stream without any check. */

@@ -5,7 +5,7 @@ const AGENT_FILES = ['/.aider.*', '!/.aider.conf.yml'];
 const CACHES = [
   '__pycache__/ *.py[co] .pytest_cache/ .mypy_cache/ .ruff_cache/ .hypothesis/ .tox/ .nox/ .venv/ *.egg-info/ .coverage .ipynb_checkpoints/',
   'node_modules/ .eslintcache *.tsbuildinfo .nyc_output/ .turbo/ .next/ .parcel-cache/ .pnpm-store/ **/.yarn/install-state.gz',
-  '.gradle/ **/target/classes/ **/target/test-classes/ **/target/surefire-reports/ **/target/maven-status/ CMakeFiles/ CMakeCache.txt',
+  '.gradle/ **/target/classes/ **/target/test-classes/ **/target/surefire-reports/ **/target/maven-status/ CMakeFiles/ CMakeCache.txt *.o *.class',
   '**/target/debug/ **/target/release/ **/target/CACHEDIR.TAG **/target/.rustc_info.json .DS_Store',
 ].flatMap((line) => line.split(' '));
 
