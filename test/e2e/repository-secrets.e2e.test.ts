@@ -236,6 +236,23 @@ test(
 );
 
 test(
+  'a trial of the setup needs no profile and no file, and proposes one',
+  async () => {
+    await writeFile(join(folder, 'host.mjs'), `delete process.env.WHOOSH_AGENT_PROFILE;\n${HOST}`);
+    const { status, report } = await trySetup(
+      await addRepository('plain', { Makefile: 'test:\n\techo tested\n' }),
+    );
+    expect(status).toBe('passed');
+    expect(report).toMatchObject({
+      has_rules_file: false,
+      proposed_file: expect.stringContaining('make') as string,
+    });
+    expect(report?.checks.at(-1)?.output).toContain('tested');
+  },
+  LONG_MS,
+);
+
+test(
   'an invalid file, an empty repository and a host that dies end a run with the reason',
   async () => {
     const invalid = await trySetup(await addRepository('invalid', { '.whoosh.yaml': 'checks: 3\n' }));

@@ -36,10 +36,12 @@ const cut: Reply = (response) => response.writeHead(200, HEADERS).write('the', (
 /** Asks a gateway that gives these replies, one after another. */
 async function request(...replies: Reply[]) {
   const bodies: unknown[] = [];
-  const server = createServer(async (incoming, response) => {
-    const body = (await incoming.toArray()).join('');
-    if (body !== '') bodies.push(environments.requestInstall.request.parse(JSON.parse(body)));
-    replies.shift()?.(response);
+  const server = createServer((incoming, response) => {
+    void incoming.toArray().then((chunks) => {
+      if (chunks.length > 0)
+        bodies.push(environments.requestInstall.request.parse(JSON.parse(chunks.join(''))));
+      return replies.shift()?.(response);
+    });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const folder = await mkdtemp(join(tmpdir(), 'whoosh-installs-'));

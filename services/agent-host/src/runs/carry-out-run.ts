@@ -44,7 +44,12 @@ export async function carryOutRun(options: RunOptions): Promise<void> {
     await deleteFolder(folder);
   };
   await clean();
-  const result = await workInFolder(options, id, folder).finally(clean);
+  let result: RunResult;
+  try {
+    result = await workInFolder(options, id, folder);
+  } finally {
+    await clean();
+  }
   log.info({ outcome: result.outcome }, 'run ended');
   const submit = (sent: RunResult) => withRetry(() => session.rest.submitRun(id, fitRun(sent)), signal, log);
   await submit(result).catch((cause: unknown) => {

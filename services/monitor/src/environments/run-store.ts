@@ -74,7 +74,7 @@ export class RunStore {
     const query = db
       .selectFrom('environment_runs')
       .select(WITHOUT_REPORT)
-      .where(({ not, ref }) => not(ref('is_released')));
+      .where((where) => where.not(where.ref('is_released')));
     return (await query.orderBy('id').limit(limit).execute()).map(fromRow);
   }
 

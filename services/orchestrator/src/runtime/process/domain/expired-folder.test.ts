@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseFolderName, isExpired } from './expired-folder.ts';
+import { parseFolderName, runOfFolder, isExpired } from './expired-folder.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
 const NOW = Date.UTC(2026, 0, 1);
@@ -23,4 +23,14 @@ test('only folders of attempts have a task', () => {
   expect(parseFolderName(`${taskId}.2`)).toEqual({ taskId, attempt: 2 });
   expect(parseFolderName('documents')).toBeUndefined();
   expect(parseFolderName(`${taskId}.2.old`)).toBeUndefined();
+});
+
+test('only a folder with the id of a run belongs to a run', () => {
+  const id = '01890a5d-ac96-774b-bcce-000000000001';
+  expect([`run.${id}`, `${id}.1`, 'run.notes', 'cache'].map(runOfFolder)).toEqual([
+    id,
+    undefined,
+    undefined,
+    undefined,
+  ]);
 });
