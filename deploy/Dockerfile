@@ -57,13 +57,13 @@ RUN command -v git >/dev/null && [ -s /etc/ssl/certs/ca-certificates.crt ] \
 
 # The programs that an image of a repository may lack. Each one finds the libraries that are not in every image beside itself.
 FROM ${NODE_IMAGE} AS portable
-RUN apt-get update && apt-get install -y --no-install-recommends bzip2 git-lfs patchelf
+RUN apt-get update && apt-get install -y --no-install-recommends git-lfs patchelf
 WORKDIR /opt/whoosh
 RUN set -e; \
     install -D -t node/bin "$(command -v node)" "$(command -v setpriv)"; \
-    install -D -t bin "$(command -v bzip2)" "$(command -v git-lfs)"; \
-    install -D -t node/lib $(ldd node/bin/* bin/bzip2 | awk '/libatomic|libcap-ng|libbz2/ { print $3 }'); \
-    for program in node/bin/* bin/bzip2; do patchelf --set-rpath /opt/whoosh/node/lib "$program"; done; \
+    install -D -t bin "$(command -v git-lfs)"; \
+    install -D -t node/lib $(ldd node/bin/* | awk '/libatomic|libcap-ng/ { print $3 }'); \
+    for program in node/bin/*; do patchelf --set-rpath /opt/whoosh/node/lib "$program"; done; \
     node/bin/node -e 0
 
 # /opt/whoosh has all that an agent needs, so another image gets it with one COPY: see docs/REPOSITORIES.md.

@@ -102,7 +102,8 @@ export async function openTask(whoosh: WhooshClients, file: string = TASK_FILE):
 }
 
 export async function taskOf(whoosh: WhooshClients, number: number): Promise<tasks.TaskView | undefined> {
-  return (await whoosh.rest.get<Items<tasks.TaskView>>(`/api/v1/tasks?number=${number}`)).items[0];
+  const { items } = await whoosh.rest.get<Items<tasks.TaskView>>(`/api/v1/tasks?number=${number}`);
+  return items.find(({ repository }) => repository === REPOSITORY);
 }
 
 export async function councilsOf(

@@ -2,6 +2,7 @@
  * `make test-swarm`: deploys WHOOSH with `docker stack deploy` to a real Docker Swarm, runs the tests against it, and removes everything.
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
  */
+import { lookup } from 'node:dns/promises';
 import {
   buildImages,
   dockerCommand,
@@ -43,11 +44,14 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   const variables = {
     ...env,
     ...options.variables,
+    NODE_IMAGE: base.node,
     NATS_IMAGE: base.nats,
     POSTGRES_IMAGE: base.postgres,
     GITEA_IMAGE: base.gitea,
     STACK_PORT: String(await freePort()),
     GITEA_PORT: String(await freePort()),
+    WHOOSH_REPOSITORY_IMAGES: 'local/own/*',
+    WHOOSH_AGENT_EGRESS_NETWORKS: await condaNetworks(),
     // The test of the main workflow receives the traces. The other tests run without a collector.
     WHOOSH_OPENTELEMETRY_ENABLED: 'true',
     WHOOSH_OPENTELEMETRY_JAEGER_ENDPOINT: `http://${await machineAddress(docker)}:${await freePort()}/v1/traces`,
@@ -58,6 +62,12 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   await rollOut({ ...options, variables, env: {}, docker, print });
 
   return reportResults([await runTests('swarm', { files: selectedFiles(), env: variables })]);
+}
+
+/** On a machine with a package cache, conda-forge has an internal address. The egress proxy connects to one only when it is listed. */
+async function condaNetworks(): Promise<string> {
+  const addresses = await lookup('conda.anaconda.org', { all: true, family: 4 }).catch(() => []);
+  return addresses.map(({ address }) => `${address}/32`).join(',');
 }
 
 await runWithResources(main);

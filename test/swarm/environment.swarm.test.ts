@@ -1,0 +1,150 @@
+/** A repository in Lua, which no image has. It has an own image, and its install needs a secret. */
+import { join } from 'node:path';
+import { type environments, type tasks, type transcripts } from '@whoosh/contracts';
+import { dockerCommand } from '@whoosh/devkit';
+import { sha256Hex } from '@whoosh/stdx';
+import { until } from '@whoosh/testkit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { deploymentsOf, teamsOf } from '../main-workflow/main-workflow.ts';
+import { type DeployedStack, deployedStack } from './deployed-stack.ts';
+
+const REPOSITORY = 'acme/storefront';
+/** `run.ts` allows it. */
+const IMAGE = 'local/own/lua:1';
+const SECRET = 'licence-5f1c9a7e';
+const TASK_MS_MAX = 300_000;
+
+const rules = (image: string) => `
+image: ${image}
+tools: [lua=5.4]
+secrets: [LICENCE]
+install: {run: sh install.sh, key: [install.sh]}
+checks:
+  - {name: tests, run: lua test.lua}
+  - {name: own image, run: 'test "$SDK_NAME" = own && ! command -v node && git lfs version'}
+  - {name: no secret, run: 'test -z "$LICENCE"'}
+  - {name: installed elsewhere, run: 'test -s vendor/host && test "$(cat vendor/host)" != "$(uname -n)"'}
+  - {name: partial clone, run: 'git rev-list --objects --missing=print origin/main | grep "^?"'}
+`;
+const FILES = {
+  '.gitignore': 'vendor\n',
+  'test.lua': `assert(dofile('vendor/total.lua')({ 1, 2 }) == 3)\n`,
+  'install.sh': `set -e
+test "$(printf %s "$LICENCE" | sha256sum)" = '${sha256Hex(SECRET)}  -'
+mkdir -p vendor
+uname -n > vendor/host
+lua -e 'print("return function(list) return list[1] + list[2] end")' > vendor/total.lua
+`,
+};
+
+let stack: DeployedStack;
+let id: string;
+/** By the subject of the agent's transcript. */
+const firstPrompts = new Map<string, transcripts.TranscriptEntry>();
+
+beforeAll(async () => {
+  stack = await deployedStack();
+  stack.nats.subscribe('whoosh.v1.transcript.*', {
+    callback(_error, message) {
+      const prompt = message.json<transcripts.Transcript>().entries.find(({ kind }) => kind === 'prompt');
+      if (prompt !== undefined) firstPrompts.getOrInsert(message.subject, prompt);
+    },
+  });
+  const folder = join(import.meta.dirname, 'images');
+  const { NODE_IMAGE: node = '', WHOOSH_AGENT_IMAGE: agent = '' } = process.env;
+  const build = ['build', '--network', 'host', '--file', join(folder, 'own.Dockerfile'), '--tag', IMAGE];
+  await dockerCommand(
+    stack.docker,
+    [...build, '--build-arg', `NODE_IMAGE=${node}`, '--build-arg', `AGENT_IMAGE=${agent}`, folder],
+    { env: { ...process.env, DOCKER_BUILDKIT: '1' }, timeoutMs: TASK_MS_MAX },
+  );
+  // The first version of this file is the one that a partial clone leaves out.
+  await commit({ ...FILES, '.whoosh.yaml': '# Empty\n' });
+  await commit({ '.whoosh.yaml': rules(IMAGE) });
+  ({ id } = await stack.rest.post<{ id: string }>('/api/v1/repositories', { full_name: REPOSITORY }));
+  const status = async () =>
+    (await stack.rest.get<{ sync_status: string }>(`/api/v1/repositories/${id}`)).sync_status;
+  await until(async () => (await status()) === 'active', { timeoutMs: 60_000, everyMs: 250 });
+  const stored = await stack.rest.send('PUT', `/api/v1/repositories/${id}/secrets/LICENCE`, {
+    value: SECRET,
+  });
+  if (stored.status !== 200) throw new Error(`The secret was not stored: ${stored.error}`);
+}, 2 * TASK_MS_MAX);
+afterAll(async () => {
+  await stack?.rest.send('DELETE', `/api/v1/repositories/${id}`);
+  await stack?.[Symbol.asyncDispose]();
+});
+
+async function commit(files: Readonly<Record<string, string>>): Promise<void> {
+  const contents = `/repos/${REPOSITORY}/contents`;
+  const present = await stack.gitea.send<{ path: string; sha: string }[]>('GET', contents);
+  await stack.gitea.send('POST', contents, {
+    files: Object.entries(files).map(([path, text]) => {
+      const sha = present.find((file) => file.path === path)?.sha;
+      return { operation: sha === undefined ? 'create' : 'update', path, sha, content: btoa(text) };
+    }),
+  });
+}
+
+/** Opens an issue, and waits for the result of its agent. `promptMs` is the time from the label to the agent's first prompt. */
+async function runTask(name: string) {
+  const labelledAt = Date.now();
+  const body = `Add the file \`${name}.lua\`:\n\n\`\`\`lua\nreturn '${name}'\n\`\`\`\n`;
+  const { number } = await stack.gitea.open(REPOSITORY, {
+    title: `Add ${name}`,
+    body,
+    labels: ['bzzz-task'],
+  });
+  const find = async () =>
+    (await stack.rest.get<{ items: tasks.TaskView[] }>(`/api/v1/tasks?repository_id=${id}&number=${number}`))
+      .items[0];
+  const task = await until(
+    async () => {
+      const found = await find();
+      return found?.result != null && found;
+    },
+    { timeoutMs: TASK_MS_MAX, everyMs: 500, describe: `a result for ${name}` },
+  );
+  const [team] = await teamsOf(stack, task.id);
+  const executor = (await deploymentsOf(stack, team?.id ?? '')).find(({ role }) => role === 'executor');
+  const prompt = firstPrompts.get(`whoosh.v1.transcript.${executor?.agent_id}`);
+  return { task, find, image: executor?.image, promptMs: prompt && Date.parse(prompt.at) - labelledAt };
+}
+
+test(
+  'two tasks pass their checks in the own image, and share one install that had the secret',
+  async () => {
+    for (const name of ['first', 'second']) {
+      const { task, find, image, promptMs = Number.NaN } = await runTask(name);
+      expect([task.result, image]).toMatchObject([{ outcome: 'done' }, IMAGE]);
+      console.log(`The ${name} task: ${(promptMs / 1_000).toFixed(1)} s from label to agent`);
+      const { number } = await until(async () => (await find())?.pull_request ?? false, {
+        timeoutMs: 60_000,
+        everyMs: 250,
+      });
+      const { body } = await stack.gitea.send<{ body: string }>(
+        'GET',
+        `/repos/${REPOSITORY}/pulls/${number}`,
+      );
+      expect(body).toContain(
+        '**Passed:** `tests`, `own image`, `no secret`, `installed elsewhere`, `partial clone`',
+      );
+    }
+    const runs = await stack.rest.get<{ items: environments.RunSummary[] }>(
+      `/api/v1/repositories/${id}/runs`,
+    );
+    expect(runs.items).toMatchObject([{ kind: 'install', status: 'passed' }]);
+  },
+  2 * TASK_MS_MAX,
+);
+
+test('an image that is not on the list is refused with a comment, before the agent gets a prompt', async () => {
+  await commit({ '.whoosh.yaml': rules('local/own-too/lua:1') });
+  const { task, promptMs } = await runTask('third');
+  expect([task.result?.outcome, promptMs]).toEqual(['failed', undefined]);
+  const comments = () => stack.gitea.comments(REPOSITORY, task.number ?? 0);
+  await until(async () => (await comments()).some(({ body }) => body.includes('WHOOSH_REPOSITORY_IMAGES')), {
+    timeoutMs: 60_000,
+    everyMs: 500,
+  });
+});
