@@ -1,5 +1,4 @@
 /** An administrator stores a secret, tries the setup of a repository, and opens the pull request with its `.whoosh.yaml`. */
-import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { browserPath } from '@whoosh/testkit';
@@ -39,8 +38,6 @@ async function expectUsable(name: string): Promise<void> {
     await expectNoSidewaysScroll(page, `${name} on a ${screen}`);
     const overflow = '((one) => one.scrollWidth - one.clientWidth)(document.querySelector("dialog"))';
     expect(await page.evaluate(overflow)).toBe(0);
-    if (process.env['SHOTS'])
-      await page.screenshot({ path: join(process.env['SHOTS'], `${name}-${screen}.png`) });
   }
 }
 

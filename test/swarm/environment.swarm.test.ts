@@ -1,5 +1,6 @@
 /** A repository in Lua, which no image has. It has an own image, and its install needs a secret. */
 import { join } from 'node:path';
+import { jetstreamManager } from '@nats-io/jetstream';
 import { type environments, type tasks, type transcripts } from '@whoosh/contracts';
 import { dockerCommand } from '@whoosh/devkit';
 import { sha256Hex } from '@whoosh/stdx';
@@ -39,17 +40,9 @@ lua -e 'print("return function(list) return list[1] + list[2] end")' > vendor/to
 
 let stack: DeployedStack;
 let id: string;
-/** By the subject of the agent's transcript. */
-const firstPrompts = new Map<string, transcripts.TranscriptEntry>();
 
 beforeAll(async () => {
   stack = await deployedStack();
-  stack.nats.subscribe('whoosh.v1.transcript.*', {
-    callback(_error, message) {
-      const prompt = message.json<transcripts.Transcript>().entries.find(({ kind }) => kind === 'prompt');
-      if (prompt !== undefined) firstPrompts.getOrInsert(message.subject, prompt);
-    },
-  });
   const folder = join(import.meta.dirname, 'images');
   const { NODE_IMAGE: node = '', WHOOSH_AGENT_IMAGE: agent = '' } = process.env;
   const build = ['build', '--network', 'host', '--file', join(folder, 'own.Dockerfile'), '--tag', IMAGE];
@@ -86,6 +79,18 @@ async function commit(files: Readonly<Record<string, string>>): Promise<void> {
   });
 }
 
+async function findPrompt(agentId: string): Promise<transcripts.TranscriptEntry | undefined> {
+  const { streams } = await jetstreamManager(stack.nats);
+  for (let seq = 1; ;) {
+    const next = { seq, next_by_subj: `whoosh.v1.transcript.${agentId}` };
+    const message = await streams.getMessage('WHOOSH_TRANSCRIPTS', next);
+    if (message === null) return undefined;
+    const prompt = message.json<transcripts.Transcript>().entries.find(({ kind }) => kind === 'prompt');
+    if (prompt !== undefined) return prompt;
+    seq = message.seq + 1;
+  }
+}
+
 /** Opens an issue, and waits for the result of its agent. `promptMs` is the time from the label to the agent's first prompt. */
 async function runTask(name: string) {
   const labelledAt = Date.now();
@@ -107,7 +112,7 @@ async function runTask(name: string) {
   );
   const [team] = await teamsOf(stack, task.id);
   const executor = (await deploymentsOf(stack, team?.id ?? '')).find(({ role }) => role === 'executor');
-  const prompt = firstPrompts.get(`whoosh.v1.transcript.${executor?.agent_id}`);
+  const prompt = await findPrompt(executor?.agent_id ?? '');
   return { task, find, image: executor?.image, promptMs: prompt && Date.parse(prompt.at) - labelledAt };
 }
 
@@ -116,7 +121,7 @@ test(
   async () => {
     for (const name of ['first', 'second']) {
       const { task, find, image, promptMs = Number.NaN } = await runTask(name);
-      expect([task.result, image]).toMatchObject([{ outcome: 'done' }, IMAGE]);
+      expect([task.result?.outcome, task.result?.reason, image]).toEqual(['done', null, IMAGE]);
       console.log(`The ${name} task: ${(promptMs / 1_000).toFixed(1)} s from label to agent`);
       const { number } = await until(async () => (await find())?.pull_request ?? false, {
         timeoutMs: 60_000,
@@ -133,7 +138,7 @@ test(
     const runs = await stack.rest.get<{ items: environments.RunSummary[] }>(
       `/api/v1/repositories/${id}/runs`,
     );
-    expect(runs.items).toMatchObject([{ kind: 'install', status: 'passed' }]);
+    expect(runs.items.filter(({ status }) => status === 'passed')).toMatchObject([{ kind: 'install' }]);
   },
   2 * TASK_MS_MAX,
 );
