@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtempDisposable, readdir, readFile, rename } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { type Activation, type Variables } from '../../domain/environment/variables.ts';
 import { toolEnvironment } from '../machine.ts';
@@ -48,7 +48,9 @@ export class Micromamba {
     this.#options = options;
     this.#environment = { ...toolEnvironment(join(folder, 'home')), MAMBA_ROOT_PREFIX: folder };
     this.#channel = `${(this.#environment['CONDA_CHANNEL_ALIAS'] ?? CHANNELS).replace(/\/+$/, '')}/conda-forge`;
-    this.#program = findProgram('micromamba', process.env['PATH']) ?? join(folder, `micromamba-${VERSION}`);
+    // Under another file name, micromamba activates nothing and still exits with 0.
+    this.#program =
+      findProgram('micromamba', process.env['PATH']) ?? join(folder, `bin-${VERSION}/micromamba`);
   }
 
   /** With `isTrial`, it only finds out whether the packages exist and fit together. */
@@ -101,7 +103,7 @@ export class Micromamba {
       known.sha256,
       unpacked.path,
     ]);
-    if (result.exitCode === 0) await rename(join(unpacked.path, 'bin/micromamba'), this.#program);
+    if (result.exitCode === 0) await rename(join(unpacked.path, 'bin'), dirname(this.#program));
     return result;
   }
 
