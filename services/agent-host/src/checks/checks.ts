@@ -3,7 +3,12 @@ import { type Check } from '@whoosh/repository-rules';
 import { type Workspace } from '../environment/types.ts';
 import { BaseResults } from './base-results.ts';
 import { type Outcome } from './domain/outcome.ts';
-import { blockedResults, brokenSteps, describeStep, findBlockingStep } from './domain/preparation.ts';
+import {
+  blockedResults,
+  brokenSteps,
+  describeStepWithOutput,
+  findBlockingStep,
+} from './domain/preparation.ts';
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
 import { type CommitRun, runChecks } from './run-checks.ts';
 import { type CheckRun, type Checks, type ChecksOptions } from './types.ts';
@@ -62,7 +67,8 @@ class RepositoryChecks implements Checks {
       ],
       notices: [
         ...(blocking ? [] : guessed).map(
-          (step) => `${describeStep(step)} It also fails on the base commit. The checks ran without it.`,
+          (step) =>
+            `The checks ran without a step that also fails on the base commit. ${describeStepWithOutput(step)}`,
         ),
         ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
         ...changeNotices(head),

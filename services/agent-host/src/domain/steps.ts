@@ -1,4 +1,5 @@
 /** What people and the agent read about a preparation that has failed. */
+import { endOfOutput } from './end-of-output.ts';
 import { marked } from './marked.ts';
 
 /** As `Step` of a workspace. */
@@ -11,7 +12,6 @@ interface StepResult {
   readonly output: string;
 }
 
-const NOTICE_OUTPUT_CHARACTERS_MAX = 500;
 const COMMAND_CHARACTERS_MAX = 150;
 
 /** Why no agent is started. A guessed step does not stop it. */
@@ -24,11 +24,14 @@ export function stoppingFailure(steps: readonly StepResult[]): string | undefine
   return `The ${step.name} of the repository failed${howOf(step)}, so no agent was started. The end of its output:\n\n${fence}\n${step.output}\n${fence}`;
 }
 
-export function failedStepNotices(steps: readonly StepResult[]): string[] {
-  return failed(steps).map((step) => {
-    const end = step.output.trim().slice(-NOTICE_OUTPUT_CHARACTERS_MAX);
-    return `The ${step.isGuessed ? 'recognised ' : ''}step ${titleOf(step)} failed${howOf(step)} before the agent began: ${end}`;
-  });
+/** @param told notices of the checks. A step that they name is not named again */
+export function failedStepNotices(steps: readonly StepResult[], told: readonly string[] = []): string[] {
+  return failed(steps)
+    .filter(({ name }) => !told.some((notice) => notice.includes(`step \`${name}\` has failed`)))
+    .map((step) => {
+      const end = endOfOutput(step.output);
+      return `The ${step.isGuessed ? 'recognised ' : ''}step ${titleOf(step)} failed${howOf(step)} before the agent began: ${end}`;
+    });
 }
 
 export function failedStepsPrompt(steps: readonly StepResult[]): string[] {

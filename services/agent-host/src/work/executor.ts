@@ -17,7 +17,7 @@ import { harmless } from '../domain/harmless.ts';
 import { pathList } from '../domain/path-list.ts';
 import { executorPrompt, feedbackPrompt, pointsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
-import { failedStepsPrompt } from '../domain/steps.ts';
+import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { testNotices } from '../domain/test-notices.ts';
 import { recordChange } from '../transcript/record-change.ts';
 import { Conversation } from './conversation.ts';
@@ -292,7 +292,7 @@ class Executor {
   }
 
   async #result(): Promise<ExecutorResult> {
-    const { branch, publisher, rules, start, missing, stepNotices } = this.#prepared;
+    const { branch, publisher, rules, start, missing, steps } = this.#prepared;
     const { outcome, title, summary, answers } = this.#answer;
     const { plan, present } = this.#verifier;
     const { files, deleted } = await publisher.difference();
@@ -303,7 +303,7 @@ class Executor {
       ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),
       ...(this.#conversation?.unanswered ?? []).map(unansweredNotice),
       ...missing,
-      ...stepNotices,
+      ...failedStepNotices(steps, present?.notices),
       ...agentNotice(rules.agent, this.#round.profile.id),
     ];
     const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);

@@ -5,9 +5,9 @@ import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
 import { isHeldBack } from '../domain/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../domain/repository-rules.ts';
-import { failedStepNotices, stoppingFailure } from '../domain/steps.ts';
+import { stoppingFailure } from '../domain/steps.ts';
 import { checkImage } from '../environment/image.ts';
-import { type Environment, type Workspace } from '../environment/types.ts';
+import { type Environment, type Step, type Workspace } from '../environment/types.ts';
 import { type Checkout } from '../git/checkout.ts';
 import { checkPush } from './check-push.ts';
 import { openEnvironment } from './open-environment.ts';
@@ -37,8 +37,8 @@ export interface Prepared extends AsyncDisposable {
   readonly files: readonly IssueFile[];
   /** What the checkout or its container lacks. The agent and the people read it. */
   readonly missing: readonly string[];
-  /** The steps that failed before the agent began. */
-  readonly stepNotices: readonly string[];
+  /** How the workspace was prepared before the agent began. */
+  readonly steps: readonly Step[];
   /** What the server has said about a trial commit. */
   readonly pushWarning: string | undefined;
 }
@@ -110,7 +110,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     files,
     pushWarning,
     missing: image.notice === undefined ? missing : [image.notice, ...missing],
-    stepNotices: failedStepNotices(workspace.steps),
+    steps: workspace.steps,
     hasCommits: pushed !== undefined,
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };

@@ -4,6 +4,7 @@ import { type ReviewResult } from '../domain/fit-submission.ts';
 import { VERDICT_PROMPT } from '../domain/follow-ups.ts';
 import { isReview } from '../domain/prompts.ts';
 import { reviewPrompt } from '../domain/review-prompt.ts';
+import { failedStepNotices } from '../domain/steps.ts';
 import { prepare } from './prepare.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
@@ -13,7 +14,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
   const { task } = round;
   const { repository } = round.git;
   await using prepared = await prepare(round, { willPush: false });
-  const { start: to, base, branch, hasCommits, files, missing, stepNotices } = prepared;
+  const { start: to, base, branch, hasCommits, files, missing, steps } = prepared;
   if (!hasCommits)
     throw new RoundFailure(`The branch ${task.branch} does not exist, so there is nothing to review.`);
   const earlier = task.rounds.findLast(isReview);
@@ -29,7 +30,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     diff,
     proposals,
     earlier,
-    notices: [...missing, ...stepNotices],
+    notices: [...missing, ...failedStepNotices(steps)],
   });
   const answer =
     readReviewerAnswer(await turns.take(prompt)) ?? readReviewerAnswer(await turns.take(VERDICT_PROMPT));

@@ -1,9 +1,8 @@
 /** What a failed step of the preparation means for the checks. */
 import { type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
+import { endOfOutput } from '../../domain/end-of-output.ts';
 import { type Step } from '../../environment/types.ts';
-
-const REASON_CHARACTERS_MAX = 400;
 
 export function describeStep({ name, isGuessed }: Step): string {
   return `The ${isGuessed ? 'recognised ' : ''}step \`${name}\` has failed.`;
@@ -11,7 +10,7 @@ export function describeStep({ name, isGuessed }: Step): string {
 
 /** For a step without a result of its own. */
 export function describeStepWithOutput(step: Step): string {
-  const end = step.output.trim().slice(-REASON_CHARACTERS_MAX).toWellFormed();
+  const end = endOfOutput(step.output);
   return end === '' ? describeStep(step) : `${describeStep(step)} The end of its output: “${end}”`;
 }
 
