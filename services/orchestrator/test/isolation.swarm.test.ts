@@ -28,6 +28,8 @@ const resources = new AsyncDisposableStack();
 const containers = new Map<string, string>();
 let agent = '';
 let serverAddress = '';
+/** A server of this test outside of all overlay networks. */
+let onMachine: readonly [string, number] = ['', 0];
 
 beforeAll(async () => {
   for (const [name, isInternal] of [
@@ -46,6 +48,7 @@ beforeAll(async () => {
   };
   const host = bridge.IPAM.Config[0]?.Gateway ?? '';
   const natsPort = resources.use(await startTcpProxy(nats.port, host)).port;
+  onMachine = [host, natsPort];
 
   // A database and a website, which the agent must not reach by itself.
   await start(
@@ -142,16 +145,14 @@ test('an agent reaches neither the database nor other addresses, by name or addr
       socket.on('error', (cause) => resolve(cause.code)).on('timeout', () => { socket.destroy(); resolve('timeout') });
     });
     Promise.all(${JSON.stringify(targets)}.map(attempt)).then(print);`;
-  const targets = [
-    ['server', DATABASE_PORT],
-    [serverAddress, DATABASE_PORT],
-    ['1.1.1.1', 443],
-    ['169.254.169.254', 80],
-  ] as const;
-  // The database answers others, so the attempts of the agent prove something.
-  expect(await runJson(connect(targets.slice(0, 2)), containers.get('egress'))).toEqual([
-    'connected',
-    'connected',
+  const targets = [['server', DATABASE_PORT], [serverAddress, DATABASE_PORT], onMachine] as const;
+  // They answer others, so the attempts of the agent prove something.
+  expect(await runJson(connect(targets), containers.get('egress'))).toEqual(targets.map(() => 'connected'));
+  // Without a default route, no packet reaches the internet or the metadata service of a cloud.
+  const hasDefaultRoute = String.raw`print(/^\S+\t00000000\t/m.test(require('node:fs').readFileSync('/proc/net/route', 'utf8')))`;
+  expect([await runJson(hasDefaultRoute, containers.get('egress')), await runJson(hasDefaultRoute)]).toEqual([
+    true,
+    false,
   ]);
   const results = (await runJson(connect(targets))) as string[];
   expect(results).toHaveLength(targets.length);
@@ -164,7 +165,10 @@ test('an agent gets no answer about names outside of its network', async () => {
   const lookup = (name: string) =>
     `require('node:dns').lookup('${name}', (cause) => print(cause ? 'no answer' : 'answered'))`;
   expect(await runJson(lookup('egress'))).toBe('answered');
-  expect(await runJson(lookup('example.com'))).toBe('no answer');
+  expect(await runJson(lookup('server'))).toBe('no answer');
+  // Docker would forward other names to this server, which does not exist in the container.
+  const { HostConfig } = await docker.request((engine) => engine.getContainer(agent).inspect());
+  expect(HostConfig.Dns).toEqual(['127.0.0.1']);
 });
 
 test('the proxy connects an agent to the hosts of the list only, and names the setting', async () => {
@@ -174,7 +178,7 @@ test('the proxy connects an agent to the hosts of the list only, and names the s
     require('node:http').get({ host, port, path: '${url}' }, async (answer) =>
       print([answer.statusCode, await require('node:stream/consumers').text(answer)]));`;
   expect(await runJson(get(`http://server:${WEB_PORT}/`))).toEqual([200, 'reached']);
-  for (const target of [`server:${DATABASE_PORT}`, `${serverAddress}:${WEB_PORT}`, 'example.com:80']) {
+  for (const target of [`server:${DATABASE_PORT}`, `${serverAddress}:${WEB_PORT}`, 'other.test:80']) {
     const [status, text] = (await runJson(get(`http://${target}/`))) as [number, string];
     expect([target, status]).toEqual([target, 403]);
     expect(text).toContain('WHOOSH_AGENT_EGRESS_ALLOW');
