@@ -111,7 +111,10 @@ export class WorkingBranch {
   async commit(message: string, hooks?: Hooks): Promise<work.CheckResult | undefined> {
     const { repository, checkout } = this.#parts;
     await checkout.repair(this.#head);
-    if (this.#merge !== undefined) return void (await this.#completeMerge(this.#merge));
+    if (this.#merge !== undefined) {
+      await this.#completeMerge(this.#merge);
+      return undefined;
+    }
     const status = hooks && (await checkout.unfinished());
     if (status) return { name: 'unfinished rebase or merge', status: 'failed', exit_code: 1, output: status };
     const found = await this.#readWork(message);
