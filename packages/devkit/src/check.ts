@@ -3,6 +3,7 @@
  * types, lint, format and layers. Every other argument is a project of vitest. Each step runs even when one before it has failed.
  */
 import { type CheckStep, checkSteps, type StepResult } from './checks/check-steps.ts';
+import { provideGitLfs } from './checks/git-lfs.ts';
 import { runStep } from './checks/run-step.ts';
 import { reportResults, runTests } from './checks/run-tests.ts';
 import { natsServerBinary } from './nats-server-binary.ts';
@@ -17,6 +18,7 @@ const { signal } = stop;
 const results: StepResult[] = [];
 for (const name of process.argv.slice(2)) {
   if (!WITHOUT_SERVERS.has(name)) process.env['NATS_SERVER_BIN'] = await natsServerBinary();
+  if (name === 'integration' || name === 'e2e') await provideGitLfs(console.log);
   if (name === 'checks') results.push(...(await runChecks()));
   else if (!signal.aborted) results.push(await runTests(name, { signal }));
   if (signal.aborted) process.exit(INTERRUPTED);
