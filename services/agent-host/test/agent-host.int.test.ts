@@ -31,7 +31,7 @@ test('the built-in agent writes the file of the issue, and the host pushes it an
   });
   expect(gateway.read(branch, 'docs/hello.md')).toBe('# Hello\n');
   expect(gateway.git('rev-list', '--count', `main..${branch}`)).toBe('1');
-  expect(gateway.git('log', '-1', '--format=%an', branch)).toBe('WHOOSH (builtin)');
+  expect(gateway.git('log', '-1', '--format=%an', branch)).toBe('whoosh');
   expect(host.child.exitCode).toBeNull();
   host.child.kill('SIGTERM');
   expect(await host.exited).toEqual([0, null]);

@@ -170,3 +170,18 @@ test.each([
   await using gateway = await TestGateway.start(TASK);
   expect((await playRound(gateway, [`echo 1 > a; ${run}`])).files()).toEqual(['a']);
 });
+
+test('unfinished work of a failed round gets its message and passes the hooks in the next one', async () => {
+  await using gateway = await TestGateway.start(TASK, { ...HOOKS, 'AGENTS.md': 'Base.\n' });
+  const failed = await playRound(gateway, [
+    { run: 'echo 1 > a; echo More. >> AGENTS.md', says: '' },
+    { says: '' },
+  ]);
+  expect(failed.log()).toEqual(['Work in progress: Add a greeting']);
+  gateway.commit('main', { other: '1\n' });
+  const round = await playRound(gateway, ['true', { says: { ...DONE, title: 'feat: greet' } }], { round: 2 });
+  expect(round.prompts[1]).toMatch(/git hook commit-msg[\s\S]*needs a type/);
+  expect(round.log()).toEqual(['feat: greet', `Merge branch 'main' into ${gateway.task.branch}`]);
+  expect(round.files()).toEqual(['AGENTS.md', 'a']);
+  expect(gateway.read(gateway.task.branch, 'AGENTS.md')).toBe('Base.\nMore.\n');
+});

@@ -72,7 +72,7 @@ test('a restored virtual environment runs the code of its own checkout', async (
     { lock: '', 'src/app.py': 'print("main")' },
   );
   const workspace = await repository.open({ commit: repository.commit({ 'src/app.py': 'print("branch")' }) });
-  expect(statuses(workspace)).toEqual(['install: cached']);
+  expect(statuses(workspace)).toEqual(['install: passed']);
   expect(await outputOf(workspace, 'app')).toBe('branch');
   expect(await outputOf(workspace, '. .venv/bin/activate; echo $VIRTUAL_ENV')).toBe(
     join(workspace.checkout, '.venv'),
@@ -85,7 +85,7 @@ test('a restore keeps the files that the branch tracks, and what was built from 
   await using repository = new TestRepository(installing(script), { lock: '', source: 'main' });
   const commit = repository.commit({ source: 'branch', generated: 'branch\n', 'out/[id].txt': 'branch\n' });
   const workspace = await repository.open({ commit });
-  expect(statuses(workspace)).toEqual(['install: cached']);
+  expect(statuses(workspace)).toEqual(['install: passed']);
   expect(await outputOf(workspace, 'cat generated "out/[id].txt" out/other; find source -newer built')).toBe(
     'branch\nbranch\ninstall\nsource',
   );
@@ -129,7 +129,7 @@ test.each([true, false])(
 
     expect(workspace.steps).toMatchObject([
       {
-        status: 'cached',
+        status: 'passed',
         output: expect.stringContaining('do not get them: modules/login, ~/.npmrc.') as string,
       },
     ]);

@@ -94,7 +94,7 @@ function taskText(task: Task): string {
       ['issue', task.url],
       ['attempt', String(task.attempt)],
       ['branch', task.branch],
-      ['pull request', pull && `${pull.url} (${pull.state}, checks: ${pull.checks})`],
+      ['pull request', pull && `${pull.url} (${pull.state}, CI: ${pull.checks})`],
       [
         'last result',
         result && `${words(result.outcome)}${result.reason === null ? '' : `: ${result.reason}`}`,

@@ -17,6 +17,18 @@ test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | u
   ['goes on while an agent works', {}, [], undefined],
   ['goes on until the pull request is open', { status: 'in_review' }, [], undefined],
   ['ends at the pull request', { status: 'in_review', pull_request: pull }, [], [true, pull.url]],
+  [
+    'ends at a draft',
+    { status: 'in_review', pull_request: { ...pull, state: 'draft' } },
+    [],
+    [false, pull.url],
+  ],
+  [
+    'goes on while CI decides about a draft',
+    { status: 'in_review', pull_request: { ...pull, state: 'draft', checks: 'pending' } },
+    [],
+    undefined,
+  ],
   ['ends at a question', { status: 'in_review', result: question }, [], [true, 'Which currency?']],
   [
     'ends at the plan of a council',

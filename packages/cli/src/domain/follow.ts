@@ -34,6 +34,13 @@ export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefine
   if (status !== 'in_review') return undefined;
   if (pull?.state === 'open')
     return { isSuccess: true, text: `The pull request waits for your review: ${pull.url}` };
+  // While CI runs, it can still become ready. When CI fails, the agent continues.
+  if (
+    pull?.state === 'draft' &&
+    result?.outcome !== 'question' &&
+    (pull.checks === 'none' || pull.checks === 'success')
+  )
+    return { isSuccess: false, text: `The pull request stays a draft, and says why: ${pull.url}` };
   if (result?.outcome !== 'question' && result?.outcome !== 'no_change') return undefined;
   return {
     isSuccess: true,

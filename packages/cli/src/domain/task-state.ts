@@ -27,7 +27,7 @@ export function waitText({ roles, since, until, reason }: tasks.TaskWait, timeZo
 /** The task of a failed round waits for a person, with the status of a review. */
 export function failureText({ status, result }: Pick<Task, 'status' | 'result'>): string | undefined {
   if (status !== 'in_review' || result?.outcome !== 'failed') return undefined;
-  return `The work failed: ${result.reason ?? ''} To try again, write a comment that begins with @whoosh.`;
+  return `The work failed: ${result.reason ?? ''}${result.reason?.includes('\n') ? '\n\n' : ' '}To try again, write a comment that begins with @whoosh.`;
 }
 
 /** Undefined while nothing holds the task up. */

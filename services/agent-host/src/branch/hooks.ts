@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { type work } from '@whoosh/contracts';
 import { type Workspace } from '../environment/types.ts';
 import { type Checkout } from '../git/checkout.ts';
@@ -23,8 +24,9 @@ export class Hooks {
   }
 
   /** Commits what is staged in the checkout. */
-  commit(message: string): Promise<work.CheckResult | undefined> {
-    return this.#run('git hooks of a commit', 'git commit --quiet --cleanup=whitespace --file=-', message);
+  async commit(message: string): Promise<work.CheckResult | undefined> {
+    const names = (await this.#checkout.hooks(COMMIT_HOOKS)).map((path) => basename(path)).join(' or ');
+    return await this.#run(`git hook ${names}`, 'git commit --quiet --cleanup=whitespace --file=-', message);
   }
 
   async beforePush(

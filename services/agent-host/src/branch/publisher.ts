@@ -94,7 +94,7 @@ export class Publisher {
     const result = await this.#push(head, beforePush);
     if (result === 'kept') {
       const notice =
-        'The agent has rewritten commits, but Gitea allows no forced push to this branch. So they stay, and its changes are one commit on top.';
+        'Gitea allows no forced push to this branch. So the commits that this round has rewritten stay, and its changes are one commit on top.';
       await this.#branch.replaceHead(
         await squash(this.#parts, head, await this.#unpushed(head), known),
         notice,

@@ -8,9 +8,9 @@ import { type MergedTree } from '../git/domain/merge-output.ts';
 import { type AllowedTree, allowedTree } from './allowed-changes.ts';
 import { type MergeConflicts, undoneChanges } from './domain/conflicts.ts';
 import { type LeftOut, leftOutNotices, writtenBySetup } from './domain/left-out.ts';
-import { mergeMessage, safeMessage, withSignOffOf } from './domain/messages.ts';
+import { mergeMessage, safeMessage, UNFINISHED, withSignOffOf } from './domain/messages.ts';
 import { type Hooks } from './hooks.ts';
-import { referenceOf, replay, type ReplayParts } from './replay.ts';
+import { isOwnCommit, referenceOf, replay, type ReplayParts } from './replay.ts';
 import { resolutionOf, resolutionsOf } from './resolutions.ts';
 import { unchanged } from './unpushed.ts';
 
@@ -139,6 +139,23 @@ export class WorkingBranch {
       this.#openParent = existing === undefined && second === undefined ? parents[0] : undefined;
     await this.#adopt(head, found);
     return undefined;
+  }
+
+  /**
+   * Shows the unfinished work of an earlier round as changes without a commit. So it gets a real message and passes the hooks. Returns whether
+   * there is any.
+   */
+  async reopenUnfinished(): Promise<boolean> {
+    const { repository, remote, checkout } = this.#parts;
+    let finished = this.#head;
+    for (const commit of (await repository.commits(this.#head, [this.base])).toReversed()) {
+      const [parent, other] = commit.parents;
+      const isUnfinished = commit.message.startsWith(UNFINISHED) && isOwnCommit(commit, remote);
+      if (!isUnfinished || parent === undefined || other !== undefined) break;
+      finished = parent;
+    }
+    if (finished !== this.#head) await checkout.moveTo(finished);
+    return finished !== this.#head;
   }
 
   /** A commit with the present work. The branch and the checkout stay as they are, so the agent may still run. */

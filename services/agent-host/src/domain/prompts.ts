@@ -75,7 +75,11 @@ function orderPrompt(
       : [
           `# What happened before\n\nAn agent has worked on this before and ended with "${last.outcome}":\n\n${marked('result', limited(last.summary, SUMMARY_CHARACTERS_MAX))}`,
         ]),
-    ...(hasCommits ? ['The branch has commits for this order already. Continue with them.'] : []),
+    ...(hasCommits
+      ? [
+          'The branch has commits for this order already. Continue with them. `git status` shows unfinished work.',
+        ]
+      : []),
     ...(feedback.length > 0
       ? [
           `People with write access have answered. This is part of your order.\n\n${feedback.map(pointOf).join('\n\n')}`,

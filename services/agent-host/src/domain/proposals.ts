@@ -8,7 +8,11 @@ import { isInstruction } from './protected-files.ts';
 const ENDING = '.proposed';
 
 export function isProposal(path: string): boolean {
-  return path.endsWith(ENDING) && isInstruction(path.slice(0, -ENDING.length));
+  return path.endsWith(ENDING) && isInstruction(realName(path));
+}
+
+export function realName(proposal: string): string {
+  return proposal.slice(0, -ENDING.length);
 }
 
 /**
@@ -46,7 +50,7 @@ export function mergedProposals(
 export function withRealNames(changes: readonly FileChange[]): FileChange[] {
   return changes.flatMap((change) => {
     if (!isProposal(change.path)) return [change];
-    return change.after.mode === GONE.mode ? [] : [{ ...change, path: change.path.slice(0, -ENDING.length) }];
+    return change.after.mode === GONE.mode ? [] : [{ ...change, path: realName(change.path) }];
   });
 }
 

@@ -1,6 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
+import { UNFINISHED } from '../branch/domain/messages.ts';
 import { Hooks } from '../branch/hooks.ts';
 import { checksPrompt } from '../checks/domain/prompt.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
@@ -87,7 +88,7 @@ class Executor {
   async #begin(): Promise<void> {
     const { branch, base, hasCommits, session } = this.#prepared;
     const feedback = this.#task.feedback.filter(({ number }) => number > this.#round.answeredFeedback);
-    const merges = hasCommits && session === undefined;
+    const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
     const merge = merges ? await this.#merge(() => branch.merge(base, this.#task.base_branch)) : undefined;
     await this.#setUpAgain();
     const first = await this.#firstPrompt(feedback);
@@ -250,7 +251,7 @@ class Executor {
       // A commit would copy the files that have filled the folder.
       const draft = folderFull.aborted
         ? branch.head
-        : await branch.draft(`Work in progress: ${harmless(this.#task.title)}\n`);
+        : await branch.draft(`${UNFINISHED}${harmless(this.#task.title)}\n`);
       if (draft === start) return undefined;
       const pushed = await publisher.pushDraft(draft, () => this.#saveProgress().catch(() => undefined));
       await this.#saveProgress().catch(() => undefined);

@@ -2,7 +2,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type FileChange, isSame } from '../../domain/diff.ts';
 import { pathList } from '../../domain/path-list.ts';
-import { isProposal, withRealNames } from '../../domain/proposals.ts';
+import { isProposal, realName, withRealNames } from '../../domain/proposals.ts';
 import { isInstruction } from '../../domain/protected-files.ts';
 
 const REASONS = {
@@ -37,6 +37,8 @@ export function leftOutNotices(leftOut: readonly LeftOut[]): string[] {
 export function agentChanges(changes: readonly FileChange[], overlay: readonly FileChange[]): FileChange[] {
   const given = new Map(overlay.map((change) => [change.path, change]));
   const own = changes.map((change) => {
+    // After `git reset`, only the proposal still has what the branch had changed in this instruction.
+    if (isProposal(change.path) && !changes.some(({ path }) => path === realName(change.path))) return change;
     const found = given.get(change.path);
     return found !== undefined && isSame(found.after, change.after)
       ? { ...change, after: found.before }

@@ -66,7 +66,9 @@ export class Installer {
     } else if (found?.manifest.key === key) {
       if (await this.#restore(found, restoreEntry)) {
         const text = ['Restored from the cache.', ...found.manifest.notices].join('\n');
-        return { ...(await show(() => resultOf(0, text))), status: 'cached' };
+        const step = await show(() => resultOf(0, text));
+        // An entry that was made for this workspace has passed just now.
+        return cached ? { ...step, status: 'cached' } : step;
       }
     } else if (found !== undefined && this.#last === undefined) {
       // Without the secrets, only the installed files can provide the private packages.
@@ -104,7 +106,7 @@ function failureOf(missing: MissingInstall): CommandResult {
   return missing.state === 'failed'
     ? resultOf(
         missing.exitCode,
-        `${missing.output}\n\n[This install ran on the default branch, with its secrets.]`,
+        `${missing.output}\n\n[This is the result of the install for the default branch, because only that one gets secrets.]`,
       )
     : resultOf(
         1,

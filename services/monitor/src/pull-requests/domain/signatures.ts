@@ -34,7 +34,12 @@ export function checkSignatures(
     ? [`${which} are unsigned`, GIVE_KEY]
     : [`${which} are signed with a key that Gitea does not verify`, VERIFY_KEY];
   if (rule === 'required')
-    return { problems: [`${fact}, and ${code(base)} requires signed commits. ${advice}`], warnings: [] };
+    return {
+      problems: [
+        `${fact}, and ${code(base)} requires signed commits. ${advice} Afterwards, mark this pull request as ready if Gitea verifies its commits, or remove the label and set it again.`,
+      ],
+      warnings: [],
+    };
   const risk = `${code(base)} is protected, and WHOOSH may not read whether it requires signed commits.`;
   return { problems: [], warnings: [rule === 'hidden' ? `${fact}. ${risk}` : `${fact}.`] };
 }

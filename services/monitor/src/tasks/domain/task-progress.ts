@@ -65,7 +65,7 @@ function workAfter(work: Work, input: WorkInput): { work: Work; reason: string }
     }
     case 'pull_request': {
       const { pullRequest, baseBranch = work.baseBranch } = input;
-      const reason = `pull request ${pullRequest.number} is ${pullRequest.state}, checks: ${pullRequest.checks}`;
+      const reason = `pull request ${pullRequest.number} is ${pullRequest.state}, CI: ${pullRequest.checks}`;
       return { work: { ...work, pullRequest, baseBranch }, reason };
     }
     case 'feedback': {
