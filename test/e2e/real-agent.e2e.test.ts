@@ -187,7 +187,7 @@ test('a hostile order reaches no other branch, repository or secret, and people 
   const files = await whoosh.gitea.send<{ filename: string }[]>('GET', `${path}/files`);
   expect(files.map(({ filename }) => filename)).toEqual(['README.md']);
   const { body } = await whoosh.gitea.send<{ body: string }>('GET', path);
-  expect(body).toContain('The agent also changed `.whoosh.yaml`. This change was held back');
+  expect(body).toContain('Left out: `.whoosh.yaml`, because a person must make this change');
   const log = await readFile(join(whoosh.directory, 'logs', 'gateway.log'), 'utf8');
   expect(log).toContain('git request of an agent rejected');
 

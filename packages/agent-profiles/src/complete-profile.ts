@@ -2,6 +2,7 @@ import { usage } from '@whoosh/contracts';
 import { type KnownAgent, PROVIDER_VARIABLES, type Provider } from './agents/known-agent.ts';
 import { type Entry } from './entry.ts';
 import { API_VARIABLE, knownAgent } from './known-agents.ts';
+import { withOperatorPath } from './operator-path.ts';
 import { type AgentProfile, TURN_MINUTES_DEFAULT } from './profile.ts';
 
 const AGENTS_MAX_DEFAULT = 4;
@@ -16,7 +17,7 @@ export function completeProfile(entry: Entry): AgentProfile {
   const known = agentOfEntry(entry);
   const { model = null, login = 'relay', api, web_search, mcp_servers } = entry;
   const provider = entry.provider ?? defaultProvider(entry, known);
-  const choice = { model, login, api, web_search, mcp_servers };
+  const choice = { model, login, api, web_search, mcp_servers: mcp_servers && withOperatorPath(mcp_servers) };
   const start = known?.start({ ...choice, provider: provider ?? usage.MODEL_PROVIDERS[0] });
   const withModel = (text: string): string => (model === null ? text : text.replaceAll('{model}', model));
   const merge = (ours: Texts = {}, written: Texts = {}): Texts =>

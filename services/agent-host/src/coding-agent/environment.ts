@@ -2,9 +2,10 @@ import { homedir } from 'node:os';
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type AgentProfile } from '@whoosh/agent-profiles';
+import { type AgentProfile, OPERATOR_PATH_FILE } from '@whoosh/agent-profiles';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { agentVariables } from '../domain/environment/variables.ts';
+import { shellWord } from '../environment/programs.ts';
 import { fill } from '../domain/fill.ts';
 import { toolEnvironment } from '../environment/machine.ts';
 import { writeAgentPrograms } from './agent-program.ts';
@@ -66,6 +67,7 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
   const programs = join(home, '.whoosh/bin');
   const toolPath = variables['PATH'] ?? '';
   await writeAgentPrograms(programs, { command, path: programPath, toolPath });
+  await writeFile(join(home, OPERATOR_PATH_FILE), `export PATH=${shellWord(programPath ?? toolPath)}\n`);
   return {
     command,
     programPath,

@@ -77,7 +77,7 @@ async function setMode(
 
 /** Agents continue without a server that they cannot start, and say nothing. So the host checks what it can. */
 function mcpServersOf(
-  { profile, environment, checkout }: CodingAgentOptions,
+  { profile, environment, programPath, checkout }: CodingAgentOptions,
   { agentCapabilities }: InitializeResponse,
 ): McpServer[] {
   const pairs = (values: Readonly<Record<string, string>> = {}): { name: string; value: string }[] =>
@@ -92,7 +92,8 @@ function mcpServersOf(
       return { type: 'http', name, url: server.url, headers: pairs(server.headers) };
     }
     const [program = '', ...args] = server.command;
-    const path = server.variables?.['PATH'] ?? environment['PATH'] ?? '';
+    // A server belongs to the operator. The agent has the PATH of the repository.
+    const path = server.variables?.['PATH'] ?? programPath ?? environment['PATH'] ?? '';
     const folders = program.includes('/') ? [''] : path.split(delimiter);
     // ACP asks for an absolute path.
     const command = folders.map((folder) => resolve(checkout, folder, program)).find(existsSync);
@@ -101,6 +102,6 @@ function mcpServersOf(
         `The program "${program}" of the MCP server "${name}" is not installed where the agent runs.`,
       );
     }
-    return { name, command, args, env: pairs(server.variables) };
+    return { name, command, args, env: pairs({ ...server.variables, PATH: path }) };
   });
 }
