@@ -15,7 +15,7 @@ import { type AgentStart, type CodingAgentOptions } from './coding-agent.ts';
 const BUILTIN = fileURLToPath(new URL('../../../agent-sim/src/builtin-agent.ts', import.meta.url));
 
 /** Marks the coding agent and what it starts. The services of the round do not have it. */
-const AGENT_MARK = 'WHOOSH_AGENT_RUN';
+const AGENT_MARK = 'WHOOSH_RUN_AGENT';
 
 /** In a workspace, git has the identity of the bot. */
 const GIT_IDENTITY = {
