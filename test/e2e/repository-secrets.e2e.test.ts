@@ -153,7 +153,7 @@ const allowed = (version: string) =>
   downloads.filter((one) => one.version === version && one.isAllowed).length;
 
 async function usedBy(issue: number): Promise<string> {
-  const { branch } = await pullRequestReady(whoosh, issue);
+  const { branch } = await pullRequestReady(whoosh, issue, undefined, REPOSITORY);
   const file = await whoosh.gitea.send<{ content: string }>(
     'GET',
     `/repos/${REPOSITORY}/contents/used.txt?ref=${branch}`,
@@ -200,7 +200,7 @@ test(
   'a task that changes the key file installs without the secret',
   async () => {
     const issue = await openIssue('Change the lock file');
-    await until(async () => (await taskOf(whoosh, issue))?.result != null, {
+    await until(async () => (await taskOf(whoosh, issue, REPOSITORY))?.result != null, {
       timeoutMs: LONG_MS,
       everyMs: 250,
     });

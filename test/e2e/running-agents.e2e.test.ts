@@ -65,7 +65,7 @@ test('an agent that an operator has started opens pull requests, and keeps only 
     const team = await teamBecomes(whoosh, number, ['in_review'], 30_000);
     if (team.members[0]?.agent_id !== 'abe') continue;
     done += 1;
-    expect(await readdir(agent.workFolder)).toEqual([`${task.id}.1`]);
+    expect(await readdir(agent.workFolder)).toEqual([`${task.id}.1`, 'cache']);
   }
   await agent.stop();
 }, 240_000);

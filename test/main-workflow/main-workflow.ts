@@ -101,9 +101,13 @@ export async function openTask(whoosh: WhooshClients, file: string = TASK_FILE):
   return (await whoosh.gitea.open(REPOSITORY, issue)).number;
 }
 
-export async function taskOf(whoosh: WhooshClients, number: number): Promise<tasks.TaskView | undefined> {
+export async function taskOf(
+  whoosh: WhooshClients,
+  number: number,
+  fullName: string = REPOSITORY,
+): Promise<tasks.TaskView | undefined> {
   const { items } = await whoosh.rest.get<Items<tasks.TaskView>>(`/api/v1/tasks?number=${number}`);
-  return items.find(({ repository }) => repository === REPOSITORY);
+  return items.find(({ repository }) => repository === fullName);
 }
 
 export async function councilsOf(
@@ -195,11 +199,12 @@ export async function pullRequestReady(
   whoosh: WhooshClients,
   number: number,
   timeoutMs = 180_000,
+  fullName: string = REPOSITORY,
 ): Promise<tasks.TaskView & { pull_request: tasks.PullRequestView }> {
   let last: tasks.TaskView | undefined;
   await until(
     async () => {
-      last = await tolerant(() => taskOf(whoosh, number));
+      last = await tolerant(() => taskOf(whoosh, number, fullName));
       return last?.status === 'in_review' && last.pull_request?.state === 'open';
     },
     {

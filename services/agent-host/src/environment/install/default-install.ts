@@ -57,12 +57,16 @@ export class DefaultInstall implements Disposable {
     this.#used.dispose();
   }
 
-  async #obtain(key: string, branch: Branch): Promise<Entry | MissingInstall> {
-    const { cache, folder, signal } = this.#options;
+  async #obtain(
+    key: string,
+    branch: Branch,
+    isShared: boolean = this.#options.cache.isShared,
+  ): Promise<Entry | MissingInstall> {
+    const { folder, signal } = this.#options;
     const cached = await this.findCached(key);
     if (cached !== undefined) return cached;
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    const archive = cache.isShared ? undefined : join(folder, `install-${key}.tar.gz`);
+    const archive = isShared ? undefined : join(folder, `install-${key}.tar.gz`);
     const result = await this.#build(key, branch, archive);
     if (result.state !== 'cached') return { ...result, key };
     if (archive !== undefined) {
@@ -70,6 +74,8 @@ export class DefaultInstall implements Disposable {
       await rm(archive);
     }
     const entry = await this.findCached(key);
+    // A host that an operator has started can have another folder than the run.
+    if (entry === undefined && isShared && this.needsSecrets) return await this.#obtain(key, branch, false);
     return entry ?? { state: 'unavailable', reason: 'Its result is not in the cache.' };
   }
 
