@@ -1,48 +1,16 @@
-import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { assert } from '@whoosh/stdx';
 import { startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+import { FILES, pushHistory } from './generated-history.ts';
 import { noteOf, percentile, type Row, scaled } from './row.ts';
 
 const COMMITS = 20_000;
-const FILES = 5_000;
-const FILES_PER_COMMIT = 2;
-/** As hexadecimal digits in lines, so each file has 8 KiB and shrinks to half. */
-const RANDOM_BYTES = 4_000;
 const LATER_TASKS = 5;
 const FACTOR_MAX = 1.5;
 const EXTRA_MS_MAX = 3_000;
-
-/** The input of `git fast-import`. */
-function* history(commits: number): Generator<string> {
-  const file = (number: number) => {
-    const text = randomBytes(RANDOM_BYTES).toString('hex').replaceAll(/.{80}/g, '$&\n');
-    return `M 644 inline src/${number % 100}/${number}.txt\ndata ${text.length}\n${text}\n`;
-  };
-  for (let commit = 0; commit < commits; commit += 1) {
-    yield `commit refs/heads/main\ncommitter dev <dev@example.com> ${1_600_000_000 + commit} +0000\ndata 6\nChange\n`;
-    if (commit === 0) yield 'from refs/heads/main^0\n';
-    const count = commit === 0 ? FILES : FILES_PER_COMMIT;
-    for (let index = 0; index < count; index += 1) yield file((commit * FILES_PER_COMMIT + index) % FILES);
-  }
-}
-
-async function addHistory(repository: UserRepository): Promise<void> {
-  const importer = execFile('git', ['fast-import', '--quiet'], { cwd: repository.clone });
-  assert(importer.stdin, 'execFile opens it');
-  await Promise.all([
-    pipeline(Readable.from(history(scaled(COMMITS))), importer.stdin),
-    once(importer, 'close'),
-  ]);
-  await repository.sh('git push -q origin main');
-}
 
 export const largeRepository: Row = {
   name: 'M12',
@@ -59,7 +27,7 @@ export const largeRepository: Row = {
       '.gitignore': 'installed\n',
       lock: '1\n',
     });
-    await addHistory(repository);
+    await pushHistory(repository.clone, scaled(COMMITS));
     await repository.watch();
     const mib = async (path: string, ...options: string[]) =>
       Math.round(Number.parseInt(await repository.sh(`du -sk ${options.join(' ')} '${path}'`), 10) / 1_024);

@@ -53,6 +53,11 @@ export class Gitea {
     this.#token = token;
   }
 
+  /** With the developer's login. */
+  cloneUrl(repository: string): string {
+    return `${this.#base.replace('://', `://dev:${this.#token}@`)}/${repository}.git`;
+  }
+
   async open(
     repository: string,
     issue: { title: string; body: string; labels: readonly string[] },

@@ -26,10 +26,9 @@ export class UserRepository {
   #id = '';
 
   private constructor(whoosh: RunningWhoosh, name: string) {
-    const { gitea, tokens } = whoosh.run.file();
     this.#whoosh = whoosh;
     this.fullName = `dev/${name}`;
-    this.url = `${gitea.replace('://', `://dev:${tokens.gitea}@`)}/${this.fullName}.git`;
+    this.url = whoosh.gitea.cloneUrl(this.fullName);
     this.clone = join(whoosh.directory, 'clones', name);
   }
 

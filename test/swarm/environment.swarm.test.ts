@@ -1,4 +1,7 @@
 /** A repository in Lua, which no image has. It has an own image, and its install needs a secret. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { type environments, type tasks, type transcripts } from '@whoosh/contracts';
@@ -6,6 +9,7 @@ import { dockerCommand } from '@whoosh/devkit';
 import { sha256Hex } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { pushHistory } from '../bench/generated-history.ts';
 import { deploymentsOf, teamsOf } from '../main-workflow/main-workflow.ts';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
 
@@ -14,6 +18,8 @@ const REPOSITORY = 'acme/storefront';
 const IMAGE = 'local/own/lua:1';
 const SECRET = 'licence-5f1c9a7e';
 const TASK_MS_MAX = 300_000;
+/** For measurements: this many generated commits make the repository large. */
+const HISTORY = Number(process.env['HISTORY'] ?? 0);
 
 const rules = (image: string) => `
 image: ${image}
@@ -51,6 +57,11 @@ beforeAll(async () => {
     [...build, '--build-arg', `NODE_IMAGE=${node}`, '--build-arg', `AGENT_IMAGE=${agent}`, folder],
     { env: { ...process.env, DOCKER_BUILDKIT: '1' }, timeoutMs: TASK_MS_MAX },
   );
+  if (HISTORY > 0) {
+    await using clone = await mkdtempDisposable(join(tmpdir(), 'whoosh-history-'));
+    execFileSync('git', ['clone', '--quiet', stack.gitea.cloneUrl(REPOSITORY), clone.path]);
+    await pushHistory(clone.path, HISTORY);
+  }
   // The first version of this file is the one that a partial clone leaves out.
   await commit({ ...FILES, '.whoosh.yaml': '# Empty\n' });
   await commit({ '.whoosh.yaml': rules(IMAGE) });
