@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { until } from '@whoosh/testkit';
-import { openTask, pullRequestReady, REPOSITORY } from '../main-workflow/main-workflow.ts';
+import { openTask, pullRequestReady, REPOSITORY, taskOf } from '../main-workflow/main-workflow.ts';
 import { ConstantLoad, lostOrRepeated } from './constant-load.ts';
 import { type StackClients } from './stack-clients.ts';
 
@@ -13,11 +13,13 @@ const SETTLE_TIMEOUT_MS = 300_000;
 /**
  * @param gateway where the requests go
  * @param change returns the clients for the checks
+ * @param importsSample whether the change replaces the sample server of an earlier release. Its token is rejected for some seconds
  */
 export async function underLoad(
   stack: StackClients,
   gateway: string,
   change: () => Promise<StackClients>,
+  importsSample = false,
 ): Promise<void> {
   const issue = await openTask(stack, `src/total-${randomUUID()}.ts`);
   const { id } = await stack.gitea.send<{ id: number }>('GET', `/repos/${REPOSITORY}`);
@@ -44,6 +46,7 @@ export async function underLoad(
     timeoutMs: SETTLE_TIMEOUT_MS,
     everyMs: 1_000,
   }).catch(async () => assert.deepEqual(await lostOrRepeated(changed, load), []));
+  if (importsSample) await repeatAfterImport(changed, issue);
   await pullRequestReady(changed, issue, PULL_REQUEST_TIMEOUT_MS);
   assert.equal(await pullRequestsOf(changed, issue), 1);
   await until(async () => (await lastReport(changed)) > first, {
@@ -52,6 +55,19 @@ export async function underLoad(
     describe: 'a new BarReport',
   });
   assert.deepEqual(await gapsInReports(changed, first), []);
+}
+
+/** A round that has met the import fails with this reason, and a person asks for another one. */
+async function repeatAfterImport(stack: StackClients, issue: number): Promise<void> {
+  const { reason } = await until(async () => (await taskOf(stack, issue))?.result, {
+    timeoutMs: PULL_REQUEST_TIMEOUT_MS,
+    everyMs: 500,
+  });
+  if (!reason?.includes('Gitea rejects the token')) return;
+  console.log('The import of the sample has ended a round. A comment starts the next one.');
+  await stack.gitea.send('POST', `/repos/${REPOSITORY}/issues/${issue}/comments`, {
+    body: '@whoosh try again',
+  });
 }
 
 async function pullRequestsOf({ gitea }: StackClients, issue: number): Promise<number> {

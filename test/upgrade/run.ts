@@ -67,10 +67,15 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   print(`updating to ${newer}`);
   await git('-C', folder, 'checkout', '--quiet', newer);
   await make('docker');
-  await underLoad(stack, `http://127.0.0.1:${port}`, async () => {
-    await make('stack-deploy');
-    return resources.use(await connect());
-  });
+  await underLoad(
+    stack,
+    `http://127.0.0.1:${port}`,
+    async () => {
+      await make('stack-deploy');
+      return resources.use(await connect());
+    },
+    true,
+  );
   const updated = resources.use(await connect());
   await assertWorkIsKept(updated, earlier);
   await complete(updated, earlier.open);
