@@ -28,7 +28,7 @@ export async function playRound(
   return {
     ...result,
     prompts: host.prompts(),
-    /** Of the commits of the branch, oldest first. */
+    /** Formats each commit of the branch, oldest first. */
     log: (format = '%s') =>
       gateway.git('log', '--reverse', '--topo-order', `--format=${format}`, `main..${branch}`).split('\n'),
     files: () => gateway.git('diff', '--name-only', '--no-renames', `main...${branch}`).split('\n'),

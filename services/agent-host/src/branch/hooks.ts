@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { type work } from '@whoosh/contracts';
+import { shellWord } from '../environment/programs.ts';
 import { type Workspace } from '../environment/types.ts';
 import { type Checkout } from '../git/checkout.ts';
 
@@ -36,7 +37,7 @@ export class Hooks {
   ): Promise<work.CheckResult | undefined> {
     const [hook] = await this.#checkout.hooks(['pre-push']);
     if (hook === undefined) return undefined;
-    const line = `GIT_LFS_SKIP_PUSH=1 '${hook.replaceAll("'", String.raw`'\''`)}' origin "$(git config remote.origin.url)"`;
+    const line = `GIT_LFS_SKIP_PUSH=1 ${shellWord(hook)} origin "$(git config remote.origin.url)"`;
     const ref = `refs/heads/${branch}`;
     return await this.#run(
       'git hook pre-push',

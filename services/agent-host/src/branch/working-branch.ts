@@ -30,7 +30,7 @@ interface OpenMerge extends MergeConflicts, MergedTree {
 /** The work in the checkout, as far as it may be committed. */
 interface Work extends AllowedTree {
   readonly snapshot: Snapshot;
-  /** Of the commit for what the agent has left uncommitted. */
+  /** The parents of the commit for what the agent has left uncommitted. */
   readonly parents: readonly [string, ...string[]];
   readonly message: string;
   readonly notices: readonly string[];

@@ -1,5 +1,6 @@
 /** Runs the checks on the commit of a change, and on its base when one fails. */
 import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '../domain/path-list.ts';
 import { type Workspace } from '../environment/types.ts';
 import { BaseResults } from './base-results.ts';
 import { type Outcome } from './domain/outcome.ts';
@@ -12,8 +13,6 @@ import {
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
 import { type CommitRun, runChecks } from './run-checks.ts';
 import { type CheckRun, type Checks, type ChecksOptions } from './types.ts';
-
-const PATHS_SHOWN_MAX = 5;
 
 /** `steps` is undefined when the outcomes are stored ones. Then the preparation has passed. */
 type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
@@ -128,9 +127,4 @@ function changeNotices({ prepared, changed }: CommitRun): string[] {
     `\`install\` or \`setup\` has changed ${pathList(prepared)}. The checks ran with these changes, which are not in the commit.`,
     ...notices,
   ];
-}
-
-function pathList(paths: readonly string[]): string {
-  const shown = paths.slice(0, PATHS_SHOWN_MAX).map((path) => `\`${path}\``);
-  return `${shown.join(', ')}${paths.length > shown.length ? ` and ${paths.length - shown.length} more files` : ''}`;
 }

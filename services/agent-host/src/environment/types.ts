@@ -35,7 +35,7 @@ export interface Workspace extends AsyncDisposable {
   readonly variables: Readonly<Record<string, string>>;
   /** Folders outside of the checkout and the home folder that the coding agent may read, such as those of the tools. */
   readonly readableFolders: readonly string[];
-  /** Of the last preparation. A failed step ends it, unless the step was guessed. */
+  /** The steps of the last preparation. A failed step ends it, unless the step was guessed. */
   readonly steps: readonly Step[];
   /** Runs a shell line in the checkout, shows it in the transcript, and ends what it has started. */
   run(name: string, line: string, options?: { readonly input?: string }): Promise<CommandResult>;
