@@ -67,8 +67,34 @@ export const RoundResult = z.object({
   outcome: z.enum(ROUND_OUTCOMES),
   reason: z.string().nullable().describe('The question, or why the round failed or changed nothing'),
   feedback: z.int().min(0).describe('The number of the newest feedback that the agent has read'),
+  is_answer: z.boolean().optional().describe('With `no_change`: the agent has answered a question'),
 });
 export type RoundResult = z.infer<typeof RoundResult>;
+
+export const TaskGoal = z
+  .enum(['change', 'answer', 'review', 'fix', 'suggestion'])
+  .describe(
+    "`change`: a pull request. `answer`: a comment, and nothing is pushed. On a person's pull request: a `review`, a `fix` on its branch, or a `suggestion` in a comment",
+  );
+export type TaskGoal = z.infer<typeof TaskGoal>;
+
+/** The gesture that has started an attempt. Later edits and pushes do not change it. */
+export const TaskRequest = z.object({
+  goal: TaskGoal,
+  gesture: z.enum(['label', 'assignment', 'mention', 'review_request']),
+  by: z.string().nullable().describe('The login of the person. Null when WHOOSH itself has set the label'),
+  comment: z.object({ id: z.int(), body: z.string() }).optional().describe('The comment with the mention'),
+  pull: z
+    .object({
+      head_commit: z.string(),
+      is_trusted: z
+        .boolean()
+        .describe('False for a fork or an author without write access: its code runs only in a container'),
+    })
+    .optional()
+    .describe("Set when the number of the task is that of a person's pull request"),
+});
+export type TaskRequest = z.infer<typeof TaskRequest>;
 
 /** The monitor stores this many characters of the reason of a wait. */
 export const WAIT_REASON_CHARACTERS_MAX = 500;
@@ -134,6 +160,7 @@ export const TaskView = z.object({
   provider_wait_ended_at: Timestamp.nullable()
     .optional()
     .describe('When the last such wait ended. Time limits count from then'),
+  goal: TaskGoal.optional(),
   branch: z.string().nullable().optional().describe('Where the agents of this attempt push their commits'),
   pull_request: PullRequestView.nullable()
     .optional()

@@ -2,7 +2,8 @@
 import * as z from 'zod';
 import { Id, Timestamp } from './common.ts';
 import { call } from './define.ts';
-import { PullRequestView, ROUND_OUTCOMES, TaskView } from './tasks.ts';
+import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
+import { PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
 
 const GitObjectId = z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/);
@@ -91,6 +92,7 @@ export const RoundRecord = z.object({
   title: z.string().optional().describe('What the agent has given as the title of the pull request'),
   summary: z.string(),
   checks: z.array(CheckResult),
+  proof: Proof.optional(),
   findings: z.array(Finding),
   submitted_at: Timestamp,
 });
@@ -131,6 +133,7 @@ export const TaskWork = z.object({
   url: z.string().nullable(),
   title: z.string(),
   body: z.string().describe('The text when the attempt began. Later edits reach no agent'),
+  request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
   comments: z
     .array(IssueComment)
     .optional()
@@ -158,11 +161,14 @@ export const getWork = call('monitor', 'task.get_work', {
     'The order with its comments and attachments, the branch and the feedback of the current attempt of a task',
 });
 
+export const REVIEW_RULES = ['always', 'risky', 'never'] as const;
+
 export const getPreferredProfile = call('monitor', 'task.get_preferred_profile', {
   request: z.strictObject({ id: Id }),
   reply: z.object({
     profile_agent_id: z.string().nullable().describe('Such as `profile:claude`. Null when it names none'),
     image: z.string().optional().describe('The container image that it names'),
+    review: z.enum(REVIEW_RULES).optional().describe('Which changes get a reviewer. Missing: `always`'),
   }),
   errors: ['not_found'],
   description:
@@ -208,6 +214,13 @@ export const submitResult = call('monitor', 'task.submit_result', {
     summary: text(SUMMARY_CHARACTERS_MAX)
       .min(1)
       .describe('What was done, why and how it was verified; the question; or the reason'),
+    description: text(SUMMARY_CHARACTERS_MAX)
+      .min(1)
+      .optional()
+      .describe('In a later round: the whole change as it is now, for the text of the pull request'),
+    is_answer: z.boolean().optional().describe('With `no_change`: the summary answers a question'),
+    proof: Proof.optional().describe('About `head`'),
+    screenshots: z.array(Screenshot).max(SCREENSHOTS_MAX).optional(),
     notices: z
       .array(text(NOTICE_CHARACTERS_MAX))
       .max(WORK_ITEMS_MAX)

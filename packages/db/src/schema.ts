@@ -763,6 +763,7 @@ export interface TaskAttempts {
   pull_request_sha256: string | null;
   pull_request_state: string | null;
   pull_request_url: string | null;
+  request: Json | null;
   result: Json | null;
   task_id: string;
   title: string;
@@ -786,15 +787,18 @@ export interface TaskResults {
   answers: Generated<Json>;
   attempt: number;
   checks: Generated<Json>;
+  description: string | null;
   findings: Generated<Json>;
   has_checks: Generated<boolean>;
   head: string | null;
   id: string;
   notices: Generated<Json>;
   outcome: string;
+  proof: Json | null;
   published_at: Timestamp | null;
   recognised: Generated<Json>;
   round: number;
+  screenshots: Generated<Json>;
   submitted_at: Timestamp;
   summary: string;
   task_id: string;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { text } from '@whoosh/contracts';
+import { text, work } from '@whoosh/contracts';
 
 const CHECKS_MAX = 50;
 const PATTERNS_MAX = 200;
@@ -141,6 +141,14 @@ export const RulesFile = z
       .describe('Commands that must succeed on the pushed commit. With an empty list, WHOOSH guesses none'),
     branch_prefix: BranchPrefix.optional().describe('The beginning of the names of new branches'),
     agent: z.string().min(1).max(32).optional().describe('The profile that works in this repository'),
+    review: z
+      .enum(work.REVIEW_RULES)
+      .optional()
+      .describe('Which changes get a review by a second agent. The default is `always`'),
+    merge: z
+      .enum(['never', 'approved'])
+      .optional()
+      .describe('`approved`: WHOOSH merges its pull requests after a maintainer has approved them'),
     limits: z
       .strictObject({
         turn_minutes: z.number().positive().optional(),

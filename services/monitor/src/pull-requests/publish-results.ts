@@ -5,7 +5,6 @@
 import { type Bus } from '@whoosh/bus';
 import { type DB } from '@whoosh/db';
 import {
-  type Checks,
   type Forge,
   ForgeError,
   type ForgeRepository,
@@ -16,7 +15,7 @@ import {
 import { assert, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import { code, marker } from '../comments/domain/status-comment.ts';
+import { code } from '../comments/domain/status-comment.ts';
 import { pullRequestComment, secretComment } from '../comments/domain/work-comment.ts';
 import { commentOnFailure, type StatusComments } from '../comments/status-comments.ts';
 import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
@@ -25,15 +24,18 @@ import { type Task } from '../tasks/domain/task.ts';
 import { type Work } from '../tasks/domain/work.ts';
 import { type SetStuck } from '../tasks/set-stuck.ts';
 import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/work-store.ts';
+import { readCi } from './ci/read-ci.ts';
 import { costOf } from './cost-of.ts';
 import { outdatedText, withPresentCommit } from './domain/checks-text.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
 import { findDraftReasons, shouldBeDraft, withKnownChecks } from './domain/draft.ts';
-import { type PullState } from './domain/pull-request-state.ts';
-import { pullRequestText, type TaskCost, reviewText, roundComment } from './domain/pull-request-text.ts';
+import { type CiState, type PullState } from './domain/pull-request-state.ts';
+import { pullRequestText, type TaskCost, roundComment } from './domain/pull-request-text.ts';
 import { checkSignatures } from './domain/signatures.ts';
 import { presentBranch, findOwnPull } from './find-own-pull.ts';
 import { isOwnText, writeOwnText } from './own-text.ts';
+import { requireWanted } from './require-wanted.ts';
+import { publishReviews } from './reviews/publish-reviews.ts';
 
 export interface PublishDeps {
   readonly db: Kysely<DB>;
@@ -61,19 +63,9 @@ export interface AttemptContext {
   readonly results: readonly StoredResult[];
 }
 
-/** The task was cancelled, or its next attempt has begun, while results were published. */
-export class AttemptEnded extends Error {
-  override readonly name = 'AttemptEnded';
-}
-
-/** Gitea may need seconds for each response. So this comes before each change that people see. */
-async function requireWanted({ db, work }: PublishDeps, { id: taskId, attempt }: Task): Promise<void> {
-  if (!(await work.isWanted(db, { taskId, attempt }))) throw new AttemptEnded('the attempt has ended');
-}
-
 /**
  * Returns the pull request of the attempt, as it is now. Undefined while no agent has submitted a commit, or something is in the
- * way of the pull request. Throws {@link AttemptEnded}.
+ * way of the pull request. Throws `AttemptEnded`.
  */
 export async function publishResults(
   deps: PublishDeps,
@@ -88,7 +80,7 @@ export async function publishResults(
   const hasNewResult = newest?.isPublished === false;
   if (hasNewResult) pull ??= await create(deps, context, done);
   if (pull === undefined) return undefined;
-  const checks = await readChecks(deps, remote, pull, newest);
+  const checks = await readCi(deps, remote, pull, newest);
   // Results for a closed pull request wait until a person reopens it.
   if (pull.state === 'closed') return { pull, checks };
   const haveChecksEnded = checks.state !== 'pending' && checks.state !== task.work.pullRequest?.checks;
@@ -98,36 +90,8 @@ export async function publishResults(
     await deps.work.resultsPublished(deps.db, ids, deps.clock.now());
   } else if (newest !== undefined) pull = await reportOutdated(deps, context, pull, newest);
   if (pull.state === 'closed') return { pull, checks };
-  for (const result of results) {
-    const isReview = result.outcome === 'approved' || result.outcome === 'changes_requested';
-    if (!isReview || result.isPublished) continue;
-    await requireWanted(deps, task);
-    await writeReview(deps, context, pull, result);
-    await deps.work.resultsPublished(deps.db, [result.id], deps.clock.now());
-  }
+  await publishReviews(deps, context, pull);
   return { pull, checks };
-}
-
-/** CI that is switched off never reports. Then a person decides. */
-const REQUIRED_CHECKS_WAIT_MS = 30 * 60_000;
-
-interface RequiredChecks extends Checks {
-  /** Required checks that have not reported. */
-  readonly missing: readonly string[];
-}
-
-/** Required checks that have not reported yet count as running, for a limited time after the result. */
-async function readChecks(
-  { clock }: PublishDeps,
-  { branches }: ForgeRepository,
-  pull: PullRequest,
-  newest: StoredResult | undefined,
-): Promise<RequiredChecks> {
-  const checks = await branches.getChecks(pull.headCommit);
-  if (pull.state === 'closed' || newest === undefined) return { ...checks, missing: [] };
-  const missing = await branches.listMissingChecks(pull.baseBranch, checks.reported);
-  const isWaiting = missing.length > 0 && clock.now() < newest.at + REQUIRED_CHECKS_WAIT_MS;
-  return { ...checks, missing, state: isWaiting && checks.state !== 'failure' ? 'pending' : checks.state };
 }
 
 /** Undefined while the attempt has no pull request. */
@@ -196,10 +160,7 @@ async function findOtherPull(
 async function update(
   deps: PublishDeps,
   context: AttemptContext,
-  {
-    pull,
-    checks: { state: checks, missing },
-  }: { readonly pull: PullRequest; readonly checks: RequiredChecks },
+  { pull, checks: { state: checks, missing } }: { readonly pull: PullRequest; readonly checks: CiState },
   done: readonly StoredResult[],
 ): Promise<PullRequest> {
   const { task, due } = context;
@@ -333,24 +294,4 @@ async function deleteBranch(
     log.warn({ err: error, branch }, 'branch with a secret not deleted, asking for a person');
     return false;
   }
-}
-
-/** A user cannot approve their own pull request, so an approval needs the second user. */
-async function writeReview(
-  { forge, reviewer, installation }: PublishDeps,
-  { due, task, remote }: AttemptContext,
-  pull: PullRequest,
-  result: StoredResult,
-): Promise<void> {
-  const mark = marker(installation, task.attempt, `round_${result.round}`);
-  const own = await (reviewer ?? forge).getOwnUser();
-  const reviews = await remote.pulls.listReviews(pull.number);
-  if (reviews.some(({ body, author }) => body.includes(mark) && own !== undefined && author?.id === own.id))
-    return;
-  const verdict = result.outcome === 'approved' ? 'approved' : 'changes_requested';
-  const { pulls } = reviewer?.repository(due.giteaId) ?? remote;
-  await pulls.createReview(pull.number, {
-    verdict: reviewer === undefined ? 'commented' : verdict,
-    body: `${reviewText(result)}\n\n${mark}`,
-  });
 }

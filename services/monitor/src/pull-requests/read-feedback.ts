@@ -1,15 +1,11 @@
-import { type work } from '@whoosh/contracts';
 import { type Comment, type Forge, type LineComment, type PullRequest } from '@whoosh/forge';
 import { type Instant, isoTime } from '@whoosh/stdx';
 import { hasMarker } from '../comments/domain/status-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
-import { Conflicts } from './domain/conflicts.ts';
 import {
   askedAt,
   feedbackOf,
-  feedbackOfChecks,
-  feedbackOfConflict,
   isChangeRequest,
   lagOfGitea,
   mentions,
@@ -17,7 +13,6 @@ import {
   type Remark,
 } from './domain/feedback.ts';
 import { containsMention, longRemarkComment } from './domain/long-remark.ts';
-import { type PullState } from './domain/pull-request-state.ts';
 import { type AttemptContext } from './publish-results.ts';
 
 /** Reviews whose comments were read and ask for nothing. */
@@ -32,37 +27,18 @@ export interface FeedbackReaderDeps {
   readonly comments: StatusComments;
 }
 
-/** Finds what people, CI and Gitea say about the work of an attempt. */
+/** Finds what people say about the work of an attempt. */
 export class FeedbackReader {
   readonly #deps: FeedbackReaderDeps;
   readonly #knownReviews = new Set<string>();
-  readonly #conflicts = new Conflicts();
 
   constructor(deps: FeedbackReaderDeps) {
     this.#deps = deps;
   }
 
-  /** New feedback, oldest first. `known` is the feedback that is stored already. */
-  async read(
-    context: AttemptContext,
-    state: PullState | undefined,
-    known: readonly work.Feedback[],
-    now: Instant,
-  ): Promise<{ found: readonly NewFeedback[]; isChecking: boolean }> {
-    const found = (await this.#remarks(context, state?.pull, now)).map(feedbackOf);
-    if (state === undefined) return { found, isChecking: false };
-    const { headCommit, baseBranch, isMergeable } = state.pull;
-    const hasFailed = state.checks.state === 'failure';
-    const merging = this.#conflicts.observe(headCommit, isMergeable, now);
-    const isChecking = merging === 'checking' || state.checks.state === 'pending';
-    // While an agent works, its next commit may repair the rest.
-    if (context.task.status !== 'in_review')
-      return { found, isChecking: isChecking || hasFailed || merging === 'conflict' };
-    const at = new Date(now).toISOString();
-    const checks = hasFailed ? feedbackOfChecks(headCommit, state.checks.failed, known, at) : undefined;
-    if (checks !== undefined) found.push(checks);
-    if (merging === 'conflict') found.push(feedbackOfConflict(headCommit, baseBranch, at));
-    return { found, isChecking };
+  /** All feedback of people, oldest first. */
+  async read(context: AttemptContext, pull: PullRequest | undefined, now: Instant): Promise<NewFeedback[]> {
+    return (await this.#remarks(context, pull, now)).map(feedbackOf);
   }
 
   /** The issue or pull request where somebody has spoken to WHOOSH after its pull request was closed. */

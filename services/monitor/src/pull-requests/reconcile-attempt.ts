@@ -1,31 +1,27 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
-import { type work } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { closedComment, failedRepairsComment } from '../comments/domain/work-comment.ts';
+import { closedComment } from '../comments/domain/work-comment.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { type TaskType } from '../tasks/entity.ts';
+import { storeFeedback } from '../tasks/store-feedback.ts';
 import { type TaskStore } from '../tasks/store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
-import { FEEDBACK_CHARACTERS_MAX, isAfterLastRepair, type NewFeedback } from './domain/feedback.ts';
+import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
-import {
-  AttemptEnded,
-  publishResults,
-  type AttemptContext,
-  type PublishDeps,
-  findPull,
-} from './publish-results.ts';
+import { publishResults, type AttemptContext, type PublishDeps, findPull } from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
+import { AttemptEnded } from './require-wanted.ts';
 
 export interface ReconcileDeps extends PublishDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
   readonly feedbackReader: FeedbackReader;
+  readonly ciFeedback: CiFeedback;
 }
 
 /** While CI or Gitea checks a commit, no change of the pull request says when they end. */
@@ -77,13 +73,12 @@ async function reconcileCurrent(
     if (!state.pull.isMerged) await answerWhileClosed(deps, context, state.pull);
     return null;
   }
-  const known = await work.feedback(db, due);
-  if (state !== undefined) await reportFailedRepairs(deps, context, state, known);
-  const { found, isChecking } = await deps.feedbackReader.read(context, state, known, clock.now());
-  await storeFeedback(deps, task, found);
+  const remarks = await deps.feedbackReader.read(context, state?.pull, clock.now());
+  const ci = state && (await deps.ciFeedback.read(context, state, await work.feedback(db, due), clock.now()));
+  await storeFeedback(deps, task, [...remarks, ...(ci?.found ?? [])]);
   const isWaiting = results.some(({ outcome, isPublished }) => outcome === 'done' && !isPublished);
   if (state === undefined) return isWaiting ? 'blocked' : null;
-  return clock.now() + (isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
+  return clock.now() + (ci?.isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */
@@ -107,20 +102,6 @@ async function closeIssue({ task, remote: { issues } }: AttemptContext, pull: Pu
   if (!isNewMerge || task.issueState === 'closed' || !pull.closes.includes(task.number)) return;
   if (!(await issues.getTimeline(task.number)).closedBy.includes(pull.number))
     await issues.close(task.number);
-}
-
-/** Agents repair failed checks only a few times. Then a comment asks for a person. */
-async function reportFailedRepairs(
-  deps: ReconcileDeps,
-  { due, task }: AttemptContext,
-  { pull, checks: { state: checks, failed } }: PullState,
-  known: readonly work.Feedback[],
-): Promise<void> {
-  const hasFailed = task.status === 'in_review' && checks === 'failure' && failed.length > 0;
-  if (!hasFailed || !isAfterLastRepair(pull.headCommit, known)) return;
-  const names = failed.map(({ name }) => name);
-  const round = task.work.result?.round ?? 0;
-  await deps.comments.ensure(due, { ...failedRepairsComment(round, names), pullRequest: pull.number });
 }
 
 /** Tells the author of a comment on closed work how it can go on, once per attempt. */
@@ -168,27 +149,6 @@ async function storePullRequest(
     at: clock.now(),
   } as const;
   await writer.transaction((unit) => unit.change(taskType, { id }, () => input, { by }));
-}
-
-async function storeFeedback(
-  { writer, taskType, work, clock }: ReconcileDeps,
-  { id, attempt }: Task,
-  found: readonly NewFeedback[],
-): Promise<void> {
-  if (found.length === 0) return;
-  const by = 'monitor';
-  await writer.transaction(async (unit) => {
-    const task = await taskType.lock(unit.trx, { id });
-    if (task === undefined || task.work === null || task.attempt !== attempt) return;
-    let { feedback } = task.work;
-    for (const each of found) {
-      const truncated = { ...each, body: each.body.slice(0, FEEDBACK_CHARACTERS_MAX) };
-      if (await work.addFeedback(unit.trx, { taskId: id, attempt }, feedback + 1, truncated)) feedback += 1;
-    }
-    if (feedback === task.work.feedback) return;
-    const input = { type: 'feedback', attempt, feedback, by, at: clock.now() } as const;
-    await unit.change(taskType, { id }, () => input, { by });
-  });
 }
 
 /** A newer attempt has its own pull request. */

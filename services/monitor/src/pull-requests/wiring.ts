@@ -11,6 +11,7 @@ import { taskType } from '../tasks/entity.ts';
 import { stuckSetter } from '../tasks/set-stuck.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { type DueAttempt, WorkStore } from '../tasks/work-store.ts';
+import { CiFeedback } from './ci/ci-feedback.ts';
 import { FeedbackReader } from './read-feedback.ts';
 import { readPullRequest, reconcileAttempt } from './reconcile-attempt.ts';
 
@@ -35,9 +36,10 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   const tasks = new TaskStore();
   const work = new WorkStore();
   const feedbackReader = new FeedbackReader(needs);
+  const ciFeedback = new CiFeedback(needs);
   const writing = { writer, clock, taskType: taskType(tasks) };
   const setStuck = stuckSetter(writing);
-  const deps = { ...needs, ...writing, bus, db, log, tasks, work, feedbackReader, setStuck };
+  const deps = { ...needs, ...writing, bus, db, log, tasks, work, feedbackReader, ciFeedback, setStuck };
   const reconciler: Reconciler<DueAttempt> = {
     due: (now, limit) => work.due(db, now, limit),
     reconcile: (due) => reconcileAttempt(deps, due),

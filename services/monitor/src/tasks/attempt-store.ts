@@ -10,6 +10,7 @@ export const WORK_COLUMNS = [
   'work.branch as work_branch',
   'work.base_branch as work_base_branch',
   'work.files as work_files',
+  'work.request as work_request',
   'work.head as work_head',
   'work.result as work_result',
   'work.feedback as work_feedback',
@@ -24,6 +25,7 @@ type WorkColumn =
   | 'branch'
   | 'base_branch'
   | 'files'
+  | 'request'
   | 'head'
   | 'result'
   | 'feedback'
@@ -36,6 +38,8 @@ export type WorkColumns = { readonly [Column in WorkColumn as `work_${Column}`]:
 export function workOf(row: WorkColumns): Work | null {
   if (row.work_branch === null || row.work_base_branch === null) return null;
   return {
+    // Only `attemptRow` writes this column.
+    ...(row.work_request !== null && { request: row.work_request as tasks.TaskRequest }),
     branch: row.work_branch,
     baseBranch: row.work_base_branch,
     // Only `attemptRow` writes this column.
@@ -77,6 +81,7 @@ export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
     base_branch: work?.baseBranch ?? null,
     branch: work?.branch ?? null,
     files: JSON.stringify(work?.files ?? []),
+    request: work?.request === undefined ? null : JSON.stringify(work.request),
     head: work?.head ?? null,
     result: work?.result == null ? null : JSON.stringify(work.result),
     feedback: work?.feedback ?? 0,

@@ -1,4 +1,4 @@
-import { type tasks, work as contract } from '@whoosh/contracts';
+import { type proof, type tasks, work as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, type Transaction } from 'kysely';
@@ -22,6 +22,9 @@ export interface NewResult extends AttemptKey {
   readonly agent: string;
   readonly title: string | null;
   readonly summary: string;
+  readonly description?: string | undefined;
+  readonly proof?: proof.Proof | undefined;
+  readonly screenshots?: readonly proof.Screenshot[] | undefined;
   readonly notices: readonly string[];
   readonly checks: readonly contract.CheckResult[];
   readonly hasChecks: boolean;
@@ -70,6 +73,9 @@ export class WorkStore {
         agent: result.agent,
         title: result.title,
         summary: result.summary,
+        description: result.description ?? null,
+        proof: result.proof === undefined ? null : JSON.stringify(result.proof),
+        screenshots: JSON.stringify(result.screenshots ?? []),
         notices: JSON.stringify(result.notices),
         checks: JSON.stringify(result.checks),
         has_checks: result.hasChecks,
@@ -117,6 +123,9 @@ export class WorkStore {
       agent: row.agent,
       title: row.title,
       summary: row.summary,
+      description: row.description ?? undefined,
+      proof: (row.proof as proof.Proof | null) ?? undefined,
+      screenshots: row.screenshots as proof.Screenshot[],
       notices: row.notices as string[],
       checks: row.checks as contract.CheckResult[],
       hasChecks: row.has_checks,

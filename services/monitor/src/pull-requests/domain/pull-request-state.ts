@@ -1,6 +1,16 @@
 import { type tasks } from '@whoosh/contracts';
 import { type Checks, type PullRequest } from '@whoosh/forge';
 
+/** What CI says about the head of a pull request. The statuses of WHOOSH itself are no part of it. */
+export interface CiState extends Checks {
+  /** Required checks that have not reported. */
+  readonly missing: readonly string[];
+  /** Checks that fail on the base in the same way. They are not in `failed`, and do not decide `state`. */
+  readonly failingOnBase: readonly string[];
+  /** Checks that no runner has started within the limit. `state` stays `pending`. */
+  readonly notStarted: readonly string[];
+}
+
 /** A pull request with the checks of its newest commit. */
 export interface PullState {
   readonly pull: PullRequest;

@@ -61,6 +61,7 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       number,
       url: task.url,
       ...instructions,
+      ...(current.request && { request: current.request }),
       comments: [...context.comments],
       attachments: [...context.attachments],
       base_branch: current.baseBranch,
@@ -70,13 +71,14 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(
-        results.map(({ round, outcome, head, title, summary, checks, findings, at }) => ({
+        results.map(({ round, outcome, head, title, summary, checks, proof, findings, at }) => ({
           round,
           outcome,
           head,
           ...(title !== null && { title }),
           summary,
           checks: [...checks],
+          ...(proof && { proof }),
           findings: [...findings],
           submitted_at: new Date(at).toISOString(),
         })),

@@ -3,6 +3,8 @@ import { type tasks, type work } from '@whoosh/contracts';
 import { type Content } from './content.ts';
 
 export interface Work {
+  /** Undefined: a label has asked for a pull request, and its user is not known. */
+  readonly request?: tasks.TaskRequest | undefined;
   readonly branch: string;
   readonly baseBranch: string;
   /** The files of the issue when the attempt began. */

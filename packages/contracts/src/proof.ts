@@ -1,0 +1,41 @@
+/** What the agent host finds out about a change by running its tests without the rest of it. No model is involved. */
+import * as z from 'zod';
+import { text } from './text.ts';
+
+export const PROOF_ITEMS_MAX = 50;
+export const PROOF_ITEM_CHARACTERS_MAX = 300;
+export const PROOF_NOTE_CHARACTERS_MAX = 1_000;
+export const SCREENSHOTS_MAX = 10;
+
+const Items = z.array(text(PROOF_ITEM_CHARACTERS_MAX)).max(PROOF_ITEMS_MAX);
+
+export const CHANGE_KINDS = ['fix', 'feature', 'refactoring', 'documentation', 'tests', 'other'] as const;
+
+export const Proof = z.object({
+  verdict: z
+    .enum(['proven', 'passes_without', 'no_test', 'unknown'])
+    .describe(
+      '`proven`: a new or changed test fails on the base and passes with the change. `passes_without`: these tests also pass on the base. `no_test`: the change has none. `unknown`: see `note`',
+    ),
+  kind: z
+    .enum(CHANGE_KINDS)
+    .describe(
+      '`documentation` and `tests` follow from the changed files. They and `refactoring` need no proof',
+    ),
+  is_kind_claimed: z.boolean().describe('Whether the kind is only the word of the agent'),
+  tests: Items.describe(
+    'They fail on the base and pass with the change. Files, where the runner names no test',
+  ),
+  weakened: Items.describe('One line of plain text for each test that is removed, skipped or loosened'),
+  note: text(PROOF_NOTE_CHARACTERS_MAX).optional().describe('What limits the verdict, in plain text'),
+});
+export type Proof = z.infer<typeof Proof>;
+
+export const Screenshot = z.object({
+  name: text(PROOF_ITEM_CHARACTERS_MAX).min(1),
+  id: z
+    .string()
+    .regex(/^[0-9a-f-]{36}$/)
+    .describe('As in the address that a text in Gitea uses: `/attachments/{id}`'),
+});
+export type Screenshot = z.infer<typeof Screenshot>;
