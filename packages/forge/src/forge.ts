@@ -17,12 +17,14 @@ import {
   type Comment,
   type Commit,
   type CommitSignature,
+  type Emoji,
   type Issue,
   type IssueFilter,
   type IssuePage,
   type Label,
   type LineComment,
   type PullRequest,
+  type ReactionTarget,
   type ReadAccess,
   type Repository,
   type Review,
@@ -110,6 +112,8 @@ export interface Issues {
   createComment(number: number, body: string): Promise<number>;
   /** Returns false when somebody has deleted the comment. */
   updateComment(id: number, body: string): Promise<boolean>;
+  /** A second call changes nothing. Returns false when the target is gone or locked, or the server does not allow the emoji. */
+  react(target: ReactionTarget, emoji: Emoji): Promise<boolean>;
 }
 
 export interface Labels {

@@ -154,6 +154,12 @@ export interface Comment {
   readonly attachments: readonly Attachment[];
 }
 
+/** What can get a reaction. A comment on a line counts as a comment, and a pull request as an issue. */
+export type ReactionTarget = { readonly issue: number } | { readonly comment: number };
+
+/** Reactions that a server allows by default. */
+export type Emoji = 'eyes' | '+1' | 'rocket' | 'confused';
+
 export interface PullRequest {
   readonly number: number;
   readonly url: string;
@@ -172,6 +178,8 @@ export interface PullRequest {
   readonly baseBranch: string;
   /** Null unless it is a branch of this repository. Everybody can open a pull request from a fork, or without a branch. */
   readonly headBranch: string | null;
+  /** The id of the repository with the head, which differs for a fork. Null when that was deleted. */
+  readonly headRepository: number | null;
   readonly headCommit: string;
   /** The issues that title and body name after a standard closing word. {@link Timeline.closedBy} also knows other words. */
   readonly closes: readonly number[];

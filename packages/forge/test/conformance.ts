@@ -135,6 +135,10 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await bot.issues.updateComment(id, 'Hello again')).toBe(true);
     expect(await bot.issues.updateComment(id + 1_000, 'Lost')).toBe(false);
     await expectKind(reader.issues.updateComment(id, 'Changed'), 'forbidden');
+    const reactions = [];
+    for (const target of [{ issue: 1 }, { issue: 1 }, { comment: id }, { issue: 9 }, { comment: id + 1_000 }])
+      reactions.push(await bot.issues.react(target, 'eyes'));
+    expect(reactions).toEqual([true, true, true, false, false]);
     expect(await reader.issues.listComments(1)).toMatchObject([
       { id, body: 'Hello again', author: { login: 'bot' } },
     ]);
@@ -200,6 +204,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
       closedAt: null,
       baseBranch: 'main',
       headBranch: 'whoosh/1-retry',
+      headRepository: id,
       closes: [1],
       author: { login: 'bot' },
     });

@@ -2,10 +2,12 @@ import * as z from 'zod';
 import { type Issues } from '../forge.ts';
 import {
   type Comment,
+  type Emoji,
   type InvalidIssue,
   type Issue,
   type IssueFilter,
   type IssuePage,
+  type ReactionTarget,
   type Timeline,
 } from '../model.ts';
 import { encodePath } from './domain/address.ts';
@@ -165,6 +167,13 @@ export class GiteaIssues implements Issues {
   async updateComment(id: number, body: string): Promise<boolean> {
     const path = await this.#scope.path(`issues/comments/${id}`);
     return this.#api.send('PATCH', path, { body }).then(() => true, recover(false, 'not_found'));
+  }
+
+  async react(target: ReactionTarget, emoji: Emoji): Promise<boolean> {
+    const place = 'issue' in target ? target.issue : `comments/${target.comment}`;
+    const path = await this.#scope.path(`issues/${place}/reactions`);
+    const refused = recover(false, 'not_found', 'forbidden', 'archived');
+    return this.#api.send('POST', path, { content: emoji }).then(() => true, refused);
   }
 }
 

@@ -248,6 +248,8 @@ export class GiteaPullRequests implements PullRequests {
       mergedBy: document.merged_by,
       baseBranch: base.ref,
       headBranch: hasBranch ? head.ref : null,
+      // Gitea sends -1 for a deleted fork.
+      headRepository: (head.repo_id ?? 0) > 0 ? (head.repo_id ?? null) : null,
       headCommit: head.sha,
       closes: closedIssues(title, body),
     };

@@ -95,7 +95,7 @@ export function memoryBranches(context: Context): Branches {
   });
 }
 
-function pullView({ branches }: StoredRepository, { issue, pull }: StoredPull): PullRequest {
+function pullView({ branches, facts }: StoredRepository, { issue, pull }: StoredPull): PullRequest {
   const { number, url, state, author, title, body, updatedAt } = issue;
   const head = branches.get(pull.head);
   return {
@@ -113,6 +113,7 @@ function pullView({ branches }: StoredRepository, { issue, pull }: StoredPull): 
     mergedBy: null,
     baseBranch: pull.base,
     headBranch: head === undefined ? null : pull.head,
+    headRepository: facts.id,
     headCommit: head?.commit ?? '',
     closes: closedIssues(title, body),
   };

@@ -125,6 +125,12 @@ export function memoryIssues(context: Context): Issues {
       comment.body = body;
       return true;
     },
+    react(target) {
+      const { issues, facts } = context.open();
+      if (facts.isArchived) return false;
+      if ('issue' in target) return issues[target.issue - 1] !== undefined;
+      return issues.some(({ comments }) => comments.some(({ id }) => id === target.comment));
+    },
   });
   return {
     ...methods,
