@@ -4,6 +4,8 @@ export { browserPath } from './browser-path.ts';
 export { cloneDatabase, type TestDatabase } from './clone-database.ts';
 export { installCodingAgent, TEST_AGENT_NAMES, type TestAgentName } from './coding-agents.ts';
 export { connectEach } from './connect-each.ts';
+export { registerRunner } from './gitea/actions-runner.ts';
+export type { ActionsRunner, JobResult, JobStep, TakenJob } from './gitea/actions-runner.ts';
 export { openTestGitea, type TestGitea } from './gitea/open-test-gitea.ts';
 export { GiteaPerson, GiteaRefusal } from './gitea/person.ts';
 export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/person.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { GiteaPerson, openTestGitea, startGiteaProxy, until } from '../src/index.ts';
+import { GiteaPerson, openTestGitea, registerRunner, startGiteaProxy, until } from '../src/index.ts';
 
 const REPO = 'acme/orders';
 
@@ -66,4 +66,32 @@ test('the proxy injects faults, rewrites, pauses and streams git', async () => {
 
   const { stdout } = await promisify(execFile)('git', ['ls-remote', `${proxy.url}/${REPO}.git`]);
   expect(stdout).toContain('refs/heads/main');
+});
+
+test('a test takes a job of Actions, and Gitea shows its log and result', async () => {
+  await using gitea = await openTestGitea();
+  await gitea.createOrganization('acme');
+  await gitea.createRepository(REPO);
+  const runner = await registerRunner({ url: gitea.url, owner: gitea.admin }, REPO);
+  const workflow = {
+    name: 'CI',
+    on: ['push'],
+    jobs: { unit: { 'runs-on': 'test', steps: [{ run: 'make' }] } },
+  };
+  const files = { '.gitea/workflows/ci.yaml': JSON.stringify(workflow) };
+  const commit = await gitea.admin.commit(REPO, { branch: 'main', files });
+
+  const job = await runner.take();
+  expect(job).toMatchObject({ id: 'unit', workflow: 'ci.yaml', event: 'push', commit });
+  await job.step({ result: 'failure', log: ['no rule to make target'] });
+  await job.end('failure');
+
+  expect(await runner.poll()).toBeUndefined();
+  expect(await gitea.admin.send('GET', `/repos/${REPO}/commits/${commit}/status`)).toMatchObject({
+    statuses: [{ context: 'CI / unit (push)', status: 'failure' }],
+  });
+  const { jobs } = await gitea.admin.send<{ jobs: { id: number }[] }>('GET', `/repos/${REPO}/actions/jobs`);
+  expect(jobs).toMatchObject([{ steps: [{ conclusion: 'failure' }] }]);
+  const log = await fetch(`${gitea.url}/api/v1/repos/${REPO}/actions/jobs/${jobs[0]?.id}/logs`);
+  expect(await log.text()).toContain('no rule to make target');
 });

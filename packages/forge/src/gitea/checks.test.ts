@@ -13,3 +13,8 @@ test.each([
     summarizeChecks(states.map((state) => ({ name: state, state, description: '', url: '' }))).state,
   ).toBe(combined);
 });
+
+test('a status of WHOOSH is no check', () => {
+  const own = { name: 'whoosh/proof', state: 'failure', description: '', url: '' };
+  expect(summarizeChecks([own])).toMatchObject({ state: 'none', failed: [], reported: [] });
+});

@@ -1,6 +1,7 @@
 /** Reads what CI reports about a commit. */
 import * as z from 'zod';
 import { type Checks } from '../model.ts';
+import { isOwnCheck } from './domain/protections.ts';
 import { Text } from './documents.ts';
 import { type Api, Entries, pagePath, parse } from './http/api.ts';
 
@@ -42,7 +43,8 @@ export async function readChecks(api: Api, path: string): Promise<Checks> {
 }
 
 /** Gitea stores any word as a state. An unknown one counts as `pending`. */
-export function summarizeChecks(statuses: readonly Status[], isComplete = true): Checks {
+export function summarizeChecks(all: readonly Status[], isComplete = true): Checks {
+  const statuses = all.filter(({ name }) => !isOwnCheck(name));
   const failed = statuses
     .filter(({ state }) => FAILED.has(state))
     .map(({ name, description, url }) => ({ name, description, url }));

@@ -34,7 +34,8 @@ test.each([
     reported: ['ci/test'],
     missing: ['ci.test'],
   },
-  { name: 'any check, and none', isEnabled: true, patterns: [], reported: [], missing: ['*'] },
+  { name: 'any check, as those of WHOOSH', isEnabled: true, patterns: [], reported: [], missing: [] },
+  { name: 'checks of WHOOSH', isEnabled: true, patterns: ['whoosh/*', '*/proof'], reported: [], missing: [] },
   { name: 'any check, and one', isEnabled: true, patterns: [], reported: ['ci'], missing: [] },
 ])('with $name, $missing are missing', ({ isEnabled, patterns, reported, missing }) => {
   const required = RequiredChecksDocument.parse({

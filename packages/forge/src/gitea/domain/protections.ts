@@ -59,6 +59,18 @@ export const RequiredChecksDocument = z
     return patterns.length === 0 ? ['*'] : patterns;
   });
 
+/** The commit statuses that WHOOSH sets. */
+const OWN_CHECKS = ['whoosh/checks', 'whoosh/proof', 'whoosh/review'];
+
+/** WHOOSH sets its statuses after CI has ended, so it must not wait for them. */
+export function isOwnCheck(name: string): boolean {
+  return name.startsWith('whoosh/');
+}
+
+/** Gitea is content with one status for each pattern. So a pattern that a status of WHOOSH matches, such as `*`, asks for no CI. */
 export function missingChecks(required: readonly string[], reported: readonly string[]): string[] {
-  return required.filter((pattern) => !reported.some((name) => matchesCheck(pattern, name)));
+  const names = [...reported, ...OWN_CHECKS];
+  return required.filter(
+    (pattern) => !isOwnCheck(pattern) && !names.some((name) => matchesCheck(pattern, name)),
+  );
 }
