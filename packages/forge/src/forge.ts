@@ -17,6 +17,7 @@ import {
   type Comment,
   type Commit,
   type CommitSignature,
+  type CommitStatus,
   type Emoji,
   type Issue,
   type IssueFilter,
@@ -89,7 +90,13 @@ export interface ForgeRepository {
   readonly labels: Labels;
   readonly pulls: PullRequests;
   readonly branches: Branches;
+  readonly statuses: Statuses;
   readonly webhooks: Webhooks;
+}
+
+export interface Statuses {
+  /** Replaces an earlier status of this commit with the same name. */
+  create(commit: string, status: CommitStatus): Promise<void>;
 }
 
 export interface Writers {
@@ -152,6 +159,11 @@ export interface PullRequests {
     change: { readonly title: string; readonly body?: string; readonly isDraft: boolean },
   ): Promise<PullRequest>;
   close(number: number): Promise<PullRequest>;
+  /**
+   * Returns false for a user who cannot review it: its author, or one who may not read it or does not exist. A request that is still open
+   * is not repeated. The user's earlier verdict stops counting for a branch protection, also an approval.
+   */
+  requestReview(number: number, login: string): Promise<boolean>;
   listFiles(number: number): Promise<ChangedFile[]>;
   listSignatures(number: number): Promise<CommitSignature[]>;
   /** Undefined when the diff is too large to read. */

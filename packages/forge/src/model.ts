@@ -227,6 +227,15 @@ export interface Checks {
   readonly reported: readonly string[];
 }
 
+/** Only `success` satisfies a branch protection that requires the name. */
+export interface CommitStatus {
+  readonly name: string;
+  readonly state: 'pending' | 'success' | 'failure';
+  /** Plain text. */
+  readonly description: string;
+  readonly url: string;
+}
+
 export interface Commit {
   readonly message: string;
   /** A file must exist if it has `replaces`, and must not exist otherwise. */

@@ -267,6 +267,22 @@ export function testConformance(openWorld: () => Promise<World>): void {
     await expectKind(bot.branches.delete('main'), 'forbidden');
   });
 
+  test('a writer sets the status of a commit, and asks anybody but the author for a review', async () => {
+    await using world = await openWorld();
+    const { bot, reader } = await openShop(world);
+    await bot.branches.create('topic', 'main', commitOf('a'));
+    const pull = await bot.pulls.create({ base: 'main', head: 'topic', title: 'A', body: '' });
+    const status = { name: 'lint', description: '', url: pull.url };
+    for (const state of ['pending', 'failure', 'success'] as const) {
+      await bot.statuses.create(pull.headCommit, { ...status, state });
+      expect(await bot.branches.getChecks(pull.headCommit)).toMatchObject({ state, reported: ['lint'] });
+    }
+    await expectKind(reader.statuses.create(pull.headCommit, { ...status, state: 'failure' }), 'forbidden');
+    for (const _ of ['once', 'again']) expect(await bot.pulls.requestReview(pull.number, 'dev')).toBe(true);
+    expect(await bot.pulls.requestReview(pull.number, 'bot')).toBe(false);
+    expect(await bot.pulls.listReviews(pull.number)).toEqual([]);
+  });
+
   test('a protection rule blocks the branches that its glob matches, and requires checks by their globs', async () => {
     await using world = await openWorld();
     const { id, dev, bot } = await openShop(world);

@@ -17,6 +17,7 @@ import { checkReader } from './readers.ts';
 import { RepositoryScope, Session } from './scope.ts';
 import { readServer } from './server.ts';
 import { hasSigningKey } from './signing-keys.ts';
+import { giteaStatuses } from './statuses.ts';
 import { checkToken } from './token.ts';
 import { GiteaWebhooks } from './webhooks.ts';
 import { readWriters } from './writers.ts';
@@ -118,6 +119,7 @@ class Gitea implements Forge {
       labels: new GiteaLabels(scope),
       pulls: new GiteaPullRequests(scope, getOwnUser),
       branches: new GiteaBranches(scope, getOwnUser),
+      statuses: giteaStatuses(scope),
       webhooks: new GiteaWebhooks(scope),
     };
   }

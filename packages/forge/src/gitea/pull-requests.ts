@@ -150,6 +150,13 @@ export class GiteaPullRequests implements PullRequests {
     return this.#edit(number, { state: 'closed' });
   }
 
+  async requestReview(number: number, login: string): Promise<boolean> {
+    const path = await this.#scope.path(`pulls/${number}/requested_reviewers`);
+    return this.#api
+      .send('POST', path, { reviewers: [login] })
+      .then(() => true, recover(false, 'rejected', 'not_found'));
+  }
+
   async listFiles(number: number): Promise<ChangedFile[]> {
     return this.#api.list(await this.#scope.path(`pulls/${number}/files`), FileDocument);
   }

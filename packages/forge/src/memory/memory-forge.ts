@@ -1,6 +1,6 @@
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type ForgeErrorKind } from '../errors.ts';
-import { type Forge, type ForgeRepository, type Webhooks, type Writers } from '../forge.ts';
+import { type Forge, type ForgeRepository, type Statuses, type Webhooks, type Writers } from '../forge.ts';
 import { type Repository, type User } from '../model.ts';
 import { commit, memoryBranches, memoryPulls } from './code.ts';
 import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
@@ -169,6 +169,10 @@ function openRepository(context: Context): ForgeRepository {
     labels: memoryLabels(context),
     pulls: memoryPulls(context),
     branches: memoryBranches(context),
+    statuses: remote<Statuses>({
+      create: (hash, { name, state }) =>
+        void context.open('write').checks.getOrInsert(hash, new Map()).set(name, state),
+    }),
     webhooks: remote<Webhooks>({
       list: () => [...context.open('admin').webhooks.values()],
       create(url) {
