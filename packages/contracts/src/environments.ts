@@ -1,4 +1,4 @@
-/** Runs without a coding agent, on the default branch of a repository: installs with its secrets, and trials of its environment. */
+/** Runs without a coding agent: installs with the secrets of a repository, trials of its environment, and checks of pull requests. */
 import * as z from 'zod';
 import { AgentId, ById, Id, Sha256, Timestamp } from './common.ts';
 import { call } from './define.ts';
@@ -21,6 +21,8 @@ export const RUNS_KEPT_MAX = 20;
 export const RUN_REASON_CHARACTERS_MAX = 2_000;
 export const STEP_COMMAND_CHARACTERS_MAX = 1_000;
 export const PROPOSED_FILE_CHARACTERS_MAX = 100_000;
+/** An approval outlasts this many merges of the base in a row. */
+export const BASE_MERGES_MAX = 20;
 /** An archive travels between the gateway and the monitor in parts of this size. */
 export const ARCHIVE_PART_BYTES = 1024 * 1024;
 /** The HTTP header with the SHA-256 of an archive, in hex. */
@@ -56,7 +58,7 @@ export const RunStep = z.object({
 export type RunStep = z.infer<typeof RunStep>;
 
 export const RunReport = z.object({
-  branch: text(1_000).describe('The default branch'),
+  branch: text(1_000).describe('The default branch, or the base branch of a pull request'),
   commit: Commit,
   has_rules_file: z.boolean().describe('Whether the commit has a `.whoosh.yaml`'),
   recognised: Lines.describe('One line of Markdown for each tool or command that WHOOSH has recognised'),
@@ -66,6 +68,11 @@ export const RunReport = z.object({
   proposed_file: text(PROPOSED_FILE_CHARACTERS_MAX)
     .nullable()
     .describe('`.whoosh.yaml` with the recognised steps. Null when there is nothing to add'),
+  merged_into: z
+    .array(Commit)
+    .max(BASE_MERGES_MAX)
+    .optional()
+    .describe('Only for the head of a pull request: the earlier heads that it only merges the base into'),
 });
 export type RunReport = z.infer<typeof RunReport>;
 
@@ -106,7 +113,7 @@ export const listRuns = call('monitor', 'run.list', {
   }),
   reply: z.object({ items: z.array(RunSummary) }),
   errors: ['not_found'],
-  description: 'The newest runs without a coding agent in a repository, newest first',
+  description: 'The newest installs and trials of the setup in a repository, newest first',
 });
 
 export const getRun = call('monitor', 'run.get', {
@@ -154,6 +161,9 @@ export const requestInstall = call('monitor', 'run.request_install', {
     'Starts an install on the default branch of the repository that the calling agent works in, unless one is open, has an archive or has just failed. Repeat the request while the state is `open`',
 });
 
+export const RunHead = z.object({ commit: Commit, branch: z.string(), base_branch: z.string() });
+export type RunHead = z.infer<typeof RunHead>;
+
 /** What the agent host of a run needs. */
 export const RunWork = z.object({
   id: Id,
@@ -165,6 +175,9 @@ export const RunWork = z.object({
     'What the install was asked for. The run computes its own and compares',
   ),
   needs_archive: z.boolean(),
+  head: RunHead.optional().describe(
+    'A run of the kind `setup` checks this head of a pull request instead of the default branch',
+  ),
 });
 export type RunWork = z.infer<typeof RunWork>;
 

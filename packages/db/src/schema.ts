@@ -355,6 +355,7 @@ export interface Deployments {
 export interface EnvironmentRuns {
   created_at: Timestamp;
   ended_at: Timestamp | null;
+  head: Json | null;
   id: string;
   install_key: string;
   is_released: boolean;
@@ -453,6 +454,18 @@ export interface KickoffSteps {
   ordered_at: Timestamp | null;
   step: number;
   title: string;
+}
+
+export interface LaterHeads {
+  attempt: number;
+  base_branch: string;
+  checks: Json | null;
+  commit: string;
+  merged_into: Json;
+  run_id: string | null;
+  runs: number;
+  seen_at: Timestamp;
+  task_id: string;
 }
 
 export interface ModelBudgets {
@@ -923,6 +936,7 @@ export interface DB {
   issue_texts: IssueTexts;
   kickoff_steps: KickoffSteps;
   kickoffs: Kickoffs;
+  later_heads: LaterHeads;
   model_budgets: ModelBudgets;
   model_calls: ModelCalls;
   monitor_history: MonitorHistory;

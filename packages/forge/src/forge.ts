@@ -16,6 +16,7 @@ import {
   type Checks,
   type Comment,
   type Commit,
+  type CommitNode,
   type CommitSignature,
   type CommitStatus,
   type Emoji,
@@ -90,6 +91,7 @@ export interface ForgeRepository {
   readonly labels: Labels;
   readonly pulls: PullRequests;
   readonly branches: Branches;
+  readonly merging: Merging;
   readonly statuses: Statuses;
   readonly webhooks: Webhooks;
 }
@@ -194,6 +196,11 @@ export interface Branches {
   getChecks(commit: string): Promise<Checks>;
   /** The patterns of the checks that this branch requires before a merge, and that none of the reported names matches. */
   listMissingChecks(name: string, reported: readonly string[]): Promise<string[]>;
+}
+
+export interface Merging {
+  /** The commits that the commit `tip` contains and the commit `without` does not, newest first. `limit` is at most 30. */
+  listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]>;
 }
 
 /** Each method rejects with `forbidden` when the token's user does not administer the repository. That is normal for a bot. */

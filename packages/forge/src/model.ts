@@ -242,6 +242,11 @@ export interface Commit {
   readonly files: readonly { readonly path: string; readonly content: string; readonly replaces?: boolean }[];
 }
 
+export interface CommitNode {
+  readonly id: string;
+  readonly parents: readonly string[];
+}
+
 export interface Webhook {
   readonly id: number;
   readonly url: string;

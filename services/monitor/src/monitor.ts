@@ -121,7 +121,6 @@ export async function wireSubjects(
   const access = new WriteAccess({ forge, clock, ...settings.triggers });
 
   const secrets = wireSecrets(service, settings.gitea.secretKeys);
-  wireEnvironments(service, { forge, secrets, installs: settings.installs });
   wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
   const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
@@ -134,6 +133,7 @@ export async function wireSubjects(
     installation,
     filesMax,
   });
+  wireEnvironments(service, { forge, secrets, installs: settings.installs, onChecked: pullRequests.checked });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
   const isRequested = wireRequestedIssues(service, forge);
   wireSubmodules(service, { forge, isRequested });

@@ -11,6 +11,7 @@ import { Api } from './http/api.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
 import { GiteaIssues, readIssuePages } from './issues.ts';
 import { GiteaLabels } from './labels.ts';
+import { GiteaMerging } from './merging.ts';
 import { findOwnAuthor } from './own-author.ts';
 import { GiteaPullRequests } from './pull-requests.ts';
 import { checkReader } from './readers.ts';
@@ -120,6 +121,7 @@ class Gitea implements Forge {
       pulls: new GiteaPullRequests(scope, getOwnUser),
       branches: new GiteaBranches(scope, getOwnUser),
       statuses: giteaStatuses(scope),
+      merging: new GiteaMerging(scope),
       webhooks: new GiteaWebhooks(scope),
     };
   }

@@ -29,8 +29,10 @@ export function commit(
     files.some(({ path, replaces = false }) => replaces !== (parent?.files.has(path) ?? false))
   )
     refuse('rejected', 'The branch or a new file exists, or a file to replace does not.');
+  const id = sha256Hex(JSON.stringify([parent?.commit, message, files])).slice(0, 40);
   repository.branches.set(name, {
-    commit: sha256Hex(JSON.stringify([parent?.commit, message, files])).slice(0, 40),
+    commit: id,
+    history: [{ id, parents: parent === undefined ? [] : [parent.commit] }, ...(parent?.history ?? [])],
     files: new Map([...(parent?.files ?? []), ...files.map(({ path, content }) => [path, content] as const)]),
   });
 }

@@ -4,6 +4,7 @@ import { type Forge, type ForgeRepository, type Statuses, type Webhooks, type Wr
 import { type Repository, type User } from '../model.ts';
 import { commit, memoryBranches, memoryPulls } from './code.ts';
 import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
+import { memoryMerging } from './merging.ts';
 import { type Context, refuse, remote, type StoredRepository } from './state.ts';
 
 type Facts = Partial<Pick<Repository, 'fullName' | 'isArchived' | 'hasIssues' | 'hasPullRequests'>>;
@@ -169,6 +170,7 @@ function openRepository(context: Context): ForgeRepository {
     labels: memoryLabels(context),
     pulls: memoryPulls(context),
     branches: memoryBranches(context),
+    merging: memoryMerging(context),
     statuses: remote<Statuses>({
       create: (hash, { name, state }) =>
         void context.open('write').checks.getOrInsert(hash, new Map()).set(name, state),

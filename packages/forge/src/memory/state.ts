@@ -13,6 +13,12 @@ export interface StoredIssue {
   pull?: { readonly base: string; readonly head: string; isDraft: boolean; reviews: Mutable<model.Review>[] };
 }
 
+export interface StoredBranch {
+  readonly commit: string;
+  readonly files: ReadonlyMap<string, string>;
+  readonly history: readonly model.CommitNode[];
+}
+
 export interface StoredRepository {
   facts: Omit<model.Repository, 'canPush' | 'canAdminister' | 'isEmpty' | 'owner' | 'name' | 'url'>;
   /** Everybody else can read. */
@@ -20,7 +26,7 @@ export interface StoredRepository {
   readonly issues: StoredIssue[];
   readonly labels: Map<number, model.Label>;
   readonly webhooks: Map<number, model.Webhook>;
-  readonly branches: Map<string, { readonly commit: string; readonly files: ReadonlyMap<string, string> }>;
+  readonly branches: Map<string, StoredBranch>;
   /** By commit and name. */
   readonly checks: Map<string, Map<string, string>>;
   readonly protections: (Protection & { readonly requiredChecks: readonly string[] })[];

@@ -13,8 +13,10 @@ export class BaseResults {
   }
 
   async find(commit: string, check: Check): Promise<Outcome | undefined> {
+    const { session } = this.#options;
+    if (session === undefined) return undefined;
     try {
-      const text = await this.#options.session.rest.baseResult(this.#key(commit, check));
+      const text = await session.rest.baseResult({ id: session.taskId, ...this.#key(commit, check) });
       return text === null ? undefined : Outcome.parse(JSON.parse(text));
     } catch (error) {
       this.#options.log.warn({ err: error, commit }, 'result on the base not read, running the check');
@@ -28,16 +30,17 @@ export class BaseResults {
       typeof value === 'string' ? maskSecrets(value) : value,
     );
     const hasRun = outcome.exitCode === 0 || outcome.gap === undefined;
-    if (!hasRun || result.length > work.BASE_RESULT_CHARACTERS_MAX) return;
+    const { session } = this.#options;
+    if (session === undefined || !hasRun || result.length > work.BASE_RESULT_CHARACTERS_MAX) return;
     try {
-      await this.#options.session.rest.storeBaseResult({ ...this.#key(commit, check), result });
+      await session.rest.storeBaseResult({ id: session.taskId, ...this.#key(commit, check), result });
     } catch (error) {
       this.#options.log.warn({ err: error, commit }, 'result on the base not stored');
     }
   }
 
   #key(commit: string, check: Check) {
-    const { plan, session } = this.#options;
-    return { id: session.taskId, commit, digest: sha256Hex(canonicalJson([OUTCOME_VERSION, plan, check])) };
+    const { plan } = this.#options;
+    return { commit, digest: sha256Hex(canonicalJson([OUTCOME_VERSION, plan, check])) };
   }
 }

@@ -1,7 +1,6 @@
 /** Runs the checks on the commit of a change, and on its base when one fails. */
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '../domain/path-list.ts';
-import { type Workspace } from '../environment/types.ts';
 import { BaseResults } from './base-results.ts';
 import { type Outcome } from './domain/outcome.ts';
 import {
@@ -12,7 +11,7 @@ import {
 } from './domain/preparation.ts';
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
 import { type CommitRun, runChecks } from './run-checks.ts';
-import { type CheckRun, type Checks, type ChecksOptions } from './types.ts';
+import { type Beside, type CheckRun, type Checks, type ChecksOptions } from './types.ts';
 
 /** `steps` is undefined when the outcomes are stored ones. Then the preparation has passed. */
 type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
@@ -36,7 +35,7 @@ class RepositoryChecks implements Checks {
     this.#stored = new BaseResults(options);
   }
 
-  async run(commits: { readonly head: string; readonly base: string }, beside: Workspace): Promise<CheckRun> {
+  async run(commits: { readonly head: string; readonly base: string }, beside: Beside): Promise<CheckRun> {
     const { checks } = this.#options.plan;
     if (checks.length === 0) return { results: [], notices: [], hasStoppedBackground: false };
     if (this.#hasFixedPort) await beside.stopBackground();
@@ -77,7 +76,7 @@ class RepositoryChecks implements Checks {
   }
 
   /** With no failing check, only the preparation is of interest. */
-  async #onBase(commit: string, failing: readonly Check[], beside: Workspace): Promise<BaseRun> {
+  async #onBase(commit: string, failing: readonly Check[], beside: Beside): Promise<BaseRun> {
     const { plan, signal, log } = this.#options;
     // A check can need what an earlier one has built.
     const checks = plan.checks.slice(0, plan.checks.findLastIndex((check) => failing.includes(check)) + 1);

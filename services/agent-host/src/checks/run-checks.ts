@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
-import { type Step, type Workspace } from '../environment/types.ts';
+import { type Step } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { type Outcome, outcomeOf } from './domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
 import { watchReports } from './report-files.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
-import { type ChecksOptions } from './types.ts';
+import { type Beside, type ChecksOptions } from './types.ts';
 
 /** A server whose port is taken needs a moment to notice it and to end. */
 const SERVER_START_MS = 1_000;
@@ -40,7 +40,7 @@ export interface RunRequest {
 export async function runChecks(
   options: ChecksOptions,
   request: RunRequest,
-  beside: Workspace,
+  beside: Beside,
 ): Promise<CommitRun> {
   const { run, hasConflict } = await runOnce(options, request, await beside.countBackground());
   if (!hasConflict) return run;

@@ -11,12 +11,14 @@ export interface ChecksOptions {
   readonly source: CheckoutSource;
   /** For the checkouts of the checks. They are deleted after each run. */
   readonly folder: string;
-  /** Reads and stores the results on base commits. */
-  readonly session: Pick<AgentSession, 'rest' | 'taskId'>;
+  /** Reads and stores the results on base commits. A run without a task has none. */
+  readonly session?: Pick<AgentSession, 'rest' | 'taskId'>;
   readonly report: (activity: Activity) => void;
   readonly signal: AbortSignal;
   readonly log: Log;
 }
+
+export type Beside = Pick<Workspace, 'countBackground' | 'stopBackground'>;
 
 export interface CheckRun {
   readonly results: readonly work.CheckResult[];
@@ -32,5 +34,5 @@ export interface Checks {
    *
    * @param beside the workspace of the agent. Its `setup` can have started a server with a fixed port
    */
-  run(commits: { readonly head: string; readonly base: string }, beside: Workspace): Promise<CheckRun>;
+  run(commits: { readonly head: string; readonly base: string }, beside: Beside): Promise<CheckRun>;
 }

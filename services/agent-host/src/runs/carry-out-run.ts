@@ -1,4 +1,4 @@
-/** A run without a coding agent, on the default branch of a repository. */
+/** A run without a coding agent, on the default branch of a repository or the head of a pull request. */
 import { join } from 'node:path';
 import { RULES_FILE, TURN_MINUTES_DEFAULT } from '@whoosh/agent-profiles';
 import { type environments } from '@whoosh/contracts';
@@ -15,6 +15,7 @@ import { withRetry } from '../with-retry.ts';
 import { FolderLimit } from '../work/folder-limit.ts';
 import { readPlan } from '../work/read-plan.ts';
 import { reasonOf } from '../work/reason-of.ts';
+import { checkHead } from './check-head.ts';
 import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
@@ -83,7 +84,9 @@ async function workOnBranch(
   const { WHOOSH_ENDPOINT: endpoint, WHOOSH_AGENT_PROFILE: profile } = env;
   assert(endpoint, 'checked when the environment was read');
   const work = await readWork();
-  const { default_branch: branch } = work.git;
+  const { head } = work;
+  const branch = head?.base_branch ?? work.git.default_branch;
+  const branches = { base: branch, own: head?.branch ?? branch };
   const common = { cache: openCache(env, log), run: session.agentId, signal, log };
   const remote = {
     endpoint,
@@ -91,8 +94,9 @@ async function workOnBranch(
     token: () => session.token,
   };
   report({ state: 'planning', notes: 'fetches the repository' });
-  await using opened = await openRepository({ ...common, folder, remote, facts: work.git });
-  const commit = (await opened.repository.fetch([branch])).get(branch);
+  await using opened = await openRepository({ ...common, folder, remote, facts: work.git, branches });
+  const commit = (await opened.repository.fetch([branch, branches.own, work.git.default_branch])).get(branch);
+  if (commit === undefined && head !== undefined) return failedRun(`The branch ${branch} does not exist.`);
   if (commit === undefined)
     return failedRun(`${work.repository} has no commit on its default branch \`${branch}\`. Push one first.`);
   const rules = await readPlan(opened.repository, commit);
@@ -121,5 +125,6 @@ async function workOnBranch(
       report,
     },
   };
+  if (head !== undefined) return await checkHead(run, opened.repository, head);
   return await (work.kind === 'install' ? runInstall(run) : trySetup(run));
 }

@@ -3,7 +3,7 @@ import { type AgentSession } from '@whoosh/deployed-agent';
 import { type EnvironmentOptions } from '../environment/types.ts';
 import { type ReadPlan } from '../work/read-plan.ts';
 
-/** A run whose default branch has been fetched, and has valid rules. */
+/** A run whose default branch, or the base branch of its pull request, has been fetched, and has valid rules. */
 export interface OpenRun {
   readonly work: environments.RunWork;
   readonly session: Pick<AgentSession, 'rest' | 'token'>;

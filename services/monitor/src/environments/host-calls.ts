@@ -26,6 +26,7 @@ export function getRunWork(deps: RunCallDeps) {
       task_id: run.taskId,
       key: run.kind === 'install' ? run.key : null,
       needs_archive: run.needsArchive,
+      ...(run.head && { head: run.head }),
     };
   };
 }
@@ -62,6 +63,7 @@ export function submitRun(deps: RunCallDeps) {
     deps.onChanged();
     const ended = await runs.find(db, id);
     assert(ended, 'kept for some minutes after its end');
+    await deps.onEnded(ended);
     return runSummary(ended);
   };
 }

@@ -16,6 +16,7 @@ export interface ReconcileRunsDeps {
   readonly archives: ArchiveStore;
   readonly repositories: RepositoryStore;
   readonly installMsMax: number;
+  readonly onEnded: (run: RunWithoutReport) => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -46,6 +47,7 @@ async function reconcileRun(deps: ReconcileRunsDeps, run: RunWithoutReport): Pro
     }
     log.warn({ run: run.id, repository: fullName, reason: failure }, 'run ended without a result');
     await runs.end(db, run.id, { status: 'failed', reason: failure, report: null }, clock.now());
+    await deps.onEnded(run);
   }
   if ((await deploy(deps, run, fullName, false)) === undefined) return;
   await deps.archives.deleteIncomplete(run.id);

@@ -9,7 +9,14 @@ import { type RepositoryStore } from '../repositories/store.ts';
 import { type SecretStore } from '../secrets/store.ts';
 import { type ArchiveStore } from './archive-store.ts';
 import { type CallerDeps, denied, readRequester } from './callers.ts';
-import { INSTALLS_PER_SEAT_MAX, installState, isFailureKept, type Run, runView } from './domain/run.ts';
+import {
+  INSTALLS_PER_SEAT_MAX,
+  installState,
+  isFailureKept,
+  type Run,
+  runView,
+  type RunWithoutReport,
+} from './domain/run.ts';
 import { type NewRun } from './run-store.ts';
 
 export interface RunCallDeps extends CallerDeps {
@@ -21,6 +28,7 @@ export interface RunCallDeps extends CallerDeps {
   readonly newId: () => string;
   /** A run has been requested or has ended. */
   readonly onChanged: () => void;
+  readonly onEnded: (run: RunWithoutReport) => Promise<void>;
 }
 
 export function startSetup(deps: RunCallDeps) {

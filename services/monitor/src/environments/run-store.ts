@@ -13,6 +13,7 @@ const WITHOUT_REPORT = [
   'repository_id',
   'kind',
   'install_key',
+  'head',
   'needs_archive',
   'secrets_version',
   'requested_by',
@@ -59,7 +60,8 @@ export class RunStore {
     let query = db
       .selectFrom('environment_runs')
       .select(WITHOUT_REPORT)
-      .where('repository_id', '=', repositoryId);
+      .where('repository_id', '=', repositoryId)
+      .where('head', 'is', null);
     if (kind !== undefined) query = query.where('kind', '=', kind);
     return (await query.orderBy('id', 'desc').limit(limit).execute()).map(fromRow);
   }
@@ -87,6 +89,7 @@ export class RunStore {
         repository_id: run.repositoryId,
         kind: run.kind,
         install_key: run.key,
+        head: run.head === undefined ? null : JSON.stringify(run.head),
         needs_archive: run.needsArchive,
         secrets_version: run.secretsVersion,
         requested_by: run.requestedBy,
@@ -122,13 +125,18 @@ export class RunStore {
   }
 
   /** Also deletes the oldest runs of the same kind in the repository. */
-  async release(db: Kysely<DB>, { id, repositoryId, kind }: RunWithoutReport, now: Instant): Promise<void> {
+  async release(
+    db: Kysely<DB>,
+    { id, repositoryId, kind, head }: RunWithoutReport,
+    now: Instant,
+  ): Promise<void> {
     await db.updateTable('environment_runs').set({ is_released: true }).where('id', '=', id).execute();
     const older = db
       .selectFrom('environment_runs')
       .select('id')
       .where('repository_id', '=', repositoryId)
       .where('kind', '=', kind)
+      .where('head', head === undefined ? 'is' : 'is not', null)
       .where('is_released', 'is', true)
       .orderBy('id', 'desc')
       .offset(environments.RUNS_KEPT_MAX);
@@ -154,6 +162,7 @@ function fromRow(row: Pick<Selectable<EnvironmentRuns>, (typeof WITHOUT_REPORT)[
     repositoryId: row.repository_id,
     kind: row.kind as Run['kind'],
     key: row.install_key,
+    head: (row.head as environments.RunHead | null) ?? undefined,
     needsArchive: row.needs_archive,
     secretsVersion: row.secrets_version,
     requestedBy: row.requested_by,

@@ -8,7 +8,7 @@ import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { ArchiveStore } from './archive-store.ts';
 import { readRequester } from './callers.ts';
-import { runSummary, runView } from './domain/run.ts';
+import { runSummary, runView, type RunWithoutReport } from './domain/run.ts';
 import { getRunWork, revealSecrets, submitRun, writeArchivePart } from './host-calls.ts';
 import { reconcileRuns } from './reconcile-runs.ts';
 import { requestInstall, startSetup } from './request-calls.ts';
@@ -18,10 +18,12 @@ interface Needs {
   readonly forge: Forge;
   readonly secrets: Pick<SecretStore, 'read'>;
   readonly installs: InstallSettings;
+  /** The checks of this head of a pull request have ended. */
+  readonly onChecked: (repositoryId: string, commit: string) => Promise<void>;
 }
 
 /** Runs without a coding agent, and the archives of their installs. */
-export function wireEnvironments(service: Service, { forge, secrets, installs }: Needs): void {
+export function wireEnvironments(service: Service, { forge, secrets, installs, onChecked }: Needs): void {
   const { bus, db, clock, every } = service;
   const [runs, repositories, archives] = [
     new RunStore(),
@@ -30,7 +32,9 @@ export function wireEnvironments(service: Service, { forge, secrets, installs }:
   ];
   const wake = new WakeSignal();
   const stores = { runs, repositories, archives, tasks: new TaskStore() };
-  const deps = { ...service, ...stores, forge, secrets, onChanged: () => wake.wake() };
+  const onEnded = async ({ repositoryId, head }: RunWithoutReport): Promise<void> =>
+    head && onChecked(repositoryId, head.commit);
+  const deps = { ...service, ...stores, forge, secrets, onEnded, onChanged: () => wake.wake() };
 
   bus.serve(environments.startSetup, startSetup(deps));
   bus.serve(environments.requestInstall, requestInstall(deps));

@@ -27,6 +27,7 @@ interface Needs {
 
 export interface PullRequestsSubject extends ChangeListener {
   readonly reconcileNow: () => void;
+  readonly checked: NonNullable<ChangeListener['checked']>;
   /** Stores the present state of a task's pull request. */
   readonly read: (giteaId: number, taskId: string) => Promise<void>;
 }

@@ -355,10 +355,22 @@ export class WorkStore {
     return Number(numUpdatedRows);
   }
 
-  /** The same as `changed` for a commit that an agent has submitted. */
+  /** The same as `changed` for a commit that an agent has submitted, or a later head. */
   async commitChecked(db: Connection, repositoryId: string, sha: string, now: Instant): Promise<number> {
     const { numUpdatedRows } = await currentOf(db, repositoryId)
-      .where('task_attempts.head', '=', sha)
+      .where((where) =>
+        where.or([
+          where('task_attempts.head', '=', sha),
+          where.exists(
+            where
+              .selectFrom('later_heads as later')
+              .select('later.commit')
+              .whereRef('later.task_id', '=', 'task_attempts.task_id')
+              .whereRef('later.attempt', '=', 'task_attempts.attempt')
+              .where('later.commit', '=', sha),
+          ),
+        ]),
+      )
       .set({ due_at: new Date(now) })
       .executeTakeFirstOrThrow();
     return Number(numUpdatedRows);

@@ -1,0 +1,2 @@
+DROP TABLE later_heads;
+ALTER TABLE environment_runs DROP COLUMN head;

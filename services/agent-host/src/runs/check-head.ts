@@ -1,0 +1,80 @@
+/** Checks a head of a pull request that no agent has submitted. The rules are those of the base branch, as in a round. */
+import { join } from 'node:path';
+import { environments } from '@whoosh/contracts';
+import { createChecks } from '../checks/checks.ts';
+import { createEnvironment } from '../environment/environment.ts';
+import { trustedInstalls } from '../environment/trusted-installs.ts';
+import { type WorkRepository } from '../git/work-repository.ts';
+import { planOf, readPlan } from '../work/read-plan.ts';
+import { failedRun, type RunResult } from './domain/run-result.ts';
+import { emptyReport, type OpenRun } from './open-run.ts';
+
+const NO_WORKSPACE = { countBackground: () => Promise.resolve(0), stopBackground: () => Promise.resolve() };
+
+/** Its install is a run of its own on the default branch, so this process never has a secret. */
+export async function checkHead(
+  run: OpenRun,
+  repository: WorkRepository,
+  { commit: head, branch, base_branch: baseBranch }: environments.RunHead,
+): Promise<RunResult> {
+  const { session, commit: base, rules, options } = run;
+  const { folder, cache, signal, log } = options;
+  if (repository.branches.get(branch) !== head)
+    return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
+  const mergedInto = await findMergedInto(repository, head, base);
+  // A change can bring the first tests of a repository.
+  const isOwnPlan = rules.plan.checks.length === 0;
+  const plan = isOwnPlan ? await planOf(repository, head, rules.file) : rules.plan;
+  await using environment = createEnvironment({
+    ...options,
+    plan,
+    defaultBranch: isOwnPlan ? undefined : await readDefaultBranch(run, repository),
+    installs: trustedInstalls({ session, signal, log }),
+  });
+  const checks = createChecks({ ...options, plan, environment, folder: join(folder, 'checks') });
+  const commits = { head, base: await repository.mergeBase(base, head) };
+  const { results, notices } = await checks.run(commits, NO_WORKSPACE);
+  await cache.trim(signal);
+  const hasFailed = results.some(({ status }) => status === 'failed' || status === 'could_not_run');
+  return {
+    outcome: hasFailed ? 'failed' : 'passed',
+    reason: hasFailed ? 'A check has failed, or could not run.' : null,
+    report: {
+      ...emptyReport(run),
+      branch: baseBranch,
+      commit: head,
+      checks: [...results],
+      notices: [...run.notices, ...notices],
+      merged_into: mergedInto,
+    },
+  };
+}
+
+async function readDefaultBranch({ work, commit: base, rules }: OpenRun, repository: WorkRepository) {
+  const commit = repository.branches.get(work.git.default_branch);
+  if (commit === undefined) return undefined;
+  const read = commit === base ? rules : await readPlan(repository, commit);
+  return typeof read === 'string' ? undefined : { commit, plan: read.plan };
+}
+
+/**
+ * The earlier heads that `head` only merges the base into, newest first. Each merge is made again here, because a commit with the right
+ * parents can have any files.
+ */
+export async function findMergedInto(
+  repository: WorkRepository,
+  head: string,
+  base: string,
+): Promise<string[]> {
+  const found: string[] = [];
+  while (found.length < environments.BASE_MERGES_MAX) {
+    const [merge] = await repository.commits(found.at(-1) ?? head, [], 1);
+    const [ours, theirs, ...others] = merge?.parents ?? [];
+    if (ours === undefined || theirs === undefined || others.length > 0) break;
+    if (!(await repository.isAncestor(theirs, base))) break;
+    const { tree, conflicts } = await repository.merge(ours, theirs);
+    if (conflicts.length > 0 || tree !== merge?.tree) break;
+    found.push(ours);
+  }
+  return found;
+}

@@ -1,0 +1,115 @@
+/** Runs the checks of the repository, without a model, on a head that no agent has submitted. */
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import { preferredProfile } from '@whoosh/agent-profiles/read';
+import { type DB, transaction } from '@whoosh/db';
+import { type PullRequest } from '@whoosh/forge';
+import { newId } from '@whoosh/lifecycle';
+import { assert, type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { RunStore } from '../../environments/run-store.ts';
+import {
+  guessMergedInto,
+  isPlainPush,
+  judgeRun,
+  type LaterHead,
+  PUSHED_COMMITS_MAX,
+  type StoredHead,
+} from '../domain/later-head.ts';
+import { type AttemptContext } from '../publish-results.ts';
+import { LaterHeadStore } from './store.ts';
+
+export interface LaterHeadDeps {
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+}
+
+const [heads, runs] = [new LaterHeadStore(), new RunStore()];
+const AT_WORK: ReadonlySet<string> = new Set(['assigned', 'in_progress']);
+
+/**
+ * Starts the run if the head needs one. Its end makes the attempt due. Returns undefined when the head is that of the newest result, when
+ * the pull request is closed, and while an agent works: the new commits can be its own.
+ */
+export async function readLaterHead(
+  deps: LaterHeadDeps,
+  context: AttemptContext,
+  pull: PullRequest,
+): Promise<LaterHead | undefined> {
+  const { task, due, results } = context;
+  const submitted = results.findLast(({ outcome, head }) => outcome === 'done' && head !== null)?.head;
+  if (submitted == null || submitted === pull.headCommit) return undefined;
+  if (pull.state === 'closed' || AT_WORK.has(task.status)) return undefined;
+  const stored = await heads.find(deps.db, due);
+  const isKnown = stored?.commit === pull.headCommit && stored.baseBranch === pull.baseBranch;
+  const { commit, at, mergedInto, checks } = isKnown
+    ? await followRun(deps, context, stored)
+    : await addHead(deps, context, { pull, submitted, before: stored });
+  return { commit, at, isBaseMerge: mergedInto.includes(submitted), mergedInto, checks };
+}
+
+async function addHead(
+  deps: LaterHeadDeps,
+  context: AttemptContext,
+  { pull, submitted, before }: { pull: PullRequest; submitted: string; before: StoredHead | undefined },
+): Promise<StoredHead> {
+  const { db, clock } = deps;
+  const { headCommit: commit, baseBranch } = pull;
+  if (before?.runId != null) {
+    const reason = 'The pull request has a newer commit.';
+    await runs.end(db, before.runId, { status: 'outdated', reason, report: null }, clock.now());
+  }
+  const pushed = await context.remote.merging.listCommits(commit, submitted, PUSHED_COMMITS_MAX);
+  const tip = pushed.find(({ id }) => id === commit);
+  const mergedInto = guessMergedInto(tip, before);
+  const head = { commit, baseBranch, mergedInto, checks: undefined, runId: null, runs: 0, at: clock.now() };
+  const hasChecks = context.results.some((result) => result.hasChecks);
+  if (hasChecks || !isPlainPush(pushed, submitted)) return startRun(deps, context, head);
+  const unchecked = { ...head, checks: [] };
+  await heads.save(db, context.due, unchecked);
+  return unchecked;
+}
+
+async function followRun(
+  deps: LaterHeadDeps,
+  context: AttemptContext,
+  head: StoredHead,
+): Promise<StoredHead> {
+  if (head.checks !== undefined) return head;
+  const run = head.runId === null ? undefined : await runs.find(deps.db, head.runId);
+  if (run?.endedAt === null) return head;
+  const result = judgeRun(head, run);
+  if (result === undefined) return startRun(deps, context, head);
+  const ended = { ...head, ...result };
+  await heads.save(deps.db, context.due, ended);
+  return ended;
+}
+
+async function startRun(
+  { db, clock }: LaterHeadDeps,
+  { task, due, remote }: AttemptContext,
+  head: StoredHead,
+): Promise<StoredHead> {
+  const { repositoryId } = task;
+  assert(repositoryId, 'a task with a pull request has a repository');
+  const rules = await remote.branches.findFile(RULES_FILE, head.baseBranch);
+  const id = newId();
+  const started = { ...head, runId: id, runs: head.runs + 1 };
+  await transaction(db, async (trx) => {
+    await runs.insert(trx, {
+      id,
+      repositoryId,
+      kind: 'setup',
+      key: id,
+      head: { commit: head.commit, branch: task.work.branch, base_branch: head.baseBranch },
+      needsArchive: false,
+      secretsVersion: '',
+      requestedBy: 'monitor',
+      seatId: null,
+      taskId: task.id,
+      profileAgentId: preferredProfile(rules ?? '') ?? null,
+      createdAt: clock.now(),
+    });
+    await heads.save(trx, due, started);
+  });
+  return started;
+}
