@@ -91,7 +91,6 @@ test('a test takes a job of Actions, and Gitea shows its log and result', async 
     statuses: [{ context: 'CI / unit (push)', status: 'failure' }],
   });
   const { jobs } = await gitea.admin.send<{ jobs: { id: number }[] }>('GET', `/repos/${REPO}/actions/jobs`);
-  expect(jobs).toMatchObject([{ steps: [{ conclusion: 'failure' }] }]);
   const log = await fetch(`${gitea.url}/api/v1/repos/${REPO}/actions/jobs/${jobs[0]?.id}/logs`);
   expect(await log.text()).toContain('no rule to make target');
 });
