@@ -76,6 +76,8 @@ const VOLATILE = new Set([
   'head',
   'pull_request_url',
   'pull_request_sha256',
+  'pull_request_shown',
+  'team_state',
   'due_at',
   'submitted_at',
   'published_at',

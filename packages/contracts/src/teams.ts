@@ -107,6 +107,7 @@ export const TeamRound = z.object({
   number: z.int().min(1),
   role: z.enum(TEAM_ROLES),
   reason: z.string().describe('Why this round began'),
+  feedback: z.int().min(0).optional().describe('Feedback up to this number starts no further round'),
 });
 export type TeamRound = z.infer<typeof TeamRound>;
 

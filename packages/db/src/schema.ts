@@ -774,11 +774,13 @@ export interface TaskAttempts {
   pull_request_checks: string | null;
   pull_request_next_sha256: string | null;
   pull_request_sha256: string | null;
+  pull_request_shown: Json | null;
   pull_request_state: string | null;
   pull_request_url: string | null;
   request: Json | null;
   result: Json | null;
   task_id: string;
+  team_state: Json | null;
   title: string;
 }
 

@@ -28,6 +28,7 @@ export function teamView(team: Team): teams.TeamView {
       number: team.round.number,
       role: team.round.role,
       reason: team.round.reason,
+      feedback: team.round.feedback,
     },
     missing: team.missing.map(({ role, skills, reason }) => ({ role, skills: [...skills], reason })),
     reason: team.reason,

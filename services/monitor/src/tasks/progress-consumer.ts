@@ -10,6 +10,8 @@ import { type StatusComments } from '../comments/status-comments.ts';
 import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
 import { type TaskType } from './entity.ts';
 import { type TaskStore } from './store.ts';
+import { saveTeamState } from './team-state-store.ts';
+import { type WorkStore } from './work-store.ts';
 
 export interface ProgressDeps {
   readonly bus: Bus;
@@ -18,6 +20,9 @@ export interface ProgressDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
+  readonly work: WorkStore;
+  /** Starts the job that creates and updates pull requests. */
+  readonly reconcileNow: () => void;
   readonly comments: StatusComments;
   /** Plans the pull request with the artifacts of a completed council. */
   readonly addKickoff: (unit: UnitOfWork, task: Task, councilId: string) => Promise<void>;
@@ -52,7 +57,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
       const input = COUNCIL.has(happened) ? (happened as CouncilHappened) : council.status;
       await apply(
         deps,
-        council.task_id,
+        { taskId: council.task_id },
         {
           type: 'council',
           happened: input,
@@ -74,7 +79,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
       const liveView = await liveViewOf(deps, team);
       await apply(
         deps,
-        team.task_id,
+        { taskId: team.task_id, team },
         {
           type: 'team',
           happened: input,
@@ -109,12 +114,25 @@ async function liveViewOf(
   }
 }
 
+/** Whether a pull request is ready depends on the team's round. */
+async function followTeam(
+  { work, clock, reconcileNow }: ProgressDeps,
+  unit: UnitOfWork,
+  task: Task,
+  team: teams.TeamView,
+): Promise<void> {
+  const hasChanged = await saveTeamState(unit.trx, team);
+  if (!hasChanged || (task.work?.result == null && team.status !== 'in_review')) return;
+  await work.dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
+  unit.afterCommit(reconcileNow);
+}
+
 type OwnerInput = Extract<TaskInput, { type: 'council' | 'team' }>;
 type WithoutTime<Input> = Input extends unknown ? Omit<Input, 'at'> : never;
 
 async function apply(
   deps: ProgressDeps,
-  taskId: string,
+  { taskId, team }: { readonly taskId: string; readonly team?: teams.TeamView },
   input: WithoutTime<OwnerInput>,
   message: InboxMessage,
   commentOn: (task: Task) => PlacedComment | undefined,
@@ -135,6 +153,7 @@ async function apply(
         await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));
       if (input.happened === 'completed' && input.type === 'council' && isCurrent)
         await deps.addKickoff(unit, task, input.councilId);
+      if (team !== undefined && isCurrent) await followTeam(deps, unit, task, team);
       const by = input.type === 'council' ? 'council' : 'composer';
       const actor = { by, causationId: message.eventId };
       await unit.change(taskType, { id: taskId }, () => ({ ...input, at }), actor);

@@ -45,6 +45,6 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(workContract.submitReview, submitReview({ ...writing, work, comments, reconcileNow }));
   await inbox.consume(
     CONSUMERS['monitor-milestones'],
-    onProgress({ ...writing, tasks, comments, addKickoff, publicUrl }),
+    onProgress({ ...writing, tasks, work, reconcileNow, comments, addKickoff, publicUrl }),
   );
 }

@@ -1,0 +1,59 @@
+/** Where the team of an attempt stands. The status of the task cannot tell this: `in_review` can still be that of the round before. */
+import { type teams } from '@whoosh/contracts';
+import { type Task } from './task.ts';
+
+export interface TeamState {
+  /** No agent works, and none starts without new feedback. */
+  readonly isAtRest: boolean;
+  /** The current or last round. */
+  readonly round: number;
+  /** Whether that round is the reviewer's. */
+  readonly isReviewRound: boolean;
+  readonly hasReviewer: boolean;
+  /** Feedback up to this number starts no further round. Null for a team that has ended: then none does. */
+  readonly feedback: number | null;
+  /** Why it is at rest, as plain text. */
+  readonly reason: string | null;
+}
+
+const ENDED: ReadonlySet<string> = new Set(['completed', 'failed', 'cancelled']);
+
+export function teamStateOf({ status, round, members, reason }: teams.TeamView): TeamState {
+  const hasEnded = ENDED.has(status);
+  const isAtRest = hasEnded || status === 'in_review';
+  return {
+    isAtRest,
+    round: round?.number ?? 0,
+    isReviewRound: round?.role === 'reviewer',
+    hasReviewer: members.some(({ role }) => role === 'reviewer'),
+    feedback: hasEnded ? null : (round?.feedback ?? 0),
+    reason: isAtRest ? reason : null,
+  };
+}
+
+/**
+ * A monitor of an earlier release stores only the status of the task, also while it runs beside this one. So that status decides when the
+ * stored state is missing or contradicts it.
+ *
+ * @param stored read before the task, and the task before the results
+ * @param results of the attempt, oldest first
+ */
+export function presentTeamState(
+  stored: TeamState | undefined,
+  { status }: Pick<Task, 'status'>,
+  results: readonly { readonly round: number; readonly outcome: string }[],
+): TeamState {
+  const isAtRest = status === 'in_review' || status === 'completed';
+  if (stored !== undefined && stored.isAtRest === (isAtRest || status === 'waiting')) return stored;
+  const round = Math.max(stored?.round ?? 0, results.at(-1)?.round ?? 0);
+  const hasReview = results.some(({ outcome }) => outcome === 'approved' || outcome === 'changes_requested');
+  return {
+    isAtRest,
+    round,
+    isReviewRound: stored?.round === round && stored.isReviewRound,
+    // While the team works, a reviewer may still follow.
+    hasReviewer: stored?.hasReviewer ?? (hasReview || !isAtRest),
+    feedback: 0,
+    reason: null,
+  };
+}

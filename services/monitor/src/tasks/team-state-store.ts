@@ -1,0 +1,42 @@
+/** The column `task_attempts.team_state`. Only the consumer of the teams' events writes it, while it holds the lock of the task. */
+import { type teams } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { canonicalJson } from '@whoosh/stdx';
+import { type Kysely, type Transaction } from 'kysely';
+import { type TeamState, teamStateOf } from './domain/team-state.ts';
+import { type AttemptKey } from './work-store.ts';
+
+interface Stored {
+  readonly id: string;
+  readonly revision: number;
+  readonly state: TeamState;
+}
+
+/** Ignores an event that is older than the stored one. Returns whether the state has changed. */
+export async function saveTeamState(trx: Transaction<DB>, team: teams.TeamView): Promise<boolean> {
+  const { id, revision, task_id: taskId, attempt } = team;
+  const before = await read(trx, { taskId, attempt });
+  if (before?.id === id && before.revision >= revision) return false;
+  const stored: Stored = { id, revision, state: teamStateOf(team) };
+  await trx
+    .updateTable('task_attempts')
+    .where('task_id', '=', taskId)
+    .where('attempt', '=', attempt)
+    .set({ team_state: JSON.stringify(stored) })
+    .execute();
+  return before === undefined || canonicalJson(before.state) !== canonicalJson(stored.state);
+}
+
+export async function readTeamState(db: Kysely<DB>, key: AttemptKey): Promise<TeamState | undefined> {
+  return (await read(db, key))?.state;
+}
+
+async function read(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Promise<Stored | undefined> {
+  const row = await db
+    .selectFrom('task_attempts')
+    .select('team_state')
+    .where('task_id', '=', taskId)
+    .where('attempt', '=', attempt)
+    .executeTakeFirst();
+  return (row?.team_state as Stored | null) ?? undefined;
+}
