@@ -3,6 +3,7 @@ export { backoffCeilingMs, backoffMs, type Backoff, isDue } from './backoff.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { cleanFile } from './clean-file.ts';
 export { cleanText } from './clean-text.ts';
+export { spaceClosingPhrases } from './closing-phrases.ts';
 export { type Clock, type Instant } from './clock.ts';
 export { parseDurationMs } from './duration.ts';
 export { maskSecrets, secretsIn } from './secrets-in.ts';
@@ -13,6 +14,8 @@ export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } f
 export { nearestName } from './nearest-name.ts';
 export { Random } from './random.ts';
 export { relevantProse } from './relevant-prose.ts';
+export { type MarkdownPart, splitCode, splitCodeSpans } from './split-code.ts';
 export { topicsIn } from './topics-in.ts';
 export { truncateUtf8 } from './truncate-utf8.ts';
 export { uuidFromHash, uuidV7 } from './uuid-v7.ts';
+export { withoutControls } from './without-controls.ts';

@@ -1,5 +1,5 @@
 import { type RequestOf, work } from '@whoosh/contracts';
-import { maskSecrets } from '@whoosh/stdx';
+import { maskSecrets, withoutControls } from '@whoosh/stdx';
 
 export type ExecutorResult = Omit<RequestOf<typeof work.submitResult>, 'id' | 'attempt' | 'round' | 'agent'>;
 export type ReviewResult = Omit<RequestOf<typeof work.submitReview>, 'id' | 'attempt' | 'round' | 'agent'>;
@@ -21,7 +21,7 @@ export function fitResult({ title, recognised = [], ...result }: ExecutorResult)
   return {
     ...result,
     ...(fittingTitle && { title: fittingTitle }),
-    summary: beginningOf(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
+    summary: truncateText(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
     notices: fitList(notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
     checks: fitChecks(checks),
     ...(recognised.length > 0 && {
@@ -29,7 +29,7 @@ export function fitResult({ title, recognised = [], ...result }: ExecutorResult)
     }),
     answers: itemsOf(result.answers).map((answer) => ({
       ...answer,
-      text: beginningOf(answer.text, work.ANSWER_CHARACTERS_MAX),
+      text: truncateText(answer.text, work.ANSWER_CHARACTERS_MAX),
     })),
   };
 }
@@ -80,21 +80,21 @@ export function fitList(items: readonly string[], itemsMax: number, charactersMa
 export function fitReview(review: ReviewResult): ReviewResult {
   return {
     ...review,
-    summary: beginningOf(review.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
+    summary: truncateText(review.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
     findings: itemsOf(review.findings).map((finding) => ({
       ...finding,
       path: finding.path === null ? null : beginningOf(finding.path, work.FINDING_PATH_CHARACTERS_MAX),
-      text: beginningOf(finding.text, work.FINDING_CHARACTERS_MAX) || NO_SUMMARY,
+      text: truncateText(finding.text, work.FINDING_CHARACTERS_MAX) || NO_SUMMARY,
     })),
   };
 }
 
 /**
- * A text of an agent as people may read it: without keys and tokens. Git and PostgreSQL can store it, because it has no NUL and no half of a
+ * A text of an agent as people may read it: without keys, tokens and control characters. Git and PostgreSQL can store it, because it has no NUL and no half of a
  * surrogate pair.
  */
 export function publishable(text: string): string {
-  return maskSecrets(text.replaceAll('\0', '').toWellFormed());
+  return maskSecrets(withoutControls(text).toWellFormed());
 }
 
 function itemsOf<Item>(items: readonly Item[] | undefined): readonly Item[] {
@@ -107,6 +107,14 @@ export function beginningOf(text: string, max: number): string {
   return Array.from(publishable(text).slice(0, 2 * max))
     .slice(0, max)
     .join('');
+}
+
+/** As {@link beginningOf}, for a text that people read: its end says that something is missing. */
+export function truncateText(text: string, max: number): string {
+  const whole = publishable(text);
+  if (beginningOf(whole, max).length >= whole.length) return whole;
+  const notice = `…\n\n[Truncated: the text has ${whole.length.toLocaleString('en')} characters, and WHOOSH shows ${max.toLocaleString('en')}.]`;
+  return beginningOf(whole, max - notice.length) + notice;
 }
 
 export function endOf(text: string, max: number): string {

@@ -14,7 +14,7 @@ import {
   RESUMED_PROMPT,
   unansweredNotice,
 } from '../domain/follow-ups.ts';
-import { harmless } from '../domain/harmless.ts';
+import { sanitizeCommitText } from '../domain/sanitize-commit-text.ts';
 import { pathList } from '../domain/path-list.ts';
 import { executorPrompt, feedbackPrompt, pointsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
@@ -251,7 +251,7 @@ class Executor {
       // A commit would copy the files that have filled the folder.
       const draft = folderFull.aborted
         ? branch.head
-        : await branch.draft(`${UNFINISHED}${harmless(this.#task.title)}\n`);
+        : await branch.draft(`${UNFINISHED}${sanitizeCommitText(this.#task.title)}\n`);
       if (draft === start) return undefined;
       const pushed = await publisher.pushDraft(draft, () => this.#saveProgress().catch(() => undefined));
       await this.#saveProgress().catch(() => undefined);
@@ -272,7 +272,7 @@ class Executor {
   }
 
   #commitMessage({ title, summary }: ExecutorAnswer): string {
-    return `${harmless(title ?? this.#task.title)}\n\n${harmless(summary)}\n`;
+    return `${sanitizeCommitText(title ?? this.#task.title)}\n\n${sanitizeCommitText(summary)}\n`;
   }
 
   get #answer(): ExecutorAnswer {

@@ -1,6 +1,6 @@
-import { maskSecrets } from '@whoosh/stdx';
-import { publishable } from '../../domain/fit-submission.ts';
-import { withoutClosingWords } from '../../domain/harmless.ts';
+import { maskSecrets, withoutControls } from '@whoosh/stdx';
+import { truncateText } from '../../domain/fit-submission.ts';
+import { withoutClosingWords } from '../../domain/sanitize-commit-text.ts';
 import { type Commit } from '../../git/domain/commit-object.ts';
 import { type Author } from '../../git/domain/git-config.ts';
 
@@ -11,9 +11,8 @@ export const UNFINISHED = 'Work in progress: ';
 
 /** A message without secrets, and without words that would close an issue. */
 export function safeMessage(message: string, secrets: readonly string[]): string {
-  return withoutClosingWords(publishable(maskSecrets(message, secrets)))
-    .slice(0, MESSAGE_CHARACTERS_MAX)
-    .toWellFormed();
+  const masked = maskSecrets(withoutControls(message), secrets);
+  return withoutClosingWords(truncateText(masked, MESSAGE_CHARACTERS_MAX));
 }
 
 /** The account of WHOOSH becomes the author of each new commit. Another author stays visible. */

@@ -3,7 +3,7 @@ import MarkdownIt from 'markdown-it';
 // HTML is off, because a sanitized text has none.
 const parser = new MarkdownIt('commonmark', { html: false }).disable(['inline', 'reference']);
 /** Gitea also knows formulas, definition lists and footnotes. They can change where a later code block begins and ends. */
-const GITEA_EXTENSION = /\$\$|\\\[|^[^\p{L}]*?(?:\[\^|(?<![^\s>]):\s)/u;
+const GITEA_EXTENSION = /^[^\p{L}`]*?(?:\$\$|\\\[|\[\^|(?<![^\s>]):\s)/u;
 
 export interface FoundCode {
   /** For each line, whether it lies between the fences of a code block. */

@@ -1,9 +1,18 @@
 import fc from 'fast-check';
+import MarkdownIt from 'markdown-it';
 import { describe, expect, test } from 'vitest';
-import { sanitizeLine, sanitizeMarkdown } from './sanitize.ts';
+import { codeBlock, codeSpan, sanitizeLine, sanitizeMarkdown } from './sanitize.ts';
 
 /** What Gitea would act on. */
 const ORDERS = /(^|[^\w])(#|!)\d+\b|@\w|<[a-z/!?]|!\[/i;
+const renderer = new MarkdownIt({ html: true });
+/** The text outside of code, with its HTML. */
+const prose = (markdown: string) =>
+  renderer
+    .parse(markdown, {})
+    .flatMap((token) => token.children ?? [token])
+    .map(({ type, content }) => (type === 'image' ? '![' : /code|fence/.test(type) ? ' ' : content))
+    .join(' ');
 const visible = (text: string) => text.replaceAll('\u200b', '');
 
 describe('the text of an agent', () => {
@@ -11,8 +20,10 @@ describe('the text of an agent', () => {
     'fixes #3',
     'Closes: acme/orders#12, resolves !4',
     'thanks @dev',
-    '`fixes #3` in code',
-    '```\n@dev fixes #3\n```',
+    '\\`@dev` after an escaped backtick',
+    'a `x\n\n@dev y`',
+    '| a | b |\n|-|-|\n| `x | @dev y` |',
+    '[a](x`y) @dev `z`',
     '<!-- whoosh:1:1:team_finished -->',
     '!![x](http://a.example/1)',
     '```\n<b>\n```\n<b>',
@@ -20,7 +31,7 @@ describe('the text of an agent', () => {
     '- a\n  ```\n- <img src="http://a.example/1">\n  ```',
   ])('%j triggers nothing, and reads the same', (text) => {
     const safe = sanitizeMarkdown(text);
-    expect(safe).not.toMatch(ORDERS);
+    expect(prose(safe)).not.toMatch(ORDERS);
     expect(visible(safe)).toBe(text);
   });
 
@@ -31,6 +42,13 @@ describe('the text of an agent', () => {
       text: '- a\n  ~~~\n  b',
       safe: '- a\n  ~~~\n  b\n  ~~~',
     },
+    {
+      name: 'escape sequences and control characters are removed',
+      text: '\u001b[1;31mred\u001b[0m \u001b]8;;http://a\u0007link\u001b]8;;\u001b\\ \u0008\u009b2K\u202e`\u001b(Bx`\r\n\ty',
+      safe: 'red link `x`\n\ty',
+    },
+    { name: 'a control character hides no mention', text: '@\u0001dev', safe: '@\u200bdev' },
+    { name: 'a marker in code is none', text: '`<!-- whoosh:1 -->`', safe: '`<!--  whoosh:1 -->`' },
     { name: 'a color is no reference', text: 'color: #12ab34', safe: 'color: #12ab34' },
   ])('$name', ({ text, safe }) => {
     expect(sanitizeMarkdown(text)).toBe(safe);
@@ -77,6 +95,13 @@ describe('the text of an agent', () => {
   });
 
   test.each([
+    { name: 'a code span', code: 'Run `npm i @types/node`, then ``a ` <b> #3``.', isKept: true },
+    { name: 'a span over two lines', code: '> `npm i\n> @types/node`', isKept: true },
+    { name: 'a span in a table', code: '| a |\n|-|\n| `@a` |', isKept: true },
+    { name: 'spans with dollars', code: '`kill $$` costs $5.\n`echo $A @a`', isKept: true },
+    { name: 'an indented block', code: 'a\n\n    @Override <b>', isKept: true },
+    { name: 'a backtick in an address', code: 'http://a.example/`x @dev y`' },
+    { name: 'a backtick in a formula', code: '$a `b$ <img src=x> c`' },
     { name: 'a code block', code: '```ts\n@a/b <b> #3\n```', isKept: true },
     { name: 'a code block in a list', code: '- a\n  ```ts\n  @a/b <b> #3\n  ```', isKept: true },
     { name: 'the text after a block in a list', code: '- a\n  ```\n- @dev' },
@@ -91,10 +116,25 @@ describe('the text of an agent', () => {
     { name: 'the text after a definition', code: 'a\n: b\n  ```\n@dev' },
     { name: 'the text after a block in HTML', code: '<p>\n```\n\n```\n@dev' },
     { name: 'the text after a quote', code: '> ```\n```\n```\n@dev' },
-  ])('for an agent that must copy it, keeps code only: $name', ({ code, isKept = false }) => {
-    const safe = sanitizeMarkdown(code, { keepsCode: true });
+  ])('keeps code only: $name', ({ code, isKept = false }) => {
+    const safe = sanitizeMarkdown(code);
     if (isKept) expect(safe).toBe(code);
     else expect(safe).not.toMatch(ORDERS);
+  });
+
+  test.each([
+    ['Add `@types/node` for @dev', 'Add `@types/node` for @\u200bdev'],
+    ['Say `it fixes #3 now`', 'Say `it fixes  #3 now`'],
+    ['a ` alone', "a ' alone"],
+    [`${'x'.repeat(30)} \`@dev is cut off\``, `${'x'.repeat(30)} '@\u200bdev is …`],
+  ])('the line %j becomes %j', (text, safe) => {
+    expect(sanitizeLine(text, 41)).toBe(safe);
+  });
+
+  test('an output cannot leave its code, and stays copyable', () => {
+    expect(codeBlock('```\n\u001b[32m@a/b <b>\n')).toBe('````text\n```\n@a/b <b>\n````');
+    expect(codeSpan('npm t -w @a/b', 80)).toBe('`npm t -w @a/b`');
+    expect(codeSpan('`a` @b', 80)).toBe('`` `a` @b ``');
   });
 
   test('a title is one line of limited length', () => {
@@ -117,13 +157,20 @@ describe('the text of an agent', () => {
       '<',
       '!--',
       '`',
+      '\\`',
+      '- ',
+      '|',
+      '[a](',
+      ')',
     );
     fc.assert(
       fc.property(fc.array(parts, { maxLength: 30 }), (words) => {
         const safe = sanitizeMarkdown(words.join(''));
-        expect(safe).not.toMatch(ORDERS);
-        expect(sanitizeMarkdown(safe)).toBe(safe);
+        expect(prose(safe)).not.toMatch(ORDERS);
+        expect(prose(`${safe}\n\nend`)).toContain('end');
+        expect(prose(`a ${sanitizeLine(words.join(''), 50)}`)).not.toMatch(ORDERS);
       }),
+      { numRuns: 2_000 },
     );
   });
 });

@@ -3,6 +3,7 @@
  * topic edits it. Text from users is escaped for Markdown.
  */
 import { type councils } from '@whoosh/contracts';
+import { withoutControls } from '@whoosh/stdx';
 
 export type CommentTopic =
   | 'order_refused'
@@ -110,8 +111,8 @@ function artifacts(council: councils.CouncilView): string {
 
 /** Escapes markup and mentions in text from users. */
 export function escape(text: string): string {
-  return text
-    .replaceAll(/[\r\n]+/g, ' ')
+  return withoutControls(text)
+    .replaceAll(/\n+/g, ' ')
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll(/[\\`*_[\]|#~!]/g, (character) => `\\${character}`)
@@ -119,5 +120,5 @@ export function escape(text: string): string {
 }
 
 export function code(text: string): string {
-  return `\`${text.replaceAll(/[`\r\n|]/g, ' ')}\``;
+  return `\`${withoutControls(text).replaceAll(/[`\n|]/g, ' ')}\``;
 }

@@ -71,7 +71,7 @@ export function stepIssue(
   { councilId, steps, brief, planPath }: StepContext,
 ): { readonly title: string; readonly body: string } {
   const origin = `Step ${step} of ${steps} of the plan for #${brief}. The whole plan is in \`${planPath}\`.`;
-  const text = sanitizeMarkdown(body, { keepsCode: true });
+  const text = sanitizeMarkdown(body);
   return { title, body: `${text}\n\n---\n${origin}\n\n${stepMarker(councilId, step)}` };
 }
 

@@ -1,7 +1,8 @@
 /** The branch and the text of the pull request that proposes a `.whoosh.yaml`. */
 import { type environments, type work } from '@whoosh/contracts';
 import { sha256Hex } from '@whoosh/stdx';
-import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { spaceClosingPhrases } from '@whoosh/stdx';
+import { codeBlock, sanitizeLine } from '../../comments/domain/sanitize.ts';
 import { code, LIST_ITEMS_MAX } from '../../comments/domain/status-comment.ts';
 
 const LINE_CHARACTERS_MAX = 1_000;
@@ -70,9 +71,8 @@ function list(title: string, items: readonly string[]): string {
   return [`### ${title}`, ...items.map((item) => `- ${sanitizeLine(item, LINE_CHARACTERS_MAX)}`)].join('\n');
 }
 
-/** An indented block is code whatever the output contains. */
 function outputBlock({ name, output }: { readonly name: string; readonly output: string }): string {
   if (output.trim() === '') return '';
   const end = output.trimEnd().slice(-OUTPUT_CHARACTERS_MAX).toWellFormed();
-  return sanitizeMarkdown(`### End of the output of ${code(name)}\n\n${end.replaceAll(/^/gm, '    ')}`);
+  return `### End of the output of ${code(name)}\n\n${spaceClosingPhrases(codeBlock(end))}`;
 }

@@ -1,7 +1,7 @@
 /** What people read about a wait for the model provider. */
 import { type tasks } from '@whoosh/contracts';
 import { type Instant, isoTime } from '@whoosh/stdx';
-import { sanitizeLine } from '../../comments/domain/sanitize.ts';
+import { codeSpan } from '../../comments/domain/sanitize.ts';
 import { code, type StatusComment } from '../../comments/domain/status-comment.ts';
 
 /** Plain text for the history of the task. */
@@ -32,7 +32,7 @@ export function endedWaitComment(
 
 /** Gitea turns an address into a link everywhere but in code. */
 function quote(reason: string): string {
-  return `> ${code(sanitizeLine(reason, Infinity))}`;
+  return `> ${codeSpan(reason, Infinity)}`;
 }
 
 function minuteOf(utc: string): string {

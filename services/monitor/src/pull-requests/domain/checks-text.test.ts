@@ -27,7 +27,10 @@ test('an output stays in its block, and mentions and closes nothing', () => {
   const { isCode, missingEnd } = findCode(lines);
   expect(missingEnd).toBeUndefined();
   expect([isCode[lines.indexOf('last')], isCode.at(-1)]).toEqual([true, false]);
-  expect(lines.slice(1).join('\n')).not.toMatch(/@dev|#\d|<!--| \[a\]/);
+  expect(lines.filter((_, index) => index > 0 && !isCode[index]).join('\n')).not.toMatch(
+    /@dev|#\d|<!--| \[a\]/,
+  );
+  expect(lines).toContain('@dev closes  #3 <!--  checks -->');
 });
 
 test('many long outputs are left out with their number, and every check is named', () => {

@@ -1,6 +1,7 @@
 /** What a pull request says about the checks that the agent host has run: what a person can rely on, and what not. */
 import { type work } from '@whoosh/contracts';
-import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { spaceClosingPhrases } from '@whoosh/stdx';
+import { codeBlock, codeSpan, sanitizeLine } from '../../comments/domain/sanitize.ts';
 
 export interface CheckedCommit {
   readonly head: string | null;
@@ -105,13 +106,12 @@ function describe(check: work.CheckResult): string {
     .join('\n\n');
 }
 
-/** Keywords are also broken in the code block, because the text of a pull request can become the message of its merge commit. */
+/** Closing words count also in the code block, because the text of a pull request can become the message of its merge commit. */
 function section(title: string, text: string, isOpen: boolean): string {
-  const content = text.trimEnd().replaceAll(/`(?=``)/g, '`\u200b') || '(nothing)';
-  const block = sanitizeMarkdown(`\`\`\`text\n${content}\n\`\`\``);
+  const block = spaceClosingPhrases(codeBlock(text.trimEnd() || '(nothing)'));
   return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>\n\n${block}\n\n</details>`;
 }
 
 export function code(text: string): string {
-  return `\`${sanitizeLine(text, 300).replaceAll('`', "'")}\``;
+  return codeSpan(text, 300);
 }

@@ -115,7 +115,7 @@ test('an estimated cost says why, and names the models without a price as text',
   );
   const unknown = [{ model: 'qwen3' }, { model: 'a`\n# b' }];
   expect(costLine({ cost_usd: 2, estimated_usd: 2, unknown_prices: unknown })).toMatch(
-    /^Cost: \$2\.00, an estimate\. WHOOSH has no price for `qwen3`, `a'[^`\n]*b`\. .*`WHOOSH_MODEL_PRICES`\.$/,
+    /^Cost: \$2\.00, an estimate\. WHOOSH has no price for `qwen3`, `` a` # b ``\. .*`WHOOSH_MODEL_PRICES`\.$/,
   );
 });
 

@@ -1,5 +1,6 @@
 /** Title and text of the pull request, and the comments on it. Short, and what a person must decide comes first. */
 import { type work } from '@whoosh/contracts';
+import { spaceClosingPhrases } from '@whoosh/stdx';
 import { findCode } from '../../comments/domain/find-code.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { type CheckedCommit, checksText, code } from './checks-text.ts';
@@ -47,7 +48,7 @@ export function pullRequestText({ issue, first, newest, problems, cost }: PullRe
   const title = sanitizeLine(first.title ?? issue.title, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
   const parts = [
     warningList([...problems, ...newest.notices]),
-    folded(sanitizeMarkdown(first.summary)),
+    folded(spaceClosingPhrases(sanitizeMarkdown(first.summary))),
     checksText(newest),
     recognisedList(newest.recognised),
     costLine(cost),
