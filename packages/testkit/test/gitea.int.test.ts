@@ -91,6 +91,8 @@ test('a test takes a job of Actions, and Gitea shows its log and result', async 
     statuses: [{ context: 'CI / unit (push)', status: 'failure' }],
   });
   const { jobs } = await gitea.admin.send<{ jobs: { id: number }[] }>('GET', `/repos/${REPO}/actions/jobs`);
-  const log = await fetch(`${gitea.url}/api/v1/repos/${REPO}/actions/jobs/${jobs[0]?.id}/logs`);
+  const log = await fetch(`${gitea.url}/api/v1/repos/${REPO}/actions/jobs/${jobs[0]?.id}/logs`, {
+    headers: { authorization: `token ${await gitea.createToken('operator')}` },
+  });
   expect(await log.text()).toContain('no rule to make target');
 });
