@@ -782,9 +782,11 @@ export interface TaskAttempts {
   task_id: string;
   team_state: Json | null;
   title: string;
+  upgraded_at: Timestamp | null;
 }
 
 export interface TaskFeedback {
+  attachments: Generated<Json>;
   attempt: number;
   author: string | null;
   body: string;
@@ -795,6 +797,16 @@ export interface TaskFeedback {
   path: string | null;
   source_id: string;
   task_id: string;
+  whole_body: string | null;
+}
+
+export interface TaskRemarks {
+  attempt: number;
+  gitea_id: Int8;
+  kind: string;
+  sha256: string;
+  task_id: string;
+  versions: number;
 }
 
 export interface TaskResults {
@@ -964,6 +976,7 @@ export interface DB {
   slurp_forwards: SlurpForwards;
   task_attempts: TaskAttempts;
   task_feedback: TaskFeedback;
+  task_remarks: TaskRemarks;
   task_results: TaskResults;
   tasks: Tasks;
   team_assignments: TeamAssignments;

@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  54: ['task_attempts.upgraded_at', 'task_feedback.attachments', 'task_feedback.whole_body', 'task_remarks'],
   53: ['task_attempts.pull_request_shown', 'task_attempts.team_state'],
   52: ['environment_runs.head', 'later_heads'],
   51: ['task_attempts.request', 'task_results.description', 'task_results.proof', 'task_results.screenshots'],
