@@ -43,6 +43,11 @@ export const AssignmentView = z.object({
   outcome: z.enum(['done', 'failed']).nullable(),
   summary: text(4_000).nullable(),
   reason: text(2_000),
+  queue_position: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('Set while it waits for the limit that `reason` names. 1 is next'),
   requested_by: text(200),
   revision: Revision,
   created_at: Timestamp,

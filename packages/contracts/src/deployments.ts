@@ -39,6 +39,11 @@ export const DeploymentView = z.object({
   desired: z.enum(['present', 'absent']),
   status: z.enum(DEPLOYMENT_STATES),
   reason: z.string().nullable(),
+  queue_position: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('Set while it waits for the limit that `reason` names. 1 is next'),
   attempt: z.int().min(1),
   generation: z.int().min(1),
   runtime_ref: z.string().nullable(),

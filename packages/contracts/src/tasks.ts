@@ -68,6 +68,11 @@ export const RoundResult = z.object({
   reason: z.string().nullable().describe('The question, or why the round failed or changed nothing'),
   feedback: z.int().min(0).describe('The number of the newest feedback that the agent has read'),
   is_answer: z.boolean().optional().describe('With `no_change`: the agent has answered a question'),
+  head: z.string().optional().describe('The pushed or reviewed commit'),
+  declines_finding: z
+    .boolean()
+    .optional()
+    .describe('True when the executor has declined a blocking finding of the last review'),
 });
 export type RoundResult = z.infer<typeof RoundResult>;
 
@@ -120,6 +125,21 @@ export const TaskWait = ProviderWait.extend({
 });
 export type TaskWait = z.infer<typeof TaskWait>;
 
+/** A higher position is updated only after it has changed by a quarter. So one free slot does not change every queued task. */
+export const QUEUE_POSITION_EXACT_MAX = 10;
+
+/** The agent of a round cannot start yet. */
+export const Queued = z.object({
+  position: z
+    .int()
+    .min(1)
+    .describe(
+      `Among those that wait for the same limit: 1 is next. Approximate above ${QUEUE_POSITION_EXACT_MAX}`,
+    ),
+  reason: z.string().describe('Plain text that names the limit'),
+});
+export type Queued = z.infer<typeof Queued>;
+
 export const TaskView = z.object({
   id: Id,
   source_type: z.string().regex(/^[a-z][a-z0-9_-]{0,31}$/),
@@ -154,6 +174,7 @@ export const TaskView = z.object({
     .describe(
       'Why its pull request or the steps of its plan cannot go on, and what to do; null while they can',
     ),
+  queued: Queued.optional().describe('Set while the agent of the current round waits for a free slot'),
   provider_wait: TaskWait.nullable()
     .optional()
     .describe('Why its agents wait for their model provider; null while none reports a wait'),

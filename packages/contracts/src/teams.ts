@@ -11,7 +11,9 @@ import {
   Timestamp,
 } from './common.ts';
 import { call, entityEvent, keyedCall, message } from './define.ts';
+import { Queued, TaskGoal } from './tasks.ts';
 import { text } from './text.ts';
+import { REVIEW_RULES } from './work.ts';
 
 export const TEAM_STATUSES = [
   'composing',
@@ -111,6 +113,19 @@ export const TeamRound = z.object({
 });
 export type TeamRound = z.infer<typeof TeamRound>;
 
+export const TeamReview = z.object({
+  state: z
+    .enum(['none', 'planned', 'running', 'finished'])
+    .describe(
+      '`none`: the team has no reviewer. `planned`: an executor works, and a new commit gets a review. `finished`: no further review follows',
+    ),
+  reason: z
+    .string()
+    .nullable()
+    .describe('With `none` and `finished`: why the newest commit has no review. Null when it has one'),
+});
+export type TeamReview = z.infer<typeof TeamReview>;
+
 export const TeamView = z.object({
   id: Id,
   task_id: Id,
@@ -124,6 +139,8 @@ export const TeamView = z.object({
   classification: TaskClassification,
   members: z.array(TeamMember).max(16),
   round: TeamRound.nullable().optional().describe('The current or last round; null while the team waits'),
+  review: TeamReview.optional().describe('Whether an agent reviews the work. Missing while the team waits'),
+  queued: Queued.optional().describe('Set while the agent of the current round waits for a free slot'),
   missing: z
     .array(z.object({ role: z.string(), skills: z.array(z.string()), reason: z.string() }))
     .describe('The roles or skills that a waiting team needs'),
@@ -247,6 +264,11 @@ export const CompositionDecision = z.object({
       .describe(
         'Running agents that claimed a seat. A suitable one gets it, even if another one has a better score',
       ),
+    goal: TaskGoal.optional(),
+    review: z
+      .enum(REVIEW_RULES)
+      .optional()
+      .describe('The rule of the repository. Missing in decisions from before every change got a reviewer'),
   }),
   analysis: TaskAnalysis,
   weights: z.object({

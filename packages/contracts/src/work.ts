@@ -76,9 +76,26 @@ export const Finding = z.object({
 });
 export type Finding = z.infer<typeof Finding>;
 
-/** What the agent did about one feedback. */
+/** The executor answers the findings of the last review like feedback. Their points have numbers that no feedback reaches. */
+const FIRST_FINDING_POINT = 9_001;
+
+export function findingPoint(index: number): number {
+  return FIRST_FINDING_POINT + index;
+}
+
+/** The position among the findings of the last review. Negative for the number of a feedback. */
+export function findingIndex(point: number): number {
+  return point - FIRST_FINDING_POINT;
+}
+
+/** What the agent did about one feedback or finding. */
 export const Answer = z.strictObject({
-  feedback: z.int().min(1),
+  feedback: z
+    .int()
+    .min(1)
+    .describe(
+      `The number of a feedback. ${FIRST_FINDING_POINT} is the first finding of the last review, and so on`,
+    ),
   answer: z.enum(['fixed', 'declined', 'question']),
   text: text(ANSWER_CHARACTERS_MAX),
 });
@@ -94,6 +111,10 @@ export const RoundRecord = z.object({
   checks: z.array(CheckResult),
   proof: Proof.optional(),
   findings: z.array(Finding),
+  answers: z
+    .array(z.object(Answer.shape))
+    .optional()
+    .describe('Of an executor, to the findings of the review before'),
   submitted_at: Timestamp,
 });
 export type RoundRecord = z.infer<typeof RoundRecord>;
@@ -169,6 +190,10 @@ export const getPreferredProfile = call('monitor', 'task.get_preferred_profile',
     profile_agent_id: z.string().nullable().describe('Such as `profile:claude`. Null when it names none'),
     image: z.string().optional().describe('The container image that it names'),
     review: z.enum(REVIEW_RULES).optional().describe('Which changes get a reviewer. Missing: `always`'),
+    needs_container: z
+      .boolean()
+      .optional()
+      .describe('True for code of a fork or of an author without write access'),
   }),
   errors: ['not_found'],
   description:

@@ -62,6 +62,7 @@ export interface Assignments {
   epoch: number;
   id: string;
   outcome: string | null;
+  queue_position: number | null;
   reason: string;
   requested_by: string;
   revision: number;
@@ -339,6 +340,7 @@ export interface Deployments {
   owner_kind: string;
   profile_agent_id: string | null;
   project: string | null;
+  queue_position: number | null;
   reason: string | null;
   retry_at: Timestamp | null;
   revision: Generated<number>;
@@ -824,6 +826,7 @@ export interface TaskResults {
   proof: Json | null;
   published_at: Timestamp | null;
   recognised: Generated<Json>;
+  replies_due: Generated<boolean>;
   round: number;
   screenshots: Generated<Json>;
   submitted_at: Timestamp;
@@ -857,6 +860,7 @@ export interface Tasks {
   priority: Generated<string>;
   provider_wait: Json | null;
   provider_wait_ended_at: Timestamp | null;
+  queued: Json | null;
   removed_at: Timestamp | null;
   repository: string | null;
   repository_id: string | null;

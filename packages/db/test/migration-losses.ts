@@ -8,6 +8,12 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  55: [
+    'assignments.queue_position',
+    'deployments.queue_position',
+    'task_results.replies_due',
+    'tasks.queued',
+  ],
   54: ['task_attempts.upgraded_at', 'task_feedback.attachments', 'task_feedback.whole_body', 'task_remarks'],
   53: ['task_attempts.pull_request_shown', 'task_attempts.team_state'],
   52: ['environment_runs.head', 'later_heads'],

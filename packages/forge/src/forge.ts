@@ -25,6 +25,7 @@ import {
   type IssuePage,
   type Label,
   type LineComment,
+  type NewReview,
   type PullRequest,
   type ReactionTarget,
   type ReadAccess,
@@ -35,7 +36,6 @@ import {
   type Timeline,
   type TokenCheck,
   type User,
-  type Verdict,
   type Webhook,
   type WriteAccess,
 } from './model.ts';
@@ -174,8 +174,8 @@ export interface PullRequests {
   listReviews(number: number): Promise<Review[]>;
   /** Includes the replies of other users. */
   listLineComments(number: number, reviewId: number): Promise<LineComment[]>;
-  /** The author of a pull request can only comment on it. */
-  createReview(number: number, review: { readonly verdict: Verdict; readonly body: string }): Promise<void>;
+  /** The author of a pull request can only comment on it. A repetition after an interruption writes no comment twice. */
+  createReview(number: number, review: NewReview): Promise<void>;
 }
 
 export interface Branches {

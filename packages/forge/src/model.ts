@@ -216,6 +216,19 @@ export interface LineComment {
   readonly body: string;
   readonly path: string;
   readonly line: number | null;
+  /** `old` counts the lines of the base. Comments with the same path, side and line are one thread. */
+  readonly side: 'new' | 'old';
+}
+
+export interface NewLineComment extends Pick<LineComment, 'body' | 'path' | 'side'> {
+  readonly line: number;
+}
+
+export interface NewReview extends Pick<Review, 'verdict' | 'body'> {
+  /** The reviewed commit. The default is the head. */
+  readonly commit?: string | undefined;
+  /** The forge does not check their places. */
+  readonly comments?: readonly NewLineComment[];
 }
 
 /** What CI reports about a commit. */

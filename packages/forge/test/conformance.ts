@@ -241,7 +241,17 @@ export function testConformance(openWorld: () => Promise<World>): void {
     await dev.pulls.createReview(number, { verdict: 'changes_requested', body: 'Not yet' });
     await dev.pulls.createReview(number, { verdict: 'changes_requested', body: 'And this' });
     expect((await bot.pulls.listReviews(number)).filter(({ isDismissed }) => isDismissed)).toEqual([]);
-    await dev.pulls.createReview(number, { verdict: 'approved', body: 'Now' });
+    const onLine = { path: 'retry.txt', side: 'new', line: 1, body: 'Why three?' } as const;
+    await dev.pulls.createReview(number, {
+      verdict: 'approved',
+      body: 'Now',
+      commit: headCommit,
+      comments: [onLine],
+    });
+    const approval = (await bot.pulls.listReviews(number)).at(-1);
+    expect(await bot.pulls.listLineComments(number, approval?.id ?? 0)).toMatchObject([
+      { ...onLine, author: { login: 'dev' } },
+    ]);
     expect(await bot.pulls.listReviews(number)).toMatchObject([
       {
         verdict: 'commented',

@@ -1,5 +1,5 @@
 import { type Bus } from '@whoosh/bus';
-import { agents, LIST_ITEMS_MAX, type RequestOf } from '@whoosh/contracts';
+import { agents, LIST_ITEMS_MAX, type ReplyOf, type RequestOf, type work } from '@whoosh/contracts';
 import { type TrackRecord, EMPTY_TRACK_RECORD } from './store/track-records.ts';
 import { type CandidateAgent, COORDINATOR } from './domain/match.ts';
 import { EVERY_SKILL } from './domain/skills.ts';
@@ -31,8 +31,20 @@ async function listAll(
   }
 }
 
+/** Untrusted code never goes to a running agent, which also works on other tasks. */
+export function allowedAgents(
+  all: readonly agents.AgentView[],
+  wanted: ReplyOf<typeof work.getPreferredProfile>,
+): readonly agents.AgentView[] {
+  const isolated = wanted.needs_container === true ? all.filter(({ source }) => source === 'profile') : all;
+  return onlyPreferred(
+    wanted.image === undefined ? isolated : onlyProfiles(isolated),
+    wanted.profile_agent_id,
+  );
+}
+
 /** The people of the repository know that this profile is suitable, so its skills do not matter. */
-export function onlyPreferred(
+function onlyPreferred(
   available: readonly agents.AgentView[],
   wanted: string | null,
 ): readonly agents.AgentView[] {
@@ -41,7 +53,7 @@ export function onlyPreferred(
 }
 
 /** An agent that runs already cannot use the image of a repository. It gets the task only when there is no profile. */
-export function onlyProfiles(available: readonly agents.AgentView[]): readonly agents.AgentView[] {
+function onlyProfiles(available: readonly agents.AgentView[]): readonly agents.AgentView[] {
   const profiles = available.filter(({ source }) => source === 'profile');
   return profiles.length === 0 ? available : profiles;
 }

@@ -11,13 +11,14 @@ import { analyse, type Strategy } from './domain/analysis.ts';
 import { decide, missingOf } from './domain/decide.ts';
 import { type Judgement, NO_JUDGEMENT } from './domain/judgement.ts';
 import { COORDINATOR, type Decision, requirementsFor, type SeatClaim } from './domain/match.ts';
+import { reasonForNoReviewer, type TeamWishes } from './domain/review-rule.ts';
 import { claimProblem, hasClaim, seatFor, withClaim } from './domain/seat-claim.ts';
 import { AUTOMATIC, type Team } from './domain/team.ts';
 import { type Composed } from './domain/team-input.ts';
 import { type TeamType } from './entities.ts';
 import { type TaskJudge } from './language-model/task-judge.ts';
 import { type ComposerMetrics } from './metrics.ts';
-import { availableAgents, candidatesFrom, onlyPreferred, onlyProfiles } from './available-agents.ts';
+import { allowedAgents, availableAgents, candidatesFrom } from './available-agents.ts';
 import { trackRecords } from './store/track-records.ts';
 import { type TeamStore } from './store/teams.ts';
 
@@ -38,6 +39,11 @@ export interface TeamComposerDependencies {
   readonly clock: Clock;
   readonly newId: () => string;
   readonly log: Log;
+}
+
+export interface TeamOptions extends Pick<TeamWishes, 'review'> {
+  readonly available: readonly agents.AgentView[];
+  readonly needsContainer?: boolean | undefined;
 }
 
 interface TeamOrder {
@@ -70,22 +76,24 @@ export class TeamComposer {
     return await availableAgents(this.#deps.bus, causationId);
   }
 
-  /** The agents that may work on a task: only the profile that its repository asks for, if it is configured. */
-  async availableFor(
-    task: tasks.TaskView,
-    available: readonly agents.AgentView[],
-  ): Promise<readonly agents.AgentView[]> {
-    if (available.length < 2 || task.repository === null) return available;
+  /** What the repository of a task asks for: its rule for reviews, and which of these agents may work on it. */
+  async optionsFor(task: tasks.TaskView, all: readonly agents.AgentView[]): Promise<TeamOptions> {
+    const { bus, settings, log } = this.#deps;
+    const hasNoChoice =
+      all.length === 1 && settings.decision.size.max === 1 && (task.goal ?? 'change') === 'change';
+    if (all.length === 0 || hasNoChoice || task.repository === null) return { available: all };
     try {
-      const { profile_agent_id: wanted, image } = await this.#deps.bus.call(work.getPreferredProfile, {
-        id: task.id,
-      });
-      return onlyPreferred(image === undefined ? available : onlyProfiles(available), wanted);
+      const wanted = await bus.call(work.getPreferredProfile, { id: task.id });
+      return {
+        available: allowedAgents(all, wanted),
+        review: wanted.review,
+        needsContainer: wanted.needs_container,
+      };
     } catch (cause) {
       if (!(cause instanceof CallError)) throw cause;
-      // A team with another agent is better than none. The pull request names the agent that the repository asks for.
-      this.#deps.log.warn({ err: cause, task: task.id }, 'preferred agent of the repository not read');
-      return available;
+      // A team with another agent, or with a reviewer too many, is better than none. The pull request names the agent that the repository asks for.
+      log.warn({ err: cause, task: task.id }, 'preferred agent of the repository not read');
+      return { available: all };
     }
   }
 
@@ -102,14 +110,14 @@ export class TeamComposer {
   async compose(
     unit: UnitOfWork,
     task: tasks.TaskWithBody,
-    available: readonly agents.AgentView[],
+    { available, review }: TeamOptions,
     { by, strategy, causationId, judgement }: TeamOrder,
   ): Promise<Team | undefined> {
     const { clock, newId, teamType } = this.#deps;
     await lockDecisions(unit.trx);
     const at = clock.now();
     const id = newId();
-    const decision = await this.decide(unit.trx, { id, task, available, at, strategy, judgement });
+    const decision = await this.decide(unit.trx, { id, task, available, at, strategy, judgement, review });
     const input = {
       kind: 'compose',
       at,
@@ -136,14 +144,14 @@ export class TeamComposer {
   async recompose(
     teamId: string,
     task: tasks.TaskWithBody,
-    available: readonly agents.AgentView[],
+    { available, review }: TeamOptions,
     options: Recomposition = {},
   ): Promise<Team | undefined> {
     const judgement = await this.judge(task, available, CALL_JUDGE_MS);
     const known = new Map<string, agents.AgentView | null>(available.map((one) => [one.agent_id, one]));
     // Ends soon: each pass adds an agent with a claim, and a team has as many claims as seats.
     for (;;) {
-      const result = await this.#recomposeWith(known, { teamId, task, judgement, ...options });
+      const result = await this.#recomposeWith(known, { teamId, task, judgement, review, ...options });
       if ('team' in result) return result.team;
       for (const id of result.unknown) known.set(id, await this.#onlineAgent(id));
     }
@@ -158,7 +166,8 @@ export class TeamComposer {
       judgement,
       by = AUTOMATIC,
       claim,
-    }: Recomposition & { teamId: string; task: tasks.TaskWithBody; judgement: Judgement },
+      review,
+    }: Recomposition & TeamWishes & { teamId: string; task: tasks.TaskWithBody; judgement: Judgement },
   ): Promise<{ team: Team | undefined } | { unknown: string[] }> {
     const { writer, teamType, store, clock } = this.#deps;
     return await writer.transaction(async (unit) => {
@@ -185,6 +194,7 @@ export class TeamComposer {
         strategy,
         judgement,
         claims,
+        review,
       });
       const problem = claim && claimProblem(decision, claim);
       if (problem !== undefined) throw problem;
@@ -232,14 +242,16 @@ export class TeamComposer {
       strategy,
       judgement,
       claims,
+      review,
     }: {
       id: string;
-      task: Pick<tasks.TaskWithBody, 'id' | 'title' | 'body' | 'labels'>;
+      task: Pick<tasks.TaskWithBody, 'id' | 'title' | 'body' | 'labels' | 'goal'>;
       available: readonly agents.AgentView[];
       at: number;
       strategy?: Strategy | undefined;
       judgement: Judgement;
       claims?: readonly SeatClaim[];
+      review?: TeamWishes['review'];
     },
   ): Promise<Decision> {
     const { settings, metrics } = this.#deps;
@@ -259,6 +271,7 @@ export class TeamComposer {
         decidedAt: isoTime(at),
         strategy,
         judgement,
+        wishes: { goal: task.goal, review },
         ...(claims && { claims }),
       },
       settings.decision,
@@ -274,8 +287,11 @@ export class TeamComposer {
       strategy: team.strategy,
       confidence: team.confidence,
       classification: analysis.classification,
+      noReviewer: reasonForNoReviewer(analysis, decision.input, this.#deps.settings.decision.size),
       missing:
-        obstacle === undefined ? missingOf(decision) : [{ role: 'executor', skills: [], reason: obstacle }],
+        obstacle === undefined
+          ? missingOf(decision)
+          : [{ role: team.members[0]?.role ?? 'executor', skills: [], reason: obstacle }],
       seats: team.members
         // No team has an empty seat for a coordinator.
         .filter(({ role }) => obstacle === undefined || role !== COORDINATOR)

@@ -4,6 +4,7 @@ import {
   type ChangedFile,
   type CommitSignature,
   type LineComment,
+  type NewReview,
   type PullRequest,
   type Review,
   type User,
@@ -94,6 +95,7 @@ const LineCommentDocument = z
     body,
     path,
     line: (position === 0 ? removedLine : position) ?? null,
+    side: position === 0 ? 'old' : 'new',
   }));
 
 export class GiteaPullRequests implements PullRequests {
@@ -182,8 +184,23 @@ export class GiteaPullRequests implements PullRequests {
         // The list also has requests for a review, and reviews that are not submitted yet.
         if (verdict === undefined) return [];
         const hasLineComments = document.comments_count > 0;
+        // An approval with comments on lines replaces its author's request for changes too, but Gitea does not mark that as dismissed.
+        const isApprovedSince =
+          verdict === 'changes_requested' &&
+          documents.some(
+            (later) =>
+              later.id > id && later.user?.id === author?.id && later.state === REVIEW_STATES.approved,
+          );
         return [
-          { id, author, verdict, body, isDismissed, hasLineComments, submittedAt: document.submitted_at },
+          {
+            id,
+            author,
+            verdict,
+            body,
+            isDismissed: isDismissed || isApprovedSince,
+            hasLineComments,
+            submittedAt: document.submitted_at,
+          },
         ];
       },
     );
@@ -201,9 +218,22 @@ export class GiteaPullRequests implements PullRequests {
     return this.#api.listUnpaged(path, LineCommentDocument);
   }
 
-  async createReview(number: number, { verdict, body }: Pick<Review, 'verdict' | 'body'>): Promise<void> {
+  async createReview(number: number, { verdict, body, commit, comments = [] }: NewReview): Promise<void> {
     const path = await this.#scope.path(`pulls/${number}/reviews`);
-    parse(ReviewDocument, await this.#api.send('POST', path, { event: REVIEW_STATES[verdict], body }));
+    const pending = comments.length === 0 ? [] : await this.#listPendingComments(number, path);
+    const lines = comments
+      .filter((one) => !pending.some((known) => known.body === one.body))
+      .map((one) => ({ path: one.path, body: one.body, [`${one.side}_position`]: one.line }));
+    const review = { event: REVIEW_STATES[verdict], body, commit_id: commit, comments: lines };
+    parse(ReviewDocument, await this.#api.send('POST', path, review));
+  }
+
+  /** Gitea adds the comments one by one to a pending review. After an interruption they stay there, and go out with the user's next review. */
+  async #listPendingComments(number: number, path: string): Promise<LineComment[]> {
+    const own = await this.#getOwnUser();
+    const reviews = await this.#api.list(path, ReviewDocument);
+    const pending = reviews.find(({ state, user }) => state === 'PENDING' && user?.id === own?.id);
+    return pending === undefined ? [] : this.listLineComments(number, pending.id);
   }
 
   #title(title: string, isDraft: boolean): string {

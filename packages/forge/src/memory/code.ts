@@ -170,8 +170,11 @@ export function memoryPulls(context: Context): PullRequests {
         .map(([path, text]) => `+++ b/${path}\n@@ @@\n${text.replaceAll(/^/gm, '+')}\n`)
         .join(''),
     listReviews: (number) => get(number).pull.reviews,
-    listLineComments: () => [],
-    createReview(number, { verdict, body }) {
+    listLineComments: (number, reviewId) => [
+      ...(get(number).pull.reviews.find(({ id }) => id === reviewId)?.comments ??
+        refuse('not_found', 'The review does not exist.')),
+    ],
+    createReview(number, { verdict, body, comments: lines = [] }) {
       const { issue, pull } = get(number);
       if (verdict !== 'commented') {
         if (issue.author?.id === user.id) refuse('rejected', 'The author can only comment.');
@@ -180,7 +183,8 @@ export function memoryPulls(context: Context): PullRequests {
             verdict === 'approved' && earlier.author?.id === user.id && earlier.verdict !== 'commented';
       }
       const review = { id: context.nextId(), author: user, verdict, body, submittedAt: context.now() };
-      pull.reviews.push({ ...review, isDismissed: false, hasLineComments: false });
+      const comments = lines.map((line) => ({ ...line, id: context.nextId(), author: user }));
+      pull.reviews.push({ ...review, isDismissed: false, hasLineComments: comments.length > 0, comments });
     },
   });
 }

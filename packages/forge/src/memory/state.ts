@@ -10,7 +10,12 @@ export interface StoredIssue {
   events: model.TimelineEvent[];
   comments: Mutable<model.Comment>[];
   /** Only a pull request has it. */
-  pull?: { readonly base: string; readonly head: string; isDraft: boolean; reviews: Mutable<model.Review>[] };
+  pull?: {
+    readonly base: string;
+    readonly head: string;
+    isDraft: boolean;
+    reviews: (Mutable<model.Review> & { readonly comments: readonly model.LineComment[] })[];
+  };
 }
 
 export interface StoredBranch {

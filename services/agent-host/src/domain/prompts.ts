@@ -51,9 +51,9 @@ export interface Reasons {
 export function executorPrompt(task: work.TaskWork, reasons: Reasons): string {
   const last = task.rounds.findLast((round) => !isReview(round));
   const review = task.rounds.at(-1);
-  const findings = review?.outcome === 'changes_requested' ? review.findings : [];
-  const hasPoints = reasons.feedback.length > 0 || findings.length > 0;
-  return last?.outcome === 'done' && hasPoints
+  // The findings of a request for changes are among the points.
+  const findings = review?.outcome === 'approved' ? review.findings : [];
+  return last !== undefined && pointsToAnswer(task, reasons.feedback).length > 0
     ? correctionPrompt(task, last, reasons, findings)
     : orderPrompt(task, last, reasons);
 }
@@ -139,7 +139,7 @@ function correctionPrompt(
     ...(findings.length === 0
       ? []
       : [
-          `# Findings of a reviewer\n\nAnother agent has reviewed your change:\n\n${findings.map(findingOf).join('\n')}`,
+          `# Findings of a reviewer\n\nAnother agent has approved your change, with these findings. Act on one only if a point below asks for it.\n\n${marked('findings', findings.map(findingOf).join('\n'))}`,
         ]),
     feedbackPrompt(feedback),
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
@@ -153,7 +153,7 @@ function correctionPrompt(
 /** Also for feedback that arrives while the agent works. */
 export function feedbackPrompt(feedback: readonly work.Feedback[]): string {
   return `# What to do now
-${feedback.length === 0 ? '' : `\nPeople with write access and the checks of the repository found these points. They are part of your order, as far as they concern your change.\n\n${feedback.map(pointOf).join('\n\n')}\n`}
+${feedback.length === 0 ? '' : `\nPeople with write access, a reviewing agent or the checks of the repository found these points. They are part of your order, as far as they concern your change.\n\n${feedback.map(pointOf).join('\n\n')}\n`}
 1. Read each point and the code at its place. Check whether it is right.
 2. Fix only these points. Do not change other things.
 3. Run the tests and checks of the repository.
@@ -169,7 +169,8 @@ export function pointsToAnswer(
   { rounds }: Pick<work.TaskWork, 'rounds'>,
   feedback: readonly work.Feedback[],
 ): readonly work.Feedback[] {
-  return rounds.findLast((round) => !isReview(round))?.outcome === 'done' ? feedback : [];
+  const last = rounds.findLast((round) => !isReview(round));
+  return last?.outcome === 'done' || rounds.at(-1)?.outcome === 'changes_requested' ? feedback : [];
 }
 
 export function findingOf({ path, line, blocking, text }: work.Finding): string {

@@ -6,6 +6,7 @@ import { Hooks } from '../branch/hooks.ts';
 import { checksPrompt } from '../checks/domain/prompt.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
 import { withoutEmptyFixes } from '../domain/claimed-fixes.ts';
+import { findingPoints } from '../domain/finding-points.ts';
 import { type ExecutorResult } from '../domain/fit-submission.ts';
 import {
   followUp,
@@ -87,7 +88,8 @@ class Executor {
   /** The first turn. In a later round, the agent begins with the newest commits of the base branch. */
   async #begin(): Promise<void> {
     const { branch, base, hasCommits, session } = this.#prepared;
-    const feedback = this.#task.feedback.filter(({ number }) => number > this.#round.answeredFeedback);
+    const unread = this.#task.feedback.filter(({ number }) => number > this.#round.answeredFeedback);
+    const feedback = [...findingPoints(this.#task), ...unread];
     const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
     const merge = merges ? await this.#merge(() => branch.merge(base, this.#task.base_branch)) : undefined;
     await this.#setUpAgain();

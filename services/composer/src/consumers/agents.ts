@@ -30,7 +30,7 @@ async function followDeployment(
   deployment: deployments.DeploymentView,
 ): Promise<void> {
   if (deployment.owner_kind !== 'team') return;
-  const { status, retry_at: retryAt } = deployment;
+  const { status, retry_at: retryAt, queue_position: position, reason } = deployment;
   await changeTeam(deps, message, deployment.owner_id, {
     kind: 'deployment',
     at: deps.clock.now(),
@@ -39,7 +39,8 @@ async function followDeployment(
     deploymentId: deployment.id,
     status,
     isGivenUp: status === 'failed' && retryAt === null,
-    reason: deployment.reason,
+    reason,
+    ...(position !== undefined && reason !== null && { queued: { position, reason } }),
   });
 }
 

@@ -32,7 +32,7 @@ export async function followAssignment(
   message: InboxMessage,
   assignment: assignments.AssignmentView,
 ): Promise<void> {
-  const { seat, agent_id: agentId, status, reason } = assignment;
+  const { seat, agent_id: agentId, status, reason, queue_position: position } = assignment;
   if (seat == null || status === 'completed') return;
   const { writer, store, teamType, clock } = deps;
   const decision = await newDecision(deps, assignment);
@@ -44,6 +44,7 @@ export async function followAssignment(
     agentId,
     status,
     reason,
+    ...(position !== undefined && { queued: { position, reason } }),
     ...(decision && { seats: seatsOf(decision) }),
   };
   const actor = { by: ORCHESTRATOR, causationId: message.eventId };

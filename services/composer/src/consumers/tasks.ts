@@ -37,17 +37,17 @@ export function onTask(deps: TaskDependencies): InboxHandler {
     const isFinal = changed.issue_state === 'closed' || changed.removed_at !== null;
     const current = isFinal ? undefined : await bus.call(tasks.getTask, { id: changed.id }, { causationId });
     const composed = current && isNew && needsTeam(current) ? current : undefined;
-    const available = composed
-      ? await composer.availableFor(composed, await composer.available(causationId))
-      : [];
-    const judgement = composed ? await composer.judge(composed, available) : NO_JUDGEMENT;
+    const options = composed
+      ? await composer.optionsFor(composed, await composer.available(causationId))
+      : { available: [] };
+    const judgement = composed ? await composer.judge(composed, options.available) : NO_JUDGEMENT;
     const inputFor = (team: Team): TeamInput | undefined => inputOf(team, current ?? changed, clock.now());
     await writer.transaction(
       async (unit) => {
         for (const id of running) await unit.change(teamType, id, inputFor, { by: 'monitor', causationId });
         if (composed === undefined) return;
         if (await store.ofTask(unit.trx, composed.id, composed.attempt)) return;
-        await composer.compose(unit, composed, available, { by: AUTOMATIC, causationId, judgement });
+        await composer.compose(unit, composed, options, { by: AUTOMATIC, causationId, judgement });
       },
       { message },
     );

@@ -2,6 +2,7 @@
 import { type TaskAnalysis } from './analysis.ts';
 import { type Scored } from './balance.ts';
 import { COORDINATOR, type Decision, requirementsFor, round4, type TeamRole } from './match.ts';
+import { reasonForNoReviewer, type TeamWishes } from './review-rule.ts';
 
 type Member = Decision['team']['members'][number];
 type Alternative = NonNullable<Decision['alternatives']>[number];
@@ -15,7 +16,6 @@ export interface SizeLimits {
 export const SEAT_ORDER: readonly TeamRole[] = ['executor', 'reviewer', COORDINATOR];
 /** A team can wait for an executor and a reviewer, never for a coordinator. */
 export const NEEDED_SEATS_MAX = 2;
-const SECOND_SEAT_COMPLEXITY_MIN = 0.4;
 export const ALTERNATIVES_MAX = 2;
 /** Lowers the confidence when no word of the text led to the type of the task. */
 const NO_EVIDENCE_FACTOR = 0.8;
@@ -23,13 +23,16 @@ const NO_EVIDENCE_FACTOR = 0.8;
 export const NO_PROFILE_REASON =
   'no agent is configured. Set WHOOSH_AGENT, for example WHOOSH_AGENT=claude, and start WHOOSH again';
 
-/** The seats for a task: all for `balanced_standard`, otherwise an executor, and a reviewer for difficult or risky tasks. */
-export function wantedRoles(analysis: TaskAnalysis, { min, max }: SizeLimits): TeamRole[] {
-  const { complexity, risk_level: risk } = analysis.classification;
-  const isDifficult = (complexity ?? 0) >= SECOND_SEAT_COMPLEXITY_MIN || (risk !== null && risk !== 'low');
-  const count = isDifficult ? 2 : 1;
-  const wanted = analysis.strategy === 'balanced_standard' ? SEAT_ORDER.length : Math.max(min, count);
-  return SEAT_ORDER.slice(0, Math.min(max, wanted));
+/** The seats for a task. Only `balanced_standard` has a coordinator, and only for a change. */
+export function wantedRoles(analysis: TaskAnalysis, wishes: TeamWishes, size: SizeLimits): TeamRole[] {
+  const { goal } = wishes;
+  if (goal === 'review') return ['reviewer'];
+  if (goal === 'answer' || goal === 'suggestion') return ['executor'];
+  const hasReviewer = reasonForNoReviewer(analysis, wishes, size) === null;
+  const hasCoordinator = analysis.strategy === 'balanced_standard' && size.max >= SEAT_ORDER.length;
+  return SEAT_ORDER.filter(
+    (role) => ({ executor: true, reviewer: hasReviewer, coordinator: hasCoordinator })[role],
+  );
 }
 
 /** How many seats need an agent before the team starts: executor and reviewer for `balanced_standard`, otherwise the configured minimum. */
@@ -51,8 +54,8 @@ export function compose(
   const needed = neededSeats(analysis, min);
   const seats = roles
     .map((role) => ({ role, qualified: scores.filter((one) => one.role === role && one.qualified) }))
-    // Drop further seats without a suitable profile. Otherwise the team would wait for one that it does not need.
-    .filter(({ qualified }, at) => qualified.length > 0 || at < needed);
+    // No team waits for a coordinator. A reviewer's seat is empty only while the executor's is, and returns with it.
+    .filter(({ role, qualified }, at) => qualified.length > 0 || (at < needed && role !== COORDINATOR));
   const members = seats.map(({ role, qualified: [best] }): Member =>
     best === undefined
       ? { role, agent_id: null, score: null, reasons: [reasonForEmptySeat(role, scores, analysis)] }

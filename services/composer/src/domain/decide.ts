@@ -14,6 +14,7 @@ import {
   WEIGHTS,
 } from './match.ts';
 import { type Judgement } from './judgement.ts';
+import { reviewersFor, type TeamWishes } from './review-rule.ts';
 import { skillTest } from './skills.ts';
 import { analysedBody, type TaskText } from './task-text.ts';
 
@@ -41,13 +42,14 @@ export interface DecisionRequest {
   readonly judgement?: Judgement | undefined;
   /** At most one per role. */
   readonly claims?: readonly SeatClaim[];
+  readonly wishes?: TeamWishes | undefined;
 }
 
 /** Analyses the text, scores the agents and composes the team. The same input always gives the same decision. */
 export function decide(request: DecisionRequest, settings: DecisionSettings): Decision {
-  const { text, claims = [] } = request;
+  const { text, claims = [], wishes = {} } = request;
   const analysis = analyse(text, settings, { requested: request.strategy, judgement: request.judgement });
-  const roles = wantedRoles(analysis, settings.size);
+  const roles = wantedRoles(analysis, wishes, settings.size);
   const agents = shortList(request.agents, analysis, claims);
   const input: Decision['input'] = {
     title: text.title,
@@ -56,6 +58,8 @@ export function decide(request: DecisionRequest, settings: DecisionSettings): De
     labels: [...text.labels],
     agents,
     ...(claims.length > 0 && { claims: [...claims] }),
+    ...(wishes.goal !== undefined && { goal: wishes.goal }),
+    review: wishes.review ?? 'always',
   };
   return {
     team_id: request.teamId,
@@ -125,6 +129,15 @@ function scoreAll(
   });
 }
 
+/** Decisions of earlier releases have no rule for reviews. They keep their order, so that computing them again gives the same team. */
+function withPreferredReviewer(scores: Scored[], { review, claims }: Decision['input']): Scored[] {
+  const author = scores.find(({ role, qualified }) => role === 'executor' && qualified)?.agent_id;
+  if (review === undefined || author === undefined) return scores;
+  const of = (wanted: TeamRole) => scores.filter(({ role }) => role === wanted);
+  const claimant = claims?.find(({ role }) => role === 'reviewer')?.agent_id;
+  return [...of('executor'), ...reviewersFor(author, of('reviewer'), claimant), ...of(COORDINATOR)];
+}
+
 function composeFrom(
   from: Pick<Decision, 'input' | 'analysis' | 'weights' | 'threshold'> & {
     readonly roles: readonly TeamRole[];
@@ -133,7 +146,7 @@ function composeFrom(
   },
 ): Pick<Decision, 'candidates' | 'team' | 'alternatives'> {
   const { analysis, roles, min, hasAlternatives } = from;
-  const all = scoreAll(from.input.agents, roles, from, from.input.claims);
+  const all = withPreferredReviewer(scoreAll(from.input.agents, roles, from, from.input.claims), from.input);
   const { team, alternatives } = compose(analysis, all, { roles, min, hasAlternatives });
   const kept = new Set(team.members.map(({ role }) => role));
   const candidates = all

@@ -3,7 +3,9 @@ import { type tasks } from '@whoosh/contracts';
 import { type TeamRole } from './match.ts';
 import { type Round } from './team.ts';
 
-/** Reviews by an agent between two reviews by a person. */
+/** After so many blocking reviews without new feedback, a person decides about the open findings. */
+export const BLOCKING_REVIEWS_MAX = 3;
+/** In teams of earlier releases: all reviews between two pieces of feedback. */
 export const REVIEW_ROUNDS_MAX = 2;
 /** Then agents work only after the label is set again. */
 export const ROUNDS_PER_ATTEMPT_MAX = 30;
@@ -29,24 +31,76 @@ export const FIRST_ROUND: Round = {
   hasResult: false,
 };
 
-/** What follows when the agent of this round has submitted its result. New feedback has priority over a review by an agent. */
+/** @param noReviewer undefined for a team of an earlier release */
+export function firstRound(roles: readonly TeamRole[], noReviewer: string | null | undefined): Round {
+  if (noReviewer === undefined) return FIRST_ROUND;
+  const role = roles.includes('executor') ? 'executor' : 'reviewer';
+  return { ...FIRST_ROUND, role, review: { noReviewer, newest: 'none', head: null } };
+}
+
+/** What the result of a round changes about the review. */
+export function withResult(
+  round: Round,
+  { outcome, head, declines_finding: declines }: tasks.RoundResult,
+): Round {
+  const { review } = round;
+  if (review === undefined) return round;
+  if (outcome === 'approved' || outcome === 'changes_requested') {
+    const reviews = round.reviews + (outcome === 'changes_requested' ? 1 : 0);
+    return { ...round, reviews, review: { ...review, newest: 'reviewed', head: head ?? null } };
+  }
+  // The monitor of an earlier release names no commit.
+  const isNew = outcome === 'done' && (head === undefined || head !== review.head);
+  return isNew || declines === true ? { ...round, review: { ...review, newest: 'unreviewed' } } : round;
+}
+
+/**
+ * What follows when the agent of this round has submitted its result. New feedback has priority over a review by an agent.
+ *
+ * @param round after `withResult`
+ */
 export function afterResult(
   round: Round,
   result: tasks.RoundResult,
-  { feedback, hasReviewer }: { feedback: number; hasReviewer: boolean },
+  { feedback, roles }: { feedback: number; roles: readonly TeamRole[] },
 ): Next {
   // A reviewer reads feedback, but only an executor acts on it.
   const read = round.role === 'executor' ? Math.max(round.feedback, result.feedback) : round.feedback;
   const known: Round = { ...round, feedback: read };
+  if (!roles.includes('executor')) return { kind: 'person', reason: reasonForPerson(result), feedback };
   if (feedback > read) return afterFeedback(known, feedback);
+  const hasReviewer = roles.includes('reviewer');
+  return known.review === undefined
+    ? byEarlierRules(known, result, hasReviewer)
+    : untilReviewed(known, result, hasReviewer && known.review.newest === 'unreviewed');
+}
+
+/** The rounds end on a review. Only a question or a failure goes to a person before, because the work is not finished then. */
+function untilReviewed(round: Round, result: tasks.RoundResult, isReviewDue: boolean): Next {
+  const { outcome } = result;
+  const toPerson = (reason: string): Next => ({ kind: 'person', reason, feedback: round.feedback });
+  if (outcome === 'changes_requested') {
+    return round.reviews < BLOCKING_REVIEWS_MAX
+      ? nextRound(round, 'executor', 'the reviewer requested changes')
+      : toPerson(`the reviewer still requests changes after ${BLOCKING_REVIEWS_MAX} reviews`);
+  }
+  if (outcome === 'failed' && round.role === 'reviewer')
+    return toPerson(`the reviewer could not finish: ${result.reason ?? 'no reason was given'}`);
+  if (isReviewDue && (outcome === 'done' || outcome === 'no_change'))
+    // Also beyond the limit of rounds, so that the last commit has its review.
+    return begin(round, 'reviewer', 'the executor has submitted its result');
+  return toPerson(reasonForPerson(result));
+}
+
+function byEarlierRules(known: Round, result: tasks.RoundResult, hasReviewer: boolean): Next {
   if (result.outcome === 'changes_requested') {
     return nextRound(known, 'executor', 'the reviewer requested changes');
   }
-  if (result.outcome === 'done' && hasReviewer && round.reviews < REVIEW_ROUNDS_MAX) {
-    const reviewed: Round = { ...known, reviews: round.reviews + 1 };
+  if (result.outcome === 'done' && hasReviewer && known.reviews < REVIEW_ROUNDS_MAX) {
+    const reviewed: Round = { ...known, reviews: known.reviews + 1 };
     return nextRound(reviewed, 'reviewer', 'the executor has submitted its result');
   }
-  return { kind: 'person', reason: reasonForPerson(result), feedback: read };
+  return { kind: 'person', reason: reasonForPerson(result), feedback: known.feedback };
 }
 
 /** A person, failed checks or a merge conflict ask for a change. */
@@ -62,6 +116,10 @@ function nextRound(before: Round, role: TeamRole, reason: string): Next {
       feedback: before.feedback,
     };
   }
+  return begin(before, role, reason);
+}
+
+function begin(before: Round, role: TeamRole, reason: string): Next {
   return { kind: 'round', round: { ...before, number: before.number + 1, role, reason, hasResult: true } };
 }
 

@@ -1,3 +1,4 @@
+import { type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type Missing } from './decide.ts';
 import { type Decision, type TeamRole } from './match.ts';
@@ -24,6 +25,8 @@ export interface Composed {
   readonly classification: Decision['analysis']['classification'];
   readonly seats: readonly ComposedSeat[];
   readonly missing: readonly Missing[];
+  /** Why the team has no reviewer, or null. Missing in the histories of earlier releases, which keep their rules for rounds. */
+  readonly noReviewer?: string | null;
 }
 
 /**
@@ -50,6 +53,7 @@ export type TeamInput =
       /** The deployment failed, and the orchestrator does not try again. */
       readonly isGivenUp: boolean;
       readonly reason: string | null;
+      readonly queued?: tasks.Queued;
     })
   /** The agent of this deployment reports that it works. */
   | (InputSource & {
@@ -64,6 +68,7 @@ export type TeamInput =
       readonly agentId: string | null;
       readonly status: 'waiting' | 'offered' | 'accepted' | 'failed' | 'cancelled';
       readonly reason: string;
+      readonly queued?: tasks.Queued;
       /** The seats of a new decision, because another agent than the chosen one works. */
       readonly seats?: readonly Pick<ComposedSeat, 'role' | 'agentId' | 'score' | 'reasons'>[];
     })

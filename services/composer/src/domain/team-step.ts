@@ -1,7 +1,8 @@
 import { CallError, tasks } from '@whoosh/contracts';
 import { type StepResult, type Transition } from '@whoosh/entities';
 import { assert, type Instant, unreachable } from '@whoosh/stdx';
-import { afterFeedback, afterResult, FIRST_ROUND, type Next } from './rounds.ts';
+import { type TeamRole } from './match.ts';
+import { afterFeedback, afterResult, firstRound, type Next, withResult } from './rounds.ts';
 import { AUTOMATIC, isEnded, type Member, type Round, type Team, type TeamStatus } from './team.ts';
 import { type Composed, type TeamInput, type TeamInputOf } from './team-input.ts';
 
@@ -122,7 +123,8 @@ function composed(team: Team, input: Composed & { at: Instant }): TeamTransition
   const reason = members
     .map(({ role, agentId }) => `${role}: ${agentId?.replace(/^profile:/, '')}`)
     .join(', ');
-  const started = { ...patch, status: 'composed', reason: null, round: FIRST_ROUND } as const;
+  const round = firstRound(rolesOf({ members }), input.noReviewer);
+  const started = { ...patch, status: 'composed', reason: null, round } as const;
   return transition(team, 'composed', started, { at, reason });
 }
 
@@ -155,14 +157,22 @@ function followDeployment(team: Team, input: TeamInputOf<'deployment'>): StepRes
   if (input.isGivenUp) return changedBy(giveUp(team, round, input));
   if (member.status !== 'assigned') return unchanged(team);
   if (status === 'healthy') return agentStarted(team, round, { deploymentId, status: 'joined' }, at);
+  // A start can fail again for lack of resources. So the round leaves the queue only when its agent runs.
+  const queued = input.queued ?? (status === 'creating' ? round.queued : undefined);
   const isKnown =
+    isSameQueue(round, queued) &&
     member.deploymentId === deploymentId &&
     member.deploymentStatus === status &&
     team.reason === input.reason;
   if (isKnown) return unchanged(team);
   const members = withMember(team, round, { deploymentId, deploymentStatus: status });
   const reason = `${round.role}: deployment is ${status}${input.reason === null ? '' : `: ${input.reason}`}`;
-  const patch = { members, deploymentStatus: 'deploying', reason: input.reason } as const;
+  const patch = {
+    members,
+    round: withQueue(round, queued),
+    deploymentStatus: 'deploying',
+    reason: input.reason,
+  } as const;
   return changedBy(transition(team, 'changed', patch, { at, reason }));
 }
 
@@ -187,15 +197,21 @@ function followAssignment(before: Team, input: TeamInputOf<'assignment'>): StepR
     if (isKnown) return unchanged(before);
     return agentStarted(team, round, { agentId, deploymentId: null, status: 'working' }, at);
   }
-  if (member.deploymentStatus === status && team.reason === reason) return unchanged(before);
+  if (member.deploymentStatus === status && team.reason === reason && isSameQueue(round, input.queued))
+    return unchanged(before);
   const members = withMember(team, round, { deploymentStatus: status, status: 'assigned' });
-  const patch = { members, deploymentStatus: 'deploying', reason } as const;
+  const patch = {
+    members,
+    round: withQueue(round, input.queued),
+    deploymentStatus: 'deploying',
+    reason,
+  } as const;
   return changedBy(transition(team, 'changed', patch, { at, reason: `${round.role}: ${reason}` }));
 }
 
 /** An agent is started instead, in a round of its own: a round has one deployment or one assignment. */
 function replaceAgent(team: Team, round: Round, { at, reason }: TeamInputOf<'assignment'>): TeamTransition {
-  const next = { ...round, number: round.number + 1, reason };
+  const next = { ...withQueue(round), number: round.number + 1, reason };
   const members = withMember(team, round, { status: 'assigned', deploymentId: null, deploymentStatus: null });
   const patch = { members, round: next, deploymentStatus: 'deploying', reason: null } as const;
   return transition(team, 'changed', patch, { at, reason: `round ${next.number}: ${reason}` });
@@ -218,7 +234,7 @@ function agentStarted(
   at: Instant,
 ): StepResult<Team> {
   const members = withMember(before, round, { ...member, deploymentStatus: 'healthy', status });
-  const patch = { members, deploymentStatus: 'deployed', reason: null } as const;
+  const patch = { members, round: withQueue(round), deploymentStatus: 'deployed', reason: null } as const;
   const healthy = { at, reason: `the agent for ${round.role} is healthy` };
   const works = { at, reason: `the agent for ${round.role} works on the task` };
   const isWorking = status === 'working';
@@ -259,9 +275,11 @@ function giveUp(team: Team, round: Round, input: TeamInputOf<'deployment' | 'ass
 function followTask(team: Team, { at, result, feedback }: TeamInputOf<'task'>): StepResult<Team> {
   const round = openRound(team);
   if (round !== undefined && result?.round === round.number) {
-    const hasReviewer = team.members.some(({ role }) => role === 'reviewer');
-    return changedBy(follow(team, afterResult(round, result, { feedback, hasReviewer }), at));
+    const known = withResult(withQueue(round), result);
+    const next = afterResult(known, result, { feedback, roles: rolesOf(team) });
+    return changedBy(follow({ ...team, round: known }, next, at));
   }
+  if (!rolesOf(team).includes('executor')) return unchanged(team);
   if (team.status !== 'in_review' || team.round === null || feedback <= team.round.feedback) {
     return unchanged(team);
   }
@@ -285,7 +303,7 @@ function toReview(
   { reason, feedback }: { reason: string; feedback: number },
   at: Instant,
 ): TeamTransition {
-  const round = team.round && { ...team.round, feedback };
+  const round = team.round && { ...withQueue(team.round), feedback };
   const patch = { status: 'in_review', deploymentStatus: 'removed', round, reason } as const;
   return transition(team, 'changed', { ...patch, members: atRest(team) }, { at, reason });
 }
@@ -316,7 +334,22 @@ function ended(
   const members = team.members.map((member): Member => ({ ...member, status: 'released' }));
   const hadAgents = team.deploymentStatus === 'deploying' || team.deploymentStatus === 'deployed';
   const deploymentStatus = hadAgents ? 'removed' : team.deploymentStatus;
-  return transition(team, status, { status, reason, members, deploymentStatus }, { at, reason });
+  const round = team.round && withQueue(team.round);
+  return transition(team, status, { status, reason, members, round, deploymentStatus }, { at, reason });
+}
+
+function rolesOf({ members }: Pick<Team, 'members'>): TeamRole[] {
+  return members.map(({ role }) => role);
+}
+
+/** Leaves the field out instead of setting it to undefined, so that the stored round equals the computed one. */
+function withQueue(before: Round, queued?: tasks.Queued): Round {
+  const { queued: _, ...round } = before;
+  return queued === undefined ? round : { ...round, queued };
+}
+
+function isSameQueue(round: Round, queued: tasks.Queued | undefined): boolean {
+  return round.queued?.position === queued?.position && round.queued?.reason === queued?.reason;
 }
 
 function withMember(team: Team, { role }: Round, patch: Partial<Member>): Member[] {

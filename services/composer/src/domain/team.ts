@@ -1,5 +1,5 @@
 /** The data of a team as the rules use it. Times are in milliseconds. A team has one seat per role. */
-import { type teams } from '@whoosh/contracts';
+import { type tasks, type teams } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type Missing } from './decide.ts';
 import { type Decision, type TeamRole } from './match.ts';
@@ -32,12 +32,25 @@ export interface Round {
   readonly number: number;
   readonly role: TeamRole;
   readonly reason: string;
-  /** Reviews by an agent since the last feedback, with this round. */
+  /** Blocking reviews since the last feedback. Without `review`: all reviews since then, with this round. */
   readonly reviews: number;
   /** The newest feedback that an executor has read, or reads in this round. */
   readonly feedback: number;
   /** Whether an agent has submitted a result in an earlier round. */
   readonly hasResult: boolean;
+  /** Undefined in teams of earlier releases, whose histories replay with the rules of that time. */
+  readonly review?: ReviewState;
+  /** Set while the agent of this round waits for a free slot. */
+  readonly queued?: tasks.Queued | undefined;
+}
+
+export interface ReviewState {
+  /** Why the team has no reviewer. Null when it has one. */
+  readonly noReviewer: string | null;
+  /** About the newest work of the executor. */
+  readonly newest: 'none' | 'unreviewed' | 'reviewed';
+  /** The commit of the last verdict. */
+  readonly head: string | null;
 }
 
 export interface Team {

@@ -3,6 +3,8 @@ import { type Team } from './team.ts';
 /** What must happen before the team goes on, as a short text for people. Null when it has ended. */
 export function waitingFor({ status, missing, round, reason }: Team): string | null {
   const role = round?.role ?? 'executor';
+  if (round?.queued)
+    return `a free slot for the ${role} (queued, position ${round.queued.position}): ${round.queued.reason}`;
   switch (status) {
     case 'waiting':
       return `a suitable agent for ${missing.map(({ role: seat, reason: why }) => `${seat}: ${why}`).join('; ')}`;

@@ -39,10 +39,22 @@ export function claimSeat({ bus, db, store, composer }: ClaimDependencies) {
       throw new CallError('failed_precondition', `${agentId} is ${agent.status}. Send a StatusClaim first.`);
     }
     const others = (await composer.available()).filter((one) => one.agent_id !== agentId);
-    const after = await composer.recompose(id, task, [agent, ...others], {
-      by: agentId,
-      claim,
-    });
+    const available = [agent, ...others];
+    const { review, needsContainer } = await composer.optionsFor(task, available);
+    if (needsContainer === true) {
+      const why =
+        'This task runs code of an author without write access, so only a new agent in a container may work on it.';
+      throw new CallError('failed_precondition', why);
+    }
+    const after = await composer.recompose(
+      id,
+      task,
+      { available, review },
+      {
+        by: agentId,
+        claim,
+      },
+    );
     const result = seatFor(after ?? before, claim);
     if (result instanceof CallError) throw result;
     if (after === undefined || result === 'open') {

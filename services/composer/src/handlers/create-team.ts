@@ -24,8 +24,8 @@ export function createTeam({ bus, store, writer, composer }: CreateDependencies)
     if (task.kind === 'brief') {
       throw new CallError('failed_precondition', 'A Design Brief has a council, not a team.');
     }
-    const available = await composer.availableFor(task, await composer.available());
-    const judgement = await composer.judge(task, available, CALL_JUDGE_MS);
+    const options = await composer.optionsFor(task, await composer.available());
+    const judgement = await composer.judge(task, options.available, CALL_JUDGE_MS);
     const call = idempotentCall({ contract: teams.createTeam, request, ctx });
     return await writer.transaction(
       async (unit) => {
@@ -36,7 +36,7 @@ export function createTeam({ bus, store, writer, composer }: CreateDependencies)
           causationId: ctx.requestId,
           judgement,
         };
-        const team = await composer.compose(unit, task, available, order);
+        const team = await composer.compose(unit, task, options, order);
         if (team) return teamView(team);
         // Another transaction was faster between the look and the insert.
         await rejectSecondTeam(store, unit, task);

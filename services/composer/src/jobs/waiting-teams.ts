@@ -81,7 +81,7 @@ export class WaitingTeams {
       const task = await this.#task(team.task_id);
       if (task === undefined) return;
       const { composer, bus } = this.#deps;
-      const decided = await composer.recompose(team.id, task, await composer.availableFor(task, available));
+      const decided = await composer.recompose(team.id, task, await composer.optionsFor(task, available));
       if (decided !== undefined) announceSeats(bus, decided);
     } catch (cause) {
       // One team that fails does not stop the others.

@@ -1,10 +1,12 @@
 import { type teams } from '@whoosh/contracts';
 import { isoTime } from '@whoosh/stdx';
 import { type Team } from '../domain/team.ts';
+import { teamReview } from '../domain/team-review.ts';
 import { waitingFor } from '../domain/waiting-for.ts';
 
 /** The public view of a team, for calls and events. */
 export function teamView(team: Team): teams.TeamView {
+  const review = teamReview(team);
   return {
     id: team.id,
     task_id: team.taskId,
@@ -30,6 +32,8 @@ export function teamView(team: Team): teams.TeamView {
       reason: team.round.reason,
       feedback: team.round.feedback,
     },
+    ...(review && { review }),
+    ...(team.round?.queued && { queued: team.round.queued }),
     missing: team.missing.map(({ role, skills, reason }) => ({ role, skills: [...skills], reason })),
     reason: team.reason,
     waiting_for: waitingFor(team),

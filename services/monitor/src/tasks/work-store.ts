@@ -37,6 +37,8 @@ export interface NewResult extends AttemptKey {
 export interface StoredResult extends NewResult {
   /** Whether the pull request or a comment shows it. */
   readonly isPublished: boolean;
+  /** True until its answers are in the threads of the pull request. */
+  readonly areRepliesDue?: boolean;
 }
 
 /** An attempt that must be reconciled with its pull request. */
@@ -82,6 +84,7 @@ export class WorkStore {
         recognised: JSON.stringify(result.recognised),
         findings: JSON.stringify(result.findings),
         answers: JSON.stringify(result.answers),
+        replies_due: result.answers.length > 0,
         submitted_at: new Date(result.at),
       })
       .onConflict((conflict) => conflict.constraint('task_results_key').doNothing())
@@ -134,6 +137,7 @@ export class WorkStore {
       answers: row.answers as contract.Answer[],
       at: row.submitted_at.getTime(),
       isPublished: row.published_at !== null,
+      areRepliesDue: row.replies_due,
     }));
   }
 
@@ -235,6 +239,10 @@ export class WorkStore {
       .set({ published_at: new Date(at) })
       .where('id', 'in', ids)
       .execute();
+  }
+
+  async repliesPublished(db: Connection, id: string): Promise<void> {
+    await db.updateTable('task_results').set({ replies_due: false }).where('id', '=', id).execute();
   }
 
   /** Before the monitor writes a text into the pull request. */

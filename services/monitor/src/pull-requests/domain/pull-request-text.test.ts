@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import { costLine, pullRequestText, reviewText, roundComment, type ResultText } from './pull-request-text.ts';
+import { costLine, pullRequestText, roundComment, type ResultText } from './pull-request-text.ts';
 
 const RESULT: ResultText = {
   round: 1,
@@ -90,15 +90,9 @@ test('a further round begins with its warnings, and answers each point', () => {
   ];
   const body = roundComment({ ...RESULT, answers, notices: ['Deleted a test.'] }, feedback, ['Too large.']);
   expect(body).toMatch(/^- ⚠️ Too large\.\n- ⚠️ Deleted a test\.\n\nRetries twice/);
-  expect(body).toContain('- **Fixed** `a.ts`, line 3: Renamed.');
+  // The answer to a comment on a line goes into its thread.
+  expect(body).not.toContain('Renamed.');
   expect(body).toMatch(/- \*\*Not changed\*\* “@\u200bwhoosh document it”: It is documented\./);
-});
-
-test('a review begins with its verdict', () => {
-  const findings = [{ path: 'a.ts', line: 3, blocking: true, text: 'Never stops.' }];
-  const body = reviewText({ ...RESULT, outcome: 'changes_requested', findings });
-  expect(body).toMatch(/^\*\*Changes needed\*\*/);
-  expect(body).toContain('- **Blocking:** `a.ts:3`: Never stops.');
 });
 
 test.each([

@@ -3,6 +3,7 @@ import { type work } from '@whoosh/contracts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { findCode } from '../../comments/domain/find-code.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { ANSWER_WORDS, isThreadAnswer } from '../reviews/domain/replies.ts';
 import { type CheckedCommit, checksText, code } from './checks-text.ts';
 
 /** What the texts need of a submitted result. */
@@ -113,34 +114,23 @@ export function roundComment(
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-/** What the agent did about each point. */
+/** What the agent did about each point. Answers to findings and to comments on lines go into their threads instead. */
 export function answerList(answers: readonly work.Answer[], feedback: readonly work.Feedback[]): string {
-  const done = { fixed: 'Fixed', declined: 'Not changed', question: 'Question' };
-  const rows = answers.map(({ feedback: number, answer, text }) => {
-    const about = feedback.find((each) => each.number === number);
-    const place = about?.path
-      ? ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`
-      : '';
-    const quote = about === undefined || place !== '' ? '' : ` “${sanitizeLine(about.body, 80)}”`;
-    return `- **${done[answer]}**${place}${quote}: ${sanitizeLine(text, 2_000)}`;
-  });
+  const rows = answers
+    .filter((one) => !isThreadAnswer(one, feedback))
+    .map(({ feedback: number, answer, text }) => {
+      const about = feedback.find((each) => each.number === number);
+      const place = about?.path
+        ? ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`
+        : '';
+      const quote = about === undefined || place !== '' ? '' : ` “${sanitizeLine(about.body, 80)}”`;
+      return `- **${ANSWER_WORDS[answer]}**${place}${quote}: ${sanitizeLine(text, 2_000)}`;
+    });
   return rows.join('\n');
 }
 
-/** The text of a review by an agent. */
-export function reviewText({ outcome, agent, summary, findings }: ResultText): string {
-  const verdict = outcome === 'approved' ? 'No blocking defect found' : 'Changes needed';
-  const rows = findings.map(({ path, line, blocking, text }) => {
-    const place = path === null ? '' : `${code(line === null ? path : `${path}:${line}`)}: `;
-    return `- ${blocking ? '**Blocking:** ' : ''}${place}${sanitizeLine(text, 4_000)}`;
-  });
-  return [`**${verdict}** (review by ${code(agent)})`, folded(sanitizeMarkdown(summary)), rows.join('\n')]
-    .filter((part) => part !== '')
-    .join('\n\n');
-}
-
 /** Folds what follows the first paragraphs. Code blocks stay whole. */
-function folded(text: string): string {
+export function folded(text: string): string {
   const lines = text.split('\n');
   const { isCode } = findCode(lines);
   for (const [index, line] of lines.entries()) {

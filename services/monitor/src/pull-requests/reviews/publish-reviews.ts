@@ -1,41 +1,32 @@
 import { type PullRequest } from '@whoosh/forge';
-import { marker } from '../../comments/domain/status-comment.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
-import { reviewText } from '../domain/pull-request-text.ts';
 import { type AttemptContext, type PublishDeps } from '../publish-results.ts';
 import { requireWanted } from '../require-wanted.ts';
+import { answeredPoints } from './domain/replies.ts';
+import { type ReviewOptions, writeReplies, writeReview } from './write-review.ts';
 
-/** Writes the reviews of agents that the pull request does not show yet. */
+/** Writes the reviews of agents and the executor's replies that the pull request does not show yet, in the order of their rounds. */
 export async function publishReviews(
   deps: PublishDeps,
-  context: AttemptContext,
-  pull: PullRequest,
+  { due, task, results }: AttemptContext,
+  { number }: Pick<PullRequest, 'number'>,
+  options: ReviewOptions = {},
 ): Promise<void> {
-  for (const result of context.results) {
-    const isReview = result.outcome === 'approved' || result.outcome === 'changes_requested';
-    if (!isReview || result.isPublished) continue;
-    await requireWanted(deps, context.task);
-    await writeReview(deps, context, pull, result);
-    await deps.work.resultsPublished(deps.db, [result.id], deps.clock.now());
+  const { db, work, clock } = deps;
+  const target = { giteaId: due.giteaId, number, attempt: task.attempt };
+  let review: StoredResult | undefined;
+  for (const result of results) {
+    if (result.outcome === 'approved' || result.outcome === 'changes_requested') {
+      review = result;
+      if (result.isPublished) continue;
+      await requireWanted(deps, task);
+      await writeReview(deps, target, result, options);
+      await work.resultsPublished(db, [result.id], clock.now());
+    } else if (result.areRepliesDue === true) {
+      const answered = answeredPoints(result.answers, review?.findings ?? [], await work.feedback(db, due));
+      await requireWanted(deps, task);
+      if (answered.length > 0) await writeReplies(deps, target, result, answered);
+      await work.repliesPublished(db, result.id);
+    }
   }
-}
-
-/** A user cannot approve their own pull request, so an approval needs the second user. */
-async function writeReview(
-  { forge, reviewer, installation }: PublishDeps,
-  { due, task, remote }: AttemptContext,
-  pull: PullRequest,
-  result: StoredResult,
-): Promise<void> {
-  const mark = marker(installation, task.attempt, `round_${result.round}`);
-  const own = await (reviewer ?? forge).getOwnUser();
-  const reviews = await remote.pulls.listReviews(pull.number);
-  if (reviews.some(({ body, author }) => body.includes(mark) && own !== undefined && author?.id === own.id))
-    return;
-  const verdict = result.outcome === 'approved' ? 'approved' : 'changes_requested';
-  const { pulls } = reviewer?.repository(due.giteaId) ?? remote;
-  await pulls.createReview(pull.number, {
-    verdict: reviewer === undefined ? 'commented' : verdict,
-    body: `${reviewText(result)}\n\n${mark}`,
-  });
 }

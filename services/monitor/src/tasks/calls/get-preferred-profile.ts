@@ -4,6 +4,7 @@ import { type CallContext } from '@whoosh/bus';
 import { type ReplyOf, type work } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
+import { readRulesFile } from '@whoosh/repository-rules';
 import { type Kysely } from 'kysely';
 import { imageIn } from '../../repositories/calls/get-repository-image.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
@@ -26,6 +27,14 @@ export function getPreferredProfile({ db, forge, tasks, repositories }: Dependen
     const { giteaId } = await repositories.get(db, repositoryId);
     const { branches } = forge.within(signal).repository(giteaId);
     const source = await branches.findFile(RULES_FILE, current.baseBranch);
-    return { profile_agent_id: preferredProfile(source ?? '') ?? null, ...imageIn(source) };
+    const file = readRulesFile(source);
+    // An invalid file switches no review off. The agent host reports what is wrong with it.
+    const review = typeof file === 'string' ? undefined : file.review;
+    return {
+      profile_agent_id: preferredProfile(source ?? '') ?? null,
+      ...imageIn(source),
+      ...(review !== undefined && { review }),
+      ...(current.request?.pull?.is_trusted === false && { needs_container: true }),
+    };
   };
 }

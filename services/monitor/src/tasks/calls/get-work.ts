@@ -1,5 +1,5 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
-import { agents, CallError, type Principal, seatIdOf, type work as contract } from '@whoosh/contracts';
+import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
@@ -71,7 +71,7 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(
-        results.map(({ round, outcome, head, title, summary, checks, proof, findings, at }) => ({
+        results.map(({ round, outcome, head, title, summary, checks, proof, findings, answers, at }) => ({
           round,
           outcome,
           head,
@@ -80,6 +80,9 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
           checks: [...checks],
           ...(proof && { proof }),
           findings: [...findings],
+          ...(answers.length > 0 && {
+            answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
+          }),
           submitted_at: new Date(at).toISOString(),
         })),
       ),

@@ -20,6 +20,7 @@ import {
   type Submission,
 } from '../domain/submission.ts';
 import { type TaskType } from '../entity.ts';
+import { reviewFacts } from '../review-facts.ts';
 import { taskView } from '../store.ts';
 import { type NewResult, type WorkStore } from '../work-store.ts';
 
@@ -85,7 +86,7 @@ async function submit(
     const input = {
       type: 'result',
       attempt,
-      result: roundResult(submitted),
+      result: { ...roundResult(submitted), ...(await reviewFacts(work, unit.trx, { ...submitted, taskId })) },
       head: submitted.head,
       by,
       at,

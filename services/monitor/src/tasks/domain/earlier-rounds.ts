@@ -10,6 +10,12 @@ export function shortenEarlier(rounds: readonly work.RoundRecord[]): work.RoundR
   return rounds.map((round) =>
     newest.has(round)
       ? round
-      : { ...round, summary: truncateUtf8(round.summary, SUMMARY_BYTES_MAX).text, checks: [], findings: [] },
+      : {
+          ...round,
+          summary: truncateUtf8(round.summary, SUMMARY_BYTES_MAX).text,
+          checks: [],
+          findings: [],
+          ...(round.answers && { answers: [] }),
+        },
   );
 }
