@@ -12,6 +12,7 @@ import { type Instant } from '@whoosh/stdx';
 import {
   type Attachment,
   type Author,
+  type Blocker,
   type ChangedFile,
   type Checks,
   type Comment,
@@ -56,6 +57,8 @@ export interface Forge {
   getServer(): Promise<Server>;
   /** Undefined when the token may not read its user and has not written a comment yet. */
   getOwnUser(): Promise<User | undefined>;
+  /** Whether the token's user has never signed in on the web page, and does not administer the server. False when the token may not ask. */
+  isTokenOnlyUser(): Promise<boolean>;
   /** Changes nothing. Rejects when the server or the whole token does not work. */
   checkToken(): Promise<{ readonly login: string | null; readonly checks: readonly TokenCheck[] }>;
   /** Whether the account of the token's user has this key. Undefined when the token may not ask. */
@@ -112,7 +115,10 @@ export interface Issues {
   /** Newest first. Pages shift when an issue is created meanwhile, so an issue can come twice. */
   list(filter?: IssueFilter): AsyncIterable<IssuePage>;
   create(issue: Pick<Issue, 'title' | 'body' | 'ref'>): Promise<{ number: number; url: string }>;
-  close(number: number): Promise<void>;
+  /** Returns false when the issue stays open, because an open one blocks it. */
+  close(number: number): Promise<boolean>;
+  /** Empty when the repository has dependencies turned off. */
+  listBlockers(number: number): Promise<Blocker[]>;
   /** Returns all labels that the issue has afterwards. A name that the repository does not have is ignored. */
   addLabel(number: number, name: string): Promise<string[]>;
   getTimeline(number: number): Promise<Timeline>;

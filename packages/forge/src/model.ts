@@ -87,8 +87,11 @@ export interface Issue {
   /** Logins. */
   readonly assignees: readonly string[];
   readonly author: User | null;
-  /** Null when the forge sends no valid time. */
+  /** Each is null when the forge sends no valid time. */
+  readonly createdAt: Instant | null;
   readonly updatedAt: Instant | null;
+  /** Does not count reviews and comments on lines. */
+  readonly commentCount: number;
   /** The git reference that a person has chosen for the issue: `main`, `refs/heads/main` or `refs/tags/v1`. Empty without one. */
   readonly ref: string;
   readonly attachments: readonly Attachment[];
@@ -119,7 +122,7 @@ export interface IssueFilter {
   readonly since?: Instant | undefined;
   /** A name that the repository does not have filters nothing, so check the labels again. */
   readonly label?: string | undefined;
-  readonly withPulls?: boolean | undefined;
+  readonly withPulls?: boolean | 'only' | undefined;
   readonly onlyOpen?: boolean | undefined;
 }
 
@@ -134,9 +137,35 @@ export type TimelineEvent = {
   | { readonly type: 'reopened' }
 );
 
+/** What people say and ask for on an issue or pull request. */
+export type Activity = {
+  /** As in {@link TimelineEvent}. It is also the id of a comment. */
+  readonly entry: number;
+  readonly at: Instant;
+  /** Null for a deleted account. */
+  readonly user: User | null;
+} & (
+  | { readonly type: 'comment'; readonly body: string; readonly updatedAt: Instant }
+  /** The review can still be pending. Then {@link Review} does not list it. */
+  | { readonly type: 'review'; readonly reviewId: number; readonly body: string; readonly updatedAt: Instant }
+  | {
+      readonly type: 'assigned' | 'unassigned' | 'review_requested' | 'review_request_removed';
+      readonly target: User;
+    }
+  /** Written some seconds after the push, and once when the pull request is opened. `head` is null when the entry names no commit. */
+  | { readonly type: 'pushed'; readonly head: string | null; readonly isForced: boolean }
+);
+
+/** An open issue or pull request that another one depends on. `hidden`: the token may not read it, so it may also be closed. */
+export type Blocker = { readonly repositoryId: number; readonly number: number } | 'hidden';
+
 export interface Timeline {
   /** Oldest first. */
   readonly events: readonly TimelineEvent[];
+  /** Oldest first. */
+  readonly activity: readonly Activity[];
+  /** False when nobody has ever added a dependency, so that nothing blocks the issue. */
+  readonly hasDependencies: boolean;
   /** The newest entry of any kind, also a comment. 0 without entries. */
   readonly newestEntry: number;
   /** The pull requests of this repository whose merge closes the issue, by the closing words of this server. */

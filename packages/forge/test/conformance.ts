@@ -80,6 +80,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await forge.getOwnUser()).toMatchObject({ login: 'bot' });
     const { login, checks } = await forge.within(new AbortController().signal).checkToken();
     expect([login, checks.filter(({ problem }) => problem !== null)]).toEqual(['bot', []]);
+    expect(await forge.isTokenOnlyUser()).toBe(true);
     expect([forge.state, typeof forge.time]).toEqual(['ok', 'number']);
     const writers = await bot.getWriters();
     const answers = await Promise.all(['dev', 'Bot', 'reader', 'nobody'].map((name) => writers.check(name)));
@@ -135,6 +136,11 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await bot.issues.updateComment(id, 'Hello again')).toBe(true);
     expect(await bot.issues.updateComment(id + 1_000, 'Lost')).toBe(false);
     await expectKind(reader.issues.updateComment(id, 'Changed'), 'forbidden');
+    expect(await bot.issues.getTimeline(1)).toMatchObject({
+      activity: [{ type: 'comment', entry: id, body: 'Hello again', user: { login: 'bot' } }],
+      hasDependencies: false,
+    });
+    expect([(await bot.issues.find(1))?.commentCount, await bot.issues.listBlockers(1)]).toEqual([1, []]);
     const reactions = [];
     for (const target of [{ issue: 1 }, { issue: 1 }, { comment: id }, { issue: 9 }, { comment: id + 1_000 }])
       reactions.push(await bot.issues.react(target, 'eyes'));
@@ -217,6 +223,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect((await bot.issues.getTimeline(1)).closedBy).toEqual([number]);
     expect(await numbersIn(bot.issues.list({ withPulls: true }), 'pulls')).toEqual([number]);
     expect(await numbersIn(bot.issues.list(), 'pulls')).toEqual([]);
+    expect(await numbersIn(bot.issues.list({ withPulls: 'only' }))).toEqual([]);
     expect(await bot.pulls.listFiles(number)).toEqual([{ path: 'retry.txt', previousPath: null }]);
     expect(await bot.pulls.getDiff(number)).toContain('\n+three times\n');
     const ready = await bot.pulls.update(number, { title: 'Retry', isDraft: false });

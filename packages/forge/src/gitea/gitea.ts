@@ -19,7 +19,7 @@ import { RepositoryScope, Session } from './scope.ts';
 import { readServer } from './server.ts';
 import { hasSigningKey } from './signing-keys.ts';
 import { giteaStatuses } from './statuses.ts';
-import { checkToken } from './token.ts';
+import { checkToken, isTokenOnlyUser } from './token.ts';
 import { GiteaWebhooks } from './webhooks.ts';
 import { readWriters } from './writers.ts';
 
@@ -71,6 +71,10 @@ class Gitea implements Forge {
       session.mayReadUser = false;
     }
     return session.ownUser;
+  }
+
+  isTokenOnlyUser(): Promise<boolean> {
+    return isTokenOnlyUser(this.#api);
   }
 
   checkToken(): ReturnType<Forge['checkToken']> {

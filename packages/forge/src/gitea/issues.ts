@@ -1,6 +1,8 @@
 import * as z from 'zod';
+import { ForgeError } from '../errors.ts';
 import { type Issues } from '../forge.ts';
 import {
+  type Blocker,
   type Comment,
   type Emoji,
   type InvalidIssue,
@@ -10,9 +12,10 @@ import {
   type ReactionTarget,
   type Timeline,
 } from '../model.ts';
+import { readBlockers } from './dependencies.ts';
 import { encodePath } from './domain/address.ts';
 import { closedIssues } from './domain/closing-words.ts';
-import { Author, Flag, LabelDocument, listOf, OptionalTime, Text, Time, UserDocument } from './documents.ts';
+import { Author, Flag, LabelDocument, listOf, OptionalTime, orElse, Text, Time, UserDocument } from './documents.ts';
 import { type Api, describeProblem, parse } from './http/api.ts';
 import { giteaError, recover } from './http/errors.ts';
 import { responseTime } from './http/requests.ts';
@@ -21,6 +24,8 @@ import { type RepositoryScope } from './scope.ts';
 import { DISCUSSION_BYTES_MAX, readTimeline } from './timeline.ts';
 
 const RENAMED = 'the name belongs to another repository now';
+/** The status with which Gitea refuses to close an issue that has an open dependency. */
+const BLOCKED = 412;
 
 const Attachments = listOf(
   z
@@ -43,7 +48,9 @@ const IssueDocument = z
     labels: listOf(LabelDocument),
     assignees: listOf(UserDocument),
     user: Author,
+    created_at: OptionalTime,
     updated_at: OptionalTime,
+    comments: orElse(z.number(), 0),
     ref: Text,
     assets: Attachments,
     pull_request: z.object({ merged: Flag }).nullish(),
@@ -59,7 +66,9 @@ const IssueDocument = z
     labels: document.labels.map(({ name }) => name),
     assignees: document.assignees.map(({ login }) => login),
     author: document.user,
+    createdAt: document.created_at,
     updatedAt: document.updated_at,
+    commentCount: document.comments,
     ref,
     attachments: document.assets,
     pullRequest: pull ? { isMerged: pull.merged, closes: closedIssues(title, body) } : null,
@@ -128,8 +137,18 @@ export class GiteaIssues implements Issues {
     return { number, url };
   }
 
-  async close(number: number): Promise<void> {
-    await this.#api.send('PATCH', await this.#scope.path(`issues/${number}`), { state: 'closed' });
+  async close(number: number): Promise<boolean> {
+    try {
+      await this.#api.send('PATCH', await this.#scope.path(`issues/${number}`), { state: 'closed' });
+      return true;
+    } catch (error) {
+      if (error instanceof ForgeError && error.details?.['status'] === BLOCKED) return false;
+      throw error;
+    }
+  }
+
+  async listBlockers(number: number): Promise<Blocker[]> {
+    return readBlockers(this.#api, await this.#scope.path(`issues/${number}/dependencies`));
   }
 
   async addLabel(number: number, name: string): Promise<string[]> {
@@ -184,7 +203,7 @@ export async function* readIssuePages(
 ): AsyncGenerator<IssuePage> {
   const query = {
     state: onlyOpen === true ? 'open' : 'all',
-    ...(withPulls !== true && { type: 'issues' }),
+    ...(withPulls !== true && { type: withPulls === 'only' ? 'pulls' : 'issues' }),
     ...(since !== undefined && { since: new Date(since).toISOString().replace(/\.\d{3}Z$/, 'Z') }),
     ...(label !== undefined && { labels: label }),
   };

@@ -1,8 +1,8 @@
-/** Reads who set and removed the labels of an issue, who reopened it, which pull requests close it, and which reviews were dismissed. */
+/** Reads who did what on an issue or pull request, which pull requests close it, and which reviews were dismissed. */
 import * as z from 'zod';
 import { type Instant } from '@whoosh/stdx';
-import { type Timeline, type TimelineEvent } from '../model.ts';
-import { Author, LabelDocument, orElse, Text, Time } from './documents.ts';
+import { type Activity, type Timeline, type TimelineEvent } from '../model.ts';
+import { Author, Flag, LabelDocument, OptionalTime, orElse, Text, Time } from './documents.ts';
 import { type Api, Entries, pagePath, parse } from './http/api.ts';
 import { giteaError } from './http/errors.ts';
 import { responseTime } from './http/requests.ts';
@@ -17,11 +17,14 @@ const GHOST_ID = -1;
 const EntryDocument = z.object({
   id: z.number(),
   created_at: Time,
+  updated_at: OptionalTime,
   type: z.string(),
   // An entry with an unreadable user must stay, or an earlier entry of a trusted user would decide.
   user: Author.catch(null),
   body: Text,
   label: LabelDocument.nullish(),
+  assignee: Author.catch(null),
+  removed_assignee: Flag,
   review_id: orElse(z.number(), 0),
   ref_action: Text,
   ref_issue: z
@@ -31,13 +34,23 @@ const EntryDocument = z.object({
 });
 type Entry = z.infer<typeof EntryDocument>;
 
+/** The new commits, oldest first. After a forced push, the old and the new head. */
+const PushDocument = z.object({ is_force_push: Flag, commit_ids: orElse(z.array(z.string()), []) });
+
 export async function readTimeline(api: Api, path: string, repositoryId: number): Promise<Timeline> {
   const { entries, serverTime } = await readEntries(api, path);
   const closedBy = entries.flatMap(({ ref_action: action, ref_issue: pull }) =>
     action === 'closes' && pull?.repository.id === repositoryId ? [pull.number] : [],
   );
   const newestEntry = entries.at(-1)?.id ?? 0;
-  return { events: entries.flatMap(toEvent), newestEntry, closedBy: [...new Set(closedBy)], serverTime };
+  return {
+    events: entries.flatMap(toEvent),
+    activity: entries.flatMap((entry) => toActivity(entry) ?? []),
+    hasDependencies: entries.some(({ type }) => type === 'add_dependency'),
+    newestEntry,
+    closedBy: [...new Set(closedBy)],
+    serverTime,
+  };
 }
 
 /** The ids of the reviews that a person has dismissed. */
@@ -79,4 +92,27 @@ function toEvent({ id: entry, created_at: at, type, user, body, label }: Entry):
   return [
     { ...common, type: body === '1' ? 'label_set' : 'label_removed', labelId: label.id, label: label.name },
   ];
+}
+
+function toActivity({ id: entry, created_at: at, type, user, body, ...rest }: Entry): Activity | undefined {
+  const common = { entry, at, user: user?.id === GHOST_ID ? null : user };
+  const { assignee: target, removed_assignee: isRemoved } = rest;
+  const text = { body, updatedAt: rest.updated_at ?? at };
+  if (type === 'comment') return { ...common, ...text, type };
+  if (type === 'review') return { ...common, ...text, type, reviewId: rest.review_id };
+  if (type === 'pull_push') return { ...common, type: 'pushed', ...parsePush(body) };
+  // A request to a team has no assignee.
+  if (target === null) return undefined;
+  if (type === 'assignees') return { ...common, type: isRemoved ? 'unassigned' : 'assigned', target };
+  if (type !== 'review_request') return undefined;
+  return { ...common, type: isRemoved ? 'review_request_removed' : 'review_requested', target };
+}
+
+function parsePush(body: string): { head: string | null; isForced: boolean } {
+  try {
+    const { is_force_push: isForced, commit_ids: commits } = PushDocument.parse(JSON.parse(body));
+    return { head: commits.at(-1) ?? null, isForced };
+  } catch {
+    return { head: null, isForced: true };
+  }
 }

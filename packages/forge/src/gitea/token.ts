@@ -1,10 +1,12 @@
 /** Finds out which scopes a token has. Gitea checks the scope before it looks for the object, so "not found" means that it is there. */
+import * as z from 'zod';
 import { isDependencyUnavailable } from '@whoosh/failures';
 import { ForgeError } from '../errors.ts';
 import { type Forge } from '../forge.ts';
 import { type TokenCheck } from '../model.ts';
-import { UserDocument } from './documents.ts';
+import { Flag, OptionalTime, UserDocument } from './documents.ts';
 import { type Api } from './http/api.ts';
+import { recover } from './http/errors.ts';
 
 interface Right {
   readonly name: string;
@@ -52,6 +54,13 @@ export async function checkToken(api: Api): ReturnType<Forge['checkToken']> {
     }
   });
   return { checks: await Promise.all(checks), login };
+}
+
+/** Gitea gives the year 1970 as the last sign-in of a user who has had none. */
+export async function isTokenOnlyUser(api: Api): Promise<boolean> {
+  const Account = z.object({ is_admin: Flag, last_login: OptionalTime });
+  const account = await api.get('/user', Account).catch(recover(undefined, 'forbidden'));
+  return account?.last_login === 0 && !account.is_admin;
 }
 
 /** Null when the error shows that the token has the scope. */

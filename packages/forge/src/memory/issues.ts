@@ -1,6 +1,6 @@
 import { type Issues, type Labels } from '../forge.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
-import { type Issue, type IssueFilter, type IssuePage } from '../model.ts';
+import { type Issue, type IssueFilter, type IssuePage, type Timeline } from '../model.ts';
 import {
   type Context,
   refuse,
@@ -18,7 +18,7 @@ export function addIssue(
   if (title === '') refuse('rejected', 'The title is empty.');
   const number = issues.length + 1;
   const url = `http://forge.invalid/${facts.fullName}/issues/${number}`;
-  const empty = { labels: [], assignees: [], attachments: [], pullRequest: null };
+  const empty = { labels: [], assignees: [], attachments: [], pullRequest: null, commentCount: 0 };
   const given = {
     repository: facts,
     number,
@@ -27,6 +27,7 @@ export function addIssue(
     body,
     ref,
     author: context.user,
+    createdAt: context.now(),
     updatedAt: context.now(),
   };
   const stored: StoredIssue = { issue: { ...empty, ...given, state: 'open' }, events: [], comments: [] };
@@ -48,14 +49,36 @@ export function issuePage(
       .filter(({ labels }) => wanted === undefined || labels.includes(wanted))
       .toReversed();
   });
-  const issues = all.filter(({ pullRequest }) => pullRequest === null);
-  const pulls = all.filter(({ pullRequest }) => withPulls && pullRequest !== null);
+  const issues = all.filter(({ pullRequest }) => withPulls !== 'only' && pullRequest === null);
+  const pulls = all.filter(({ pullRequest }) => withPulls !== false && pullRequest !== null);
   return structuredClone({ issues, pulls, invalid: [], total: issues.length + pulls.length, serverTime });
 }
 
-function issueView({ facts: { id, fullName } }: StoredRepository, { issue, pull }: StoredIssue): Issue {
+function issueView({ facts: { id, fullName } }: StoredRepository, { issue, pull, comments }: StoredIssue): Issue {
   const pullRequest = pull ? { isMerged: false, closes: closedIssues(issue.title, issue.body) } : null;
-  return { ...issue, repository: { id, fullName }, pullRequest };
+  return { ...issue, repository: { id, fullName }, pullRequest, commentCount: comments.length };
+}
+
+function timelineView(repository: StoredRepository, number: number, serverTime: number): Timeline {
+  const { events, comments } = storedIssue(repository, number);
+  const closing = repository.issues.filter((each) =>
+    issueView(repository, each).pullRequest?.closes.includes(number),
+  );
+  return {
+    events,
+    activity: comments.map(({ id: entry, createdAt: at, author: user, body }) => ({
+      type: 'comment',
+      entry,
+      at,
+      user,
+      body,
+      updatedAt: at,
+    })),
+    hasDependencies: false,
+    newestEntry: Math.max(events.at(-1)?.entry ?? 0, comments.at(-1)?.id ?? 0),
+    closedBy: closing.map(({ issue }) => issue.number),
+    serverTime,
+  };
 }
 
 export function memoryIssues(context: Context): Issues {
@@ -76,7 +99,9 @@ export function memoryIssues(context: Context): Issues {
         state: 'closed',
         updatedAt: context.now(),
       });
+      return true;
     },
+    listBlockers: (number) => storedIssue(context.open(), number) && [],
     addLabel(number, name) {
       const repository = context.open('write');
       const { issue, events } = storedIssue(repository, number);
@@ -95,20 +120,7 @@ export function memoryIssues(context: Context): Issues {
       }
       return [...issue.labels];
     },
-    getTimeline(number) {
-      const repository = context.open();
-      const { events, comments } = storedIssue(repository, number);
-      const closing = repository.issues.filter((each) =>
-        issueView(repository, each).pullRequest?.closes.includes(number),
-      );
-      const newestEntry = Math.max(events.at(-1)?.entry ?? 0, comments.at(-1)?.id ?? 0);
-      return {
-        events,
-        newestEntry,
-        closedBy: closing.map(({ issue }) => issue.number),
-        serverTime: context.now(),
-      };
-    },
+    getTimeline: (number) => timelineView(context.open(), number, context.now()),
     listComments: (number) => storedIssue(context.open(), number).comments,
     createComment(number, body) {
       const { issue, comments } = storedIssue(context.open('comment'), number);
