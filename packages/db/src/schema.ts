@@ -375,6 +375,24 @@ export interface EnvironmentRuns {
   task_id: string | null;
 }
 
+export interface GestureChecks {
+  blockers: Generated<string[]>;
+  due_at: Timestamp;
+  failures: Generated<number>;
+  hints: Generated<number>;
+  number: number;
+  repository_id: string;
+}
+
+export interface Gestures {
+  behind_attempt: number | null;
+  entry: Int8;
+  number: number;
+  reaction: Json | null;
+  repository_id: string;
+  state: string;
+}
+
 export interface GiteaConnection {
   changed_at: Timestamp;
   changed_by: string;
@@ -426,6 +444,7 @@ export interface IssueComments {
 }
 
 export interface IssueTexts {
+  is_edited: Generated<boolean>;
   number: number;
   repository_id: string;
   sha256: string;
@@ -644,6 +663,7 @@ export interface Repositories {
   created_at: Timestamp;
   default_branch: Generated<string>;
   full_name: string;
+  gestures_since: Timestamp | null;
   gitea_id: Int8;
   id: string;
   last_issue_sync: Timestamp | null;
@@ -945,6 +965,8 @@ export interface DB {
   deployment_owners: DeploymentOwners;
   deployments: Deployments;
   environment_runs: EnvironmentRuns;
+  gesture_checks: GestureChecks;
+  gestures: Gestures;
   gitea_connection: GiteaConnection;
   inbox_horizons: InboxHorizons;
   install_archive_parts: InstallArchiveParts;

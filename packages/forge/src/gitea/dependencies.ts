@@ -24,7 +24,8 @@ export async function readBlockers(api: Api, path: string): Promise<Blocker[]> {
     before = JSON.stringify(issues);
     for (const issue of issues) {
       if (issue === undefined) blockers.push('hidden');
-      else if (issue.state === 'open') blockers.push({ repositoryId: issue.repository.id, number: issue.number });
+      else if (issue.state === 'open')
+        blockers.push({ repositoryId: issue.repository.id, number: issue.number });
     }
   }
   return [...blockers, 'hidden'];

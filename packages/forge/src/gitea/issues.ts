@@ -15,7 +15,17 @@ import {
 import { readBlockers } from './dependencies.ts';
 import { encodePath } from './domain/address.ts';
 import { closedIssues } from './domain/closing-words.ts';
-import { Author, Flag, LabelDocument, listOf, OptionalTime, orElse, Text, Time, UserDocument } from './documents.ts';
+import {
+  Author,
+  Flag,
+  LabelDocument,
+  listOf,
+  OptionalTime,
+  orElse,
+  Text,
+  Time,
+  UserDocument,
+} from './documents.ts';
 import { type Api, describeProblem, parse } from './http/api.ts';
 import { giteaError, recover } from './http/errors.ts';
 import { responseTime } from './http/requests.ts';

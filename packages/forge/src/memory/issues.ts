@@ -54,7 +54,10 @@ export function issuePage(
   return structuredClone({ issues, pulls, invalid: [], total: issues.length + pulls.length, serverTime });
 }
 
-function issueView({ facts: { id, fullName } }: StoredRepository, { issue, pull, comments }: StoredIssue): Issue {
+function issueView(
+  { facts: { id, fullName } }: StoredRepository,
+  { issue, pull, comments }: StoredIssue,
+): Issue {
   const pullRequest = pull ? { isMerged: false, closes: closedIssues(issue.title, issue.body) } : null;
   return { ...issue, repository: { id, fullName }, pullRequest, commentCount: comments.length };
 }
