@@ -1,7 +1,7 @@
 /** The work of agents on a task: what they read before they begin, and the results and reviews that they submit. */
 import * as z from 'zod';
 import { Id, Timestamp } from './common.ts';
-import { call } from './define.ts';
+import { call, keyedCall } from './define.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
 import { PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
@@ -28,6 +28,18 @@ export const ATTACHMENTS_MAX = 20;
 /** A larger attachment does not reach the agent. */
 export const ATTACHMENT_BYTES_MAX = 10 * 1024 * 1024;
 
+/** A file of the issue or of one of its comments. The agent host reads it at `{endpoint}/git/{repository}.git/attachments/{id}`. */
+export const Attachment = z.object({
+  id: z.string().describe('As in the address that the text uses: `/attachments/{id}`'),
+  name: z.string(),
+  bytes: z.int().min(0),
+});
+export type Attachment = z.infer<typeof Attachment>;
+
+/** `getWork` shortens a longer text, and an agent host gives it to the coding agent as a file. */
+export const FEEDBACK_CHARACTERS_MAX = 16_000;
+export const REPLY_CHARACTERS_MAX = 60_000;
+
 export const FEEDBACK_KINDS = ['review', 'line_comment', 'comment', 'checks', 'conflict'] as const;
 
 /** A reason to change the pull request. People with write access, failed checks and merge conflicts cause it. */
@@ -38,6 +50,7 @@ export const Feedback = z.object({
   body: z.string(),
   path: z.string().nullable(),
   line: z.int().nullable(),
+  attachments: z.array(Attachment).optional(),
   created_at: Timestamp,
 });
 export type Feedback = z.infer<typeof Feedback>;
@@ -122,14 +135,6 @@ export type RoundRecord = z.infer<typeof RoundRecord>;
 export const IssueComment = z.object({ author: z.string(), body: z.string(), created_at: Timestamp });
 export type IssueComment = z.infer<typeof IssueComment>;
 
-/** A file of the issue or of one of its comments. The agent host reads it at `{endpoint}/git/{repository}.git/attachments/{id}`. */
-export const Attachment = z.object({
-  id: z.string().describe('As in the address that the text uses: `/attachments/{id}`'),
-  name: z.string(),
-  bytes: z.int().min(0),
-});
-export type Attachment = z.infer<typeof Attachment>;
-
 /** What the agent host needs to know about the repository of its work. */
 export const GitFacts = z.object({
   repository_id: Id.describe('Stays the same when the repository is renamed'),
@@ -159,13 +164,17 @@ export const TaskWork = z.object({
     .array(IssueComment)
     .optional()
     .describe('Written by users with write access before the attempt began, oldest first'),
+  all_comments: z
+    .string()
+    .optional()
+    .describe('The same comments as one text, when `comments` has not all of them completely'),
   attachments: z.array(Attachment).optional().describe('Of the issue and of these comments'),
   base_branch: z.string(),
   branch: z.string(),
   git: GitFacts.optional(),
   files_max: z.int().min(1).optional().describe('The limit of the operator for one pull request'),
   pull_request: PullRequestView.nullable(),
-  feedback: z.array(Feedback).describe('Of this attempt, oldest first'),
+  feedback: z.array(Feedback).describe('The newest of this attempt, oldest first. Long texts are shortened'),
   rounds: z
     .array(RoundRecord)
     .describe(
@@ -180,6 +189,31 @@ export const getWork = call('monitor', 'task.get_work', {
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description:
     'The order with its comments and attachments, the branch and the feedback of the current attempt of a task',
+});
+
+export const listFeedback = call('monitor', 'task.list_feedback', {
+  request: z.strictObject({
+    id: Id,
+    after: z.int32().min(0).default(0).describe('The number of the newest feedback that the caller has'),
+  }),
+  reply: z.object({ items: z.array(Feedback) }),
+  errors: ['not_found', 'permission_denied'],
+  description:
+    'The next feedback of the current attempt, oldest first, with its whole texts. Ask again until the list is empty',
+});
+
+export const replyToTask = keyedCall('monitor', 'task.reply', {
+  request: z.strictObject({
+    id: Id,
+    body: text(REPLY_CHARACTERS_MAX).regex(/\S/, 'must not be empty').describe('Markdown'),
+  }),
+  reply: z.object({
+    attempt: z.int().min(1),
+    feedback: z.int().min(1).describe('The agent has read it when `result.feedback` of the task reaches this number'),
+  }),
+  errors: ['not_found', 'failed_precondition'],
+  description:
+    'Sends a message to the agent of a task, as a comment on its issue does. It reaches a running agent, or starts a further round',
 });
 
 export const REVIEW_RULES = ['always', 'risky', 'never'] as const;

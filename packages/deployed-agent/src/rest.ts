@@ -99,6 +99,11 @@ export class Rest {
   work(taskId: string): Promise<work.TaskWork> {
     return this.#request('GET', `/tasks/${taskId}/work`);
   }
+  /** The next feedback after this number, with its whole texts. */
+  async feedback(taskId: string, after: number): Promise<work.Feedback[]> {
+    const path = `/tasks/${taskId}/feedback?after=${after}`;
+    return (await this.#request<ReplyOf<typeof work.listFeedback>>('GET', path)).items;
+  }
   /** How a check has ended on a base commit of the task's repository. Null when it is unknown. */
   async baseResult({ id, commit, digest }: RequestOf<typeof work.getBaseResult>): Promise<string | null> {
     const path = `/tasks/${id}/base-results/${commit}/${digest}`;

@@ -12,6 +12,7 @@ import { findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
 import { readBody } from './read-body.ts';
+import { addReplyCommand } from './reply.ts';
 import { warnOfObstacle } from './repositories.ts';
 
 type Kind = 'brief' | 'work';
@@ -51,6 +52,8 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     .argument('<issue>')
     .description('print what happens, until a person must act');
   run(follow, async (context, [issue = '']) => followTask(context, (await findTask(context.rest, issue)).id));
+
+  if (kind === 'work') addReplyCommand(group, run);
 
   const stop = group.command('stop').argument('<issue>').description('stop its agents; the issue stays');
   stop.option('--reason <text>', 'for the people at the issue', 'an administrator stopped the work');

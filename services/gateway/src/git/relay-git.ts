@@ -53,12 +53,27 @@ export async function attachment(
   { request, response, signal, taskId: id, branch }: GitRequest,
 ): Promise<void> {
   const { attachments = [] } = id === null || branch === null ? {} : await bus.call(work.getWork, { id });
-  const wanted = attachments.find((each) => each.id === request.params['id']);
+  const isWanted = (each: work.Attachment) => each.id === request.params['id'];
+  const wanted = attachments.find(isWanted) ?? (id === null ? undefined : await findInFeedback(bus, id, isWanted));
   if (wanted === undefined) {
     throw new CallError('permission_denied', 'The issue of this agent has no such attachment.');
   }
   const file = await content.readAttachment(await credentials.read(), wanted, signal);
   response.type('application/octet-stream').send(file);
+}
+
+async function findInFeedback(
+  bus: Bus,
+  id: string,
+  isWanted: (attachment: work.Attachment) => boolean,
+): Promise<work.Attachment | undefined> {
+  for (let after = 0; ; ) {
+    const { items } = await bus.call(work.listFeedback, { id, after });
+    const found = items.flatMap(({ attachments = [] }) => attachments).find(isWanted);
+    const last = items.at(-1);
+    if (found !== undefined || last === undefined) return found;
+    after = last.number;
+  }
 }
 
 async function post(

@@ -71,6 +71,30 @@ export const TASK_ROUTES: readonly Route[] = [
     work.getWork,
   ),
   callRoute(
+    {
+      ...ofTask,
+      method: 'get',
+      path: '/api/v1/tasks/{taskID}/feedback',
+      who: 'agent',
+      operation: 'listFeedback',
+      message: 'Feedback',
+    },
+    work.listFeedback,
+  ),
+  callRoute(
+    {
+      ...ofTask,
+      method: 'post',
+      path: '/api/v1/tasks/{taskID}/replies',
+      who: 'service-or-admin',
+      operation: 'replyToTask',
+      progressAt: '/api/v1/tasks/{taskID}',
+      status: 202,
+      message: 'Message stored for the agent',
+    },
+    work.replyToTask,
+  ),
+  callRoute(
     { ...ofBaseResult, method: 'get', operation: 'getBaseResult', message: 'Result on the base commit' },
     work.getBaseResult,
   ),

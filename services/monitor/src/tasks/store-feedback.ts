@@ -1,6 +1,7 @@
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
-import { FEEDBACK_CHARACTERS_MAX, type NewFeedback } from '../pull-requests/domain/feedback.ts';
+import { addFeedback } from '../feedback/feedback-store.ts';
+import { type NewFeedback } from '../pull-requests/domain/feedback.ts';
 import { type Task } from './domain/task.ts';
 import { type TaskType } from './entity.ts';
 import { type WorkStore } from './work-store.ts';
@@ -14,22 +15,32 @@ export interface StoreFeedbackDeps {
 
 /** Gives feedback to the agents of an attempt. Known feedback is ignored. */
 export async function storeFeedback(
-  { writer, taskType, work, clock }: StoreFeedbackDeps,
+  deps: StoreFeedbackDeps,
   { id, attempt }: Pick<Task, 'id' | 'attempt'>,
   found: readonly NewFeedback[],
 ): Promise<void> {
   if (found.length === 0) return;
-  const by = 'monitor';
-  await writer.transaction(async (unit) => {
-    const task = await taskType.lock(unit.trx, { id });
-    if (task === undefined || task.work === null || task.attempt !== attempt) return;
-    let { feedback } = task.work;
-    for (const each of found) {
-      const truncated = { ...each, body: each.body.slice(0, FEEDBACK_CHARACTERS_MAX) };
-      if (await work.addFeedback(unit.trx, { taskId: id, attempt }, feedback + 1, truncated)) feedback += 1;
-    }
-    if (feedback === task.work.feedback) return;
-    const input = { type: 'feedback', attempt, feedback, by, at: clock.now() } as const;
-    await unit.change(taskType, { id }, () => input, { by });
+  await deps.writer.transaction(async (unit) => {
+    const task = await deps.taskType.lock(unit.trx, { id });
+    if (task?.attempt === attempt) await addFeedbackIn(unit, deps, task, found);
   });
+}
+
+/** As {@link storeFeedback}, for a task that the caller has locked. Returns the number of the newest feedback. */
+export async function addFeedbackIn(
+  unit: UnitOfWork,
+  { taskType, clock }: Pick<StoreFeedbackDeps, 'taskType' | 'clock'>,
+  { id, attempt, work }: Task,
+  found: readonly NewFeedback[],
+): Promise<number> {
+  if (work === null) return 0;
+  let { feedback } = work;
+  for (const each of found) {
+    if (await addFeedback(unit.trx, { taskId: id, attempt }, feedback + 1, each)) feedback += 1;
+  }
+  if (feedback === work.feedback) return feedback;
+  const by = 'monitor';
+  const input = { type: 'feedback', attempt, feedback, by, at: clock.now() } as const;
+  await unit.change(taskType, { id }, () => input, { by });
+  return feedback;
 }

@@ -1,6 +1,8 @@
 import { CONSUMERS, tasks as contract, work as workContract } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { type Inbox } from '@whoosh/outbox';
+import { listFeedback } from '../feedback/calls/list-feedback.ts';
+import { replyToTask } from '../feedback/calls/reply-to-task.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { type Service } from '../shared/service.ts';
@@ -39,6 +41,8 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.ingestTask, ingestTask(writing));
   bus.serve(workContract.getWork, getWork({ ...reading, forge, access, filesMax: needs.filesMax }));
   bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
+  bus.serve(workContract.listFeedback, listFeedback(reading));
+  bus.serve(workContract.replyToTask, replyToTask({ ...reading, ...writing, comments, reconcileNow }));
   bus.serve(workContract.getBaseResult, getBaseResult({ ...reading, clock }));
   bus.serve(workContract.storeBaseResult, storeBaseResult({ ...reading, clock }));
   bus.serve(workContract.submitResult, submitResult({ ...writing, work, comments, reconcileNow }));

@@ -2,7 +2,7 @@ import { type proof, type tasks, work as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, type Transaction } from 'kysely';
-import { type NewFeedback } from '../pull-requests/domain/feedback.ts';
+import { newestFeedback } from '../feedback/feedback-store.ts';
 import { type IssueContext } from './domain/issue-context.ts';
 import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
 
@@ -59,7 +59,7 @@ export interface DueAttempt extends AttemptKey {
   readonly beganAt: Instant;
 }
 
-/** Results and feedback of attempts. The monitor is the only writer of `task_results` and `task_feedback`. */
+/** Results and feedback of attempts. The monitor is the only writer of `task_results`. */
 export class WorkStore {
   /** Returns false when the same result was submitted before. */
   async addResult(trx: Transaction<DB>, result: NewResult): Promise<boolean> {
@@ -141,25 +141,9 @@ export class WorkStore {
     }));
   }
 
-  /** The newest feedback, oldest first. */
-  async feedback(db: Connection, { taskId, attempt }: AttemptKey): Promise<contract.Feedback[]> {
-    const rows = await db
-      .selectFrom('task_feedback')
-      .selectAll()
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .orderBy('number', 'desc')
-      .limit(contract.WORK_ITEMS_MAX)
-      .execute();
-    return rows.toReversed().map(({ number, kind, author, body, path, line, created_at: createdAt }) => ({
-      number,
-      kind: kind as contract.Feedback['kind'],
-      author,
-      body,
-      path,
-      line,
-      created_at: createdAt.toISOString(),
-    }));
+  /** The newest feedback in its short form, oldest first. */
+  feedback(db: Connection, key: AttemptKey): Promise<contract.Feedback[]> {
+    return newestFeedback(db, key);
   }
 
   /** The issue's text when the attempt began. Undefined when no agent may work on it. */
@@ -191,33 +175,6 @@ export class WorkStore {
     await this.#at(db, key)
       .set({ issue_context: JSON.stringify(context) })
       .execute();
-  }
-
-  /** Returns false when this review, comment or failure is known. */
-  async addFeedback(
-    trx: Transaction<DB>,
-    { taskId, attempt }: AttemptKey,
-    number: number,
-    feedback: NewFeedback,
-  ): Promise<boolean> {
-    const added = await trx
-      .insertInto('task_feedback')
-      .values({
-        task_id: taskId,
-        attempt,
-        number,
-        kind: feedback.kind,
-        source_id: feedback.sourceId,
-        author: feedback.author,
-        body: feedback.body,
-        path: feedback.path,
-        line: feedback.line,
-        created_at: new Date(feedback.createdAt),
-      })
-      .onConflict((conflict) => conflict.constraint('task_feedback_source_key').doNothing())
-      .returning('number')
-      .executeTakeFirst();
-    return added !== undefined;
   }
 
   /** Whether the task still wants this attempt. */

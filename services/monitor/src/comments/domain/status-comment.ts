@@ -22,6 +22,7 @@ export type CommentTopic =
   | 'kickoff_steps'
   | `provider_wait_${number}`
   | `long_${string}`
+  | `reply_${string}`
   | `checks_${number}`
   | `outdated_${number}`
   | `round_${number}`;

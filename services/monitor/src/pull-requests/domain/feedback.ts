@@ -24,6 +24,7 @@ export interface NewFeedback {
   readonly body: string;
   readonly path: string | null;
   readonly line: number | null;
+  readonly attachments?: readonly work.Attachment[];
   readonly createdAt: string;
 }
 
