@@ -18,7 +18,7 @@ import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
 import { reasonOf } from './work/reason-of.ts';
 import { FolderLimit } from './work/folder-limit.ts';
-import { newestFeedback, type Round } from './work/round.ts';
+import { type Round } from './work/round.ts';
 import { RoundFolder } from './work/round-folder.ts';
 import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
@@ -111,7 +111,7 @@ type KnownRound = Pick<Round, 'task' | 'answeredFeedback' | 'transcript' | 'sign
 async function workOf(
   open: () => Promise<Round>,
   role: string,
-  { task, answeredFeedback, transcript, signal, log }: KnownRound,
+  { answeredFeedback, transcript, signal, log }: KnownRound,
 ): Promise<Submit> {
   const failed = { outcome: 'failed' as const, head: null };
   const reason = (cause: unknown) => {
@@ -142,7 +142,7 @@ async function workOf(
     checks: [],
     has_checks: false,
     answers: [],
-    feedback: newestFeedback(task),
+    feedback: answeredFeedback,
   });
   const result = await open()
     .then(executeRound)

@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { agent, methods, ndJsonStream, PROTOCOL_VERSION, RequestError } from '@agentclientprotocol/sdk';
+import * as z from 'zod';
 import { type Step } from './step.ts';
 
 const home = process.env['HOME'] ?? '';
@@ -15,13 +16,30 @@ const prompts = join(home, 'prompts');
 const { steps } = JSON.parse(process.env['SCRIPT'] ?? '{"steps":[]}') as { steps: readonly Step[] };
 const cancelled = new AbortController();
 let folder = '';
+let steering: { readonly mode: Step['steering']; readonly resolve: () => void } | undefined;
+
+const SteeringRequest = z.object({
+  sessionId: z.string().min(1),
+  prompt: z.array(z.object({ type: z.literal('text'), text: z.string() })).min(1),
+  _meta: z.object({ steering: z.object({ idleBehavior: z.literal('promptRequired') }) }).optional(),
+});
 
 const connection = agent({ name: 'scripted' })
   .onRequest(methods.agent.initialize, () => ({
     protocolVersion: PROTOCOL_VERSION,
     agentCapabilities: { loadSession: true },
     agentInfo: { name: process.env['ANNOUNCED_NAME'] ?? 'scripted', version: '1' },
+    ...(steps.some((step) => step.steering) && { _meta: { steering: { supported: true } } }),
   }))
+  .onRequest('_session/steering', SteeringRequest, ({ params: { prompt, _meta: meta } }) => {
+    const { mode, resolve } = steering ?? {};
+    steering = undefined;
+    writeFileSync(join(home, 'steered'), prompt.map(({ text }) => text).join(''));
+    resolve?.();
+    if (mode === 'refused') throw RequestError.internalError(undefined, 'The turn cannot be steered.');
+    if (mode === 'accepted') return { outcome: 'injected' };
+    return { outcome: meta === undefined ? 'startedNewTurn' : 'promptRequired' };
+  })
   .onRequest(methods.agent.session.new, ({ params }) => {
     folder = params.cwd;
     return { sessionId: 'session-1' };
@@ -73,6 +91,8 @@ const connection = agent({ name: 'scripted' })
       });
       writeFileSync(join(home, 'permission'), JSON.stringify(answer));
     }
+    if (step.steering !== undefined)
+      await new Promise<void>((resolve) => (steering = { mode: step.steering, resolve }));
     if (step.stops !== undefined) return { stopReason: step.stops };
     if (step.hangs) {
       writeFileSync(join(home, 'hanging'), '');

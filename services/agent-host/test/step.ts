@@ -10,6 +10,11 @@ export interface Step {
   readonly callsModel?: boolean;
   /** Repeats this call until the provider accepts it. */
   readonly repeatsCalls?: boolean;
+  /**
+   * Waits for a steering request, and stores it in the file `steered` of the home folder. With such a step, the agent announces steering.
+   * `ended`: its turn has ended a moment before the request.
+   */
+  readonly steering?: 'accepted' | 'refused' | 'ended';
   /** Ends the turn with this error. */
   readonly fails?: string;
   /** Ends the turn for this reason, without a message. */

@@ -242,6 +242,11 @@ export class TestGateway implements AsyncDisposable {
       return {};
     }
     if (route === `GET ${task}/work`) return this.task;
+    const [, after] = route.split(`GET ${task}/feedback?after=`);
+    if (after !== undefined) {
+      const later = this.task.feedback.filter(({ number }) => number > Number(after));
+      return { items: later.slice(0, work.WORK_ITEMS_MAX) };
+    }
     if (route === `GET ${task}`) {
       const updated_at = new Date().toISOString();
       const { attempt, title, body, repository } = this.task;

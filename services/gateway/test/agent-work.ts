@@ -13,6 +13,7 @@ export interface AgentWork {
   seat: agents.AgentSeat;
   task: tasks.TaskWithBody;
   attachments: contract.Attachment[];
+  feedback: contract.Feedback[];
   /** The repositories that the monitor allows besides that of the task. */
   submodules: string[];
   git?: contract.GitFacts;
@@ -52,6 +53,7 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       updated_at: AT,
     },
     attachments: [],
+    feedback: [],
     submodules: [],
   };
   other.serve(agents.getSeat, async () => Promise.resolve(work.seat));
@@ -80,6 +82,9 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       rounds: [],
     });
   });
+  other.serve(contract.listFeedback, async ({ after }) =>
+    Promise.resolve({ items: work.feedback.filter(({ number }) => number > after).slice(0, 1) }),
+  );
   await other.flush();
   return work;
 }

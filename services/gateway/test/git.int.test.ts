@@ -180,6 +180,14 @@ describe('a file of an issue', () => {
     expect((await read(id)).status).toBe(403);
   });
 
+  test('reaches the agent when it belongs to a later comment', async () => {
+    const id = await attach('acme/orders');
+    const common = { kind: 'comment', author: 'dev', body: 'See.', path: null, line: null } as const;
+    const first = { ...common, number: 1, created_at: '2026-01-01T00:00:00.000Z' };
+    work.feedback = [first, { ...first, number: 2, attachments: [{ id, name: 'a.png', bytes: content.length }] }];
+    expect((await read(id)).status).toBe(200);
+  });
+
   test('reaches no agent of another issue, although the token of WHOOSH can read it', async () => {
     const id = await attach('acme/vault');
     const headers = { authorization: `token ${giteaToken}` };

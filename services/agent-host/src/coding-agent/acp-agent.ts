@@ -15,6 +15,7 @@ import { decidePermission } from '../domain/permission/permission.ts';
 import { serveHook } from './acp/codex-hook.ts';
 import { openSession, type Session } from './acp/open-session.ts';
 import { Permissions } from './acp/permissions.ts';
+import { announcesSteering, steerSession } from './acp/steering.ts';
 import { UpdateReader } from './acp/update-reader.ts';
 import { AgentUnusable, type CodingAgent, type CodingAgentOptions, type TurnEnd } from './coding-agent.ts';
 import { type Program, startProgram } from './program.ts';
@@ -30,12 +31,14 @@ const AUTH_REQUIRED = -32_000;
 
 /** A coding agent that speaks the Agent Client Protocol over stdio. */
 export class AcpAgent implements CodingAgent {
+  steer: CodingAgent['steer'];
   readonly #program: Program;
   readonly #connection: ClientConnection;
   readonly #updates: UpdateReader;
   readonly #permissions: Permissions;
   readonly #resources: Disposable;
   #session: Session = { id: '', isResumed: false };
+  #isInTurn = false;
 
   private constructor(
     options: CodingAgentOptions,
@@ -91,6 +94,7 @@ export class AcpAgent implements CodingAgent {
       adapter = adapterNamed(announced.agentInfo?.name) ?? expected;
       if (adapter === expected || isAgain) {
         started.#session = await openSession({ agent, announced, adapter, limit }, options);
+        if (announcesSteering(announced)) started.steer = (text) => started.#steer(text, options);
         reportLimits(options, adapter, isAgain);
         return started;
       }
@@ -157,6 +161,7 @@ export class AcpAgent implements CodingAgent {
     const { agent } = this.#connection;
     const sessionId = this.#session.id;
     this.#updates.begin(text);
+    this.#isInTurn = true;
     const answer = agent.request(methods.agent.session.prompt, {
       sessionId,
       prompt: [{ type: 'text', text }],
@@ -180,8 +185,16 @@ export class AcpAgent implements CodingAgent {
       if (isCutAnswer(cause)) return { stop: 'limit', message: this.#updates.message };
       throw await unusable(cause, this.#program);
     } finally {
+      this.#isInTurn = false;
       signal.removeEventListener('abort', cancel);
     }
+  }
+
+  async #steer(text: string, { log }: CodingAgentOptions): Promise<boolean> {
+    const { agent } = this.#connection;
+    const isAccepted = this.#isInTurn && (await steerSession({ agent, log }, this.#session.id, text));
+    if (isAccepted) this.#updates.show(text);
+    return isAccepted;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

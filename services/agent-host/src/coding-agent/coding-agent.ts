@@ -26,6 +26,8 @@ export interface CodingAgent extends AsyncDisposable {
   readonly isResumed: boolean;
   /** Whether the agent waits for a model. Undefined when nobody can know. */
   readonly hasOpenModelCall?: boolean;
+  /** Adds a message to the running turn, and returns whether the agent has accepted it. Never rejects. Undefined when the agent cannot do this. */
+  readonly steer?: ((text: string) => Promise<boolean>) | undefined;
   /** Gives the agent a prompt. After the signal, the agent gets a moment to end its turn. */
   prompt(text: string, signal: AbortSignal): Promise<TurnEnd>;
 }

@@ -26,6 +26,10 @@ export class LimitedAgent implements CodingAgent {
     return this.#calls?.hasOpen === true;
   }
 
+  get steer(): CodingAgent['steer'] {
+    return this.#agent.steer;
+  }
+
   async prompt(text: string, signal: AbortSignal): Promise<TurnEnd> {
     const lasting = new AbortController();
     const calls = this.#calls;

@@ -14,7 +14,9 @@ export function fitResult({ title, recognised = [], ...result }: ExecutorResult)
   const fittingTitle = beginningOf(title ?? '', work.TITLE_CHARACTERS_MAX);
   const checks = result.checks ?? [];
   const leftOut = checks.length - work.WORK_ITEMS_MAX;
+  const unshown = (result.answers?.length ?? 0) - work.WORK_ITEMS_MAX;
   const notices = [
+    ...(unshown > 0 ? [`The agent has answered ${unshown} more comments. Its transcript shows the answers.`] : []),
     ...(leftOut > 0 ? [`The results of ${leftOut} checks are not shown.`] : []),
     ...(result.notices ?? []),
   ];

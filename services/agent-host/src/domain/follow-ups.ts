@@ -1,12 +1,12 @@
 import { type work } from '@whoosh/contracts';
 import { limited, marked } from './marked.ts';
-import { answersRule } from './prompts.ts';
+import { quoteOf } from './points.ts';
+import { answersRule, feedbackPrompt, pointOf } from './prompts.ts';
 
 /** Prompts for further turns in the same session. The agent still knows its order. */
 
 const END = 'Then end with the result again, as one JSON object for all of your work.';
 const ITEMS_MAX = 50;
-const QUOTE_CHARACTERS_MAX = 200;
 
 /** A further turn with this request. */
 export function followUp(request: string): string {
@@ -40,7 +40,26 @@ Remove secrets from the files. Remove generated files, or add them to .gitignore
 ${END}`;
 }
 
-export const RESUMED_PROMPT = `Your process was stopped and started again. Your files are still in the current folder. Continue where you were, and end with the result.`;
+const RESUMED = `Your process was stopped and started again. Your files are still in the current folder. Continue where you were, and end with the result.`;
+
+/** Nobody knows which points the stopped process had got, so all are repeated. */
+export function resumedPrompt(points: readonly work.Feedback[]): string {
+  return points.length === 0 ? RESUMED : `${RESUMED}\n\n${pointsPrompt(points)}`;
+}
+
+/** For points that arrive during a turn. */
+export function steeringPrompt(points: readonly work.Feedback[]): string {
+  return `New comments have arrived while you work. Do not drop your work for them.\n\n${pointsPrompt(points)}\n\nFinish your work. ${END}`;
+}
+
+/** For points that have not reached the agent during its last turn. */
+export function laterPointsPrompt(points: readonly work.Feedback[]): string {
+  return followUp(feedbackPrompt(points));
+}
+
+function pointsPrompt(points: readonly work.Feedback[]): string {
+  return `These points are part of your order.\n\n${points.map(pointOf).join('\n\n')}\n\n${answersRule(points)}`;
+}
 
 /** After an answer that was cut off at the model's or the agent's own limit. */
 export const CUT_PROMPT = `Your last answer was cut off at a limit. Continue where you were, in smaller steps. Then end with the complete result.`;
@@ -62,8 +81,8 @@ export function incompletePrompt(unanswered: readonly work.Feedback[]): string {
 }
 
 /** Shown first in the pull request. */
-export function unansweredNotice({ number, author, body }: work.Feedback): string {
-  return `The agent gave no answer to point ${number}${author === null ? '' : ` by ${author}`}: ${body.slice(0, QUOTE_CHARACTERS_MAX)}`;
+export function unansweredNotice(point: work.Feedback): string {
+  return `The agent gave no answer to ${quoteOf(point)}${point.author === null ? '' : ` by ${point.author}`}.`;
 }
 
 /** For an agent that keeps no session between two turns. */

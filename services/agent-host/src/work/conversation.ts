@@ -1,8 +1,12 @@
 import { type work } from '@whoosh/contracts';
+import { type Log } from '@whoosh/telemetry';
 import { type ExecutorAnswer, readExecutorAnswer } from '../domain/answer.ts';
 import { incompletePrompt } from '../domain/follow-ups.ts';
 import { noResult } from '../domain/no-result.ts';
+import { explainPoints } from '../domain/points.ts';
+import { type Points } from './points.ts';
 import { RoundFailure } from './round.ts';
+import { steerTurn } from './steer.ts';
 import { type Turns } from './turns.ts';
 
 /** Saves the work during a turn, because a machine can fail. */
@@ -17,13 +21,19 @@ export class Conversation {
   /** The agent was asked for their answers twice. */
   readonly unanswered: work.Feedback[] = [];
   readonly #turns: Turns;
-  readonly #saving: Saving;
+  readonly #points: Points;
+  readonly #log: Log;
+  readonly #saving: Saving | undefined;
+  /** The points that the agent may refer to by their number. */
+  readonly #shown: work.Feedback[] = [];
   /** By the number of the feedback. */
   readonly #answers = new Map<number, work.Answer>();
   #last: ExecutorAnswer | undefined;
 
-  constructor(turns: Turns, saving: Saving) {
+  constructor(turns: Turns, { points, log }: { readonly points: Points; readonly log: Log }, saving?: Saving) {
     this.#turns = turns;
+    this.#points = points;
+    this.#log = log;
     this.#saving = saving;
   }
 
@@ -40,8 +50,16 @@ export class Conversation {
     return this.#last && { ...this.#last, answers: [...this.#answers.values()] };
   }
 
-  /** Asks once more for a result that is missing, or has no answers to these points. Some agents just end after an error of the model. */
+  /** Gives the agent a turn. The result must answer these points. */
   async ask(prompt: string, points: readonly work.Feedback[]): Promise<ExecutorAnswer> {
+    this.#shown.push(...this.#points.inPrompt, ...points);
+    const answer = await this.#askForResult(prompt, points);
+    this.#points.turnEnded(({ number }) => this.#answers.has(number));
+    return answer;
+  }
+
+  /** Asks once more for a result that is missing, or has no answers to these points. Some agents just end after an error of the model. */
+  async #askForResult(prompt: string, points: readonly work.Feedback[]): Promise<ExecutorAnswer> {
     const message = await this.#turn(prompt);
     const first = this.#read(message);
     const unanswered = () => points.filter(({ number }) => !this.#answers.has(number));
@@ -58,20 +76,27 @@ export class Conversation {
   #read(message: string): ExecutorAnswer | undefined {
     const answer = readExecutorAnswer(message);
     if (answer === undefined) return undefined;
-    for (const one of answer.answers) this.#answers.set(one.feedback, one);
-    this.#last = { ...answer, title: answer.title ?? this.#last?.title };
+    const explain = (text: string) => explainPoints(text, this.#shown);
+    for (const one of answer.answers) this.#answers.set(one.feedback, { ...one, text: explain(one.text) });
+    this.#last = { ...answer, summary: explain(answer.summary), title: answer.title ?? this.#last?.title };
     return this.#last;
   }
 
   async #turn(prompt: string): Promise<string> {
     let saving = Promise.resolve();
-    const timer = setInterval(() => {
-      saving = saving.then(async () => void (await this.#saving.save()));
-    }, this.#saving.everyMs);
+    const timer =
+      this.#saving &&
+      setInterval(() => {
+        saving = saving.then(async () => void (await this.#saving?.save()));
+      }, this.#saving.everyMs);
+    const ended = new AbortController();
+    const steering = steerTurn({ turns: this.#turns, points: this.#points, log: this.#log }, ended.signal);
     try {
       return await this.#turns.take(prompt);
     } finally {
       clearInterval(timer);
+      ended.abort();
+      this.#shown.push(...(await steering));
       await saving;
     }
   }

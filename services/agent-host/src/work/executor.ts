@@ -12,25 +12,28 @@ import {
   followUp,
   hookPrompt,
   problemsPrompt,
-  RESUMED_PROMPT,
+  laterPointsPrompt,
+  resumedPrompt,
   unansweredNotice,
 } from '../domain/follow-ups.ts';
 import { sanitizeCommitText } from '../domain/sanitize-commit-text.ts';
+import { missingFileNotices } from '../domain/points.ts';
 import { pathList } from '../domain/path-list.ts';
-import { executorPrompt, feedbackPrompt, pointsToAnswer } from '../domain/prompts.ts';
+import { executorPrompt, pointsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { testNotices } from '../domain/test-notices.ts';
 import { recordChange } from '../transcript/record-change.ts';
 import { Conversation } from './conversation.ts';
+import { Points } from './points.ts';
 import { prepare, type Prepared } from './prepare.ts';
 import { reasonOf } from './reason-of.ts';
-import { newestFeedback, type Round, RoundFailure } from './round.ts';
+import { type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
 
 /** Further turns in one round, by their reason. */
-const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, feedback: 3, moved: 5 };
+const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, moved: 5 };
 const SAVE_INTERVAL_MS = 10 * 60_000;
 
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
@@ -44,6 +47,7 @@ class Executor {
   readonly #prepared: Prepared;
   readonly #verifier: Verifier;
   readonly #hooks: Hooks;
+  readonly #points: Points;
   readonly #turnsLeft = { ...TURNS_MAX };
   #conversation: Conversation | undefined;
   #task: work.TaskWork;
@@ -61,6 +65,7 @@ class Executor {
     this.#prepared = prepared;
     this.#verifier = new Verifier(round, prepared);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
+    this.#points = new Points(round);
     this.#task = round.task;
     this.#hasOwnChange = prepared.branch.head !== prepared.start;
   }
@@ -69,8 +74,9 @@ class Executor {
     const { signal, endPrograms, log } = this.#round;
     try {
       await using turns = await startTurns(this.#round, this.#prepared, 'executing');
-      this.#conversation = new Conversation(turns, { everyMs: SAVE_INTERVAL_MS, save: () => this.#save() });
+      this.#conversation = new Conversation(turns, { points: this.#points, log }, { everyMs: SAVE_INTERVAL_MS, save: () => this.#save() });
       await this.#begin();
+      while (await this.#takeFeedback());
       await this.#finish();
       return await this.#result();
     } catch (cause) {
@@ -88,11 +94,10 @@ class Executor {
   /** The first turn. In a later round, the agent begins with the newest commits of the base branch. */
   async #begin(): Promise<void> {
     const { branch, base, hasCommits, session } = this.#prepared;
-    const unread = this.#task.feedback.filter(({ number }) => number > this.#round.answeredFeedback);
-    const feedback = [...findingPoints(this.#task), ...unread];
     const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
     const merge = merges ? await this.#merge(() => branch.merge(base, this.#task.base_branch)) : undefined;
     await this.#setUpAgain();
+    const feedback = [...findingPoints(this.#task), ...(await this.#points.forPrompt())];
     const first = await this.#firstPrompt(feedback);
     const prompt =
       merge === undefined ? first : `${first}\n\n# Conflicts\n\n${followUp(conflictPrompt(merge))}`;
@@ -101,7 +106,7 @@ class Executor {
   }
 
   async #firstPrompt(feedback: readonly work.Feedback[]): Promise<string> {
-    if (this.#conversation?.isResumed) return RESUMED_PROMPT;
+    if (this.#conversation?.isResumed) return resumedPrompt(feedback);
     const { rules, read, hasCommits, branch, base, files, missing, workspace, pushWarning } = this.#prepared;
     const template = await this.#round.git.repository.readFirst(base, TEMPLATE_PATHS);
     const proposals = await branch.proposals();
@@ -158,11 +163,8 @@ class Executor {
       }
       await publisher.cleanHistory();
       if ((await this.#mergeOthers()) || (await this.#check())) continue;
-      const feedback = await this.#newFeedback();
-      if (feedback.length > 0 && this.#mayTurn('feedback')) {
-        await this.#take(feedbackPrompt(feedback), feedback);
-        continue;
-      }
+      this.#task = await this.#round.readTask();
+      if (await this.#takeFeedback()) continue;
       if (await publisher.push(() => this.#saveProgress())) return;
       if (!this.#mayTurn('moved')) {
         throw new RoundFailure(
@@ -239,10 +241,11 @@ class Executor {
     return this.#turnsLeft[reason]-- > 0;
   }
 
-  async #newFeedback(): Promise<readonly work.Feedback[]> {
-    const known = newestFeedback(this.#task);
-    this.#task = await this.#round.readTask();
-    return this.#task.feedback.filter(({ number }) => number > known);
+  /** Returns whether the agent had a further turn. */
+  async #takeFeedback(): Promise<boolean> {
+    const points = await this.#points.forPrompt();
+    if (points.length > 0) await this.#take(laterPointsPrompt(points), points);
+    return points.length > 0;
   }
 
   /** Pushes unfinished work, and returns its commit. Never rejects, because the work goes on without it. */
@@ -305,6 +308,8 @@ class Executor {
       ...(present?.notices ?? []),
       ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),
       ...(this.#conversation?.unanswered ?? []).map(unansweredNotice),
+      ...missingFileNotices(this.#prepared.files),
+      ...this.#points.notices,
       ...missing,
       ...failedStepNotices(steps, present?.notices),
       ...agentNotice(rules.agent, this.#round.profile.id),
@@ -322,7 +327,7 @@ class Executor {
       has_checks: plan.checks.length > 0 || refusals.length > 0,
       ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),
       answers: withoutEmptyFixes(answers, this.#hasOwnChange || hasNewTitle),
-      feedback: newestFeedback(this.#task),
+      feedback: this.#points.newestRead,
     };
   }
 }

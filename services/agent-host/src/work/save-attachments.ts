@@ -1,30 +1,38 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type work } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
-import { fileNameOf, type IssueFile } from '../domain/issue-files.ts';
+import { ALL_COMMENTS_FILE, fileNameOf, type IssueFile } from '../domain/issue-files.ts';
 import { type Round } from './round.ts';
 
 /** Saves the files of the issue outside of the checkout, so that they are never committed. */
-export async function saveAttachments({
-  task,
-  folder,
-  readAttachment,
-  signal,
-  log,
-}: Round): Promise<readonly IssueFile[]> {
+export async function saveAttachments(round: Round): Promise<readonly IssueFile[]> {
+  const { task, folder } = round;
   await rm(folder.attachments, { recursive: true, force: true });
   await mkdir(folder.attachments, { mode: 0o700 });
   const files: IssueFile[] = [];
-  for (const attachment of task.attachments ?? []) {
-    const path = join(folder.attachments, fileNameOf(attachment));
-    try {
-      await writeFile(path, await readAttachment(attachment.id), { mode: 0o600 });
-      files.push({ path });
-    } catch (cause) {
-      if (signal.aborted || !(cause instanceof RestError)) throw cause;
-      log.warn({ err: cause, attachment: attachment.id }, 'attachment not read');
-      files.push({ name: attachment.name, problem: cause.message });
-    }
-  }
+  if (task.all_comments !== undefined)
+    files.push({ path: await saveFile(round, ALL_COMMENTS_FILE, task.all_comments) });
+  for (const attachment of task.attachments ?? []) files.push(await saveAttachment(round, attachment));
   return files;
+}
+
+export async function saveAttachment(round: Round, attachment: work.Attachment): Promise<IssueFile> {
+  const { readAttachment, signal, log } = round;
+  try {
+    return { path: await saveFile(round, fileNameOf(attachment), await readAttachment(attachment.id)) };
+  } catch (cause) {
+    if (signal.aborted || !(cause instanceof RestError)) throw cause;
+    log.warn({ err: cause, attachment: attachment.id }, 'attachment not read');
+    return { name: attachment.name, problem: cause.message };
+  }
+}
+
+/** Returns the path. The agent can have changed the folder, so this replaces a link instead of following it. */
+export async function saveFile({ folder }: Round, name: string, content: string | Uint8Array): Promise<string> {
+  const path = join(folder.attachments, name);
+  await mkdir(folder.attachments, { recursive: true, mode: 0o700 });
+  await rm(path, { recursive: true, force: true });
+  await writeFile(path, content, { mode: 0o600, flag: 'wx' });
+  return path;
 }

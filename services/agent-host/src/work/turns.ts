@@ -83,6 +83,15 @@ export class Turns implements AsyncDisposable {
     return this.#agent?.isResumed === true;
   }
 
+  get canSteer(): boolean {
+    return this.#agent?.steer !== undefined;
+  }
+
+  /** Adds a message to the running turn. Returns whether the agent has accepted it. */
+  async steer(text: string): Promise<boolean> {
+    return (await this.#agent?.steer?.(text)) ?? false;
+  }
+
   /**
    * Returns the agent's last message. Rejects with {@link TurnLimit} after a time limit. When the provider interrupts the agent, the turn
    * continues after a wait. This time counts as no work.

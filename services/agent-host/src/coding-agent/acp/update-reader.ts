@@ -20,6 +20,11 @@ export class UpdateReader {
     this.#message = '';
     this.#tools.clear();
     this.#isLoading = false;
+    this.show(prompt);
+  }
+
+  /** Shows a text for the agent in the transcript. */
+  show(prompt: string): void {
     this.#options.onUpdate({ sessionUpdate: 'user_message_chunk', content: { type: 'text', text: prompt } });
   }
 

@@ -1,0 +1,40 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Answer, startTestProvider, until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
+import { feedback } from '../earlier-work.ts';
+import { startHost } from '../start-host.ts';
+import { TestGateway } from '../test-gateway.ts';
+import { ACP_AGENTS, DONE, FINAL, hostOptions, PATIENT, TASK } from './real-agents.ts';
+
+const WISH = 'Also mention the pelican.';
+const ANSWERED = { ...DONE, answers: [{ feedback: 1, answer: 'fixed', text: 'It is mentioned.' }] };
+
+test.each(ACP_AGENTS.filter((name) => name === 'claude' || name === 'codex'))(
+  '%s gets a comment during its turn, and answers it in the same turn',
+  async (name) => {
+    const afterWish: Answer[] = [{ shell: 'echo pelican > hello.txt' }];
+    await using provider = await startTestProvider({
+      answer: ({ text, step }) => {
+        if (text.includes(WISH))
+          return afterWish.shift() ?? { text: `\`\`\`json\n${JSON.stringify(ANSWERED)}\n\`\`\`` };
+        // The turn goes on until the comment arrives.
+        return step < 20 ? { shell: 'touch hello.txt; sleep 3' } : FINAL;
+      },
+    });
+    await using gateway = await TestGateway.start(TASK);
+    gateway.modelUrl = provider.url;
+    await using host = await startHost(gateway, await hostOptions(name));
+    const patient = { ...PATIENT, describe: () => host.log() };
+    await until(() => existsSync(join(host.folder, 'checkout/hello.txt')), patient);
+    gateway.task = { ...gateway.task, feedback: [feedback(1, WISH)] };
+    await until(() => gateway.results.length > 0, patient);
+
+    expect(provider.rejections).toEqual([]);
+    expect(gateway.results[0]).toMatchObject({ ...ANSWERED, feedback: 1 });
+    expect(gateway.read(gateway.task.branch, 'hello.txt')).toBe('pelican\n');
+    expect(host.log().match(/turn ended/g)).toHaveLength(1);
+    expect(provider.calls.at(-1)?.text.split(WISH)).toHaveLength(2);
+    await until(() => gateway.transcript.some(({ kind, text }) => kind === 'prompt' && text.includes(WISH)), patient);
+  },
+);
