@@ -34,7 +34,7 @@ export function processTerminal(): Terminal {
 }
 
 /** PowerShell writes UTF-16. The decoder removes a byte order mark. */
-function decode(bytes: Buffer): string {
+export function decode(bytes: Buffer): string {
   const utf16 = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
   return new TextDecoder(utf16 ?? 'utf-8').decode(bytes);
 }

@@ -209,7 +209,10 @@ export const replyToTask = keyedCall('monitor', 'task.reply', {
   }),
   reply: z.object({
     attempt: z.int().min(1),
-    feedback: z.int().min(1).describe('The agent has read it when `result.feedback` of the task reaches this number'),
+    feedback: z
+      .int()
+      .min(1)
+      .describe('The agent has read it when `result.feedback` of the task reaches this number'),
   }),
   errors: ['not_found', 'failed_precondition'],
   description:

@@ -19,31 +19,45 @@ const answering = (...numbers: number[]) => ({
 /** The comment arrives after the agent has got its first prompt. */
 async function playWithComment(steps: readonly Step[]) {
   await using gateway = await TestGateway.start(TASK);
-  await using host = await startHost(gateway, { natsUrl: 'nats://127.0.0.1:1', profile: scriptedProfile(steps) });
+  await using host = await startHost(gateway, {
+    natsUrl: 'nats://127.0.0.1:1',
+    profile: scriptedProfile(steps),
+  });
   const patient = { timeoutMs: 60_000, describe: () => host.log() };
   await until(() => host.prompts().length > 0, patient);
   gateway.task = { ...gateway.task, feedback: [WISH] };
   const result = await until(() => gateway.results[0], patient);
-  const isShown = () => gateway.transcript.some(({ kind, text }) => kind === 'prompt' && text.includes(WISH.body));
+  const isShown = () =>
+    gateway.transcript.some(({ kind, text }) => kind === 'prompt' && text.includes(WISH.body));
   await until(isShown, patient);
-  return { result, prompts: host.prompts(), steered: readFileSync(join(host.folder, 'home/steered'), 'utf8') };
+  return {
+    result,
+    prompts: host.prompts(),
+    steered: readFileSync(join(host.folder, 'home/steered'), 'utf8'),
+  };
 }
 
-test.concurrent('a comment is steered into the running turn, and its answer needs no further turn', async () => {
-  const says = { ...answering(1), summary: 'It greets. Point 1 is done.' };
-  const { result, prompts, steered } = await playWithComment([{ files, steering: 'accepted', says }]);
-  expect(steered).toContain(WISH.body);
-  expect(prompts).toHaveLength(1);
-  expect(result).toMatchObject({ outcome: 'done', feedback: 1, answers: [{ feedback: 1 }] });
-  expect(result.summary).toBe('It greets. Point 1 (“Also mention the pelican.”) is done.');
-});
+test.concurrent(
+  'a comment is steered into the running turn, and its answer needs no further turn',
+  async () => {
+    const says = { ...answering(1), summary: 'It greets. Point 1 is done.' };
+    const { result, prompts, steered } = await playWithComment([{ files, steering: 'accepted', says }]);
+    expect(steered).toContain(WISH.body);
+    expect(prompts).toHaveLength(1);
+    expect(result).toMatchObject({ outcome: 'done', feedback: 1, answers: [{ feedback: 1 }] });
+    expect(result.summary).toBe('It greets. Point 1 (“Also mention the pelican.”) is done.');
+  },
+);
 
 test.concurrent.each([
   ['has refused it', 'refused'],
   ['has just ended its turn', 'ended'],
   ['has accepted it without an answer', 'accepted'],
 ] as const)('a steered comment comes as the next prompt when the agent %s', async (_, steering) => {
-  const { result, prompts } = await playWithComment([{ files, steering, says: DONE }, { says: answering(1) }]);
+  const { result, prompts } = await playWithComment([
+    { files, steering, says: DONE },
+    { says: answering(1) },
+  ]);
   expect(prompts.map((prompt) => prompt.includes(WISH.body))).toEqual([false, true]);
   expect(result).toMatchObject({ outcome: 'done', feedback: 1, answers: [{ feedback: 1 }] });
 });
@@ -60,7 +74,10 @@ test.concurrent('the agent gets 120 comments, a long one as a file, and attachme
   const long = `${'log\n'.repeat(10_000)}The pelican is in the middle.\n${'log\n'.repeat(10_000)}`;
   const attachments = ['a1', 'gone'].map((id) => ({ id, name: 'bird.txt', bytes: 7 }));
   const many = Array.from({ length: 119 }, (_, index) => feedback(index + 2, `Wish ${index + 2}.`));
-  await using gateway = await TestGateway.start({ ...TASK, feedback: [{ ...feedback(1, long), attachments }, ...many] });
+  await using gateway = await TestGateway.start({
+    ...TASK,
+    feedback: [{ ...feedback(1, long), attachments }, ...many],
+  });
   gateway.files.set('a1', 'a heron');
   const run = 'cp ~/attachments/point-1.md ~/attachments/a1-bird.txt .';
   const rest = many.slice(99).map(({ number }) => number);

@@ -37,7 +37,8 @@ test('an executor answers the points of a review on the same branch, also those 
   expect(gateway.results[0]?.answers.map(({ feedback: number }) => number)).toEqual([2, 3]);
   expect(gateway.read(branch, 'greeting')).toBe('hello!\n');
   expect(gateway.git('merge-base', '--is-ancestor', first, branch)).toBe('');
-  expect(host.prompts()[0]).not.toContain('Write something.');
+  expect(host.prompts()[0]).toMatch(/# Later comments[^#]*Write something/);
+  expect(host.prompts()[0]).not.toContain('Point 1 ');
   expect(host.prompts()[0]).toMatch(
     /Point 2 \(line comment by ada, greeting:1\):\n<feedback-\w+>\nWrite hello\./,
   );
@@ -59,7 +60,7 @@ test('a point without an answer is asked for once, then the pull request names i
   expect(gateway.results[0]).toMatchObject({
     outcome: 'done',
     answers,
-    notices: ['The agent gave no answer to point 2 by ada: Add a mark.'],
+    notices: ['The agent gave no answer to “Add a mark.” by ada.'],
   });
   expect(host.prompts()).toHaveLength(2);
   expect(host.prompts()[1]).toContain('These points have no answer yet: 1, 2.');

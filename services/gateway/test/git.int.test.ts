@@ -184,7 +184,10 @@ describe('a file of an issue', () => {
     const id = await attach('acme/orders');
     const common = { kind: 'comment', author: 'dev', body: 'See.', path: null, line: null } as const;
     const first = { ...common, number: 1, created_at: '2026-01-01T00:00:00.000Z' };
-    work.feedback = [first, { ...first, number: 2, attachments: [{ id, name: 'a.png', bytes: content.length }] }];
+    work.feedback = [
+      first,
+      { ...first, number: 2, attachments: [{ id, name: 'a.png', bytes: content.length }] },
+    ];
     expect((await read(id)).status).toBe(200);
   });
 

@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CliError, EXIT } from '../cli-error.ts';
-import { type Terminal } from '../terminal.ts';
+import { decode, type Terminal } from '../terminal.ts';
 
-/** Reads the text of an issue from a file, from standard input (`-`), or from the user's editor, which starts with the template. */
+/** Reads a text from a file, from standard input (`-`), or from the user's editor, which starts with the template. */
 export async function readBody(
   terminal: Terminal,
   file: string | undefined,
@@ -13,7 +13,7 @@ export async function readBody(
 ): Promise<string> {
   if (file === '-') return await terminal.readInput();
   if (file !== undefined) {
-    return await readFile(file, 'utf8').catch((cause: unknown) => {
+    return await readFile(file).then(decode, (cause: unknown) => {
       throw new CliError(EXIT.usage, `The file ${file} cannot be read.`, { cause });
     });
   }

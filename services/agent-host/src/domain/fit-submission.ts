@@ -16,7 +16,9 @@ export function fitResult({ title, recognised = [], ...result }: ExecutorResult)
   const leftOut = checks.length - work.WORK_ITEMS_MAX;
   const unshown = (result.answers?.length ?? 0) - work.WORK_ITEMS_MAX;
   const notices = [
-    ...(unshown > 0 ? [`The agent has answered ${unshown} more comments. Its transcript shows the answers.`] : []),
+    ...(unshown > 0
+      ? [`The agent has answered ${unshown} more comments. Its transcript shows the answers.`]
+      : []),
     ...(leftOut > 0 ? [`The results of ${leftOut} checks are not shown.`] : []),
     ...(result.notices ?? []),
   ];

@@ -40,12 +40,17 @@ export function withFiles(
 
 export function missingFileNotices(files: readonly IssueFile[]): string[] {
   return files.flatMap((file) =>
-    'path' in file ? [] : [`The agent did not get the attachment ${JSON.stringify(file.name)}. ${file.problem}`],
+    'path' in file
+      ? []
+      : [`The agent did not get the attachment ${JSON.stringify(file.name)}. ${file.problem}`],
   );
 }
 
 /** Each round has a new session, which must not undo what people have asked for before. Returns no or one section of a prompt. */
-export function earlierPointsPrompt(all: readonly work.Feedback[], present: readonly work.Feedback[]): string[] {
+export function earlierPointsPrompt(
+  all: readonly work.Feedback[],
+  present: readonly work.Feedback[],
+): string[] {
   const first = Math.min(...present.map(({ number }) => number));
   const earlier = all.filter(({ number, author }) => author !== null && number < first);
   if (earlier.length === 0) return [];
@@ -61,7 +66,11 @@ export function earlierPointsPrompt(all: readonly work.Feedback[], present: read
 
 /** The beginning of what the author has written, without what the author or WHOOSH quotes. */
 export function quoteOf({ body }: Pick<work.Feedback, 'body'>): string {
-  const own = body.replaceAll(/^(?:>.*|\[.*\])$/gm, '').replaceAll('`', '').replaceAll(/\s+/g, ' ').trim();
+  const own = body
+    .replaceAll(/^(?:>.*|\[.*\])$/gm, '')
+    .replaceAll('`', '')
+    .replaceAll(/\s+/g, ' ')
+    .trim();
   const text = own.length <= QUOTE_CHARACTERS_MAX ? own : `${own.slice(0, QUOTE_CHARACTERS_MAX - 1)}…`;
   return `“${text.toWellFormed()}”`;
 }

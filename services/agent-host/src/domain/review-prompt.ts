@@ -1,6 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
+import { earlierPointsPrompt } from './points.ts';
 import { findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
 
@@ -44,6 +45,7 @@ export function reviewPrompt({
   return [
     `You are a reviewer of the repository ${task.repository}. Another agent has worked on an issue. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`,
     orderOf(task, files),
+    ...earlierPointsPrompt(task.feedback, []),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     ...(notices.length === 0

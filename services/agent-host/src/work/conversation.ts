@@ -30,7 +30,11 @@ export class Conversation {
   readonly #answers = new Map<number, work.Answer>();
   #last: ExecutorAnswer | undefined;
 
-  constructor(turns: Turns, { points, log }: { readonly points: Points; readonly log: Log }, saving?: Saving) {
+  constructor(
+    turns: Turns,
+    { points, log }: { readonly points: Points; readonly log: Log },
+    saving?: Saving,
+  ) {
     this.#turns = turns;
     this.#points = points;
     this.#log = log;

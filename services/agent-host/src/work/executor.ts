@@ -74,7 +74,11 @@ class Executor {
     const { signal, endPrograms, log } = this.#round;
     try {
       await using turns = await startTurns(this.#round, this.#prepared, 'executing');
-      this.#conversation = new Conversation(turns, { points: this.#points, log }, { everyMs: SAVE_INTERVAL_MS, save: () => this.#save() });
+      this.#conversation = new Conversation(
+        turns,
+        { points: this.#points, log },
+        { everyMs: SAVE_INTERVAL_MS, save: () => this.#save() },
+      );
       await this.#begin();
       while (await this.#takeFeedback());
       await this.#finish();

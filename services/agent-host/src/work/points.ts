@@ -84,7 +84,8 @@ export class Points {
       const isLong = point.body.length > work.FEEDBACK_CHARACTERS_MAX;
       const whole = isLong ? await saveFile(this.#round, `point-${point.number}.md`, point.body) : undefined;
       const files = [];
-      for (const attachment of point.attachments ?? []) files.push(await saveAttachment(this.#round, attachment));
+      for (const attachment of point.attachments ?? [])
+        files.push(await saveAttachment(this.#round, attachment));
       this.notices.push(...missingFileNotices(files));
       this.#unread.push(withFiles(point, whole, files));
       this.#newestKnown = point.number;

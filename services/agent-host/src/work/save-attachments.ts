@@ -29,7 +29,11 @@ export async function saveAttachment(round: Round, attachment: work.Attachment):
 }
 
 /** Returns the path. The agent can have changed the folder, so this replaces a link instead of following it. */
-export async function saveFile({ folder }: Round, name: string, content: string | Uint8Array): Promise<string> {
+export async function saveFile(
+  { folder }: Round,
+  name: string,
+  content: string | Uint8Array,
+): Promise<string> {
   const path = join(folder.attachments, name);
   await mkdir(folder.attachments, { recursive: true, mode: 0o700 });
   await rm(path, { recursive: true, force: true });

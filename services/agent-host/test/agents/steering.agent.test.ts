@@ -35,6 +35,9 @@ test.each(ACP_AGENTS.filter((name) => name === 'claude' || name === 'codex'))(
     expect(gateway.read(gateway.task.branch, 'hello.txt')).toBe('pelican\n');
     expect(host.log().match(/turn ended/g)).toHaveLength(1);
     expect(provider.calls.at(-1)?.text.split(WISH)).toHaveLength(2);
-    await until(() => gateway.transcript.some(({ kind, text }) => kind === 'prompt' && text.includes(WISH)), patient);
+    await until(
+      () => gateway.transcript.some(({ kind, text }) => kind === 'prompt' && text.includes(WISH)),
+      patient,
+    );
   },
 );

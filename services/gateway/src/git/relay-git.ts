@@ -54,7 +54,8 @@ export async function attachment(
 ): Promise<void> {
   const { attachments = [] } = id === null || branch === null ? {} : await bus.call(work.getWork, { id });
   const isWanted = (each: work.Attachment) => each.id === request.params['id'];
-  const wanted = attachments.find(isWanted) ?? (id === null ? undefined : await findInFeedback(bus, id, isWanted));
+  const wanted =
+    attachments.find(isWanted) ?? (id === null ? undefined : await findInFeedback(bus, id, isWanted));
   if (wanted === undefined) {
     throw new CallError('permission_denied', 'The issue of this agent has no such attachment.');
   }
@@ -67,7 +68,7 @@ async function findInFeedback(
   id: string,
   isWanted: (attachment: work.Attachment) => boolean,
 ): Promise<work.Attachment | undefined> {
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const { items } = await bus.call(work.listFeedback, { id, after });
     const found = items.flatMap(({ attachments = [] }) => attachments).find(isWanted);
     const last = items.at(-1);

@@ -45,7 +45,11 @@ export async function newestFeedback(db: Connection, key: AttemptKey): Promise<w
 }
 
 /** The next feedback with its whole texts, as much as fits into one message. */
-export async function feedbackAfter(db: Connection, key: AttemptKey, after: number): Promise<work.Feedback[]> {
+export async function feedbackAfter(
+  db: Connection,
+  key: AttemptKey,
+  after: number,
+): Promise<work.Feedback[]> {
   const rows = await rowsOf(db, key)
     .select(sql<number>`octet_length(coalesce(whole_body, body))`.as('bytes'))
     .select(sql<boolean>`whole_body is not null`.as('is_long'))
