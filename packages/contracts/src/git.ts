@@ -18,6 +18,13 @@ export const getSubmodule = call('monitor', 'git.get_submodule', {
   description: 'A submodule that an agent may read. A refusal says what to grant',
 });
 
+export const getPushRefusal = call('monitor', 'git.get_push_refusal', {
+  request: z.strictObject({ task_id: Id }),
+  reply: z.object({ refusal: z.string().nullable().describe('A sentence. Null when the agent may push') }),
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description: "Why the agent of a task may not push to the branch of a person's pull request now",
+});
+
 export const SigningKey = z.object({
   format: z.enum(['ssh', 'openpgp']),
   id: z.string().describe('The fingerprint `SHA256:…` of an SSH key, or the 16 digits of an OpenPGP key'),

@@ -19,6 +19,7 @@ export const NOTICE_CHARACTERS_MAX = 1_000;
 export const ANSWER_CHARACTERS_MAX = 2_000;
 export const FINDING_CHARACTERS_MAX = 4_000;
 export const FINDING_PATH_CHARACTERS_MAX = 1_000;
+export const SUGGESTION_CHARACTERS_MAX = 100_000;
 /** The end of a check's output that travels with the result. */
 export const CHECK_OUTPUT_CHARACTERS_MAX = 4_000;
 /** Earlier comments on the issue that an agent reads. The newest ones count. */
@@ -264,6 +265,17 @@ export const storeBaseResult = call('monitor', 'task.store_base_result', {
     'The executor of a task stores how a check has ended on a base commit, for later rounds and tasks. The first result stays',
 });
 
+/** A change for a person's pull request that was not pushed. */
+export const Suggestion = z.strictObject({
+  commit: GitObjectId,
+  diff: text(SUGGESTION_CHARACTERS_MAX).min(1).describe('For `git apply` on this commit'),
+});
+export type Suggestion = z.infer<typeof Suggestion>;
+
+/** The summary of a failed result when the host may not run the code of a pull request. */
+export const NEEDS_CONTAINER =
+  'Code from a fork or from an author without write access runs only in a container, and this agent has none of its own: an operator can set `WHOOSH_AGENT_RUNTIME=swarm`, without `WHOOSH_DOCKER_MOUNT_SOCKET`.';
+
 export const submitResult = call('monitor', 'task.submit_result', {
   request: z.strictObject({
     id: Id,
@@ -281,7 +293,8 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .optional()
       .describe('In a later round: the whole change as it is now, for the text of the pull request'),
     is_answer: z.boolean().optional().describe('With `no_change`: the summary answers a question'),
-    proof: Proof.optional().describe('About `head`'),
+    suggestion: Suggestion.optional(),
+    proof: Proof.optional().describe('About `head`, or the suggestion'),
     screenshots: z.array(Screenshot).max(SCREENSHOTS_MAX).optional(),
     notices: z
       .array(text(NOTICE_CHARACTERS_MAX))

@@ -308,6 +308,13 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await dev.branches.findBlockingRule('whoosh/1-retry')).toBe('{main,whoosh/*}');
     await expect(dev.branches.create('whoosh/1-retry', 'main', commitOf('a'))).rejects.toThrow(ForgeError);
     expect(await dev.branches.findBlockingRule('whoosh/1/retry')).toBeUndefined();
+    await dev.branches.create('mine', 'main', commitOf('a'));
+    const names = ['main', 'mine', 'whoosh/missing'];
+    expect(await Promise.all(names.map((name) => bot.branches.isProtected(name)))).toEqual([
+      true,
+      false,
+      false,
+    ]);
     // Only an administrator may read the rules.
     expect(await bot.branches.findBlockingRule('whoosh/1-retry')).toBeUndefined();
     expect(await bot.branches.listMissingChecks('main', ['ci/lint'])).toEqual(requiredChecks);

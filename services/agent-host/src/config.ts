@@ -50,6 +50,9 @@ export const StartEnv = z.object({
     'Whether the agents of other tasks use the same folder `cache` in the work folder. False in a container',
   ),
   WHOOSH_AGENT_RUNTIME: z.string().optional().describe('`swarm` in a container of the orchestrator'),
+  WHOOSH_AGENT_ISOLATED: flag(false).describe(
+    'The orchestrator sets it in a container that serves one round and cannot reach Docker. Only then code from forks runs',
+  ),
   WHOOSH_REPOSITORY_IMAGES: list().describe('The images that repositories may name'),
   WHOOSH_REPOSITORY_IMAGE: z
     .string()

@@ -10,10 +10,12 @@ import { startAgent } from './coding-agent/start-agent.ts';
 import { type Env } from './config.ts';
 import { type Activity } from './domain/activity.ts';
 import { type ExecutorResult, fitResult, fitReview, type ReviewResult } from './domain/fit-submission.ts';
+import { mayPush } from './domain/goal.ts';
 import { trustedInstalls } from './environment/trusted-installs.ts';
 import { readAttachment } from './git/read-attachment.ts';
 import { openRepository } from './git/open-repository.ts';
 import { Transcript } from './transcript/transcript.ts';
+import { answerRound } from './work/answerer.ts';
 import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
 import { reasonOf } from './work/reason-of.ts';
@@ -145,7 +147,7 @@ async function workOf(
     feedback: answeredFeedback,
   });
   const result = await open()
-    .then(executeRound)
+    .then(task.request?.goal === 'answer' ? answerRound : executeRound)
     .catch((cause: unknown) => failedResult(reason(cause)));
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
@@ -188,6 +190,7 @@ async function openRound(
     folder: folder.path,
     remote: access,
     facts: task.git,
+    mayPush: mayPush(task.request),
     branches: { own: task.branch, base: task.base_branch },
     signal: delayed(signal, SAVE_WITHIN_MS),
   });

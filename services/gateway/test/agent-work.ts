@@ -17,6 +17,8 @@ export interface AgentWork {
   /** The repositories that the monitor allows besides that of the task. */
   submodules: string[];
   git?: contract.GitFacts;
+  /** Why the monitor refuses a push to a person's branch. */
+  pushRefusal?: string | undefined;
 }
 
 export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWork> {
@@ -63,6 +65,7 @@ export async function serveAgentWork({ other }: RunningGateway): Promise<AgentWo
       throw new CallError('permission_denied', `This agent may not read ${name}.`);
     return Promise.resolve({ repository: name });
   });
+  other.serve(git.getPushRefusal, async () => Promise.resolve({ refusal: work.pushRefusal ?? null }));
   other.serve(contract.getWork, async () => {
     const { id, attempt, repository, number, url, title, body, branch } = work.task;
     return Promise.resolve({

@@ -37,7 +37,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   work.seat = { ...work.seat, has_ended: false, generation: 2 };
-  work.task = { ...work.task, branch: BRANCH, status: 'in_progress' };
+  work.task = { ...work.task, branch: BRANCH, status: 'in_progress', goal: 'change' };
   work.submodules = [];
 });
 afterAll(async () => {
@@ -84,6 +84,26 @@ describe('an agent', () => {
     expect(output).toContain('[remote rejected]');
     expect(output).toContain(reason);
     expect(await refs()).toBe(before);
+  });
+
+  test.each(['answer', 'review', 'suggestion'] as const)(
+    'with the goal %s cannot push at all',
+    async (goal) => {
+      work.task = { ...work.task, goal };
+      const { code, output } = await push(`refs/heads/${BRANCH}`);
+      expect([code, output]).toEqual([128, expect.stringContaining('the agent cannot push')]);
+    },
+  );
+
+  test("pushes a fix to a person's branch only while the monitor agrees", async () => {
+    work.task = { ...work.task, goal: 'fix', branch: 'mine' };
+    const head = await commit('fix.txt', 'fix');
+    work.pushRefusal = 'It is protected now.';
+    expect((await push('refs/heads/mine')).output).toContain('(It is protected now.)');
+    expect(await refs()).not.toContain('refs/heads/mine');
+    work.pushRefusal = undefined;
+    await push('refs/heads/mine');
+    expect(await refs()).toContain(`${head}\trefs/heads/mine`);
   });
 
   test('cannot delete its branch', async () => {

@@ -77,8 +77,9 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
   );
 }
 
-function stateOf({ stuck, not_started: reason, status }: Task): string {
+function stateOf({ stuck, not_started: reason, status, result, pull_request: pull }: Task): string {
   if (stuck) return 'stuck';
+  if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
   return reason && status === 'open' ? 'not started' : words(status);
 }
 

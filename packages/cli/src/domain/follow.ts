@@ -1,5 +1,5 @@
 import type { history, tasks } from '@whoosh/contracts';
-import { failureText, notStartedText } from './task-state.ts';
+import { deliveredText, failureText, notStartedText } from './task-state.ts';
 
 export interface End {
   readonly isSuccess: boolean;
@@ -8,7 +8,7 @@ export interface End {
 
 type Task = Pick<
   tasks.TaskView,
-  'status' | 'kind' | 'url' | 'pull_request' | 'result' | 'stuck' | 'not_started'
+  'status' | 'kind' | 'goal' | 'url' | 'pull_request' | 'result' | 'stuck' | 'not_started'
 >;
 type Entry = Pick<history.HistoryEntry, 'entity' | 'to' | 'reason'>;
 
@@ -19,6 +19,8 @@ export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefine
   const refusal = notStartedText(task) ?? failureText(task);
   if (refusal !== undefined) return { isSuccess: false, text: refusal };
   if (status === 'completed') {
+    const delivered = deliveredText(task);
+    if (delivered !== undefined) return { isSuccess: true, text: `${delivered}: ${url ?? 'see the issue'}` };
     if (kind !== 'brief' || pull?.state === 'merged')
       return { isSuccess: true, text: 'The task is completed.' };
     if (pull) return { isSuccess: true, text: `The council's plan waits for your review: ${pull.url}` };
@@ -27,11 +29,18 @@ export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefine
     const next = 'If a coding agent is configured, a pull request with the plan follows.';
     return { isSuccess: true, text: `The council's plan is ready. ${read} ${next}` };
   }
-  if (status === 'cancelled') return { isSuccess: false, text: 'The work was stopped.' };
+  if (status === 'cancelled') {
+    const hasFailed = task.goal !== undefined && task.goal !== 'change' && result?.outcome === 'failed';
+    return {
+      isSuccess: false,
+      text: hasFailed ? `The work failed: ${result.reason ?? ''}` : 'The work was stopped.',
+    };
+  }
   const owner = newestFirst.find(({ entity }) => entity === 'team' || entity === 'council');
   if (owner?.to === 'failed')
     return { isSuccess: false, text: `The ${owner.entity} failed: ${owner.reason}` };
-  if (status !== 'in_review') return undefined;
+  // The monitor completes the task in a moment.
+  if (status !== 'in_review' || deliveredText(task) !== undefined) return undefined;
   if (pull?.state === 'open')
     return { isSuccess: true, text: `The pull request waits for your review: ${pull.url}` };
   // While CI runs, it can still become ready. When CI fails, the agent continues.

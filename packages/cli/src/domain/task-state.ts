@@ -30,6 +30,20 @@ export function failureText({ status, result }: Pick<Task, 'status' | 'result'>)
   return `The work failed: ${result.reason ?? ''}${result.reason?.includes('\n') ? '\n\n' : ' '}To try again, write a comment that begins with @whoosh.`;
 }
 
+/** What work without a pull request of its own has delivered. */
+export function deliveredText({
+  goal = 'change',
+  result,
+  pull_request: pull,
+}: Pick<Task, 'goal' | 'result' | 'pull_request'>): string | undefined {
+  if (result?.is_answer === true && pull == null) return 'The question is answered';
+  if (goal === 'change' || result == null || result.outcome === 'question' || result.outcome === 'failed')
+    return undefined;
+  if (goal === 'review') return 'The pull request is reviewed';
+  if (result.outcome === 'no_change') return 'Nothing was pushed, and a comment says why';
+  return goal === 'fix' ? 'The fix is pushed' : 'The change is suggested in a comment';
+}
+
 /** Undefined while nothing holds the task up. */
 export function holdOf(task: Task): string | undefined {
   const { stuck, provider_wait: wait } = task;

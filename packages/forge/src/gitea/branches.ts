@@ -73,6 +73,10 @@ export class GiteaBranches implements Branches {
     return (await this.#findEntry(path, ref, Submodule.optional().catch(undefined)))?.sha;
   }
 
+  async isProtected(name: string): Promise<boolean> {
+    return (await this.#api.find(await this.#path(name), z.object({ protected: Flag })))?.protected === true;
+  }
+
   async getSignatureRule(name: string): Promise<SignatureRule> {
     if ((await this.#scope.get()).canAdminister)
       return needsSignatures(await this.#readProtections(), name) ? 'required' : 'not_required';

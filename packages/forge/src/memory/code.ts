@@ -72,6 +72,10 @@ export function memoryBranches(context: Context): Branches {
       return (branches.get(ref) ?? branches.values().find((each) => each.commit === ref))?.files.get(path);
     },
     findSubmodule: () => void context.open(),
+    isProtected(name) {
+      const { branches, protections } = context.open();
+      return branches.has(name) && protections.some(({ rule }) => matchesBranch(rule, name));
+    },
     getSignatureRule(name) {
       const { roles, protections, branches } = context.open();
       if (roles.get(context.user.login) === 'admin')

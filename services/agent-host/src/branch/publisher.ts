@@ -1,4 +1,6 @@
 import { type FileDiff, parseDiff } from '../domain/diff.ts';
+import { rejectionReason } from '../git/domain/transfer-problem.ts';
+import { GitError } from '../git/git.ts';
 import { type MergeConflicts } from './domain/conflicts.ts';
 import { hasSecrets, secretsBetween, secretsInLfs, squash } from './unpushed.ts';
 import { type BranchParts, type WorkingBranch } from './working-branch.ts';
@@ -13,6 +15,8 @@ export interface Pushed {
 
 /** Decides whether commits may leave this machine, and pushes them. */
 export class Publisher {
+  /** Why Gitea or the relay has refused the push to a person's branch. */
+  refusal: string | undefined;
   readonly #parts: BranchParts;
   readonly #branch: WorkingBranch;
   readonly #filesMax: number;
@@ -32,8 +36,8 @@ export class Publisher {
   /** What the branch changes, compared with its base. */
   async difference(): Promise<{ readonly files: readonly FileDiff[]; readonly deleted: readonly string[] }> {
     const { repository } = this.#parts;
-    const { head, base } = this.#branch;
-    const from = await repository.mergeBase(base, head);
+    const { head } = this.#branch;
+    const from = await this.#branch.origin(head);
     return {
       files: parseDiff(await repository.diff(from, head)),
       deleted: (await repository.summary(from, head)).deleted,
@@ -43,7 +47,7 @@ export class Publisher {
   /** Why the files of a commit must not be pushed. */
   async problems(head: string): Promise<string[]> {
     const { repository } = this.#parts;
-    const from = await repository.mergeBase(this.#branch.base, head);
+    const from = await this.#branch.origin(head);
     const { count } = await repository.summary(from, head);
     if (count > this.#filesMax)
       return [
@@ -70,7 +74,8 @@ export class Publisher {
 
   /** Merges what other people have pushed to the branch. */
   async mergeTheirs(theirs: string | undefined): Promise<MergeConflicts | undefined> {
-    const { repository, name } = this.#parts;
+    const { repository, name, pull } = this.#parts;
+    if (pull?.mayPush === false) return undefined;
     const { pushing, known: last } = this.#pushed;
     const known = theirs !== undefined && theirs === pushing ? pushing : last;
     if (theirs === undefined || theirs === known) {
@@ -81,7 +86,11 @@ export class Publisher {
       known === undefined ||
       ((await repository.isAncestor(known, theirs)) &&
         (await repository.isAncestor(known, this.#branch.head)));
-    const conflicts = await this.#branch.merge(theirs, name, isContinued ? undefined : known);
+    // A person's branch gets no merge commit that nobody has asked for.
+    const staysLinear =
+      pull !== undefined &&
+      (await this.#unpushed(this.#branch.head)).every(({ parents }) => parents.length === 1);
+    const conflicts = await this.#branch.merge(theirs, name, isContinued && !staysLinear ? undefined : known);
     // Until they are merged, a push must not replace them.
     this.#pushed = { known: conflicts === undefined ? theirs : known };
     return conflicts;
@@ -91,21 +100,22 @@ export class Publisher {
   async push(beforePush: () => Promise<void>): Promise<boolean> {
     const { head } = this.#branch;
     const { known } = this.#pushed;
-    const result = await this.#push(head, beforePush);
+    if (this.#parts.pull?.mayPush === false) return true;
+    const result = await this.#push(head, beforePush).catch((cause: unknown) => this.#keepRefusal(cause));
     if (result === 'kept') {
       const notice =
-        'Gitea allows no forced push to this branch. So the commits that this round has rewritten stay, and its changes are one commit on top.';
+        'This branch allows no forced push. So the commits that this round has rewritten stay, and its changes are one commit on top.';
       await this.#branch.replaceHead(
         await squash(this.#parts, head, await this.#unpushed(head), known),
         notice,
       );
     } else if (result === 'pushed') await this.#branch.replaceHead(head);
-    return result === 'pushed';
+    return result === 'pushed' || result === 'refused';
   }
 
-  /** Pushes unfinished work, which the next push replaces. Returns the pushed commit. */
+  /** Pushes unfinished work, which the next push replaces. Returns the pushed commit. A person's branch gets none. */
   async pushDraft(draft: string, beforePush: () => Promise<void>): Promise<string | undefined> {
-    if ((await this.problems(draft)).length > 0) return undefined;
+    if (this.#parts.pull !== undefined || (await this.problems(draft)).length > 0) return undefined;
     let commit = await this.#withoutSecrets(draft);
     // The agent can be in the middle of a rebase. Then the draft lacks finished commits.
     let result = (await this.#parts.repository.isAncestor(this.#branch.head, commit))
@@ -119,12 +129,22 @@ export class Publisher {
   }
 
   async #push(commit: string, beforePush: () => Promise<void>): Promise<'pushed' | 'moved' | 'kept'> {
+    const { repository, pull } = this.#parts;
     const { known } = this.#pushed;
+    if (pull !== undefined && known !== undefined && !(await repository.isAncestor(known, commit)))
+      return 'kept';
     this.#pushed = { known, pushing: commit };
     await beforePush();
     const result = await this.#parts.remote.push(commit, this.#parts.name, known);
     this.#pushed = { known: result === 'pushed' ? commit : known };
     return result;
+  }
+
+  /** The work on a person's pull request is still of use as a suggestion. */
+  #keepRefusal(cause: unknown): 'refused' {
+    if (this.#parts.pull === undefined || !(cause instanceof GitError)) throw cause;
+    this.refusal = rejectionReason(cause.stderr) ?? cause.message;
+    return 'refused';
   }
 
   async #withoutSecrets(head: string): Promise<string> {
@@ -137,7 +157,7 @@ export class Publisher {
 
   get #published(): readonly string[] {
     const { repository, name } = this.#parts;
-    return [this.#branch.base, this.#pushed.known, repository.branches.get(name)].filter(
+    return [this.#branch.base, this.#branch.target, this.#pushed.known, repository.branches.get(name)].filter(
       (commit) => commit !== undefined,
     );
   }

@@ -36,11 +36,14 @@ export async function replay(
   {
     head,
     base,
+    theirs,
     known,
     overlay,
   }: {
     readonly head: string;
     readonly base: string;
+    /** The commit of a person's pull request. It stays in the history, whoever has written its commits. */
+    readonly theirs?: string | undefined;
     readonly known: readonly string[];
     readonly overlay: readonly FileChange[];
   },
@@ -54,7 +57,10 @@ export async function replay(
       ...(await repository.commits(tip, [head, ...known, ...tips.slice(0, index)], COMMITS_MAX + 1)),
     );
   }
-  const obstacle = findObstacle(parts, commits, await repository.commits(head, [...tips, base]));
+  const obstacle =
+    theirs === undefined || (await repository.isAncestor(theirs, snapshot.head))
+      ? findObstacle(parts, commits, await repository.commits(head, [...tips, base]))
+      : 'it had rewritten commits of the pull request. Check that this commit does not undo their changes';
   if (obstacle !== undefined) {
     const message = commits.at(-1)?.message;
     const notices = [`The work of the agent is one commit on top of the branch, because ${obstacle}.`];

@@ -6,14 +6,15 @@ import { isOwnCommit, type ReplayParts } from './replay.ts';
 /** The newest ones. A later merge that resolves the same path again makes an older notice less useful. */
 const MERGES_MAX = 20;
 
-/** How the merges of WHOOSH and of the agent on a branch have resolved their conflicts, in all rounds. */
+/** How the merges of WHOOSH and of the agent on a branch have resolved their conflicts, in all rounds after the commit `since`. */
 export async function resolutionsOf(
   { repository, remote }: Pick<ReplayParts, 'repository' | 'remote'>,
   head: string,
   base: { readonly name: string; readonly commit: string },
   branch: string,
+  since: string,
 ): Promise<string[]> {
-  const commits = await repository.commits(head, [base.commit]);
+  const commits = await repository.commits(head, [base.commit, since]);
   const merges = commits.filter((commit) => commit.parents.length === 2 && isOwnCommit(commit, remote));
   const notices: string[] = [];
   for (const {

@@ -17,6 +17,8 @@ import { unchanged } from './unpushed.ts';
 export interface BranchParts extends ReplayParts {
   readonly name: string;
   readonly base: { readonly name: string; readonly commit: string };
+  /** Set on a person's pull request, with their newest commit. The work goes on top of it, and never changes what it contains. */
+  readonly pull?: { readonly commit: string; readonly mayPush: boolean } | undefined;
 }
 
 /** A merge whose conflicts the agent resolves in the checkout. */
@@ -47,11 +49,14 @@ export class WorkingBranch {
   /** The parent of the newest commit, while WHOOSH has made that for the agent and nobody else has it. Then the next one replaces it. */
   #openParent: string | undefined;
   #merge: OpenMerge | undefined;
+  /** The newest commit of a person's pull request that this branch has merged. */
+  #theirs: string | undefined;
 
   constructor(parts: BranchParts, { head, baseline }: { readonly head: string; readonly baseline: string }) {
     this.#parts = parts;
     this.#head = head;
     this.#baseline = baseline;
+    this.#theirs = parts.pull?.commit;
   }
 
   get head(): string {
@@ -62,10 +67,22 @@ export class WorkingBranch {
     return this.#baseline;
   }
 
-  /** The newest known commit of the base branch. */
+  /** What the work must contain: the newest known commit of the base branch, or that of a person's pull request. */
   get base(): string {
+    return this.#theirs ?? this.target;
+  }
+
+  /** The newest known commit of the branch into which the pull request goes. */
+  get target(): string {
     const { repository, base } = this.#parts;
     return repository.branches.get(base.name) ?? base.commit;
+  }
+
+  /** A commit with all that other people have contributed to `head`. The difference is the change of the agents. */
+  async origin(head: string): Promise<string> {
+    const { repository } = this.#parts;
+    const merged = await repository.mergeBase(this.target, head);
+    return this.#theirs === undefined ? merged : await repository.join(this.#theirs, merged);
   }
 
   get isMerging(): boolean {
@@ -83,8 +100,9 @@ export class WorkingBranch {
     const resolutions = await resolutionsOf(
       this.#parts,
       this.#head,
-      { name: base.name, commit: this.base },
+      { name: base.name, commit: this.target },
       name,
+      this.base,
     );
     return [
       ...resolutions,
@@ -183,14 +201,14 @@ export class WorkingBranch {
   async merge(theirs: string, name: string, since?: string): Promise<MergeConflicts | undefined> {
     const { repository, remote, checkout, name: own } = this.#parts;
     const ours = this.#head;
+    const { base } = this;
+    if (this.#theirs !== undefined) this.#theirs = theirs;
     if (await repository.isAncestor(theirs, ours)) return undefined;
     const merged = await (since === undefined
       ? repository.merge(ours, theirs)
       : repository.mergeSince(since, ours, theirs));
     const parents = since === undefined ? [ours, theirs] : [theirs];
-    const last = (await repository.commits(ours, [this.base])).findLast(
-      (commit) => commit.parents.length === 1,
-    );
+    const last = (await repository.commits(ours, [base])).findLast((commit) => commit.parents.length === 1);
     const message = (since === undefined ? undefined : last?.message) ?? mergeMessage(name, own);
     const paths = merged.conflicts.map(({ path }) => path);
     const changes = mergedProposals(
@@ -246,7 +264,7 @@ export class WorkingBranch {
     // The agent can have fetched newer commits than the host knows.
     const known = hasCommits ? [this.base, ...(await repository.fetch([name, base.name])).values()] : [];
     const { parents, notices, message } = hasCommits
-      ? await replay(this.#parts, snapshot, { head, base: this.base, known, overlay })
+      ? await replay(this.#parts, snapshot, { head, base: this.target, theirs: this.#theirs, known, overlay })
       : { parents: [head] as const, notices: [], message: undefined };
     const allowed = await allowedTree(
       this.#parts,

@@ -41,6 +41,8 @@ export interface CodingAgentOptions {
   readonly programPath?: string | undefined;
   /** Other folders that it may read, such as those of the tools. */
   readonly readableFolders?: readonly string[];
+  /** The agent may neither write files nor run programs, apart from a few that read. */
+  readonly onlyReads?: boolean;
   readonly checkout: string;
   readonly home: string;
   /** An earlier session to continue. */
@@ -52,7 +54,7 @@ export interface CodingAgentOptions {
 }
 
 /** What a round decides about the agent that it starts. */
-export type AgentStart = Pick<CodingAgentOptions, 'onEvent' | 'resume'> & {
+export type AgentStart = Pick<CodingAgentOptions, 'onEvent' | 'resume' | 'onlyReads'> & {
   readonly watcher: ProviderWatcher;
   /** The agent gets its variables, and may read its tools. */
   readonly workspace?: Pick<Workspace, 'variables' | 'readableFolders'> | undefined;

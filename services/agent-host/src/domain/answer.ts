@@ -4,7 +4,7 @@ import { fencedBlocks } from '@whoosh/stdx';
 
 /** The end of the last message of an executor: one JSON object in a code block. */
 const ExecutorAnswer = z.object({
-  outcome: z.enum(['done', 'no_change', 'question']),
+  outcome: z.enum(['done', 'no_change', 'question', 'answer']),
   title: text(200).optional().catch(undefined),
   summary: z.string().min(1),
   answers: z

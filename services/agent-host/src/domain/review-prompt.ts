@@ -4,6 +4,7 @@ import { limited, marked } from './marked.ts';
 import { earlierPointsPrompt } from './points.ts';
 import { findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
+import { onlyReadingPrompt } from './request-prompts.ts';
 
 const DIFF_CHARACTERS_MAX = 200_000;
 const SUMMARY_CHARACTERS_MAX = 8_000;
@@ -27,6 +28,8 @@ export interface ReviewSubject {
   readonly notices: readonly string[];
   /** The last review of this pull request, when there is one. */
   readonly earlier: work.RoundRecord | undefined;
+  /** The checkout has the base branch, because the code of the pull request must not run here. */
+  readonly onlyReads?: boolean;
 }
 
 /** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
@@ -38,12 +41,13 @@ export function reviewPrompt({
   diff,
   proposals,
   earlier,
+  onlyReads = false,
   notices,
 }: ReviewSubject): string {
   const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
   const checks = (result?.checks ?? []).map(({ name, status }) => `- \`${name}\`: ${STATUS_WORDS[status]}`);
   return [
-    `You are a reviewer of the repository ${task.repository}. Another agent has worked on an issue. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`,
+    `You are a reviewer of the repository ${task.repository}. ${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
     ...earlierPointsPrompt(task.feedback, []),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
@@ -58,13 +62,21 @@ export function reviewPrompt({
     ...(earlier === undefined ? [] : [earlierFindings(earlier)]),
     `# How to review
 
-1. Read the changed code and the code that uses it. You may run the tests. Do not change files.
+1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
 2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
 3. A finding is blocking only if the order is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
 4. Write nothing about style, names or formatting.`,
     RULES,
     RESULT,
   ].join('\n\n');
+}
+
+/** @param foreign the commit of a pull request that is not checked out */
+function introduction({ request, base_branch: base }: work.TaskWork, foreign: string | undefined): string {
+  if (request?.goal === 'review')
+    return `A person has opened a pull request. Judge whether it is correct, and does what its title and text say. ${foreign === undefined ? 'The current folder is its checkout.' : onlyReadingPrompt(base, foreign)}`;
+  const subject = request?.goal === 'fix' ? "a person's pull request. Review only its commits" : 'an issue';
+  return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`;
 }
 
 function earlierFindings({ findings }: work.RoundRecord): string {

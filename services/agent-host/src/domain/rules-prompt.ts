@@ -18,12 +18,13 @@ export interface Surroundings {
 export function rulesPrompt(
   branches: { readonly branch: string; readonly base_branch: string },
   { rules, plan, problems, pushWarning }: Surroundings,
+  place: string = `It is a clone on the branch ${branches.branch}. The pull request goes into ${branches.base_branch}, which is also origin/${branches.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
   const commands = limited(plan.checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX);
   return [
     '# This checkout',
-    `It is a clone on the branch ${branches.branch}. The pull request goes into ${branches.base_branch}, which is also origin/${branches.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
+    place,
     'Commit your work on this branch, with messages and sign-offs as the repository wants them. You may amend your own commits. WHOOSH commits what you leave, with your title as the subject.',
     ...preparationOf(plan),
     ...problems,

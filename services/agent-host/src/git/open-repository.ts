@@ -26,6 +26,8 @@ export interface RepositoryOptions {
   readonly facts: work.GitFacts | undefined;
   /** By default, checkouts are on the default branch. */
   readonly branches?: Omit<Branches, 'main'>;
+  /** False when no commit will be pushed. Then the gateway signs none. */
+  readonly mayPush?: boolean;
   /** Marks all processes of the round. */
   readonly run: string;
   readonly signal: AbortSignal;
@@ -47,7 +49,7 @@ export interface OpenRepository extends AsyncDisposable {
 
 /** Connects the git of one round: the local relay, the mirror in the cache, and the host's own repository. It fetches nothing yet. */
 export async function openRepository(options: RepositoryOptions): Promise<OpenRepository> {
-  const { folder, cache, facts, run, signal, log } = options;
+  const { folder, cache, facts, mayPush = true, run, signal, log } = options;
   const {
     author = UNKNOWN_AUTHOR,
     server_urls: serverUrls = [UNKNOWN_SERVER],
@@ -82,7 +84,13 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
   return {
     key,
     repository,
-    remote: new Remote({ repository, relay, git: runner, author, hasAccount: facts?.author !== undefined }),
+    remote: new Remote({
+      repository,
+      relay,
+      git: runner,
+      author,
+      maySign: mayPush && facts?.author !== undefined,
+    }),
     source: sourceOf(checkout),
     gitVariables: { GIT_CONFIG_GLOBAL: shared },
     checkout,

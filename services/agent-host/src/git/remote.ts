@@ -19,8 +19,8 @@ export interface RemoteParts {
   readonly relay: LocalRelay;
   readonly git: GitRunner;
   readonly author: Author;
-  /** The gateway signs only for the account of WHOOSH. */
-  readonly hasAccount: boolean;
+  /** The gateway signs only for the account of WHOOSH, and only for an agent that may push. */
+  readonly maySign: boolean;
 }
 
 /** What the host writes to Gitea: its commits, which the gateway signs, and their pushes. */
@@ -32,7 +32,7 @@ export class Remote {
   constructor(parts: RemoteParts) {
     this.#parts = parts;
     this.author = parts.author;
-    this.#maySign = parts.hasAccount;
+    this.#maySign = parts.maySign;
   }
 
   /** Creates a commit by the account of WHOOSH, without pushing it. */

@@ -5,7 +5,7 @@ import { type Commit, readCommits } from './domain/commit-object.ts';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { type MergedTree, readMerge } from './domain/merge-output.ts';
 import { type GitRunner } from './git-runner.ts';
-import { type GitOptions, type GitResult } from './git.ts';
+import { GitError, type GitOptions, type GitResult } from './git.ts';
 import { type Mirror } from './mirror.ts';
 
 const DIFF = [
@@ -57,6 +57,30 @@ export class WorkRepository {
     await this.#mirror.update();
     await this.#mirror.complete(commit);
     return commit;
+  }
+
+  /**
+   * Fetches a commit of a pull request, also of a fork. It stays out of the mirror, which other tasks share. Returns false when Gitea no longer
+   * has it.
+   */
+  async fetchPull(number: number, commit: string): Promise<boolean> {
+    const options = [
+      '--quiet',
+      '--no-tags',
+      '--no-write-fetch-head',
+      '--no-recurse-submodules',
+      '--no-filter',
+    ];
+    // After a forced push, only its id names the commit. Some servers serve only names.
+    for (const wanted of [`refs/pull/${number}/head`, commit]) {
+      await this.run(['fetch', ...options, 'origin', wanted]).catch((cause: unknown) => {
+        const isMissing =
+          cause instanceof GitError && /couldn't find remote ref|not our ref|unadvertised/.test(cause.stderr);
+        if (!isMissing) throw cause;
+      });
+      if (await this.has(commit)) return true;
+    }
+    return false;
   }
 
   /** The newest commit of each branch at the last fetch. */
@@ -152,6 +176,15 @@ export class WorkRepository {
     return await this.merge(await copy(ours, '-p', base), await copy(theirs, '-p', base));
   }
 
+  /** A commit that contains both, only for comparisons: its files can have conflict markers. */
+  async join(ours: string, theirs: string): Promise<string> {
+    if (await this.isAncestor(theirs, ours)) return ours;
+    const { tree } = await this.merge(ours, theirs);
+    return await this.line(['commit-tree', tree, '-p', ours, '-p', theirs], {
+      input: 'only for a comparison',
+    });
+  }
+
   async mergeBase(one: string, other: string): Promise<string> {
     return one === other ? one : await this.line(['merge-base', one, other]);
   }
@@ -177,6 +210,14 @@ export class WorkRepository {
   /** The change as a person reads it. */
   async readableDiff(from: string, to: string): Promise<string> {
     return await this.run([...DIFF, from, to]);
+  }
+
+  /** The change for `git apply`. Encoded, it treats each file as binary, and has only ASCII. */
+  async patch(from: string, to: string, { isEncoded = false } = {}): Promise<string> {
+    const attributes = join(this.folder, 'patch-attributes');
+    await writeFile(attributes, isEncoded ? '* -diff\n' : '');
+    const settings = { 'core.attributesFile': attributes, 'core.quotePath': String(isEncoded) };
+    return await this.run([...DIFF, '--binary', from, to], {}, settings);
   }
 
   async paths(commit: string): Promise<readonly string[]> {

@@ -67,7 +67,8 @@ export class Conversation {
     const message = await this.#turn(prompt);
     const first = this.#read(message);
     const unanswered = () => points.filter(({ number }) => !this.#answers.has(number));
-    if (first !== undefined && (first.outcome === 'question' || unanswered().length === 0)) return first;
+    if (first !== undefined && (['question', 'answer'].includes(first.outcome) || unanswered().length === 0))
+      return first;
     // Without the model, the agent cannot complete its result.
     const last = this.#turns.refusal === undefined ? await this.#turn(incompletePrompt(unanswered())) : '';
     const answer = this.#read(last) ?? first;

@@ -21,12 +21,14 @@ import { missingFileNotices } from '../domain/points.ts';
 import { pathList } from '../domain/path-list.ts';
 import { executorPrompt, pointsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
+import { fixPrompt } from '../domain/request-prompts.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { testNotices } from '../domain/test-notices.ts';
 import { recordChange } from '../transcript/record-change.ts';
 import { Conversation } from './conversation.ts';
 import { Points } from './points.ts';
 import { prepare, type Prepared } from './prepare.ts';
+import { handOver, readPullChange } from './pull-request.ts';
 import { reasonOf } from './reason-of.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
@@ -39,7 +41,7 @@ const SAVE_INTERVAL_MS = 10 * 60_000;
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
 export async function executeRound(round: Round): Promise<ExecutorResult> {
   await using prepared = await prepare(round, { willPush: true });
-  return await new Executor(round, prepared).work();
+  return await handOver(round, prepared, await new Executor(round, prepared).work());
 }
 
 class Executor {
@@ -120,6 +122,8 @@ class Executor {
       problems: [...missing, ...failedStepsPrompt(workspace.steps)],
       pushWarning,
     };
+    const change = await readPullChange(this.#round, this.#prepared);
+    if (change) return fixPrompt(this.#task, change, { surroundings, proposals, feedback, files });
     return executorPrompt(this.#task, { surroundings, template, hasCommits, proposals, feedback, files });
   }
 
@@ -169,6 +173,7 @@ class Executor {
       if ((await this.#mergeOthers()) || (await this.#check())) continue;
       this.#task = await this.#round.readTask();
       if (await this.#takeFeedback()) continue;
+      if (this.#task.request?.pull !== undefined && !this.#isSound) return;
       if (await publisher.push(() => this.#saveProgress())) return;
       if (!this.#mayTurn('moved')) {
         throw new RoundFailure(
@@ -301,6 +306,12 @@ class Executor {
     return branch.head === start ? outcome === 'done' && hasCommits : outcome !== 'question';
   }
 
+  /** A person's branch gets only finished work that fails no check. */
+  get #isSound(): boolean {
+    const checks = [...(this.#verifier.present?.results ?? []), ...Object.values(this.#refusals)];
+    return this.#isDone && checks.every((check) => check?.status !== 'failed');
+  }
+
   async #result(): Promise<ExecutorResult> {
     const { branch, publisher, rules, start, missing, steps } = this.#prepared;
     const { outcome, title, summary, answers } = this.#answer;
@@ -322,7 +333,8 @@ class Executor {
     const hasNewTitle =
       title !== undefined && title !== this.#task.rounds.findLast((round) => round.title)?.title;
     return {
-      outcome: this.#isDone ? 'done' : outcome === 'done' ? 'no_change' : outcome,
+      outcome: this.#isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
+      ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
       head: branch.head !== start || this.#isDone ? branch.head : null,
       ...(title && { title }),
       summary,

@@ -15,6 +15,8 @@ export async function openEnvironment(
   base: string | undefined,
 ): Promise<Environment> {
   const { git, cache, installs, profile, run, transcript, report, log } = round;
+  // The install of the default branch can contain what only the secrets of the repository give access to.
+  const isTrusted = round.task.request?.pull?.is_trusted !== false;
   return createEnvironment({
     plan,
     cache,
@@ -25,7 +27,7 @@ export async function openEnvironment(
     report,
     log,
     repositoryKey: git.key,
-    defaultBranch: base === undefined ? undefined : await defaultBranchOf(round, plan, base),
+    defaultBranch: base === undefined || !isTrusted ? undefined : await defaultBranchOf(round, plan, base),
     source: git.source,
     folder: round.folder.environment,
     gitVariables: git.gitVariables,

@@ -1,6 +1,8 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
+import { work } from '@whoosh/contracts';
 import { Publisher } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
+import { type Approach, chooseApproach, mayPush } from '../domain/goal.ts';
 import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
 import { isHeldBack } from '../domain/protected-files.ts';
@@ -11,7 +13,7 @@ import { type Environment, type Step, type Workspace } from '../environment/type
 import { type Checkout } from '../git/checkout.ts';
 import { checkPush } from './check-push.ts';
 import { openEnvironment } from './open-environment.ts';
-import { type ReadPlan, readPlan } from './read-plan.ts';
+import { bareRules, type ReadPlan, readPlan } from './read-plan.ts';
 import { type Progress } from './round-folder.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { saveAttachments } from './save-attachments.ts';
@@ -29,7 +31,9 @@ export interface Prepared extends AsyncDisposable {
   readonly start: string;
   /** The newest commit of the base branch when the round began. */
   readonly base: string;
-  /** Whether the branch has commits of an earlier round or of a stopped process. */
+  /** The checkout has the base branch, because the code of the pull request must not run here. */
+  readonly onlyReads: boolean;
+  /** Whether a branch of WHOOSH has commits of an earlier round or of a stopped process. */
   readonly hasCommits: boolean;
   /** The session of a process that was stopped in this round. */
   readonly session: string | undefined;
@@ -47,30 +51,26 @@ export interface Prepared extends AsyncDisposable {
 export async function prepare(round: Round, { willPush }: { readonly willPush: boolean }): Promise<Prepared> {
   const { number, task, git, folder, report, profile, log } = round;
   const { repository, remote } = git;
+  const approach = chooseApproach(task.request, round.env.WHOOSH_AGENT_ISOLATED);
+  if (approach === undefined) throw new RoundFailure(work.NEEDS_CONTAINER);
+  const isOwnBranch = task.request?.pull === undefined;
   report({ state: 'planning', notes: 'fetches the repository' });
-  const heads = await repository.fetch([task.base_branch, task.branch]);
-  const [base, pushed] = [heads.get(task.base_branch), heads.get(task.branch)];
-  if (base === undefined) {
-    throw new RoundFailure(`The branch ${task.base_branch} does not exist in ${task.repository}.`);
-  }
-  const read = await readPlan(repository, base);
-  if (typeof read === 'string') {
-    throw new RoundFailure(`\`${RULES_FILE}\` on the branch ${task.base_branch} is invalid: ${read}.`);
-  }
-  const image = checkImage(read.plan.image, round.env);
-  if (image.problem !== undefined) throw new RoundFailure(image.problem);
+  const { base, pushed, first } = await fetchCommits(round, approach);
+  const { read, notices } = await readRules(round, base, approach);
   const rules = rulesOf(read.file, { ...profile.limits, files: task.files_max });
   const left = await folder.readProgress(number);
   if (left !== undefined) log.info({ head: left.head }, 'continuing an interrupted round');
-  const head = left?.head ?? pushed ?? base;
+  const head = left?.head ?? first;
   const checkout = git.checkout(folder.checkout);
   const [pushWarning, missing, files] = await allSettled([
-    willPush && left === undefined ? checkPush(round, head) : undefined,
+    willPush && isOwnBranch && left === undefined ? checkPush(round, head) : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
   ]);
   await using resources = new AsyncDisposableStack();
-  const environment = resources.use(await openEnvironment(round, read.plan, rules, base));
+  const environment = resources.use(
+    await openEnvironment(round, read.plan, rules, approach.isPrepared ? base : undefined),
+  );
   const parts: BranchParts = {
     repository,
     remote,
@@ -79,12 +79,14 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     base: { name: task.base_branch, commit: base },
     isHeldBack: (path) => isHeldBack(path, rules),
     secrets: round.secrets,
+    pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: mayPush(task.request) },
   };
   const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
   resources.use(workspace);
   const failure = stoppingFailure(workspace.steps);
-  // An earlier round can have broken it. Then only an agent can repair it.
-  if (failure !== undefined && pushed === undefined && left === undefined) throw new RoundFailure(failure);
+  // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
+  if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
+    throw new RoundFailure(failure);
   const publisher = new Publisher(parts, branch, left?.pushed ?? { known: pushed }, rules.limits.files);
   const [start, session] = [left?.start ?? head, left?.session];
   await folder.saveProgress({
@@ -109,11 +111,57 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     session,
     files,
     pushWarning,
-    missing: image.notice === undefined ? missing : [image.notice, ...missing],
+    missing: [...notices, ...missing],
     steps: workspace.steps,
-    hasCommits: pushed !== undefined,
+    onlyReads: approach.onlyReads,
+    hasCommits: pushed !== undefined && isOwnBranch,
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
+}
+
+async function fetchCommits(
+  { task, git: { repository } }: Round,
+  { checkout }: Approach,
+): Promise<{ readonly base: string; readonly pushed?: string | undefined; readonly first: string }> {
+  const { request, number, branch } = task;
+  const heads = await repository.fetch([task.base_branch, branch]);
+  const base = heads.get(task.base_branch);
+  if (base === undefined) {
+    throw new RoundFailure(`The branch ${task.base_branch} does not exist in ${task.repository}.`);
+  }
+  const theirs = request?.pull?.head_commit;
+  if (checkout === 'branch') {
+    const pushed = heads.get(branch);
+    if (pushed === undefined && theirs !== undefined)
+      throw new RoundFailure(`The branch ${branch} does not exist any more.`);
+    return { base, pushed, first: pushed ?? base };
+  }
+  if (theirs === undefined || number === null) return { base, first: base };
+  if (!(await repository.fetchPull(number, theirs)))
+    throw new RoundFailure(`Gitea no longer has commit ${theirs} of the pull request.`);
+  return { base, first: checkout === 'pull' ? theirs : base };
+}
+
+/** The rules always come from the base branch. */
+async function readRules(
+  { task, git: { repository }, env }: Round,
+  base: string,
+  { isPrepared }: Approach,
+): Promise<{ readonly read: ReadPlan; readonly notices: readonly string[] }> {
+  if (!isPrepared) return { read: await bareRules(repository, base), notices: [] };
+  const read = await readPlan(repository, base);
+  if (typeof read === 'string') {
+    throw new RoundFailure(`\`${RULES_FILE}\` on the branch ${task.base_branch} is invalid: ${read}.`);
+  }
+  const { problem, notice } = checkImage(read.plan.image, env);
+  if (problem !== undefined) throw new RoundFailure(problem);
+  return { read, notices: notice === undefined ? [] : [notice] };
+}
+
+/** The newest commit of a person that a stopped process had merged. */
+function theirCommit(left: Progress | undefined): string | undefined {
+  const known = left?.pushed.known;
+  return known === undefined || known === left?.head ? left?.start : known;
 }
 
 /** Replaces the instructions for coding agents by those of the base branch, and keeps the ones of the working branch beside them. */

@@ -6,6 +6,7 @@ import {
   readRulesFile,
   type RulesFile,
 } from '@whoosh/repository-rules';
+import { assert } from '@whoosh/stdx';
 import { type WorkRepository } from '../git/work-repository.ts';
 
 export interface ReadPlan {
@@ -20,6 +21,15 @@ export async function readPlan(repository: WorkRepository, commit: string): Prom
   const source = await repository.read(commit, RULES_FILE);
   const file = readRulesFile(source);
   return typeof file === 'string' ? file : { file, source, plan: await planOf(repository, commit, file) };
+}
+
+/** Only the limits of a commit, with a plan that runs no command. An invalid file sets none: a question can be about that file. */
+export async function bareRules(repository: WorkRepository, commit: string): Promise<ReadPlan> {
+  const source = await repository.read(commit, RULES_FILE);
+  const [file, empty] = [readRulesFile(source), readRulesFile('')];
+  assert(typeof empty !== 'string', 'an empty file is valid');
+  const plan = planEnvironment(empty, { paths: [], texts: new Map() });
+  return { file: typeof file === 'string' ? empty : file, source, plan };
 }
 
 export async function planOf(

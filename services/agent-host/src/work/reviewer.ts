@@ -5,7 +5,8 @@ import { VERDICT_PROMPT } from '../domain/follow-ups.ts';
 import { isReview } from '../domain/prompts.ts';
 import { reviewPrompt } from '../domain/review-prompt.ts';
 import { failedStepNotices } from '../domain/steps.ts';
-import { prepare } from './prepare.ts';
+import { prepare, type Prepared } from './prepare.ts';
+import { findTheirCommit } from './pull-request.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 
@@ -14,11 +15,9 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
   const { task } = round;
   const { repository } = round.git;
   await using prepared = await prepare(round, { willPush: false });
-  const { start: to, base, branch, hasCommits, files, missing, steps } = prepared;
-  if (!hasCommits)
-    throw new RoundFailure(`The branch ${task.branch} does not exist, so there is nothing to review.`);
+  const { branch, files, missing, steps, onlyReads } = prepared;
   const earlier = task.rounds.findLast(isReview);
-  const from = await reviewedState(round, earlier, await repository.mergeBase(base, to));
+  const { from, to } = await findChange(round, prepared, earlier);
   const diff = await repository.readableDiff(from, to);
   await using turns = await startTurns(round, prepared, 'reviewing');
   const proposals = await branch.proposals();
@@ -30,6 +29,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     diff,
     proposals,
     earlier,
+    onlyReads,
     notices: [...missing, ...failedStepNotices(steps)],
   });
   const answer =
@@ -44,16 +44,31 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
   };
 }
 
+/** The reviewer of a fix reads only the commits of the agent, and not the rest of the person's pull request. */
+async function findChange(
+  round: Round,
+  { start, base, hasCommits }: Prepared,
+  earlier: work.RoundRecord | undefined,
+): Promise<{ readonly from: string; readonly to: string }> {
+  const { request, rounds, branch } = round.task;
+  if (request?.pull === undefined && !hasCommits)
+    throw new RoundFailure(`The branch ${branch} does not exist, so there is nothing to review.`);
+  const fix =
+    request?.goal === 'fix' ? rounds.findLast(({ outcome }) => outcome === 'done')?.head : undefined;
+  const to = fix ?? request?.pull?.head_commit ?? start;
+  const seen = fix ? await findTheirCommit(round, fix) : (earlier?.head ?? undefined);
+  return { from: await reviewedState(round, seen, await round.git.repository.mergeBase(base, to)), to };
+}
+
 /**
  * What the change is compared with: the newest commit of the base that the branch contains. In a second review, it is what the last review has
  * seen, together with this commit. So the diff has only changes of the branch itself, also how it resolved conflicts.
  */
 async function reviewedState(
   { git: { repository } }: Round,
-  earlier: work.RoundRecord | undefined,
+  seen: string | undefined,
   mergeBase: string,
 ): Promise<string> {
-  const seen = earlier?.head ?? undefined;
   if (seen === undefined || !(await repository.has(seen))) return mergeBase;
   return (await repository.merge(seen, mergeBase)).tree;
 }

@@ -5,11 +5,11 @@ import { Turns } from './turns.ts';
 /** Starts the coding agent in its workspace. While it works, the host tidies the cache. */
 export async function startTurns(
   round: Round,
-  { rules, session, workspace }: Prepared,
+  { rules, session, workspace, onlyReads }: Prepared,
   state: 'executing' | 'reviewing',
 ): Promise<Turns> {
   const { git, cache, signal, log } = round;
-  const startAgent: Round['startAgent'] = (agent) => round.startAgent({ ...agent, workspace });
+  const startAgent: Round['startAgent'] = (agent) => round.startAgent({ ...agent, workspace, onlyReads });
   const turns = await Turns.start({ ...round, startAgent, signal: endOfWork(round) }, rules.limits, {
     state,
     resume: session,

@@ -58,7 +58,7 @@ export class Verifier {
         log,
       });
     if (other === undefined) this.#checks = checks;
-    const base = await git.repository.mergeBase(branch.base, head);
+    const base = await branch.origin(head);
     this.#last = { ...(await checks.run({ head, base }, workspace)), head };
     this.#plan = plan;
     return this.#last.results;

@@ -19,6 +19,8 @@ export function reasonToEnd(
   // An old event does not end the team of a later attempt.
   if (isEnded(team.status) || task.attempt < team.attempt) return undefined;
   if (task.removed_at !== null) return cancelled('the issue or its repository was deleted');
+  const request = endOfRequest(task);
+  if (task.attempt === team.attempt && request !== undefined) return request;
   // A merge also closes the issue. The two events can arrive in any order.
   const isMerged = task.pull_request?.state === 'merged' || task.issue_state === 'open';
   if (task.attempt === team.attempt && task.status === 'completed' && isMerged) {
@@ -39,6 +41,21 @@ export function reasonToEnd(
       ? `no person with write access has set the label ${tasks.WORK_LABEL}`
       : `the label ${tasks.WORK_LABEL} was removed. To start again, set it again`,
   );
+}
+
+/** The monitor ends work that opens no pull request, while its issue stays open. */
+function endOfRequest({
+  goal = 'change',
+  status,
+  result,
+  pull_request: pull,
+}: tasks.TaskView): TeamEnd | undefined {
+  const isAnswered = result?.is_answer === true && pull == null;
+  if (status === 'completed' && isAnswered) return { status, reason: 'the question is answered' };
+  if (goal === 'change') return undefined;
+  if (status === 'completed') return { status, reason: 'the request is fulfilled' };
+  if (status !== 'cancelled') return undefined;
+  return cancelled(result?.outcome === 'failed' ? 'the work failed' : 'the request has ended');
 }
 
 function cancelled(reason: string): TeamEnd {

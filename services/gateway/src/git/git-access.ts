@@ -10,8 +10,8 @@ import { relaySignal } from '../relay/forward.ts';
 import { readAgentWork, readRunWork } from '../relay/read-agent-work.ts';
 import { type RunningRequests } from '../relay/running-requests.ts';
 
-/** The monitor asks Gitea several times for each level of submodules. */
-const SUBMODULE_TIMEOUT_MS = 25_000;
+/** The monitor asks Gitea several times, for example for each level of submodules. */
+const MONITOR_TIMEOUT_MS = 25_000;
 
 export interface GitAccessOptions {
   readonly bus: Bus;
@@ -30,10 +30,14 @@ interface Grant {
   readonly submodulesOf: 'base' | 'default';
   /** Null: the agent only reads. */
   readonly branch: string | null;
+  /** Whether the agent works on an issue or pull request, and reads its files. */
+  readonly hasIssue: boolean;
+  /** The branch belongs to a person's pull request, so the monitor decides about each push. */
+  readonly isPersonsBranch: boolean;
 }
 
 /** A request that names a repository which its agent may read. */
-export interface GitRequest extends Pick<Grant, 'taskId' | 'branch'> {
+export interface GitRequest extends Pick<Grant, 'taskId' | 'branch' | 'hasIssue' | 'isPersonsBranch'> {
   readonly request: Request;
   readonly response: Response;
   readonly signal: AbortSignal;
@@ -55,12 +59,19 @@ export function forAgent(
       const { requestId } = stateOf(request);
       const grant = await readGrant(bus, principal, requestId);
       const wanted = [request.params['owner'], request.params['repository']].join('/');
-      const common = { request, response, signal, taskId: grant.taskId };
+      const { taskId, hasIssue, isPersonsBranch } = grant;
+      const common = { request, response, signal, taskId, isPersonsBranch };
       // Gitea compares names without case too.
       if (grant.repository?.toLowerCase() === wanted.toLowerCase())
-        return handle({ ...common, repository: grant.repository, branch: grant.branch, isSubmodule: false });
+        return handle({
+          ...common,
+          repository: grant.repository,
+          branch: grant.branch,
+          hasIssue,
+          isSubmodule: false,
+        });
       const repository = await findSubmodule(bus, grant, wanted, requestId);
-      return handle({ ...common, repository, branch: null, isSubmodule: true });
+      return handle({ ...common, repository, branch: null, hasIssue: false, isSubmodule: true });
     });
   };
 }
@@ -74,6 +85,16 @@ export function requireBranch({ branch, repository, isSubmodule }: GitRequest): 
       ? `${repository} is a submodule, so the agent can only read it. A change of it needs its own issue there.`
       : 'The task of this agent has no branch, so the agent cannot push.',
   );
+}
+
+/** A default branch, a protection or the end of the pull request can have come since the work began. */
+export async function findPushRefusal(
+  bus: Bus,
+  { taskId, isPersonsBranch, request }: GitRequest,
+): Promise<string | undefined> {
+  if (!isPersonsBranch || taskId === null) return undefined;
+  const options = { requestId: stateOf(request).requestId, timeoutMs: MONITOR_TIMEOUT_MS };
+  return (await bus.call(git.getPushRefusal, { task_id: taskId }, options)).refusal ?? undefined;
 }
 
 async function identify(
@@ -94,10 +115,25 @@ async function identify(
 
 async function readGrant(bus: Bus, principal: Principal, requestId: string): Promise<Grant> {
   if (principal.run_id !== undefined)
-    return { ...(await readRunWork(bus, principal, requestId)), submodulesOf: 'default', branch: null };
+    return {
+      ...(await readRunWork(bus, principal, requestId)),
+      submodulesOf: 'default',
+      branch: null,
+      hasIssue: false,
+      isPersonsBranch: false,
+    };
   const { task } = await readAgentWork(bus, principal, requestId);
-  const { id: taskId, repository, repository_id: repositoryId } = task;
-  return { repository, repositoryId, taskId, submodulesOf: 'base', branch: task.branch ?? null };
+  const { id: taskId, repository, repository_id: repositoryId, goal = 'change' } = task;
+  const branch = goal === 'change' || goal === 'fix' ? (task.branch ?? null) : null;
+  return {
+    repository,
+    repositoryId,
+    taskId,
+    submodulesOf: 'base',
+    branch,
+    hasIssue: task.branch != null,
+    isPersonsBranch: goal === 'fix',
+  };
 }
 
 async function findSubmodule(bus: Bus, grant: Grant, name: string, requestId: string): Promise<string> {
@@ -105,6 +141,6 @@ async function findSubmodule(bus: Bus, grant: Grant, name: string, requestId: st
   if (repositoryId === null)
     throw new CallError('permission_denied', `The task of this agent is not in ${name}.`);
   const request = { name, repository_id: repositoryId, task_id: taskId, branch };
-  const options = { requestId, timeoutMs: SUBMODULE_TIMEOUT_MS };
+  const options = { requestId, timeoutMs: MONITOR_TIMEOUT_MS };
   return (await bus.call(git.getSubmodule, request, options)).repository;
 }

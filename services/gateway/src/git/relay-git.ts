@@ -6,7 +6,7 @@ import { type Bus } from '@whoosh/bus';
 import { CallError, type ErrorCode, work } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
 import { pushProblem, rejectedPush } from '../domain/git-push.ts';
-import { type GitRequest, requireBranch } from './git-access.ts';
+import { findPushRefusal, type GitRequest, requireBranch } from './git-access.ts';
 import { copyHeaders, type GitService, type GitUpstreamOptions, sendUpstream } from './git-upstream.ts';
 import { logRejection } from './log-rejection.ts';
 import { limitBody, readPush } from './read-push.ts';
@@ -30,7 +30,10 @@ export function uploadPack(options: GitUpstreamOptions, git: GitRequest): Promis
   return post(options, git, 'git-upload-pack', git.request);
 }
 
-export async function receivePack(options: GitUpstreamOptions, git: GitRequest): Promise<void> {
+export async function receivePack(
+  options: GitUpstreamOptions & { readonly bus: Bus },
+  git: GitRequest,
+): Promise<void> {
   const { request, response } = git;
   // The commands of a compressed push could not be read. Git does not compress pushes.
   if (request.get('content-encoding') !== undefined) {
@@ -39,6 +42,7 @@ export async function receivePack(options: GitUpstreamOptions, git: GitRequest):
   const { head, body } = await readPush(request);
   const problem =
     pushProblem(head, requireBranch(git)) ??
+    (head.commands.length === 0 ? undefined : await findPushRefusal(options.bus, git)) ??
     (await post(options, git, 'git-receive-pack', body).catch(lastingProblem));
   if (problem === undefined) return;
   logRejection(options.log, request, problem);
@@ -50,9 +54,9 @@ export async function receivePack(options: GitUpstreamOptions, git: GitRequest):
 /** Only attachments that the monitor found at the issue: the token of WHOOSH could read those of other repositories too. */
 export async function attachment(
   { bus, content, credentials }: GitUpstreamOptions & { readonly bus: Bus },
-  { request, response, signal, taskId: id, branch }: GitRequest,
+  { request, response, signal, taskId: id, hasIssue }: GitRequest,
 ): Promise<void> {
-  const { attachments = [] } = id === null || branch === null ? {} : await bus.call(work.getWork, { id });
+  const { attachments = [] } = id === null || !hasIssue ? {} : await bus.call(work.getWork, { id });
   const isWanted = (each: work.Attachment) => each.id === request.params['id'];
   const wanted =
     attachments.find(isWanted) ?? (id === null ? undefined : await findInFeedback(bus, id, isWanted));

@@ -45,6 +45,7 @@ describe('the table of routes', () => {
       'agent.get_seat',
       'agent.list_profile_models',
       'deployment.set_run',
+      'git.get_push_refusal',
       'git.get_signing_key',
       'git.get_submodule',
       'gitea.credentials',

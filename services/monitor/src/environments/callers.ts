@@ -41,6 +41,8 @@ export async function readRequester(deps: CallerDeps, principal: Principal | und
   const task = seat.task_id === null ? undefined : await deps.tasks.get(deps.db, seat.task_id);
   if (task?.repositoryId == null || !isWorkedOn(task, seat))
     throw denied('This agent works in no repository.');
+  if (task.work?.request?.pull?.is_trusted === false)
+    throw denied('An agent that runs untrusted code gets no install that was made with secrets.');
   return { repositoryId: task.repositoryId, taskId: task.id, seatId };
 }
 

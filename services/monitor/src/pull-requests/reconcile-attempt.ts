@@ -4,6 +4,8 @@ import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { closedComment } from '../comments/domain/work-comment.ts';
+import { opensNoPullRequest } from '../requests/domain/request.ts';
+import { reconcileRequest } from '../requests/reconcile-request.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { type TaskType } from '../tasks/entity.ts';
@@ -40,8 +42,10 @@ export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Pr
 
 async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
   const task = await deps.tasks.get(deps.db, due.taskId);
-  if (!due.isCurrent) return closeEarlier(deps, due);
+  // With a person's own token, their pull request would look like one of WHOOSH.
+  if (!due.isCurrent) return due.goal === 'change' ? closeEarlier(deps, due) : null;
   if (!hasWork(task)) return null;
+  if (opensNoPullRequest(task.work)) return reconcileRequest(deps, due, task);
   const nextAt = await reconcileCurrent(deps, due, task);
   // Removing an obstacle is no hint.
   if (nextAt === 'blocked') return deps.clock.now() + OPEN_INTERVAL_MS;

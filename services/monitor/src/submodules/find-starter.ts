@@ -23,6 +23,9 @@ export async function findStarter(
   const { number, repositoryId, triggerEntry } = task;
   const unknown = { kind: 'user', login: null } as const;
   if (number === null || repositoryId === null) return unknown;
+  const request = task.work?.request;
+  if (request?.pull?.is_trusted === false) return { kind: 'untrusted' };
+  if (request !== undefined && request.gesture !== 'label') return { kind: 'user', login: request.by };
   const { events } = await issues.getTimeline(number);
   const login = events.find(({ entry }) => entry === triggerEntry)?.user ?? null;
   if (login === null) return unknown;

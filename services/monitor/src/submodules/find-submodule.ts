@@ -3,6 +3,7 @@ import { type Forge, type ForgeRepository, isForgeError } from '@whoosh/forge';
 import { submodulesIn } from './domain/gitmodules.ts';
 import {
   hiddenFromBot,
+  hiddenFromUntrusted,
   notNamed,
   refusalFor,
   type Starter,
@@ -71,6 +72,10 @@ async function open(
     // The forge rejects this when the user of WHOOSH sees the repository, but not its code.
     await remote.branches.exists(defaultBranch);
     if (starter.kind === 'administrator') return { remote, fullName };
+    if (starter.kind === 'untrusted')
+      return (await remote.checkReader(null)) === 'granted'
+        ? { remote, fullName }
+        : hiddenFromUntrusted(name);
     return refusalFor(name, starter.login, await remote.checkReader(starter.login)) ?? { remote, fullName };
   } catch (error) {
     if (isForgeError(error, 'not_found', 'forbidden')) return hiddenFromBot(name);

@@ -7,6 +7,7 @@ import { type Clock } from '@whoosh/stdx';
 import { councilComment } from '../comments/domain/status-comment.ts';
 import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
+import { forRequest } from '../requests/domain/request-text.ts';
 import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
 import { type TaskType } from './entity.ts';
 import { type TaskStore } from './store.ts';
@@ -89,7 +90,12 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
           reason: team.reason ?? team.status,
         },
         message,
-        ({ work }) => teamComment(input, team, liveView) ?? lostRoundComment(team, work),
+        (task) =>
+          forRequest(
+            task,
+            { happened: input, reason: team.reason },
+            teamComment(input, team, liveView) ?? lostRoundComment(team, task.work),
+          ),
       );
     }
   };

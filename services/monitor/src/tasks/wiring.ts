@@ -1,10 +1,11 @@
-import { CONSUMERS, tasks as contract, work as workContract } from '@whoosh/contracts';
+import { CONSUMERS, git, tasks as contract, work as workContract } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { type Inbox } from '@whoosh/outbox';
 import { listFeedback } from '../feedback/calls/list-feedback.ts';
 import { replyToTask } from '../feedback/calls/reply-to-task.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { RepositoryStore } from '../repositories/store.ts';
+import { getPushRefusal } from '../requests/get-push-refusal.ts';
 import { type Service } from '../shared/service.ts';
 import { getBaseResult, storeBaseResult } from './calls/base-results.ts';
 import { cancelTask } from './calls/cancel-task.ts';
@@ -43,6 +44,7 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
   bus.serve(workContract.listFeedback, listFeedback(reading));
   bus.serve(workContract.replyToTask, replyToTask({ ...reading, ...writing, comments, reconcileNow }));
+  bus.serve(git.getPushRefusal, getPushRefusal({ ...reading, forge }));
   bus.serve(workContract.getBaseResult, getBaseResult({ ...reading, clock }));
   bus.serve(workContract.storeBaseResult, storeBaseResult({ ...reading, clock }));
   bus.serve(workContract.submitResult, submitResult({ ...writing, work, comments, reconcileNow }));

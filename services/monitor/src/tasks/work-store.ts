@@ -49,6 +49,7 @@ export interface DueAttempt extends AttemptKey {
   readonly dueAt: Instant;
   /** False after a newer attempt has begun. */
   readonly isCurrent: boolean;
+  readonly goal: tasks.TaskGoal;
   readonly pullRequest: number | null;
   readonly branch: string;
   readonly baseBranch: string;
@@ -222,6 +223,7 @@ export class WorkStore {
         'work.attempt',
         'work.failures',
         'work.due_at',
+        'work.request',
         'work.branch',
         'work.base_branch',
         'work.pull_request',
@@ -243,6 +245,7 @@ export class WorkStore {
       failures: row.failures,
       dueAt: row.due_at.getTime(),
       isCurrent: row.attempt === row.current_attempt,
+      goal: (row.request as tasks.TaskRequest | null)?.goal ?? 'change',
       branch: row.branch,
       baseBranch: row.base_branch,
       pullRequest: row.pull_request,
@@ -310,7 +313,7 @@ export class WorkStore {
           where.and([
             where('task_attempts.due_at', 'is', null),
             where('tasks.issue_state', '=', 'open'),
-            where('tasks.status', '<>', 'cancelled'),
+            where('tasks.status', 'not in', ['cancelled', 'completed']),
             where('task_attempts.pull_request_state', 'is distinct from', 'merged'),
           ]),
         ]),

@@ -27,6 +27,7 @@ export class Permissions {
       checkout,
       folders: [home, adapter?.outputFolder?.(options) ?? home],
       readableFolders: options.readableFolders ?? [],
+      onlyReads: options.onlyReads === true,
       variables: environment,
       canSearchWeb: profile.web_search === true,
       mcpServers: Object.keys(profile.mcp_servers ?? {}),

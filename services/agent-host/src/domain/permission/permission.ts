@@ -5,6 +5,7 @@ import {
   type ToolCallUpdate,
 } from '@agentclientprotocol/sdk';
 import { absolute, expandHome, firstProblem, globProblem, pathProblem, type Scope } from './places.ts';
+import { ONLY_READING } from './readers.ts';
 import { commandProblem } from './shell-command.ts';
 import { readToolRequest, type ToolRequest } from './tool-request.ts';
 
@@ -52,6 +53,7 @@ function requestProblem(request: ToolRequest, scope: Scope): string | undefined 
   const resolve = (base: string, path: string): string => absolute(base, expandHome(path, scope));
   const folder = resolve(scope.checkout, request.folder ?? '.');
   const access = kind === 'read' || kind === 'search' || kind === 'execute' ? 'read' : 'write';
+  if (scope.onlyReads && access === 'write' && command === undefined && paths.length > 0) return ONLY_READING;
   return (
     pathProblem(folder, 'read', scope) ??
     firstProblem(paths, (path) => pathProblem(resolve(folder, path), access, scope)) ??

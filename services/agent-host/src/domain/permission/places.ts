@@ -21,6 +21,8 @@ export interface Scope {
   readonly mcpServers: readonly string[];
   /** The repository's settings add folders to each search that names no folder. */
   readonly hasWideSearch?: boolean;
+  /** It may neither write files nor run programs, apart from a few that read. */
+  readonly onlyReads?: boolean;
   readonly disk: Disk;
 }
 

@@ -9,6 +9,7 @@ import {
   type Scope,
 } from './places.ts';
 import { innerCommandAt, INTERPRETER, networkProblem, PRINTERS, readArguments, SHELLS } from './programs.ts';
+import { isReader, ONLY_READING } from './readers.ts';
 import { expandBraces, expandWord, type Shell } from './shell-words.ts';
 
 const SHELLS_NESTED_MAX = 8;
@@ -26,6 +27,11 @@ export function commandProblem(command: string, folder: string, scope: Scope): s
   const reader = new CommandReader(scope, { folder: realPath(folder, scope.disk), variables });
   reader.readScript(command);
   return reader.problem;
+}
+
+/** Agents wrap their commands in such a call. Its script is judged like a command. */
+function isShellCall(program: string, args: readonly string[]): boolean {
+  return SHELLS.has(program) && args.length === 2 && /^-l?c$/.test(args[0] ?? '');
 }
 
 /** Follows `cd` and variables through a command, and keeps the first problem. */
@@ -51,6 +57,8 @@ class CommandReader {
 
   #visit(node: SyntaxNode): void {
     if (this.problem !== undefined) return;
+    // A variable can name a program that git or ripgrep starts.
+    if (this.#scope.onlyReads && node.type === 'Assignment') this.problem = ONLY_READING;
     const children = (): void => forEachChild(node, (child) => this.#visit(child));
     if (node.type === 'Script' && node.errors?.[0] !== undefined) {
       this.problem = `the command is not valid Bash: ${node.errors[0].message}`;
@@ -108,6 +116,8 @@ class CommandReader {
 
   #readWords([name = '', ...all]: readonly string[], input: string): void {
     const program = name.split('/').at(-1) ?? '';
+    if (this.#scope.onlyReads && !isShellCall(program, all) && !isReader(name, all))
+      this.problem ??= ONLY_READING;
     if (name.includes('/')) this.#checkPath(name, 'run');
     if (program === 'cd' || program === 'pushd') return this.#changeFolder(all);
     const innerAt = innerCommandAt(program, all);
@@ -165,6 +175,8 @@ class CommandReader {
   }
 
   #checkPath(path: string, access: Access): void {
+    if (this.#scope.onlyReads && access === 'write' && !/^(?:\/dev\/null|\d)$/.test(path))
+      this.problem ??= ONLY_READING;
     const whole = absolute(this.#shell.folder, expandHome(path, this.#scope));
     this.problem ??= (access === 'run' ? pathProblem : globProblem)(whole, access, this.#scope);
   }

@@ -16,6 +16,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   reviewing: 'busy',
   helping: 'busy',
   completed: 'good',
+  answered: 'good',
   done: 'good',
   approved: 'good',
   changes_requested: 'wait',

@@ -11,7 +11,7 @@ import { ViewCount } from '../parts/view-count.tsx';
 import { ProviderWait } from './provider-wait.tsx';
 import { RepositoryProblems, RepositoryStatus } from './repository-status.tsx';
 import { IssueLink, PullRequestLink } from './task-links.tsx';
-import { waitsFor } from './waits-for.ts';
+import { stateOf, waitsFor } from './waits-for.ts';
 
 export function TasksView({ live }: { live: LiveData }) {
   useObservable(live.tasks);
@@ -113,7 +113,7 @@ function TaskRow({ live, task }: { live: LiveData; task: Task }) {
       </td>
       <td data-label="Kind">{task.kind}</td>
       <td data-label="State">
-        <Chip state={task.stuck ? 'stuck' : task.status} />
+        <Chip state={stateOf(task)} />
       </td>
       <td data-label="Waits for" class="waits-for">
         <span>

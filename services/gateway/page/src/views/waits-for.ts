@@ -20,6 +20,12 @@ export function waitsFor(task: Task, { council, team }: TaskContext): string | n
   return team === undefined ? 'a team' : waitsForTeam(team);
 }
 
+/** The state that people read. */
+export function stateOf({ status, stuck, result, pull_request: pull }: Task): string {
+  if (stuck) return 'stuck';
+  return status === 'completed' && result?.is_answer === true && !pull ? 'answered' : status;
+}
+
 /** Continues "Waits for". */
 export function waitText({ roles, since, until }: NonNullable<Task['provider_wait']>): string {
   const end = until === null ? 'end unknown' : `until ${dayAndTime(until)}`;

@@ -25,6 +25,7 @@ export type CommentTopic =
   | `reply_${string}`
   | `checks_${number}`
   | `outdated_${number}`
+  | `result_${number}`
   | `round_${number}`;
 
 export interface StatusComment {

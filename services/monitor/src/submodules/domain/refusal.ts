@@ -4,6 +4,8 @@ import { type ReadAccess } from '@whoosh/forge';
 /** Whose rights decide about private submodules. An administrator of WHOOSH holds its token, and reads what that reads. */
 export type Starter =
   | { readonly kind: 'administrator' }
+  /** The task runs code of a fork, whose author must not read private repositories through it. */
+  | { readonly kind: 'untrusted' }
   /** `login` is null when the forge no longer tells it, as for a deleted account. */
   | { readonly kind: 'user'; readonly login: string | null };
 
@@ -22,6 +24,10 @@ export function notNamed(name: string, repository: string, branch: string, isCut
 
 export function hiddenFromBot(name: string): string {
   return `The submodule ${name} does not exist, or the user of WHOOSH may not read its code. Give that user read access to it.`;
+}
+
+export function hiddenFromUntrusted(name: string): string {
+  return `The submodule ${name} is private, and the code of this pull request is not trusted, so it cannot use it.`;
 }
 
 /** Undefined when the user may read it. */

@@ -46,7 +46,12 @@ async function permittedKey(
   const isWorking = seat?.has_ended === false && seat.generation === principal?.generation;
   if (!isWorking || seat.owner_kind !== 'team' || seat.task_id !== id || seat.role === 'reviewer')
     throw new CallError('permission_denied', 'Only the executor of this task can use its base results.');
-  const { repositoryId } = await tasks.get(db, id);
+  const { repositoryId, work } = await tasks.get(db, id);
+  if (work?.request?.pull?.is_trusted === false)
+    throw new CallError(
+      'permission_denied',
+      'An agent that runs untrusted code shares no results with other tasks.',
+    );
   if (repositoryId === null) throw new CallError('failed_precondition', `Task ${id} has no repository.`);
   return { repositoryId, commit, digest };
 }

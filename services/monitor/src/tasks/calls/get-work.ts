@@ -6,6 +6,7 @@ import { assert } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { readGitFacts } from '../../repositories/git-facts.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
+import { withConversation } from '../../requests/read-conversation.ts';
 import { shortenEarlier } from '../domain/earlier-rounds.ts';
 import { type IssueContextDeps, readIssueContext } from '../read-issue-context.ts';
 import { type TaskStore } from '../store.ts';
@@ -47,7 +48,14 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       const issue = { giteaId: home.giteaId, number, files: current.files, beganAt: stored.beganAt };
       const reading = readIssueContext({ forge: forge.within(signal), access }, issue);
       const [read, git] = await Promise.all([reading, readGit()]);
-      context = { ...read, git };
+      const pull = current.request?.pull && issue;
+      const comments = await withConversation(
+        { db, forge: forge.within(signal), access },
+        key,
+        pull,
+        read.comments,
+      );
+      context = { ...read, comments, git };
       await work.saveContext(db, key, context);
     } else if (context.git?.author === undefined && forge.state === 'ok') {
       // Some tokens learn their user only from their first comment.

@@ -12,6 +12,8 @@ import { type EntityWriter } from '@whoosh/entities';
 import { type Clock, cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../comments/domain/work-comment.ts';
 import { type StatusComments } from '../../comments/status-comments.ts';
+import { requestComment, type RequestResult } from '../../requests/domain/request-text.ts';
+import { isAnswer } from '../../requests/domain/request.ts';
 import {
   refusalOfCount,
   refusalOfSeat,
@@ -56,7 +58,8 @@ export function submitReview(deps: SubmitWorkDeps) {
   };
 }
 
-type Submitted = Omit<NewResult, 'taskId' | 'at'> & { readonly feedback: number };
+type Submitted = Omit<NewResult, 'taskId' | 'at'> &
+  Pick<RequestResult, 'is_answer' | 'suggestion'> & { readonly feedback: number };
 
 /** Stores the result with its event. A job then creates or updates the pull request. */
 async function submit(
@@ -82,11 +85,12 @@ async function submit(
     // The error removes the new result again.
     const excess = refusalOfCount(submission, await work.countResults(unit.trx, { taskId, attempt }, round));
     if (excess !== undefined) throw excess;
+    const shown = { ...submitted, is_answer: isAnswer(submitted, task.work, task.title) };
     const by = principalName(ctx);
     const input = {
       type: 'result',
       attempt,
-      result: { ...roundResult(submitted), ...(await reviewFacts(work, unit.trx, { ...submitted, taskId })) },
+      result: { ...roundResult(shown), ...(await reviewFacts(work, unit.trx, { ...submitted, taskId })) },
       head: submitted.head,
       by,
       at,
@@ -96,7 +100,8 @@ async function submit(
       causationId: ctx.requestId,
     });
     const feedback = await work.feedback(unit.trx, { taskId, attempt });
-    const comment = resultComment(submitted, feedback);
+    const comment =
+      (task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback);
     const pullRequest = task.work?.pullRequest?.number;
     const place = pullRequest === undefined ? {} : { pullRequest };
     await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });

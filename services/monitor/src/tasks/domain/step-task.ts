@@ -9,9 +9,10 @@
  *   between two readings. An issue that could not be read for a while starts one too, unless its work was completed.
  * - T5: A label starts work only after the check of its trigger ({@link Trigger}).
  * - T6: A merged pull request completes the task. A closed issue without one cancels it, unless there was nothing to change.
+ * - T7: Work that opens no pull request ends with its result, while its issue stays open. Only a new attempt continues it.
  */
 import { unreachable } from '@whoosh/stdx';
-import { onCouncil, onPlan, onProviderWait, onTeam, onWork, onStuck } from './task-progress.ts';
+import { onCouncil, onFinished, onPlan, onProviderWait, onTeam, onWork, onStuck } from './task-progress.ts';
 import { onDeletion, onReading } from './task-reading.ts';
 import { type Task, type TaskInput, type TaskStep } from './task.ts';
 
@@ -28,6 +29,8 @@ export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | u
       return onTeam(task, input);
     case 'plan':
       return onPlan(task, input);
+    case 'finished':
+      return onFinished(task, input);
     case 'stuck':
       return onStuck(task, input);
     case 'provider_wait':

@@ -76,14 +76,16 @@ export function roundResult({
   outcome,
   summary,
   feedback,
+  is_answer: isAnswer,
 }: {
   readonly round: number;
   readonly outcome: work.RoundRecord['outcome'];
   readonly summary: string;
   readonly feedback: number;
+  readonly is_answer?: boolean | undefined;
 }) {
   const hasReason = outcome === 'no_change' || outcome === 'question' || outcome === 'failed';
   // PostgreSQL accepts no JSON with half of a character, and would reject the whole result.
   const reason = hasReason ? summary.slice(0, REASON_CHARACTERS_MAX).toWellFormed() : null;
-  return { round, outcome, reason, feedback };
+  return { round, outcome, reason, feedback, ...(isAnswer === true && { is_answer: true }) };
 }

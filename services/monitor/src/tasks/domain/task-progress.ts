@@ -1,7 +1,8 @@
-/** What councils, teams, agents and pull requests change: rules T3 and T6 of `step-task.ts`. */
+/** What councils, teams, agents and pull requests change: rules T3, T6 and T7 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
 import { canonicalJson, unreachable } from '@whoosh/stdx';
 import { describeWait } from '../../provider-waits/domain/wait-text.ts';
+import { goalOf, opensNoPullRequest } from '../../requests/domain/request.ts';
 import {
   changeTask,
   type CouncilHappened,
@@ -21,6 +22,21 @@ export function onWork(task: Task, input: WorkInput): TaskStep | undefined {
   const status = work.pullRequest?.state === 'merged' ? 'completed' : task.status;
   if (status === task.status && canonicalJson(work) === canonicalJson(task.work)) return undefined;
   return changeTask(task, { work, status }, tasks.taskChanged, reason, input);
+}
+
+export function onFinished(
+  task: Task,
+  { attempt, status, reason, at }: Extract<TaskInput, { type: 'finished' }>,
+): TaskStep | undefined {
+  if (attempt !== task.attempt || !opensNoPullRequest(task.work) || isFinished(task)) return undefined;
+  return changeTask(task, { status, stuck: null, providerWait: null }, tasks.taskChanged, reason, {
+    by: 'monitor',
+    at,
+  });
+}
+
+function isFinished({ work, status }: Task): boolean {
+  return opensNoPullRequest(work) && (status === 'completed' || status === 'cancelled');
 }
 
 export function onPlan(
@@ -117,7 +133,9 @@ const TEAM_STATUS: Record<TeamHappened, TaskStatus> = {
 
 export function onTeam(task: Task, input: Extract<TaskInput, { type: 'team' }>): TaskStep | undefined {
   if (input.attempt !== task.attempt) return undefined;
-  const status = settled(task, TEAM_STATUS[input.happened]);
+  // Nobody can set a label again to repeat a request, so it does not wait after a failure.
+  const isLost = input.happened === 'failed' && goalOf(task.work) !== 'change';
+  const status = settled(task, isLost ? 'cancelled' : TEAM_STATUS[input.happened]);
   if (status === task.status && task.assignedTeamId === input.teamId) return undefined;
   const { teamId: assignedTeamId, at } = input;
   const event =
@@ -129,6 +147,7 @@ export function onTeam(task: Task, input: Extract<TaskInput, { type: 'team' }>):
 /** A merged or closed issue, or one without its label, stays ended. Its council or team can still complete it, but not start it again. */
 function settled(task: Task, wanted: TaskStatus): TaskStatus {
   if (task.work?.pullRequest?.state === 'merged') return 'completed';
+  if (isFinished(task)) return task.status;
   const hasLostLabel = task.kind === 'other' && task.status === 'cancelled';
   if (task.issueState === 'open' && !hasLostLabel) return wanted;
   return wanted === 'completed' ? 'completed' : task.status;

@@ -80,6 +80,14 @@ export type TaskInput =
       readonly wait: tasks.TaskWait | null;
       readonly at: Instant;
     }
+  /** The end of work that opens no pull request. */
+  | {
+      readonly type: 'finished';
+      readonly attempt: number;
+      readonly status: 'completed' | 'cancelled';
+      readonly reason: string;
+      readonly at: Instant;
+    }
   | WorkInput;
 
 /** Results of agents, and what the monitor reads from the pull request. */

@@ -93,7 +93,7 @@ export class ProcessRuntime implements AgentRuntime {
         env: {
           ...this.#options.environment,
           ...spec.environment,
-          ...(isHost && { WHOOSH_WORK_DIR: this.#options.workDirectory }),
+          ...(isHost && { WHOOSH_WORK_DIR: this.#options.workDirectory, WHOOSH_AGENT_ISOLATED: 'false' }),
           ...(key && { BACKBEAT_SIGNING_KEY_FILE: this.#files.keyPath(ref) }),
           ...(key && { BACKBEAT_SIGNING_KEY_NAME: key.name }),
           WHOOSH_AGENT_TOKEN_FILE: this.#files.tokenPath(ref),

@@ -149,6 +149,8 @@ function containerEnvironment(spec: AgentSpec, options: AgentServiceOptions): Re
     WHOOSH_WORK_DIR: workFolder(spec),
     WHOOSH_AGENT_RUNTIME: 'swarm',
     ...(spec.isRepositoryImage && { WHOOSH_REPOSITORY_IMAGE: spec.image }),
+    // The container of a pool serves many tasks, and the Docker socket gives control of the node.
+    WHOOSH_AGENT_ISOLATED: String(spec.ownerKind === 'team' && !options.mountsDockerSocket),
     WHOOSH_AGENT_CACHE_SHARED: 'false',
     WHOOSH_AGENT_TOKEN_FILE: `${SECRETS}/agent_token`,
     NATS_USER: agentId,

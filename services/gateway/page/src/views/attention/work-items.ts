@@ -130,7 +130,8 @@ function teamOf(team: Team | undefined, task: Task): AttentionItem[] {
 /** What a person has to decide after a round of work. */
 function reviewOf({ reason }: Team, { result, pull_request: pull }: Task) {
   const why = reason ?? 'The agents have finished.';
-  switch (result?.outcome) {
+  // An answer on a pull request leaves its review to do.
+  switch (result?.is_answer ? undefined : result?.outcome) {
     case 'question':
       return { kind: 'question', reason: why, advice: 'Answer in a comment on the issue.' };
     case 'no_change':

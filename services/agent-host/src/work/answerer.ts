@@ -1,0 +1,37 @@
+import { type ExecutorResult } from '../domain/fit-submission.ts';
+import { answerPrompt } from '../domain/request-prompts.ts';
+import { Conversation } from './conversation.ts';
+import { Points } from './points.ts';
+import { prepare } from './prepare.ts';
+import { readPullChange } from './pull-request.ts';
+import { type Round } from './round.ts';
+import { startTurns } from './start-turns.ts';
+
+const DISCARDED =
+  'The agent has changed files, but a question leads to no commit. To get the change, ask for it in a new comment.';
+
+/** Answers a question from the code. It runs no install and no check, and pushes nothing. */
+export async function answerRound(round: Round): Promise<ExecutorResult> {
+  const { task, log } = round;
+  await using prepared = await prepare(round, { willPush: false });
+  const { files, missing, onlyReads, checkout, branch } = prepared;
+  const points = new Points(round);
+  const change = await readPullChange(round, prepared);
+  await using turns = await startTurns(round, prepared, 'executing');
+  const conversation = new Conversation(turns, { points, log });
+  const feedback = await points.forPrompt();
+  const prompt = answerPrompt(task, { files, feedback, change, onlyReads, missing });
+  const { outcome, summary } = await conversation.ask(prompt, []);
+  const hasChanges =
+    (await checkout.snapshot()).tree !== (await round.git.repository.treeOf(branch.baseline));
+  return {
+    ...(outcome === 'question' ? { outcome } : { outcome: 'no_change', is_answer: true }),
+    head: null,
+    summary,
+    notices: [...(hasChanges ? [DISCARDED] : []), ...points.notices, ...missing],
+    checks: [],
+    has_checks: false,
+    answers: [],
+    feedback: points.newestRead,
+  };
+}

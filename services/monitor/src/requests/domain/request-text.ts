@@ -1,0 +1,96 @@
+/** The comments about work that opens no pull request. They appear where the person has asked. */
+import { work } from '@whoosh/contracts';
+import { codeBlock, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { code, escape, type StatusComment } from '../../comments/domain/status-comment.ts';
+import { checksText } from '../../pull-requests/domain/checks-text.ts';
+import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
+import { type Task, type TeamHappened } from '../../tasks/domain/task.ts';
+import { type Work } from '../../tasks/domain/work.ts';
+import { goalOf } from './request.ts';
+
+const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
+
+export interface RequestResult extends ResultText {
+  readonly is_answer?: boolean | undefined;
+  readonly suggestion?: work.Suggestion | undefined;
+}
+
+/** Undefined for a review, which is no comment, and for the results of the goal `change` other than an answer. */
+export function requestComment(
+  attempt: Pick<Work, 'request' | 'branch' | 'pullRequest'>,
+  result: RequestResult,
+  feedback: readonly work.Feedback[],
+): StatusComment | undefined {
+  if (goalOf(attempt) === 'change' && result.is_answer !== true) return undefined;
+  const parts = partsOf(attempt, result, [
+    warningList(result.notices),
+    sanitizeMarkdown(result.summary),
+    answerList(result.answers, feedback),
+  ]);
+  return parts && { topic: `result_${result.round}`, body: parts.filter((part) => part !== '').join('\n\n') };
+}
+
+function partsOf(
+  { request, branch, pullRequest }: Pick<Work, 'request' | 'branch' | 'pullRequest'>,
+  result: RequestResult,
+  text: readonly string[],
+): string[] | undefined {
+  const { outcome, head, summary, suggestion } = result;
+  const agent = code(result.agent);
+  if (suggestion !== undefined) {
+    return [
+      `**Suggestion** from ${agent} for commit ${suggestion.commit}. Nothing was pushed.`,
+      ...text,
+      ...evidence(result),
+      'Save this as a file, and run `git apply FILE` on that commit:',
+      codeBlock(suggestion.diff, 'diff'),
+    ];
+  }
+  if (result.is_answer === true) {
+    const isAlone = request?.pull === undefined && pullRequest === null;
+    const next =
+      'No pull request follows. To ask more, or for a change, write a comment that begins with `@whoosh`.';
+    return [`**Answer** from ${agent}:`, ...text, isAlone ? next : ''];
+  }
+  switch (outcome) {
+    case 'done':
+      return [
+        `**Fix** by ${agent}: commit ${head} is pushed to ${code(branch)}.`,
+        ...text,
+        ...evidence(result),
+      ];
+    case 'question':
+      return [`**Question** from ${agent}:`, ...text, 'Answer in a comment, and the work continues.'];
+    case 'no_change':
+      return [`**Nothing to change**, says ${agent}:`, ...text];
+    case 'failed':
+      return summary === work.NEEDS_CONTAINER
+        ? [`**Not started:** ${summary}`]
+        : [`**The work of ${agent} failed:**`, ...text, AGAIN];
+    default:
+      return undefined;
+  }
+}
+
+function evidence(result: RequestResult): string[] {
+  return [checksText({ ...result, head: null })];
+}
+
+/** Adapts a comment about the team to a task without a label. After the end of the task, its team has nothing more to say. */
+export function forRequest(
+  { work: attempt, status }: Pick<Task, 'work' | 'status'>,
+  { happened, reason }: { readonly happened: TeamHappened; readonly reason: string | null },
+  comment: StatusComment | undefined,
+): StatusComment | undefined {
+  if (comment === undefined || goalOf(attempt) === 'change') return comment;
+  if (status === 'completed' || status === 'cancelled') return undefined;
+  if (comment.topic === 'team')
+    return attempt?.request?.pull
+      ? { ...comment, body: comment.body.replace('this issue', 'this pull request') }
+      : comment;
+  const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
+  return {
+    topic: 'team_finished',
+    body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${AGAIN}`,
+  };
+}

@@ -1,0 +1,38 @@
+/** Reconciles an attempt that opens no pull request. It never edits, closes or merges the pull request of a person. */
+import { type AttemptContext } from '../pull-requests/publish-results.ts';
+import { type ReconcileDeps } from '../pull-requests/reconcile-attempt.ts';
+import { publishReviews } from '../pull-requests/reviews/publish-reviews.ts';
+import { hasEnded, type Task } from '../tasks/domain/task.ts';
+import { presentTeamState } from '../tasks/domain/team-state.ts';
+import { storeFeedback } from '../tasks/store-feedback.ts';
+import { readTeamState } from '../tasks/team-state-store.ts';
+import { type DueAttempt } from '../tasks/work-store.ts';
+import { endOfRequest, goalOf } from './domain/request.ts';
+
+/** Publishes reviews, reads comments, and ends the task when nothing is left to do. Only a hint starts it again. */
+export async function reconcileRequest(
+  deps: ReconcileDeps,
+  due: DueAttempt,
+  task: AttemptContext['task'],
+): Promise<null> {
+  const { db, forge, work, writer, taskType, clock } = deps;
+  if (hasEnded(task) || task.status === 'completed') return null;
+  const stored = await readTeamState(db, due);
+  const results = await work.results(db, due);
+  const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
+  if (task.work.request?.pull !== undefined) await publishReviews(deps, context, task, { asComment: true });
+  if (goalOf(task.work) !== 'review')
+    await storeFeedback(deps, task, await deps.feedbackReader.read(context, undefined, clock.now()));
+  if (task.stuck !== null) await deps.setStuck(due, null);
+  const by = 'monitor';
+  await writer.transaction(async (unit) => {
+    const present: Task | undefined = await taskType.lock(unit.trx, { id: task.id });
+    // A newer result starts the next reconciliation.
+    if (present?.work == null || present.work.result?.round !== results.at(-1)?.round) return;
+    const end = endOfRequest(present.work, presentTeamState(stored, present, results), results);
+    if (end === undefined) return;
+    const input = { type: 'finished', attempt: due.attempt, ...end, at: clock.now() } as const;
+    await unit.change(taskType, { id: task.id }, () => input, { by });
+  });
+  return null;
+}
