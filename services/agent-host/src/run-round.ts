@@ -113,7 +113,7 @@ type KnownRound = Pick<Round, 'task' | 'answeredFeedback' | 'transcript' | 'sign
 async function workOf(
   open: () => Promise<Round>,
   role: string,
-  { answeredFeedback, transcript, signal, log }: KnownRound,
+  { task, answeredFeedback, transcript, signal, log }: KnownRound,
 ): Promise<Submit> {
   const failed = { outcome: 'failed' as const, head: null };
   const reason = (cause: unknown) => {
