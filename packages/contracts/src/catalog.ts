@@ -7,6 +7,7 @@ import * as environments from './environments.ts';
 import * as git from './git.ts';
 import * as gitea from './gitea.ts';
 import * as history from './history.ts';
+import * as mergeQueue from './merge-queue.ts';
 import * as repositories from './repositories.ts';
 import * as scaling from './scaling.ts';
 import * as secrets from './secrets.ts';
@@ -26,6 +27,7 @@ const AREAS = [
   tasks,
   work,
   environments,
+  mergeQueue,
   councils,
   slurp,
   teams,

@@ -32,6 +32,7 @@ export * as tasks from './tasks.ts';
 export * as work from './work.ts';
 export * as proof from './proof.ts';
 export * as environments from './environments.ts';
+export * as mergeQueue from './merge-queue.ts';
 export * as councils from './councils.ts';
 export * as slurp from './slurp.ts';
 export { readUcxlAddress, ucxlAddress, UcxlAddress, type UcxlParts } from './ucxl.ts';

@@ -489,6 +489,27 @@ export interface LaterHeads {
   task_id: string;
 }
 
+export interface MergeQueue {
+  admission_number: Int8;
+  admissions: Json;
+  admitted_at: Timestamp;
+  admitted_by: string;
+  attempt: number;
+  base_branch: string;
+  base_commit: string | null;
+  changed_at: Timestamp;
+  commits: Json;
+  feedback: number;
+  pull_request: number;
+  reason: string | null;
+  repository_id: string;
+  revision: number;
+  spent: Json;
+  state: string;
+  task_id: string;
+  tries: number;
+}
+
 export interface ModelBudgets {
   name: string;
   reserved: Generated<Int8>;
@@ -977,6 +998,7 @@ export interface DB {
   kickoff_steps: KickoffSteps;
   kickoffs: Kickoffs;
   later_heads: LaterHeads;
+  merge_queue: MergeQueue;
   model_budgets: ModelBudgets;
   model_calls: ModelCalls;
   monitor_history: MonitorHistory;

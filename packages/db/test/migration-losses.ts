@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  57: ['merge_queue'],
   56: ['gesture_checks', 'gestures', 'issue_texts.is_edited', 'repositories.gestures_since'],
   55: [
     'assignments.queue_position',

@@ -27,6 +27,7 @@ import {
   type Label,
   type LineComment,
   type NewReview,
+  type MergeOutcome,
   type PullRequest,
   type ReactionTarget,
   type ReadAccess,
@@ -206,9 +207,20 @@ export interface Branches {
   listMissingChecks(name: string, reported: readonly string[]): Promise<string[]>;
 }
 
+/** A merge is never repeated. When its method rejects, it may have taken effect. */
 export interface Merging {
+  /** The newest commit of a branch. */
+  getTip(branch: string): Promise<string>;
   /** The commits that the commit `tip` contains and the commit `without` does not, newest first. `limit` is at most 30. */
   listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]>;
+  /** When the base branch of a pull request was last changed. */
+  findBaseChange(number: number): Promise<Instant | undefined>;
+  /** Whether the forge has a key for the commits that it makes. */
+  canSign(): Promise<boolean>;
+  /** Merges the base into the branch of a pull request. A branch that is up to date gives `busy`. */
+  updateBranch(number: number): Promise<MergeOutcome>;
+  /** Merges with the default style of the repository, if the pull request still has this head. Only a branch protection looks at CI. */
+  merge(number: number, head: string): Promise<MergeOutcome>;
 }
 
 /** Each method rejects with `forbidden` when the token's user does not administer the repository. That is normal for a bot. */

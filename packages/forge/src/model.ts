@@ -235,6 +235,10 @@ export interface Review {
   readonly body: string;
   /** A maintainer has dismissed it, or its author has approved since. A second request for changes does not replace the first. */
   readonly isDismissed: boolean;
+  /** The head that its author has seen, or else the head when it was submitted. */
+  readonly commit: string;
+  /** The forge has found that a later push has changed the diff. */
+  readonly isStale: boolean;
   readonly hasLineComments: boolean;
   readonly submittedAt: Instant;
 }
@@ -283,6 +287,12 @@ export interface Commit {
   /** A file must exist if it has `replaces`, and must not exist otherwise. */
   readonly files: readonly { readonly path: string; readonly content: string; readonly replaces?: boolean }[];
 }
+
+/** `busy`: the same request can succeed later. The reason is the forge's own text. */
+export type MergeOutcome =
+  | { readonly state: 'done' }
+  | { readonly state: 'conflict' }
+  | { readonly state: 'busy' | 'refused'; readonly reason: string };
 
 export interface CommitNode {
   readonly id: string;

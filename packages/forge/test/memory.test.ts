@@ -2,11 +2,14 @@ import { expect, test } from 'vitest';
 import { isUnavailableAfter } from '../src/index.ts';
 import { MemoryForge } from '../src/memory/index.ts';
 import { issueOf, numbersIn, testConformance } from './conformance.ts';
+import { testMerging } from './merging-conformance.ts';
 
-testConformance(() => {
+const openWorld = () => {
   const forge = new MemoryForge({ now: () => 1_800_000_000_500 });
   return Promise.resolve(Object.assign(forge, { [Symbol.asyncDispose]: () => Promise.resolve() }));
-});
+};
+testConformance(openWorld);
+testMerging(openWorld);
 
 test('times follow the manual clock in whole seconds, and `since` includes its own second', async () => {
   let now = 10_900;

@@ -12,6 +12,7 @@ export class MonitorMetrics {
   readonly giteaSeconds: Histogram;
   readonly comments: Counter<'result'>;
   readonly deliveries: Counter<'event'>;
+  readonly mergeQueue: Counter<'state'>;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -73,6 +74,13 @@ export class MonitorMetrics {
       labelNames: ['event'],
       registers,
     });
+    this.mergeQueue = new Counter({
+      name: 'whoosh_monitor_merge_queue_steps_total',
+      help: 'Pull requests that reached a state of the merge queue, such as waiting, merged or removed.',
+      labelNames: ['state'],
+      registers,
+    });
+    for (const state of ['merged', 'removed']) this.mergeQueue.inc({ state }, 0);
     this.giteaUp.set(Number.NaN);
     for (const result of ['posted', 'edited', 'refused']) this.comments.inc({ result }, 0);
   }

@@ -20,6 +20,7 @@ import { wireRequestedIssues } from './intake/requested-issues/wiring.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
 import { wireIntake } from './intake/wiring.ts';
 import { wireKickoffs } from './kickoffs/wiring.ts';
+import { wireMergeQueue } from './merge-queue/wiring.ts';
 import { MonitorMetrics } from './metrics.ts';
 import { wireProposals } from './proposals/wiring.ts';
 import { wireProviderWaits } from './provider-waits/wiring.ts';
@@ -124,6 +125,8 @@ export async function wireSubjects(
   wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
   const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
+  const reconcileNow = (): void => pullRequests.reconcileNow();
+  wireMergeQueue(service, { forge, reviewer, access, comments, reconcileNow });
   const pullRequests = wirePullRequests(service, {
     forge,
     reviewer,

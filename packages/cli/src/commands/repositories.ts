@@ -7,6 +7,7 @@ import { table } from '../domain/table.ts';
 import { words } from '../domain/words.ts';
 import { findRepository } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
+import { addQueueCommand } from './merge-queue.ts';
 import { addSecretCommands } from './secrets.ts';
 import { addSetupCommand } from './setup.ts';
 
@@ -44,6 +45,7 @@ export function addRepositoryCommands(program: Command, run: Run): void {
   });
   addSetupCommand(group, run);
   addSecretCommands(group, run);
+  addQueueCommand(group, run);
 }
 
 async function list({ rest, terminal, print }: Context): Promise<void> {

@@ -13,7 +13,7 @@ const KILLS_AND_OUTAGES = [
 ];
 
 const DETAILS_OF_GITEA = [
-  ...integration('packages/forge/test', ['gitea', 'settings', 'versions']),
+  ...integration('packages/forge/test', ['gitea', 'merging', 'settings', 'versions']),
   ...integration('services/monitor/test', [
     'branch-rules',
     'comments',

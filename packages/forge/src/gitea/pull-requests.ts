@@ -76,6 +76,8 @@ const ReviewDocument = z.object({
   state: z.string(),
   body: z.string(),
   dismissed: Flag,
+  stale: Flag,
+  commit_id: Text,
   comments_count: orElse(z.number(), 0),
   submitted_at: Time,
 });
@@ -200,6 +202,8 @@ export class GiteaPullRequests implements PullRequests {
             isDismissed: isDismissed || isApprovedSince,
             hasLineComments,
             submittedAt: document.submitted_at,
+            commit: document.commit_id,
+            isStale: document.stale,
           },
         ];
       },

@@ -30,10 +30,15 @@ export function commit(
   )
     refuse('rejected', 'The branch or a new file exists, or a file to replace does not.');
   const id = sha256Hex(JSON.stringify([parent?.commit, message, files])).slice(0, 40);
+  const parents = parent === undefined ? [] : [parent.commit];
+  const all = new Map([
+    ...(parent?.files ?? []),
+    ...files.map(({ path, content }) => [path, content] as const),
+  ]);
   repository.branches.set(name, {
     commit: id,
-    history: [{ id, parents: parent === undefined ? [] : [parent.commit] }, ...(parent?.history ?? [])],
-    files: new Map([...(parent?.files ?? []), ...files.map(({ path, content }) => [path, content] as const)]),
+    history: [{ id, parents, files: all }, ...(parent?.history ?? [])],
+    files: all,
   });
 }
 
@@ -112,11 +117,11 @@ function pullView({ branches, facts }: StoredRepository, { issue, pull }: Stored
     title,
     body,
     isDraft: pull.isDraft,
-    isMerged: false,
+    isMerged: pull.merged !== undefined,
     isMergeable: pull.isDraft ? null : true,
     closedAt: state === 'closed' ? updatedAt : null,
-    mergeCommit: null,
-    mergedBy: null,
+    mergeCommit: pull.merged?.commit ?? null,
+    mergedBy: pull.merged?.by ?? null,
     baseBranch: pull.base,
     headBranch: head === undefined ? null : pull.head,
     headRepository: facts.id,
@@ -178,7 +183,7 @@ export function memoryPulls(context: Context): PullRequests {
       ...(get(number).pull.reviews.find(({ id }) => id === reviewId)?.comments ??
         refuse('not_found', 'The review does not exist.')),
     ],
-    createReview(number, { verdict, body, comments: lines = [] }) {
+    createReview(number, { verdict, body, comments: lines = [], commit: seen }) {
       const { issue, pull } = get(number);
       if (verdict !== 'commented') {
         if (issue.author?.id === user.id) refuse('rejected', 'The author can only comment.');
@@ -188,7 +193,14 @@ export function memoryPulls(context: Context): PullRequests {
       }
       const review = { id: context.nextId(), author: user, verdict, body, submittedAt: context.now() };
       const comments = lines.map((line) => ({ ...line, id: context.nextId(), author: user }));
-      pull.reviews.push({ ...review, isDismissed: false, hasLineComments: comments.length > 0, comments });
+      const head = { commit: seen ?? branch(context.open(), pull.head).commit, isStale: false };
+      pull.reviews.push({
+        ...review,
+        ...head,
+        isDismissed: false,
+        hasLineComments: comments.length > 0,
+        comments,
+      });
     },
   });
 }

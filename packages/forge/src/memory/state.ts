@@ -14,6 +14,7 @@ export interface StoredIssue {
     readonly base: string;
     readonly head: string;
     isDraft: boolean;
+    merged?: { readonly commit: string; readonly by: model.User };
     reviews: (Mutable<model.Review> & { readonly comments: readonly model.LineComment[] })[];
   };
 }
@@ -21,7 +22,7 @@ export interface StoredIssue {
 export interface StoredBranch {
   readonly commit: string;
   readonly files: ReadonlyMap<string, string>;
-  readonly history: readonly model.CommitNode[];
+  readonly history: readonly (model.CommitNode & Pick<StoredBranch, 'files'>)[];
 }
 
 export interface StoredRepository {

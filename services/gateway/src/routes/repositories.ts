@@ -1,4 +1,4 @@
-import { repositories, tasks, teams } from '@whoosh/contracts';
+import { mergeQueue, repositories, tasks, teams } from '@whoosh/contracts';
 import { callRoute, type Route } from './route.ts';
 
 const at = '/api/v1/repositories';
@@ -39,6 +39,17 @@ export const REPOSITORY_ROUTES: readonly Route[] = [
       message: 'Repository',
     },
     repositories.getRepository,
+  ),
+  callRoute(
+    {
+      ...one,
+      method: 'get',
+      path: `${at}/{repoID}/merge-queue`,
+      who: 'people',
+      operation: 'listMergeQueue',
+      message: 'Merge queue',
+    },
+    mergeQueue.listMergeQueue,
   ),
   callRoute(
     {

@@ -18,6 +18,8 @@ export type CommentTopic =
   | 'pull_request'
   | 'pull_request_closed'
   | 'secret_found'
+  | 'merge_queue'
+  | `approval_${string}`
   | 'kickoff'
   | 'kickoff_steps'
   | `provider_wait_${number}`

@@ -1,0 +1,47 @@
+/** The merge queues of a repository: one for each base branch. */
+import * as z from 'zod';
+import { ById, Id, Timestamp } from './common.ts';
+import { call } from './define.ts';
+
+/** The pull requests that can wait for one base branch. */
+export const QUEUE_LENGTH_MAX = 100;
+export const LISTED_ENTRIES_MAX = 500;
+/** The list also has this many pull requests that have left a queue. */
+export const ENDED_ENTRIES_MAX = 20;
+
+export const ENTRY_STATES = [
+  'admitted',
+  'waiting',
+  'updating',
+  'checking',
+  'merging',
+  'merged',
+  'removed',
+] as const;
+export type EntryState = (typeof ENTRY_STATES)[number];
+
+export const QueueEntry = z.object({
+  task_id: Id,
+  pull_request: z.int().min(1),
+  base_branch: z.string(),
+  state: z
+    .enum(ENTRY_STATES)
+    .describe(
+      '`admitted`: it is not ready yet. `updating`: WHOOSH merges the base in. `merged` and `removed` are final',
+    ),
+  position: z.int().min(1).nullable().describe('Null while it is `admitted`, and after its end'),
+  commit: z.string().describe('The head that WHOOSH would merge'),
+  admitted_by: z.string().describe('Who has approved it'),
+  admitted_at: Timestamp,
+  reason: z.string().nullable().describe('Why it is not ready or was removed, in Markdown'),
+  changed_at: Timestamp,
+});
+export type QueueEntry = z.infer<typeof QueueEntry>;
+
+export const listMergeQueue = call('monitor', 'repository.list_merge_queue', {
+  request: ById,
+  reply: z.object({ items: z.array(QueueEntry) }),
+  errors: ['not_found'],
+  description:
+    'The pull requests in the merge queues of a repository, by base branch and position, and then those that have left last',
+});

@@ -1,0 +1,59 @@
+/** The contract of `Merging`. */
+import { until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
+import { commitOf, openShop, type World } from './conformance.ts';
+
+export function testMerging(openWorld: () => Promise<World>): void {
+  test('a pull request takes in its base unless they conflict, and only its present head is merged', async () => {
+    await using world = await openWorld();
+    const { bot, dev, reader } = await openShop(world);
+    const open = async (head: string, path: string) => {
+      await bot.branches.create(head, 'main', commitOf(path, head));
+      return bot.pulls.create({ base: 'main', head, title: head, body: '' });
+    };
+    const merge = (number: number, head: string, { merging } = bot) => {
+      const tryOnce = async () => {
+        const outcome = await merging.merge(number, head);
+        return !('reason' in outcome && outcome.reason.includes('later')) && outcome;
+      };
+      return until(tryOnce, { everyMs: 200 });
+    };
+    const [first, second, rival] = [
+      await open('a', 'a.txt'),
+      await open('b', 'b.txt'),
+      await open('c', 'a.txt'),
+    ];
+    await dev.pulls.createReview(second.number, { verdict: 'approved', body: '' });
+
+    expect(await bot.merging.updateBranch(first.number)).toMatchObject({ state: 'busy' });
+    expect(await merge(first.number, first.headCommit, reader)).toEqual({
+      state: 'refused',
+      reason: 'User not allowed to merge PR',
+    });
+    expect(await merge(first.number, second.headCommit)).toEqual({
+      state: 'busy',
+      reason: 'head out of date',
+    });
+    expect(await merge(first.number, first.headCommit)).toEqual({ state: 'done' });
+    const base = await bot.merging.getTip('main');
+    expect(await bot.pulls.find(first.number)).toMatchObject({ isMerged: true, mergeCommit: base });
+
+    expect(await bot.merging.listCommits(base, second.headCommit, 1)).toMatchObject([{ id: base }]);
+    expect(await bot.merging.updateBranch(rival.number)).toEqual({ state: 'conflict' });
+    expect(await reader.merging.updateBranch(second.number)).toMatchObject({ state: 'refused' });
+    expect(await bot.merging.updateBranch(second.number)).toEqual({ state: 'done' });
+    const updated = await bot.merging.getTip('b');
+    expect(await bot.merging.listCommits(base, updated, 1)).toEqual([]);
+    expect(await bot.merging.listCommits(updated, second.headCommit, 9)).toContainEqual({
+      id: updated,
+      parents: [second.headCommit, base],
+    });
+    expect(await bot.pulls.listReviews(second.number)).toMatchObject([
+      { commit: second.headCommit, isStale: false },
+    ]);
+    expect([await bot.merging.findBaseChange(second.number), await bot.merging.canSign()]).toEqual([
+      undefined,
+      false,
+    ]);
+  });
+}

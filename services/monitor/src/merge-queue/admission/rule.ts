@@ -1,0 +1,18 @@
+import { type work } from '@whoosh/contracts';
+import { type PullRequest } from '@whoosh/forge';
+import { type AttemptContext } from '../../pull-requests/publish-results.ts';
+import { type Admission, type Refusal } from '../domain/entry.ts';
+
+export interface Candidate {
+  readonly context: AttemptContext;
+  readonly pull: PullRequest;
+  /** The commits that an admission may be about: the head, or in the queue the admitted commit and the merges of the base into it. */
+  readonly commits: readonly string[];
+  /** The ids of admissions that no longer count. */
+  readonly spent: readonly string[];
+  readonly isQueued: boolean;
+  readonly readFeedback: () => Promise<readonly work.Feedback[]>;
+}
+
+/** Decides which pull requests may be merged. The queue asks again at each step, also before the merge. */
+export type AdmissionRule = (candidate: Candidate) => Promise<Admission | Refusal>;
