@@ -154,6 +154,40 @@ test(
   2 * TASK_MS_MAX,
 );
 
+test(
+  'the code of a fork runs in a container without the secret, and its fix is a suggestion',
+  async () => {
+    const { gitea } = stack;
+    const check = 'test -f theirs.txt && test -z "$LICENCE" && test ! -e vendor';
+    await commit({
+      '.whoosh.yaml': `secrets: [LICENCE]\ninstall: 'test -z "$LICENCE" || mkdir vendor'\nchecks: [{name: theirs, run: '${check}'}]\n`,
+    });
+    const fork = await gitea.send<{ full_name: string }>('POST', `/repos/${REPOSITORY}/forks`, {});
+    await gitea.send('POST', `/repos/${fork.full_name}/contents/theirs.txt`, {
+      content: btoa('theirs\n'),
+      new_branch: 'theirs',
+    });
+    const { number, head } = await gitea.send<{ number: number; head: { sha: string } }>(
+      'POST',
+      `/repos/${REPOSITORY}/pulls`,
+      {
+        title: 'From a fork',
+        head: `${fork.full_name.split('/')[0]}:theirs`,
+        base: 'main',
+      },
+    );
+    const body = "@whoosh fix this. Add the file `fix.lua`:\n\n```lua\nreturn 'fix'\n```\n";
+    await gitea.send('POST', `/repos/${REPOSITORY}/issues/${number}/comments`, { body });
+    const findEnd = async () =>
+      (await gitea.comments(REPOSITORY, number)).find((one) =>
+        /^\*\*(?:Suggestion|Not|The work)/.test(one.body),
+      );
+    const comment = await until(findEnd, { timeoutMs: TASK_MS_MAX, everyMs: 500 });
+    expect(comment.body).toMatch(new RegExp(`for commit ${head.sha}[^]*Passed[^]*theirs[^]*\\+return 'fix'`));
+  },
+  2 * TASK_MS_MAX,
+);
+
 test('an image that is not on the list is refused with a comment, before the agent gets a prompt', async () => {
   await commit({ '.whoosh.yaml': rules('local/own-too/lua:1') });
   const { task, promptMs } = await runTask('third');

@@ -11,6 +11,7 @@ const task = {
 } as const;
 const pull = { number: 4, url: 'http://g/acme/orders/pulls/4', state: 'open', checks: 'none' } as const;
 const question = { round: 1, outcome: 'question', reason: 'Which currency?', feedback: 0 } as const;
+const answer = { ...question, outcome: 'no_change', is_answer: true } as const;
 const failed = [{ entity: 'team', to: 'failed', reason: 'no agent could start' }];
 
 test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | undefined]>([
@@ -28,6 +29,14 @@ test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | u
     { status: 'in_review', pull_request: { ...pull, state: 'draft', checks: 'pending' } },
     [],
     undefined,
+  ],
+  ['waits for the end after an answer', { status: 'in_review', result: answer }, [], undefined],
+  ['ends at an answer', { status: 'completed', result: answer }, [], [true, 'answered']],
+  [
+    'fails with the reason of a request that has failed',
+    { status: 'cancelled', goal: 'fix', result: { ...question, outcome: 'failed', reason: 'No credit.' } },
+    [],
+    [false, 'No credit.'],
   ],
   ['ends at a question', { status: 'in_review', result: question }, [], [true, 'Which currency?']],
   [

@@ -28,6 +28,23 @@ test.for<{ name: string; task: Partial<tasks.TaskView>; team?: Partial<Team>; en
     end: { status: 'completed', reason: 'the pull request was merged' },
   },
   {
+    name: 'is completed by an answer, while the issue stays open',
+    task: {
+      status: 'completed',
+      result: { round: 1, outcome: 'no_change', reason: 'Here.', feedback: 0, is_answer: true },
+    },
+    end: { status: 'completed', reason: 'the question is answered' },
+  },
+  {
+    name: 'is cancelled with a request that has failed',
+    task: {
+      status: 'cancelled',
+      goal: 'fix',
+      result: { round: 1, outcome: 'failed', reason: 'No.', feedback: 0 },
+    },
+    end: { status: 'cancelled', reason: 'the work failed' },
+  },
+  {
     name: 'is cancelled when the closed issue cancels the task',
     task: { issue_state: 'closed', status: 'cancelled' },
     end: { status: 'cancelled', reason: 'the issue was closed' },

@@ -181,3 +181,26 @@ test('answers with the smallest right, and cancels when there is no fitting opti
   expect(decidePermission(true, options)).toEqual({ outcome: 'selected', optionId: 'once' });
   expect(decidePermission(false, options)).toEqual({ outcome: 'cancelled' });
 });
+
+test.each([
+  ['git show 1a2b:src/a.ts | head -50', true],
+  [`bash -lc 'rg -n price src 2>/dev/null && sed -n 1,20p a.ts 2>&1'`, true],
+  ['git show 1a2b:build.sh | sh', false],
+  [`bash -lc 'npm test'`, false],
+  ['git checkout 1a2b', false],
+  ['git show 1a2b:a.sh > a.sh', false],
+  ['cat $(./build.sh)', false],
+  ['git -c alias.x=!make x', false],
+  ['git grep -Omake price', false],
+  ['GIT_EXTERNAL_DIFF=make git diff', false],
+  ['find . -exec make ;', false],
+  ['sed -n 1e a.ts', false],
+])('an agent that only reads may run `%s`: %s', (text, isAllowed) => {
+  expect(findProblem(command(text), { ...SCOPE, onlyReads: true }) === undefined).toBe(isAllowed);
+});
+
+test('an agent that only reads may read a file, and not edit it', () => {
+  const problem = (kind: 'read' | 'edit') =>
+    findProblem(call({ kind, rawInput: { path: 'a.ts' } }), { ...SCOPE, onlyReads: true });
+  expect([problem('read'), problem('edit')]).toEqual([undefined, expect.stringContaining('may only read')]);
+});

@@ -48,3 +48,17 @@ test('a run has the limits of an agent and reserves nothing, so that the tasks t
     Resources: { Limits: { MemoryBytes: 1 }, Reservations: { NanoCPUs: 0, MemoryBytes: 0 } },
   });
 });
+
+test.each([
+  ['team', false, true],
+  ['team', true, false],
+  ['pool', false, false],
+] as const)(
+  'the container of a %s, with the Docker socket %s, is isolated: %s',
+  (ownerKind, mountsDockerSocket, isIsolated) => {
+    expect(agentService(newSpec({ ownerKind }), { ...OPTIONS, mountsDockerSocket })).toHaveProperty(
+      'TaskTemplate.ContainerSpec.Env',
+      expect.arrayContaining([`WHOOSH_AGENT_ISOLATED=${isIsolated}`]),
+    );
+  },
+);
