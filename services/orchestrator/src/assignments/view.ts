@@ -17,6 +17,7 @@ export function assignmentView(assignment: Assignment): assignments.AssignmentVi
     outcome: assignment.outcome,
     summary: assignment.summary,
     reason: assignment.reason,
+    ...(assignment.queuePosition !== undefined && { queue_position: assignment.queuePosition }),
     requested_by: assignment.requestedBy,
     revision: assignment.revision,
     created_at: toText(assignment.createdAt),

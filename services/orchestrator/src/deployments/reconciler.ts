@@ -201,7 +201,7 @@ export class Reconciler {
         await this.#begin(id);
         return;
       case 'hold':
-        await this.#change(id, { type: 'held', at, reason: step.reason });
+        await this.#change(id, { type: 'held', at, reason: step.reason, position: step.position });
         return;
       case 'see_running':
         await this.#change(id, {

@@ -20,6 +20,7 @@ export function deploymentView(deployment: Deployment): deployments.DeploymentVi
     desired: deployment.desired,
     status: deployment.status,
     reason: deployment.reason,
+    ...(deployment.queuePosition !== undefined && { queue_position: deployment.queuePosition }),
     attempt: deployment.attempt,
     generation: deployment.generation,
     runtime_ref: deployment.runtimeRef,

@@ -38,6 +38,8 @@ export interface Assignment extends AssignmentRequest {
   readonly outcome: 'done' | 'failed' | null;
   readonly summary: string | null;
   readonly reason: string;
+  /** Among the seats of teams that wait for an idle agent, from 1. */
+  readonly queuePosition?: number | undefined;
   readonly revision: number;
   readonly createdAt: Instant;
   readonly updatedAt: Instant;
@@ -60,6 +62,8 @@ export type AssignmentInput =
       readonly acceptUntil: Instant;
     }
   | { readonly type: 'revoked'; readonly at: Instant; readonly epoch: number; readonly reason: string }
+  /** No suitable agent is idle. */
+  | { readonly type: 'held'; readonly at: Instant; readonly position: number }
   /** No running agent has taken it, and another one can be started. */
   | { readonly type: 'abandoned'; readonly at: Instant; readonly reason: string }
   /** Its task or team no longer needs it. */
@@ -100,6 +104,8 @@ export function stepAssignment(assignment: Assignment | undefined, input: Assign
       return offer(assignment, input);
     case 'revoked':
       return revoke(assignment, input);
+    case 'held':
+      return hold(assignment, input.position);
     case 'abandoned':
       return assignment.status === 'waiting'
         ? change(assignment, { status: 'failed' }, input.at, 'failed', input.reason)
@@ -139,6 +145,13 @@ function create({ at, order: request }: Extract<AssignmentInput, { type: 'reques
     updatedAt: at,
   };
   return { state, transitions: [{ name: 'requested', state, from: null, to: 'waiting', reason }] };
+}
+
+/** `updatedAt` stays, because the limit of the wait counts from it. */
+function hold(before: Assignment, queuePosition: number): AssignmentStep {
+  if (before.status !== 'waiting' || before.queuePosition === queuePosition) return unchanged(before);
+  const reason = 'all suitable running agents are busy or offline';
+  return change(before, { status: 'waiting', queuePosition }, before.updatedAt, 'requested', reason);
 }
 
 function offer(
@@ -223,6 +236,7 @@ function change(
   name: AssignmentEvent,
   reason: string,
 ): AssignmentStep {
-  const state: Assignment = { ...before, ...changed, reason, revision: before.revision + 1, updatedAt: at };
+  const { queuePosition: _, ...kept } = before;
+  const state: Assignment = { ...kept, ...changed, reason, revision: before.revision + 1, updatedAt: at };
   return { state, transitions: [{ name, state, from: before.status, to: changed.status, reason }] };
 }

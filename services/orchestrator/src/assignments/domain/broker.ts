@@ -3,6 +3,7 @@ import { type Instant } from '@whoosh/stdx';
 import { type Agent, PROFILE_PREFIX } from '../../agents/domain/agent.ts';
 import { isOver, type Limit, limitMs } from '../../time/domain/limits.ts';
 import { isSilent } from '../../agents/domain/silent-agent.ts';
+import { Queue } from '../../deployments/domain/queue.ts';
 import { type Assignment, type AssignmentInput, isLeased } from './assignment.ts';
 
 /** From the offer to the answer of the agent. */
@@ -10,6 +11,9 @@ const ACCEPT_WITHIN: Limit = { msMin: 30_000, beats: 3 };
 
 /** A team for which an agent can be started does not wait longer for a running one. */
 const WAIT_FOR_IDLE: Limit = { msMin: 60_000, beats: 3 };
+
+/** An agent that has just ended a round reports a moment later that it is idle. A shorter wait is not shown as a queue. */
+const QUEUED_AFTER_MS = 5_000;
 
 /** An agent that works longer than this loses its lease, even if it sends StatusClaims. After a wait for its model provider, it has this time again. */
 const LEASE_MS_MAX = 24 * 3_600_000;
@@ -34,6 +38,7 @@ export function brokerInputs(view: BrokerView): BrokerInput[] {
   const { assignments, agents, beatMs, now } = view;
   const byId = new Map(agents.map((agent) => [agent.agentId, agent]));
   const busy = new Set(assignments.filter(isLeased).map(({ agentId }) => agentId));
+  const queue = new Queue();
   return assignments.flatMap((assignment): BrokerInput[] => {
     const { id: assignmentId, epoch } = assignment;
     if (isLeased(assignment)) {
@@ -47,13 +52,20 @@ export function brokerInputs(view: BrokerView): BrokerInput[] {
       const canStart = assignment.seat?.candidates.some((id) => id.startsWith(PROFILE_PREFIX)) ?? false;
       return canStart && isOver(WAIT_FOR_IDLE, beatMs, assignment.updatedAt, now)
         ? [{ assignmentId, input: { type: 'abandoned', at: now, reason: 'no running agent is idle' } }]
-        : [];
+        : holds(assignment, queue, now);
     }
     const { agentId } = agent;
     busy.add(agentId);
     const acceptUntil = now + limitMs(ACCEPT_WITHIN, beatMs);
     return [{ assignmentId, input: { type: 'offered', at: now, agentId, acceptUntil } }];
   });
+}
+
+function holds({ id, seat, queuePosition, updatedAt }: Assignment, queue: Queue, now: Instant): BrokerInput[] {
+  if (seat === undefined) return [];
+  const position = queue.join('running agents', queuePosition);
+  if (position === queuePosition || now - updatedAt < QUEUED_AFTER_MS) return [];
+  return [{ assignmentId: id, input: { type: 'held', at: now, position } }];
 }
 
 export function isLeaseOverdue(

@@ -32,6 +32,8 @@ export interface Deployment {
   readonly desired: 'present' | 'absent';
   readonly status: DeploymentStatus;
   readonly reason: string | null;
+  /** Among the agents of teams that wait for the same limit, from 1. */
+  readonly queuePosition?: number | undefined;
   /** Counts failed attempts. An attempt that the orchestrator or an outage interrupted does not count. */
   readonly attempt: number;
   /** Grows by 1 with each agent that the runtime is asked to start, so that an agent of an earlier attempt is recognised. */
@@ -68,7 +70,7 @@ export type DeploymentInput =
     }
   | { readonly type: 'claim_heard'; readonly at: Instant }
   /** It has to wait before its agent can start. */
-  | { readonly type: 'held'; readonly at: Instant; readonly reason: string }
+  | { readonly type: 'held'; readonly at: Instant; readonly reason: string; readonly position?: number | undefined }
   /** Its agent could not start or work for a reason outside of it, such as a missing image. This counts as no attempt. */
   | {
       readonly type: 'postponed';
@@ -135,9 +137,7 @@ export function stepDeployment(deployment: Deployment | undefined, input: Deploy
     case 'claim_heard':
       return markHealthy(deployment, input.at);
     case 'held':
-      return isWaiting(deployment) && deployment.reason !== input.reason
-        ? change(deployment, { status: deployment.status, reason: input.reason }, input.at, input.reason)
-        : unchanged(deployment);
+      return hold(deployment, input);
     case 'postponed':
       return postpone(deployment, input);
     case 'ended':
@@ -189,6 +189,12 @@ function create({ want, at, reason }: Extract<DeploymentInput, { type: 'wanted' 
     updatedAt: at,
   };
   return { state, transitions: [{ name: 'wanted', state, from: null, to: 'wanted', reason }] };
+}
+
+function hold(before: Deployment, { at, reason, position }: Extract<DeploymentInput, { type: 'held' }>): DeploymentStep {
+  const isKnown = before.reason === reason && before.queuePosition === position;
+  if (!isWaiting(before) || isKnown) return unchanged(before);
+  return change(before, { status: before.status, reason, queuePosition: position }, at, reason);
 }
 
 function begin(before: Deployment, input: Extract<DeploymentInput, { type: 'begun' }>): DeploymentStep {
@@ -273,7 +279,9 @@ function change(
   at: Instant,
   reason: string,
 ): DeploymentStep {
-  const state: Deployment = { ...before, ...changed, revision: before.revision + 1, updatedAt: at };
+  const next: Deployment = { ...before, ...changed, revision: before.revision + 1, updatedAt: at };
+  const hasLeftQueue = next.queuePosition !== undefined && (!isWaiting(next) || next.reason === null);
+  const state = hasLeftQueue ? { ...next, queuePosition: undefined } : next;
   const { status } = changed;
   return { state, transitions: [{ name: status, state, from: before.status, to: status, reason }] };
 }

@@ -6,7 +6,7 @@
  * P2  An agent without a deployment under way is removed: no orphan.
  * P3  An attempt without an agent ends, or begins again: none missing.
  * P4  The agents of a team work one after another, and start only while fewer agents of their profile run than it allows. Others wait,
- *     with a reason. Of the agents of a council, only some start at the same time.
+ *     with a reason and a position. Older teams come first, so that work ends before more begins. Of the agents of a council, only some start at the same time.
  * P5  An outage of NATS or the gateway costs no attempt: see `outage.ts`.
  * P6  One pass converges: after the plan has been carried out, the next plan is empty.
  */
@@ -14,6 +14,7 @@ import { type Instant } from '@whoosh/stdx';
 import { Capacity } from './capacity.ts';
 import { type Deployment, isBeginnable, isUnderWay, isWaiting } from './deployment.ts';
 import { isExcused, type Outage } from './outage.ts';
+import { Queue } from './queue.ts';
 
 /** One agent as the runtime reports it. */
 export interface Observed {
@@ -30,7 +31,7 @@ export interface Observed {
 export type PlanStep =
   | { readonly type: 'remove'; readonly ref: string; readonly why: RemovalReason }
   | { readonly type: 'begin' }
-  | { readonly type: 'hold'; readonly reason: string }
+  | { readonly type: 'hold'; readonly reason: string; readonly position?: number }
   | { readonly type: 'see_running'; readonly generation: number; readonly ref: string }
   | { readonly type: 'end'; readonly generation: number; readonly reason: string }
   | { readonly type: 'postpone'; readonly generation: number; readonly reason: string }
@@ -74,13 +75,19 @@ export function plan({
   const known = new Set(deployments.map(({ id }) => id));
   const orphans = [...byDeployment].filter(([id]) => !known.has(id));
   const capacity = new Capacity(deployments, { agentsMax, councilProfileId, busy });
+  const queue = new Queue();
+  // A busy deployment that waits may begin or stay in the queue, so the positions behind it are unknown.
+  const isOrderKnown = !deployments.some(({ id, status }) => status === 'wanted' && busy.has(id));
+  const idle = deployments.filter(({ id }) => !busy.has(id)).toSorted(byAge);
   return [
     ...orphans.map(([deploymentId, agents]) => ({ deploymentId, steps: removals(agents, 'unaccounted') })),
-    ...deployments.map((deployment) => ({
+    ...idle.map((deployment) => ({
       deploymentId: deployment.id,
       steps: planDeployment(deployment, byDeployment.get(deployment.id) ?? [], {
         isSilent: silent.has(deployment.id),
         capacity,
+        queue,
+        isOrderKnown,
         outage,
         now,
       }),
@@ -88,9 +95,20 @@ export function plan({
   ].filter(({ deploymentId, steps }) => steps.length > 0 && !busy.has(deploymentId));
 }
 
+/** Ids begin with their time. Each round of a team has the age of the team. */
+function byAge(a: Deployment, b: Deployment): number {
+  const [first, second] = [a, b].map(({ ownerKind, ownerId, id }) => (ownerKind === 'team' ? ownerId : id)) as [string, string];
+  return Number(first > second) - Number(first < second);
+}
+
+/** The limit of all agents that the runtime has no room for. */
+const RUNTIME = 'runtime';
+
 interface Situation {
   readonly isSilent: boolean;
   readonly capacity: Capacity;
+  readonly queue: Queue;
+  readonly isOrderKnown: boolean;
   readonly outage: Outage | undefined;
   readonly now: Instant;
 }
@@ -123,9 +141,10 @@ function missing(deployment: Deployment, situation: Situation): PlanStep[] {
 function present(
   deployment: Deployment,
   current: Observed,
-  { isSilent, outage, now }: Situation,
+  situation: Situation,
 ): PlanStep[] {
-  const { generation, status, reason: known, healthyDeadlineAt } = deployment;
+  const { isSilent, outage, now } = situation;
+  const { generation, status, healthyDeadlineAt } = deployment;
   const { ref, state } = current;
   const replace = (type: 'end' | 'postpone', reason: string, why: RemovalReason): PlanStep[] => [
     { type, generation, reason },
@@ -150,14 +169,34 @@ function present(
   if (status !== 'creating') return [];
   if (state === 'running') return [{ type: 'see_running', generation, ref }];
   const { reason } = current;
-  return reason === undefined || reason === known ? [] : [{ type: 'hold', reason }];
+  return reason === undefined ? [] : holds(deployment, { reason, limit: RUNTIME }, situation);
 }
 
-function beginnings(deployment: Deployment, { capacity, outage, now }: Situation): PlanStep[] {
-  if (!isBeginnable(deployment, now) || capacity.isTeamStopping(deployment)) return [];
+function beginnings(deployment: Deployment, situation: Situation): PlanStep[] {
+  const { capacity, outage, now } = situation;
+  if (capacity.isTeamStopping(deployment)) return [];
+  if (!isBeginnable(deployment, now)) {
+    // After the runtime had no room, the deployment keeps its position until its next start.
+    const { reason, queuePosition } = deployment;
+    return reason === null || queuePosition === undefined ? [] : holds(deployment, { reason, limit: RUNTIME }, situation);
+  }
   const reason = outage?.reason ?? capacity.take(deployment);
   if (reason === undefined) return [{ type: 'begin' }];
-  return isWaiting(deployment) && deployment.reason !== reason ? [{ type: 'hold', reason }] : [];
+  const limit = outage === undefined ? (deployment.profileAgentId ?? RUNTIME) : RUNTIME;
+  return holds(deployment, { reason, limit }, situation);
+}
+
+/** Only the agents of teams have a position, because a person waits for each of them. */
+function holds(
+  deployment: Deployment,
+  { reason, limit }: { readonly reason: string; readonly limit: string },
+  { queue, isOrderKnown }: Situation,
+): PlanStep[] {
+  const { ownerKind, queuePosition: stored } = deployment;
+  const counted = ownerKind === 'team' ? queue.join(limit, stored) : undefined;
+  const position = isOrderKnown ? counted : (stored ?? counted);
+  if (!isWaiting(deployment) || (deployment.reason === reason && position === stored)) return [];
+  return [{ type: 'hold', reason, ...(position !== undefined && { position }) }];
 }
 
 function removals(observed: readonly Observed[], why: RemovalReason): PlanStep[] {
