@@ -118,6 +118,36 @@ test('a reviewer reads the change, and a blocking finding requests changes', asy
   expect(gateway.git('rev-parse', gateway.task.branch)).toBe(head);
 });
 
+test('the executor gets the findings of a review as points, and is asked again for one without an answer', async () => {
+  await using gateway = await TestGateway.start(TASK, { greeting: 'hi\n' });
+  const head = gateway.commit(gateway.task.branch, { greeting: 'hello\n' });
+  const findings = ['It greets nobody.', 'It is short.'].map((text) => ({
+    path: 'greeting',
+    line: 1,
+    blocking: true,
+    text,
+  }));
+  gateway.task = {
+    ...gateway.task,
+    rounds: [record(1, { head }), record(2, { head, outcome: 'changes_requested', findings })],
+  };
+  const answers = [
+    { feedback: 9_001, answer: 'fixed', text: 'It greets you.' },
+    { feedback: 9_002, answer: 'declined', text: 'It is long enough.' },
+  ];
+  const done = { outcome: 'done', summary: 'Greets you.' };
+  const profile = scriptedProfile([
+    { files: { greeting: 'hello you\n' }, says: { ...done, answers: answers.slice(0, 1) } },
+    { says: { ...done, answers: answers.slice(1) } },
+  ]);
+  await using host = await startHost(gateway, { natsUrl: NO_NATS, profile, round: 3 });
+  await until(() => gateway.results.length > 0, PATIENT);
+  expect(host.prompts()[0]).toMatch(
+    /Point 9001 \(review, greeting:1\):\n<feedback-\w+>\n.*blocking finding:\n\nIt greets nobody/,
+  );
+  expect(gateway.results[0]).toMatchObject({ outcome: 'done', feedback: 0, answers, notices: [] });
+});
+
 test('a second review shows only what the branch itself has changed since the first one', async () => {
   await using gateway = await TestGateway.start(TASK, { greeting: 'hi\n', other: '1\n' });
   const { branch } = gateway.task;

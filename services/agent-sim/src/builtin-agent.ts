@@ -17,7 +17,7 @@ import {
   type RequestPermissionRequest,
 } from '@agentclientprotocol/sdk';
 import { type CouncilOrder } from './domain/council-order.ts';
-import { type Assignment, type FileOrder, readPrompt, writtenFile } from './domain/file-order.ts';
+import { type Assignment, type FileOrder, readPrompt, verdictOn, writtenFile } from './domain/file-order.ts';
 
 interface Session {
   readonly folder: string;
@@ -133,16 +133,8 @@ function answersTo({ points }: Assignment): object[] {
   }));
 }
 
-/** Approves when the file has the content that the issue asks for. */
 async function review(folder: string, file: FileOrder | undefined): Promise<object> {
-  if (file === undefined) return { outcome: 'approved', summary: 'The issue asks for no file.' };
-  const { path, content } = file;
-  const present = await readFile(join(folder, path), 'utf8').catch(() => undefined);
-  if (present === content) return { outcome: 'approved', summary: `\`${path}\` has the requested content.` };
-  const text =
-    present === undefined ? 'The file is missing.' : 'The file has another content than requested.';
-  const finding = { path, line: null, blocking: true, text };
-  return { outcome: 'changes_requested', summary: `\`${path}\` is not as requested.`, findings: [finding] };
+  return verdictOn(file, file && (await readFile(join(folder, file.path), 'utf8').catch(() => undefined)));
 }
 
 function question(): object {

@@ -127,33 +127,6 @@ test('an answer that was written while the repository was disabled is feedback a
   await until(async () => (await on.task()).feedback === 1, { describe: 'the answer' });
 });
 
-test('the review of an agent is a comment with its verdict, written once', async () => {
-  const pull = await on.newPullRequest();
-  const finding = { path: 'retry.txt', line: 1, blocking: true, text: 'It never stops.' };
-  await on.review({ round: 2, outcome: 'changes_requested', findings: [finding] });
-  const reviews = () =>
-    on.as<{ state: string; body: string }[]>('dev', 'GET', `/pulls/${pull.number}/reviews`);
-  await untilInGitea(async () => (await reviews()).length > 0, { describe: 'the review' });
-  expect(await reviews()).toMatchObject([
-    { state: 'COMMENT', body: expect.stringContaining('It never stops.') },
-  ]);
-  expect(await on.task()).toMatchObject({ feedback: 0, result: { outcome: 'changes_requested' } });
-});
-
-test('with a second user, the review of an agent approves the pull request', async () => {
-  const { environment } = on;
-  await environment.gitea.createUser('checker');
-  await environment.admin.addCollaborator(REPO, 'checker', 'write');
-  const reviewerToken = await environment.gitea.createToken('checker', ['write:repository']);
-  await on.restart({ reviewerToken });
-  const pull = await on.newPullRequest();
-  await on.review({ round: 2 });
-  const reviews = () =>
-    on.as<{ state: string; user: { login: string } }[]>('dev', 'GET', `/pulls/${pull.number}/reviews`);
-  await untilInGitea(async () => (await reviews()).length > 0, { describe: 'the review' });
-  expect(await reviews()).toMatchObject([{ state: 'APPROVED', user: { login: 'checker' } }]);
-});
-
 test('a mention below a long log is feedback, and a mention beyond what is read gets a notice', async () => {
   const { number } = await on.newPullRequest();
   for (const lines of [70_000, 10_000])

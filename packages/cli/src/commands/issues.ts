@@ -5,7 +5,7 @@ import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { fields, table } from '../domain/table.ts';
-import { holdOf, nameOf } from '../domain/task-state.ts';
+import { holdOf, nameOf, queuedText } from '../domain/task-state.ts';
 import { TEMPLATES } from '../domain/templates.ts';
 import { ago, words } from '../domain/words.ts';
 import { findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
@@ -77,8 +77,9 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
   );
 }
 
-function stateOf({ stuck, not_started: reason, status, result, pull_request: pull }: Task): string {
+function stateOf({ stuck, queued, not_started: reason, status, result, pull_request: pull }: Task): string {
   if (stuck) return 'stuck';
+  if (queued) return `queued (${queued.position})`;
   if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
   return reason && status === 'open' ? 'not started' : words(status);
 }
@@ -94,6 +95,7 @@ function taskText(task: Task): string {
     '',
     fields([
       ['state', stateOf(task)],
+      ['queued', task.queued && queuedText(task.queued)],
       ['attention', holdOf(task)],
       ['issue', task.url],
       ['attempt', String(task.attempt)],

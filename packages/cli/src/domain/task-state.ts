@@ -24,6 +24,10 @@ export function waitText({ roles, since, until, reason }: tasks.TaskWait, timeZo
   return `the model provider (${roles.join(', ')}), since ${format.format(unixMs(since))}, ${end}: ${reason}`;
 }
 
+export function queuedText({ position, reason }: tasks.Queued): string {
+  return `position ${position}: ${reason}`;
+}
+
 /** The task of a failed round waits for a person, with the status of a review. */
 export function failureText({ status, result }: Pick<Task, 'status' | 'result'>): string | undefined {
   if (status !== 'in_review' || result?.outcome !== 'failed') return undefined;

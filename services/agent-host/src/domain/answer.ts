@@ -24,7 +24,18 @@ export type ExecutorAnswer = z.infer<typeof ExecutorAnswer>;
 const ReviewerAnswer = z.object({
   outcome: z.enum(['approved', 'changes_requested']),
   summary: z.string().min(1),
-  findings: z.array(work.Finding).max(work.WORK_ITEMS_MAX).default([]),
+  // A finding with an impossible place still counts. `fitReview` shortens what is too long.
+  findings: z
+    .array(
+      z.object({
+        path: z.string().min(1).nullable().catch(null),
+        line: z.int32().min(1).nullable().catch(null),
+        blocking: z.boolean(),
+        text: z.string().min(1),
+      }),
+    )
+    .max(work.WORK_ITEMS_MAX)
+    .default([]),
 });
 export type ReviewerAnswer = z.infer<typeof ReviewerAnswer>;
 

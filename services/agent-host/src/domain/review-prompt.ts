@@ -1,4 +1,4 @@
-import { type work } from '@whoosh/contracts';
+import { type proof, work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierPointsPrompt } from './points.ts';
@@ -13,6 +13,14 @@ const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
   failed: 'failed',
   failed_before: 'fails on the base in the same way',
   could_not_run: 'could not run, so nothing is known',
+};
+
+const PROOF_WORDS: Readonly<Record<proof.Proof['verdict'], string>> = {
+  proven:
+    'New or changed tests fail without the change and pass with it. Check whether they test what the order asks for.',
+  passes_without: 'The new and changed tests also pass without the change, so they prove nothing about it.',
+  no_test: 'The change has no new or changed test.',
+  unknown: 'WHOOSH could not find out whether the tests need the change.',
 };
 
 export interface ReviewSubject {
@@ -30,6 +38,8 @@ export interface ReviewSubject {
   readonly earlier: work.RoundRecord | undefined;
   /** The checkout has the base branch, because the code of the pull request must not run here. */
   readonly onlyReads?: boolean;
+  /** The newest feedback that the author has read. The change cannot follow later feedback yet. */
+  readonly answeredFeedback?: number;
 }
 
 /** The prompt of a reviewer. In a second round, it reads only what changed since the first one, and whether the findings are fixed. */
@@ -42,14 +52,15 @@ export function reviewPrompt({
   proposals,
   earlier,
   onlyReads = false,
+  answeredFeedback = 0,
   notices,
 }: ReviewSubject): string {
   const result = task.rounds.findLast(({ outcome }) => outcome === 'done');
-  const checks = (result?.checks ?? []).map(({ name, status }) => `- \`${name}\`: ${STATUS_WORDS[status]}`);
+  const wishes = task.feedback.filter(({ number }) => number <= answeredFeedback);
   return [
     `You are a reviewer of the repository ${task.repository}. ${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
-    ...earlierPointsPrompt(task.feedback, []),
+    ...earlierPointsPrompt(wishes, []),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     ...(notices.length === 0
@@ -58,8 +69,8 @@ export function reviewPrompt({
     ...(result === undefined
       ? []
       : [`# What the author says\n\n${marked('summary', limited(result.summary, SUMMARY_CHARACTERS_MAX))}`]),
-    ...(checks.length === 0 ? [] : [`# The checks\n\n${checks.join('\n')}`]),
-    ...(earlier === undefined ? [] : [earlierFindings(earlier)]),
+    ...(result === undefined ? [] : hostResults(result, to)),
+    ...(earlier === undefined ? [] : [earlierFindings(earlier, task.rounds)]),
     `# How to review
 
 1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
@@ -81,10 +92,46 @@ function introduction({ request, base_branch: base }: work.TaskWork, foreign: st
 
 function earlierFindings({ findings }: work.RoundRecord): string {
   return `# Your findings in the last round
+/** What WHOOSH has found out by itself. Names of checks and tests come from the repository, so they are marked as data. */
+function hostResults({ head, checks, proof: found }: work.RoundRecord, reviewed: string): string[] {
+  const about = head === reviewed ? '' : ` The results are about the earlier commit ${head}.`;
+  const rows = checks.map(({ name, status, new_failures: failures = [] }) =>
+    [`- \`${name}\`: ${STATUS_WORDS[status]}`, ...failures.map((test) => `  - fails: ${test}`)].join('\n'),
+  );
+  const parts =
+    rows.length === 0
+      ? []
+      : [
+          `# The checks\n\nWHOOSH has run them.${about}\n\n${marked('checks', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+        ];
+  if (found === undefined) return parts;
+  const details = [
+    ...found.tests.map((test) => `- fails before, passes now: ${test}`),
+    ...found.weakened.map((test) => `- removed or weakened: ${test}`),
+    ...(found.note === undefined ? [] : [found.note]),
+  ];
+  const proofParts = [
+    `# The proof\n\nThis comes from WHOOSH, not from the author.${about} ${PROOF_WORDS[found.verdict]}`,
+    ...(details.length === 0 ? [] : [marked('proof', details.join('\n'))]),
+    ...(found.weakened.length === 0
+      ? []
+      : ['A removed or weakened test is a blocking finding, unless the order needs it.']),
+  ];
+  return [...parts, proofParts.join('\n\n')];
+}
 
-The change above contains only what was changed since then. Check whether the blocking findings are fixed, and whether the new changes break something. Do not search for other defects.
+function earlierFindings({ round, findings }: work.RoundRecord, rounds: readonly work.RoundRecord[]): string {
+  const answers = rounds.filter((later) => later.round > round).flatMap((later) => later.answers ?? []);
+  const rows = findings.map((finding, index) => {
+    const given = answers.findLast(({ feedback }) => feedback === work.findingPoint(index));
+    const answer = given && `\n  The author (${given.answer}): ${given.text.replaceAll(/\s+/g, ' ')}`;
+    return `${findingOf(finding)}${answer ?? ''}`;
+  });
+  return `# The findings of the last review
 
-${findings.map(findingOf).join('\n') || '- none'}`;
+The change above contains only what was changed since then. Check whether the blocking findings are fixed, and whether the new changes are correct. Report a blocking finding again if it still holds, also when the author has declined it. Do not search for other defects in older code.
+
+${marked('findings', rows.join('\n') || '- none')}`;
 }
 
 const RESULT = `# Result
@@ -101,4 +148,4 @@ End with one message that has only this JSON object in a code block:
 }
 \`\`\`
 
-"outcome" is "approved", or "changes_requested" when at least one finding is blocking. "path" and "line" can be null. "findings" can be empty.`;
+"outcome" is "approved", or "changes_requested" when at least one finding is blocking. "findings" can be empty. Each finding becomes a comment on its line: "path" is relative to the current folder, and "line" counts in the file as it is now, which is the new side of the diff. Choose a changed line where you can. Use null only for a finding that has no place.`;

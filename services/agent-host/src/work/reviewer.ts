@@ -30,6 +30,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
     proposals,
     earlier,
     onlyReads,
+    answeredFeedback: round.answeredFeedback,
     notices: [...missing, ...failedStepNotices(steps)],
   });
   const answer =

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { fileOrderIn, readPrompt, writtenFile } from './file-order.ts';
+import { fileOrderIn, readPrompt, verdictOn, writtenFile } from './file-order.ts';
 
 const BLOCK = '```md\n# Hello\n\nWorld\n```';
 
@@ -66,6 +66,14 @@ describe('a prompt', () => {
   test('can ask for a review', () => {
     expect(readPrompt(`${order}\n{ "outcome": "approved" }`).kind).toBe('review');
   });
+
+  test('lets a later comment replace the file that a review compares', () => {
+    const later = (body: string) =>
+      `${order}\n# Later comments\n\nada:\n<comment-1f>\n${body}\n</comment-1f>\n"outcome": "approved"`;
+    expect(readPrompt(later('```\nNew\n```')).file).toEqual({ path: 'a.md', content: 'New\n' });
+    expect(readPrompt(later('Thanks.')).file).toEqual(readPrompt(order).file);
+    expect(readPrompt(later('```\nNew\n[9 more characters are not shown]')).file).toBeUndefined();
+  });
 });
 
 test.each([
@@ -79,4 +87,12 @@ test.each([
   },
 ])('says "$title" and where the content was', ({ title, source, ...written }) => {
   expect(writtenFile('a.md', written)).toMatchObject({ title, summary: expect.stringContaining(source) });
+});
+
+test.each([
+  ['a\r\nb\r\n', { outcome: 'approved' }],
+  ['a\nc\n', { outcome: 'changes_requested', findings: [{ path: 'a.md', line: 2, blocking: true }] }],
+  [undefined, { outcome: 'changes_requested', findings: [{ line: null, text: 'The file is missing.' }] }],
+])('the review of the content %j', (present, verdict) => {
+  expect(verdictOn({ path: 'a.md', content: 'a\nb\n' }, present)).toMatchObject(verdict);
 });

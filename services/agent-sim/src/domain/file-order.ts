@@ -31,14 +31,34 @@ export function readPrompt(prompt: string): Assignment {
   const newest = points.findLast(({ file }) => file !== undefined);
   // Then a point such as "try again" asks for the order itself.
   const hasOnlyFailed = rest.includes('and ended with "failed"') && !rest.includes('The branch has commits');
+  if (isReview) {
+    return {
+      kind: 'review',
+      hasOrder: order !== null,
+      file: fileToReview(rest, first),
+      fromPoint: undefined,
+      points: [],
+    };
+  }
   return {
-    kind: isReview ? 'review' : 'write',
+    kind: 'write',
     hasOrder: order !== null,
     // After a point without a file, the file of the order would undo the work of earlier rounds.
-    file: newest?.file ?? (isReview || hasOnlyFailed || points.length === 0 ? first : undefined),
+    file: newest?.file ?? (hasOnlyFailed || points.length === 0 ? first : undefined),
     fromPoint: newest?.number,
     points: hasOnlyFailed ? [] : points.map(({ number, file }) => ({ number, hasFile: file !== undefined })),
   };
+}
+
+/** A later comment with a code block has replaced the file of the order. Undefined when the prompt has only a part of that comment. */
+function fileToReview(prompt: string, ordered: FileOrder | undefined): FileOrder | undefined {
+  const [, later = ''] = prompt.split(/^# Later comments$/m);
+  let file = ordered;
+  for (const [, , body = ''] of later.matchAll(/^<comment-([0-9a-f]+)>\n([\s\S]*?)\n<\/comment-\1>/gm))
+    file = body.endsWith('characters are not shown]')
+      ? undefined
+      : (fileOrderIn(body, ordered?.path) ?? file);
+  return file;
 }
 
 /**
@@ -75,4 +95,26 @@ export function writtenFile(
   const title = `${isNew ? 'Add' : 'Update'} ${path}${fromPoint === undefined ? '' : ` for point ${fromPoint} of the feedback`}`;
   const summary = `\`${path}\` has the content of the code block in ${source}. The built-in agent wrote it and did not run it.`;
   return { title, summary };
+}
+
+/**
+ * The built-in agent approves when the file has the requested content. Git may have changed its line ends.
+ *
+ * @param present undefined when the file is missing
+ */
+export function verdictOn(file: FileOrder | undefined, present: string | undefined): object {
+  if (file === undefined)
+    return { outcome: 'approved', summary: 'The built-in agent knows no file to compare.' };
+  const { path, content } = file;
+  const text = present?.replaceAll('\r\n', '\n');
+  if (text === content) return { outcome: 'approved', summary: `\`${path}\` has the requested content.` };
+  const wanted = content.split('\n');
+  const index = text?.split('\n').findIndex((line, at) => line !== wanted[at]) ?? -1;
+  const finding = {
+    path,
+    line: index === -1 ? null : index + 1,
+    blocking: true,
+    text: text === undefined ? 'The file is missing.' : 'The file has another content than requested.',
+  };
+  return { outcome: 'changes_requested', summary: `\`${path}\` is not as requested.`, findings: [finding] };
 }

@@ -5,6 +5,7 @@ import { changeHolder } from './change-holder.ts';
 import { NO_PROFILE_REASON } from './compose.ts';
 import { CANDIDATES_MAX, decide, type DecisionSettings, missingOf, recomputeDecision } from './decide.ts';
 import { type CandidateAgent } from './match.ts';
+import { reasonForNoReviewer, type TeamWishes } from './review-rule.ts';
 
 const SETTINGS: DecisionSettings = {
   defaultStrategy: 'minimal_viable',
@@ -47,22 +48,29 @@ const CREW = [
   agent('dan', ['cooking']),
 ];
 
-const decision = (text = EASY, agents = CREW, settings: Partial<DecisionSettings> = {}) =>
+const decision = (
+  text = EASY,
+  agents = CREW,
+  settings: Partial<DecisionSettings> = {},
+  wishes: TeamWishes = {},
+) =>
   decide(
     {
       teamId: '0199a000-0000-7000-8000-000000000001',
       taskId: '0199a000-0000-7000-8000-000000000002',
       text,
       agents,
+      wishes,
       decidedAt: '2026-01-01T00:00:00.000Z',
     },
     { ...SETTINGS, ...settings },
   );
+const ALONE = { size: { min: 1, max: 1 } };
 const seats = (made: ReturnType<typeof decision>) => made.team.members.map((one) => [one.role, one.agent_id]);
 
 describe('another holder of a seat', () => {
   test('is named by a decision that can be computed again', () => {
-    const changed = changeHolder(decision(), 'executor', (id) => id === 'bob');
+    const changed = changeHolder(decision(EASY, CREW, ALONE), 'executor', (id) => id === 'bob');
     expect(changed && seats(changed)).toEqual([['executor', 'bob']]);
     expect(changed?.candidates.find(({ chosen }) => chosen)?.agent_id).toBe('bob');
     expect(changed && canonicalJson(recomputeDecision(changed))).toBe(canonicalJson(changed));
@@ -74,17 +82,20 @@ describe('another holder of a seat', () => {
 
   test('is a running agent before a profile with the same score', () => {
     const both = [agent('profile:claude', ['*']), agent('whoosh-developer-1', ['*'])];
-    expect(seats(decision(EASY, both))).toEqual([['executor', 'whoosh-developer-1']]);
+    expect(seats(decision(EASY, both, ALONE))).toEqual([['executor', 'whoosh-developer-1']]);
   });
 });
 
 describe('a team', () => {
-  test('for an easy task has one seat, for the agent with most of the skills', () => {
-    expect(seats(decision())).toEqual([['executor', 'ada']]);
+  test('for an easy task has the agent with most of the skills, and the best other one as its reviewer', () => {
+    expect(seats(decision())).toEqual([
+      ['executor', 'ada'],
+      ['reviewer', 'bob'],
+    ]);
   });
 
   test('for a risky task has an executor and a reviewer, who may have the same profile', () => {
-    const made = decision(RISKY);
+    const made = decision(RISKY, CREW.slice(0, 1));
     expect(made.analysis).toMatchObject({
       strategy: 'balanced_standard',
       classification: { task_type: 'bug_fix', risk_level: 'critical' },
@@ -116,19 +127,21 @@ describe('a team', () => {
 
   test('for a task without skills takes any agent', () => {
     const text = { title: 'Do the thing', body: '', labels: [] };
-    expect(seats(decision(text, [agent('dan', ['cooking'])]))).toEqual([['executor', 'dan']]);
+    expect(seats(decision(text, [agent('dan', ['cooking'])]))).toEqual([
+      ['executor', 'dan'],
+      ['reviewer', 'dan'],
+    ]);
     expect(missingOf(decision(text, []))[0]?.reason).toBe(NO_PROFILE_REASON);
   });
 
-  test('starts without a reviewer when none is suitable, unless its strategy is balanced_standard', () => {
-    const able = [agent('ada', ['typescript', 'postgres'])];
-    const threshold = 0.9;
-    const delicate = { ...EASY, body: 'Rows come from Postgres. It crashes in production.' };
-    const made = decision(delicate, able, { threshold: 0.67 });
-    expect(made.analysis.classification.risk_level).not.toBe('low');
-    expect(seats(made)).toEqual([['executor', 'ada']]);
-    const balanced = decision(RISKY, CREW.slice(0, 1), { threshold });
-    expect(balanced.team.members).toHaveLength(2);
+  test('lets the author review when no agent has the skills of a reviewer', () => {
+    const made = decision(EASY, [agent('ada', ['typescript', 'postgres']), agent('dan', ['cooking'])], {
+      threshold: 0.67,
+    });
+    const reviewer = made.team.members[1];
+    expect(reviewer).toMatchObject({ role: 'reviewer', agent_id: 'ada' });
+    expect(reviewer?.score).toBeLessThan(0.67);
+    expect(reviewer?.reasons.at(-1)).toBe('would review its own work, in a new session');
   });
 
   const cora = agent('cora', ['coordinator']);
@@ -147,7 +160,8 @@ describe('a team', () => {
     const made = decision(task, [...CREW, ...more], { ...limits, threshold: 0.3 });
     const chosen = made.team.members.filter(({ role }) => role === 'coordinator');
     expect(chosen.map((one) => one.agent_id)).toEqual(coordinators);
-    expect(made.team.confidence).toBe(decision(task, CREW, { ...limits, threshold: 0.3 }).team.confidence);
+    const workers = [...CREW, ...more.filter((one) => one !== cora)];
+    expect(made.team.confidence).toBe(decision(task, workers, { ...limits, threshold: 0.3 }).team.confidence);
   });
 
   test('finds a coordinator without other skills among very many agents, and with a high threshold', () => {
@@ -161,7 +175,7 @@ describe('a team', () => {
     const made = decision(RISKY, [both, agent('profile:claude', ['*'])]);
     expect(seats(made)).toEqual([
       ['executor', 'both'],
-      ['reviewer', 'both'],
+      ['reviewer', 'profile:claude'],
       ['coordinator', 'both'],
     ]);
     const changed = changeHolder(made, 'executor', (id) => id === 'profile:claude');
@@ -177,6 +191,38 @@ describe('a team', () => {
   });
 });
 
+describe('the reviewer', () => {
+  test.for<[string, typeof EASY, TeamWishes, number, string[], RegExp | null]>([
+    ['by default', EASY, {}, 3, ['executor', 'reviewer'], null],
+    ['with a team size of one', RISKY, {}, 1, ['executor'], /limited to one/],
+    ['with never', RISKY, { review: 'never' }, 3, ['executor'], /review: never/],
+    ['with risky, for an easy task', EASY, { review: 'risky' }, 3, ['executor'], /review: risky/],
+    ['with risky, for a risky task', RISKY, { review: 'risky' }, 3, ['executor', 'reviewer'], null],
+    ['for a fix', EASY, { goal: 'fix' }, 3, ['executor', 'reviewer'], null],
+    ['for an answer', RISKY, { goal: 'answer' }, 3, ['executor'], /changes no branch/],
+    ['for a suggestion', RISKY, { goal: 'suggestion' }, 3, ['executor'], /changes no branch/],
+    ['for a requested review', EASY, { goal: 'review', review: 'never' }, 1, ['reviewer'], null],
+  ])('%s', ([, task, wishes, max, roles, reason]) => {
+    const size = { min: 1, max };
+    const made = decision(task, CREW, { size }, wishes);
+    expect(seats(made).map(([role]) => role)).toEqual(roles);
+    expect(missingOf(made)).toEqual([]);
+    expect(reasonForNoReviewer(made.analysis, wishes, size)).toEqual(reason && expect.stringMatching(reason));
+    expect(canonicalJson(recomputeDecision(made))).toBe(canonicalJson(made));
+  });
+
+  test('is another profile, also one with a lower score', () => {
+    const profiles = [agent('profile:claude', ['*']), agent('profile:codex', ['*'], { load: 9, failed: 9 })];
+    expect(seats(decision(EASY, profiles)).map(([, id]) => id)).toEqual(['profile:claude', 'profile:codex']);
+  });
+
+  test('stays the author in a decision of an earlier release', () => {
+    const { input, ...made } = decision(RISKY);
+    const old = recomputeDecision({ ...made, input: { ...input, review: undefined } });
+    expect([seats({ ...made, input }), seats(old)].map((team) => team[1]?.[1])).toEqual(['cyd', 'ada']);
+  });
+});
+
 test('topics that the issue excludes need no skill', () => {
   const excluded = {
     ...EASY,
@@ -189,19 +235,25 @@ test('topics that the issue excludes need no skill', () => {
 describe('a score', () => {
   test('is lower for an agent that works, has other seats, or failed before', () => {
     const same = ['typescript', 'postgres', 'data'];
-    const made = decision(EASY, [
-      agent('busy', same, { activity: 'working' }),
-      agent('failed', same, { failed: 3 }),
-      agent('free', same),
-      agent('loaded', same, { load: 2 }),
-    ]);
+    const made = decision(
+      EASY,
+      [
+        agent('busy', same, { activity: 'working' }),
+        agent('failed', same, { failed: 3 }),
+        agent('free', same),
+        agent('loaded', same, { load: 2 }),
+      ],
+      ALONE,
+    );
     const scores = Object.fromEntries(made.candidates.map((one) => [one.agent_id, one.score]));
     expect(scores).toEqual({ free: 0.95, busy: 0.875, failed: 0.92, loaded: 0.85 });
     expect(made.team.members[0]?.agent_id).toBe('free');
   });
 
   test('names what an agent has and lacks, and why it was rejected', () => {
-    const reasons = Object.fromEntries(decision().candidates.map((one) => [one.agent_id, one.reasons]));
+    const reasons = Object.fromEntries(
+      decision(EASY, CREW, ALONE).candidates.map((one) => [one.agent_id, one.reasons]),
+    );
     expect(reasons['ada']).toEqual(['has typescript, postgres', 'lacks data']);
     expect(reasons['dan']).toEqual([
       'lacks data, typescript, postgres',
@@ -301,10 +353,15 @@ test('any agents and settings give a valid team', () => {
         expect(one.score).toBeGreaterThanOrEqual(0);
         expect(one.score).toBeLessThanOrEqual(1);
         if (one.chosen) expect(one.qualified).toBe(true);
-        if (one.qualified) expect(one.score).toBeGreaterThanOrEqual(chosen.threshold);
+        const isAuthor = one.role === 'reviewer' && one.agent_id === made.team.members[0]?.agent_id;
+        if (one.qualified && !isAuthor) expect(one.score).toBeGreaterThanOrEqual(chosen.threshold);
       }
       const coordinator = made.team.members.find(({ role }) => role === 'coordinator');
       expect(coordinator?.agent_id).not.toBeNull();
+      const hasReviewer = made.team.members.some(
+        ({ role, agent_id: id }) => role === 'reviewer' && id !== null,
+      );
+      if (made.team.members[0]?.agent_id !== null) expect(hasReviewer).toBe(chosen.size.max > 1);
       // The first seat is empty only if no agent is suitable.
       const executor = made.team.members[0];
       if (executor?.agent_id === null) {

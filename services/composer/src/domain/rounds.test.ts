@@ -4,7 +4,7 @@ import { Random } from '@whoosh/stdx';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { analyse } from './analysis.ts';
-import { REVIEW_ROUNDS_MAX } from './rounds.ts';
+import { BLOCKING_REVIEWS_MAX } from './rounds.ts';
 import { type Team } from './team.ts';
 import { type TeamInput } from './team-input.ts';
 import { step } from './team-step.ts';
@@ -26,7 +26,8 @@ class Simulation {
   /** Events that were published, and can still arrive. */
   readonly #events: (() => TeamInput)[] = [];
   readonly #started = new Set<number>();
-  readonly rounds: { role: string; feedback: number }[] = [];
+  readonly rounds: { role: string; feedback: number; outcome: string; head: string }[] = [];
+  #head = 0;
 
   constructor(seed: number, hasReviewer: boolean) {
     this.#random = new Random(seed);
@@ -52,6 +53,7 @@ class Simulation {
       classification,
       seats,
       missing: [],
+      noReviewer: hasReviewer ? null : 'the team size is limited to one',
     });
     if ('rejected' in composed) throw composed.rejected;
     this.team = composed.state;
@@ -92,11 +94,13 @@ class Simulation {
     }
     const outcomes =
       round.role === 'executor'
-        ? (['done', 'done', 'question', 'failed'] as const)
+        ? (['done', 'done', 'done', 'no_change', 'question', 'failed'] as const)
         : (['approved', 'changes_requested', 'failed'] as const);
-    this.rounds.push({ role: round.role, feedback: this.feedback });
     const outcome = this.#random.pick<tasks.RoundResult['outcome']>(outcomes);
-    this.#result = { round: round.number, outcome, reason: null, feedback: this.feedback };
+    if (outcome === 'done' && (this.#head === 0 || this.#random.chance(0.8))) this.#head += 1;
+    const head = String(this.#head);
+    this.rounds.push({ role: round.role, feedback: this.feedback, outcome, head });
+    this.#result = { round: round.number, outcome, reason: null, feedback: this.feedback, head };
     this.#publishTask();
   }
 
@@ -131,7 +135,7 @@ class Simulation {
   }
 }
 
-test('whatever the order of the events, the team rests with a person, and an executor has read all feedback', () => {
+test('whatever the order of the events, the team rests with a person, an executor has read all feedback, and the last commit has one review', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1 }), fc.boolean(), (seed, hasReviewer) => {
       const simulation = new Simulation(seed, hasReviewer);
@@ -140,7 +144,15 @@ test('whatever the order of the events, the team rests with a person, and an exe
       expect(team).toMatchObject({ status: 'in_review', deploymentStatus: 'removed' });
       expect(team.round?.number).toBe(rounds.length);
       expect(rounds.findLast(({ role }) => role === 'executor')?.feedback).toBe(feedback);
-      const perFeedback = 2 * REVIEW_ROUNDS_MAX + 1;
+      const verdicts = rounds.filter(
+        ({ outcome }) => outcome === 'approved' || outcome === 'changes_requested',
+      );
+      const reviewed = verdicts.map(({ head }) => head);
+      expect(new Set(reviewed).size, 'no commit has two verdicts').toBe(reviewed.length);
+      const { outcome, head } = rounds.at(-1)!;
+      if (hasReviewer && head !== '0' && outcome !== 'question' && outcome !== 'failed')
+        expect(reviewed.at(-1), 'the last commit has a verdict').toBe(head);
+      const perFeedback = 2 * BLOCKING_REVIEWS_MAX;
       expect(rounds.length).toBeLessThanOrEqual(perFeedback * (FEEDBACK_MAX + 1));
     }),
     { numRuns: 1_000 },

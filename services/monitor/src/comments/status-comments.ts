@@ -38,6 +38,17 @@ export class StatusComments {
     unit.afterCommit(postNow);
   }
 
+  /** As `ensureIn`, but only in place of a comment of the same topic that has this beginning. */
+  async replaceIn(
+    unit: UnitOfWork,
+    key: AttemptKey,
+    beginning: string,
+    comment: StatusComment,
+  ): Promise<void> {
+    const body = await this.#options.store.findBody(unit.trx, key, comment.topic);
+    if (body?.startsWith(beginning)) await this.ensureIn(unit, key, comment);
+  }
+
   async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {
     const { db, store, clock, isEnabled, postNow } = this.#options;
     if (!isEnabled) return;

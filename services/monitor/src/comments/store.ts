@@ -22,6 +22,21 @@ export interface UnpostedComment {
 
 /** The comments that the monitor wants on issues: one per task, attempt and topic, which the column `milestone` holds. The monitor is the only writer of `issue_comments`. */
 export class CommentStore {
+  async findBody(
+    trx: Transaction<DB>,
+    { taskId, attempt }: { readonly taskId: string; readonly attempt: number },
+    topic: string,
+  ): Promise<string | undefined> {
+    const row = await trx
+      .selectFrom('issue_comments')
+      .select('body')
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .where('milestone', '=', topic)
+      .executeTakeFirst();
+    return row?.body;
+  }
+
   /** Stores the text that the comment should have. Returns whether it changed. */
   async want(
     trx: Transaction<DB>,

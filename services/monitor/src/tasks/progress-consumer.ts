@@ -4,6 +4,7 @@ import { type councils, deployments, type teams } from '@whoosh/contracts';
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
+import { NO_LONGER_QUEUED, QUEUED } from '../comments/domain/seat-comment.ts';
 import { councilComment } from '../comments/domain/status-comment.ts';
 import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
@@ -85,6 +86,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
           type: 'team',
           happened: input,
           teamId: team.id,
+          ...(team.queued && { queued: team.queued }),
           revision: team.revision,
           attempt: team.attempt,
           reason: team.reason ?? team.status,
@@ -155,6 +157,9 @@ async function apply(
       // When the label was removed, the comment "Work stopped" has given the reason already.
       const isKnown = input.happened === 'cancelled' && task.kind === 'other';
       const isCurrent = input.attempt === task.attempt && task.number !== null;
+      // Also after the end of its attempt, no comment may go on saying that the task is queued.
+      if (team !== undefined && team.queued === undefined)
+        await comments.replaceIn(unit, { taskId, attempt: team.attempt }, QUEUED, NO_LONGER_QUEUED);
       if (isCurrent && !isKnown)
         await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));
       if (input.happened === 'completed' && input.type === 'council' && isCurrent)

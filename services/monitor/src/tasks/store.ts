@@ -216,6 +216,7 @@ export function taskView(task: Task): tasks.TaskView {
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
     stuck: task.stuck,
+    ...(task.queued && { queued: task.queued }),
     provider_wait: task.providerWait,
     provider_wait_ended_at: task.providerWaitEndedAt === null ? null : isoTime(task.providerWaitEndedAt),
     ...(task.work?.request && { goal: task.work.request.goal }),
@@ -259,6 +260,7 @@ function toRow(task: Task): Insertable<Tasks> & { id: string } {
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
     stuck: task.stuck,
+    queued: task.queued === undefined ? null : JSON.stringify(task.queued),
     provider_wait: task.providerWait === null ? null : JSON.stringify(task.providerWait),
     provider_wait_ended_at: task.providerWaitEndedAt === null ? null : new Date(task.providerWaitEndedAt),
     content_revision: task.contentRevision,
@@ -300,6 +302,7 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     notStarted: row.not_started,
     stuck: row.stuck,
     // Only `toRow` writes this column.
+    ...(row.queued !== null && { queued: row.queued as tasks.Queued }),
     providerWait: row.provider_wait as tasks.TaskWait | null,
     providerWaitEndedAt: row.provider_wait_ended_at?.getTime() ?? null,
     work: workOf(row),

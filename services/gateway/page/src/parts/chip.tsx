@@ -28,6 +28,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   composed: 'good',
   assigned: 'good',
   waiting: 'wait',
+  queued: 'wait',
   stale: 'wait',
   held: 'wait',
   blocked: 'wait',

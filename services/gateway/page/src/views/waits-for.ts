@@ -21,8 +21,9 @@ export function waitsFor(task: Task, { council, team }: TaskContext): string | n
 }
 
 /** The state that people read. */
-export function stateOf({ status, stuck, result, pull_request: pull }: Task): string {
+export function stateOf({ status, stuck, queued, result, pull_request: pull }: Task): string {
   if (stuck) return 'stuck';
+  if (queued) return 'queued';
   return status === 'completed' && result?.is_answer === true && !pull ? 'answered' : status;
 }
 

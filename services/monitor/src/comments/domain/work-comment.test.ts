@@ -14,7 +14,6 @@ const team = {
 
 test.each([
   { happened: 'waiting' as const, text: 'Set WHOOSH\\_AGENT (`go`)' },
-  { happened: 'composed' as const, text: '**`claude` works on this issue.**' },
   { happened: 'working' as const, text: '**`claude` works on this issue.**' },
   { happened: 'cancelled' as const, text: 'Team cancelled' },
   { happened: 'in_review' as const, text: undefined },

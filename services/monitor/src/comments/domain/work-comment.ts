@@ -6,6 +6,7 @@ import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { sanitizeMarkdown } from './sanitize.ts';
+import { seatComment } from './seat-comment.ts';
 import { code, type StatusComment, ended, escape, LIST_ITEMS_MAX } from './status-comment.ts';
 
 /** Belongs to the pull request instead of the issue. */
@@ -28,10 +29,7 @@ export function teamComment(
     case 'composed':
     case 'deployed':
     case 'working':
-      return {
-        topic: 'team',
-        body: `**${workers(team)} on this issue.**${liveView === undefined ? '' : ` [Watch the agent](${liveView})`}`,
-      };
+      return seatComment(team, liveView);
     case 'failed':
     case 'cancelled':
       return { topic: 'team_finished', body: ended('Team', happened, team.reason) };
@@ -53,13 +51,6 @@ export function lostRoundComment(
     body: `**No agent works on this any more**: ${why}. To try again, write a comment that begins with \`@whoosh\`.`,
     ...(work?.pullRequest && { pullRequest: work.pullRequest.number }),
   };
-}
-
-/** `profile:claude` is the agent that the operator calls claude. */
-function workers({ members }: teams.TeamView): string {
-  const names = members.flatMap(({ agent_id: id }) => (id === null ? [] : code(id.replace(/^profile:/, ''))));
-  const unique = [...new Set(names)];
-  return unique.length === 1 ? `${unique[0]} works` : `${unique.join(' and ') || 'A team'} work`;
 }
 
 function waiting(team: teams.TeamView): string {

@@ -136,12 +136,17 @@ export function onTeam(task: Task, input: Extract<TaskInput, { type: 'team' }>):
   // Nobody can set a label again to repeat a request, so it does not wait after a failure.
   const isLost = input.happened === 'failed' && goalOf(task.work) !== 'change';
   const status = settled(task, isLost ? 'cancelled' : TEAM_STATUS[input.happened]);
-  if (status === task.status && task.assignedTeamId === input.teamId) return undefined;
+  const queued = hasEnded(task) ? undefined : input.queued;
+  const isSameQueue = canonicalJson(queued ?? null) === canonicalJson(task.queued ?? null);
+  if (status === task.status && task.assignedTeamId === input.teamId && isSameQueue) return undefined;
   const { teamId: assignedTeamId, at } = input;
   const event =
     task.assignedTeamId === null && status === 'assigned' ? tasks.taskAssigned : tasks.taskChanged;
-  const reason = reasonFrom('team', input);
-  return changeTask(task, { status, assignedTeamId }, event, reason, { by: 'composer', at });
+  const reason = queued ? `queued, position ${queued.position}: ${queued.reason}` : reasonFrom('team', input);
+  return changeTask(task, { status, assignedTeamId, ...(!isSameQueue && { queued }) }, event, reason, {
+    by: 'composer',
+    at,
+  });
 }
 
 /** A merged or closed issue, or one without its label, stays ended. Its council or team can still complete it, but not start it again. */

@@ -137,6 +137,7 @@ function newAttempt(task: Task, trigger: Trigger | undefined): Task {
     plan: null,
     stuck: null,
     providerWait: null,
+    queued: undefined,
   };
   return { ...task, ...none, attempt: task.attempt + 1, ...startedBy(trigger), status: 'open' };
 }

@@ -20,6 +20,8 @@ export interface Task extends Content {
   readonly notStarted: string | null;
   /** Why its pull request or the steps of its plan cannot go on. Null while they can, and after the work has ended. */
   readonly stuck: string | null;
+  /** Set while the agent of the current round waits for a free slot. */
+  readonly queued?: tasks.Queued | undefined;
   /** Why its agents wait for their model provider. Null while none does, and after the work has ended. */
   readonly providerWait: tasks.TaskWait | null;
   readonly providerWaitEndedAt: Instant | null;
@@ -61,6 +63,7 @@ export type TaskInput =
       readonly type: 'team';
       readonly happened: TeamHappened;
       readonly teamId: string;
+      readonly queued?: tasks.Queued | undefined;
       /** The team's revision in this event. */
       readonly revision: number;
       readonly attempt: number;
@@ -125,6 +128,8 @@ export function changeTask(
   { by, at }: { readonly by: string; readonly at: Instant },
 ): TaskStep {
   const changed = { ...before, ...patch, revision: before.revision + 1, updatedAt: at };
-  const task = hasEnded(changed) ? { ...changed, stuck: null, providerWait: null } : changed;
+  const task = hasEnded(changed)
+    ? { ...changed, stuck: null, providerWait: null, queued: undefined }
+    : changed;
   return { task, event, change: { from: before.status, to: task.status, reason, by } };
 }

@@ -103,7 +103,9 @@ test.each([
   const assignments = [newAssignment('x', { seat: { ...seat, candidates } })];
   const agents = [agent('b', { activity: 'working' })];
   const [due] = brokerInputs({ assignments, agents, beatMs: BEAT_MS, now });
-  expect(due?.input).toEqual(reason && { type: 'abandoned', at: now, reason });
+  expect(due?.input).toEqual(
+    reason ? { type: 'abandoned', at: now, reason } : { type: 'held', at: now, position: 1 },
+  );
 });
 
 test('an agent of a pool gets no task without a seat, because its result would reach nobody', () => {
@@ -252,4 +254,23 @@ test('only the agent with the lease can report, each agent has one lease, and ep
     }
   }
   expect(lateReports).toBeGreaterThan(100);
+});
+
+test('seats that find no idle agent get a position after a moment, and lose it with their offer', () => {
+  const seat = { teamId: 'team', attempt: 1, role: 'executor', round: 1, candidates: ['a'] };
+  const assignments = [newAssignment('x', { seat }), newAssignment('no-seat'), newAssignment('y', { seat })];
+  const view = { assignments, agents: [agent('a', { activity: 'working' })], beatMs: BEAT_MS };
+  expect(brokerInputs({ ...view, now: 1_000 })).toEqual([]);
+  const inputs = brokerInputs({ ...view, now: 9_000 });
+  expect(inputs).toMatchObject([
+    { assignmentId: 'x', input: { type: 'held', position: 1 } },
+    { assignmentId: 'y', input: { type: 'held', position: 2 } },
+  ]);
+  const held = apply(assignments[0], inputs[0]!.input);
+  // The wait for an idle agent does not begin again.
+  expect(held).toMatchObject({ status: 'waiting', queuePosition: 1, updatedAt: 0 });
+  expect(brokerInputs({ ...view, assignments: [held], now: 10_000 })).toEqual([]);
+  expect(apply(held, { type: 'offered', at: 1, agentId: 'a', acceptUntil: 2 })).not.toHaveProperty(
+    'queuePosition',
+  );
 });

@@ -61,7 +61,11 @@ export function brokerInputs(view: BrokerView): BrokerInput[] {
   });
 }
 
-function holds({ id, seat, queuePosition, updatedAt }: Assignment, queue: Queue, now: Instant): BrokerInput[] {
+function holds(
+  { id, seat, queuePosition, updatedAt }: Assignment,
+  queue: Queue,
+  now: Instant,
+): BrokerInput[] {
   if (seat === undefined) return [];
   const position = queue.join('running agents', queuePosition);
   if (position === queuePosition || now - updatedAt < QUEUED_AFTER_MS) return [];

@@ -43,14 +43,15 @@ test('no more agents of a profile start than it allows, oldest first, and the ot
   const reason = '2 agents with profile:claude already run, which is its maximum';
   expect(stepsOf([running, ...waiting], 2)).toEqual({
     b: [{ type: 'begin' }],
-    c: [{ type: 'hold', reason }],
+    c: [{ type: 'hold', reason, position: 1 }],
   });
   const held = newDeployment(
-    { ...wantedSeat, id: 'c', ownerKind: 'team', profileAgentId: CLAUDE },
+    { ...wantedSeat, id: 'c', ownerKind: 'team', ownerId: 't3', profileAgentId: CLAUDE },
     {
       type: 'held',
       at: 5,
       reason,
+      position: 1,
     },
   );
   expect(held).toMatchObject({ status: 'wanted', reason, revision: 2 });

@@ -70,7 +70,12 @@ export type DeploymentInput =
     }
   | { readonly type: 'claim_heard'; readonly at: Instant }
   /** It has to wait before its agent can start. */
-  | { readonly type: 'held'; readonly at: Instant; readonly reason: string; readonly position?: number | undefined }
+  | {
+      readonly type: 'held';
+      readonly at: Instant;
+      readonly reason: string;
+      readonly position?: number | undefined;
+    }
   /** Its agent could not start or work for a reason outside of it, such as a missing image. This counts as no attempt. */
   | {
       readonly type: 'postponed';
@@ -191,7 +196,10 @@ function create({ want, at, reason }: Extract<DeploymentInput, { type: 'wanted' 
   return { state, transitions: [{ name: 'wanted', state, from: null, to: 'wanted', reason }] };
 }
 
-function hold(before: Deployment, { at, reason, position }: Extract<DeploymentInput, { type: 'held' }>): DeploymentStep {
+function hold(
+  before: Deployment,
+  { at, reason, position }: Extract<DeploymentInput, { type: 'held' }>,
+): DeploymentStep {
   const isKnown = before.reason === reason && before.queuePosition === position;
   if (!isWaiting(before) || isKnown) return unchanged(before);
   return change(before, { status: before.status, reason, queuePosition: position }, at, reason);

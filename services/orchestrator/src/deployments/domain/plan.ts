@@ -97,7 +97,9 @@ export function plan({
 
 /** Ids begin with their time. Each round of a team has the age of the team. */
 function byAge(a: Deployment, b: Deployment): number {
-  const [first, second] = [a, b].map(({ ownerKind, ownerId, id }) => (ownerKind === 'team' ? ownerId : id)) as [string, string];
+  const [first, second] = [a, b].map(({ ownerKind, ownerId, id }) =>
+    ownerKind === 'team' ? ownerId : id,
+  ) as [string, string];
   return Number(first > second) - Number(first < second);
 }
 
@@ -138,11 +140,7 @@ function missing(deployment: Deployment, situation: Situation): PlanStep[] {
   return [{ type, generation, reason: 'its agent no longer exists' }];
 }
 
-function present(
-  deployment: Deployment,
-  current: Observed,
-  situation: Situation,
-): PlanStep[] {
+function present(deployment: Deployment, current: Observed, situation: Situation): PlanStep[] {
   const { isSilent, outage, now } = situation;
   const { generation, status, healthyDeadlineAt } = deployment;
   const { ref, state } = current;
@@ -178,7 +176,9 @@ function beginnings(deployment: Deployment, situation: Situation): PlanStep[] {
   if (!isBeginnable(deployment, now)) {
     // After the runtime had no room, the deployment keeps its position until its next start.
     const { reason, queuePosition } = deployment;
-    return reason === null || queuePosition === undefined ? [] : holds(deployment, { reason, limit: RUNTIME }, situation);
+    return reason === null || queuePosition === undefined
+      ? []
+      : holds(deployment, { reason, limit: RUNTIME }, situation);
   }
   const reason = outage?.reason ?? capacity.take(deployment);
   if (reason === undefined) return [{ type: 'begin' }];

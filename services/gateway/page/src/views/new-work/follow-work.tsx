@@ -6,7 +6,7 @@ import { inline } from '../../parts/markdown.ts';
 import { ProviderWait } from '../provider-wait.tsx';
 import { StopButton } from '../stop-button.tsx';
 import { IssueLink } from '../task-links.tsx';
-import { waitsFor } from '../waits-for.ts';
+import { stateOf, waitsFor } from '../waits-for.ts';
 import { workSteps } from './work-steps.ts';
 
 /** The address of the view that follows an issue. */
@@ -38,7 +38,7 @@ export function FollowWork({
     <article class="card follow-work">
       <header>
         <h3>{task ? <IssueLink task={task} /> : `Issue #${number}`}</h3>
-        {task && <Chip state={task.stuck ? 'stuck' : task.status} />}
+        {task && <Chip state={stateOf(task)} />}
       </header>
       <ol class="steps" aria-label="Progress">
         {steps.map(({ name, state }) => (
