@@ -97,11 +97,11 @@ async function closePulls(whoosh: RunningWhoosh): Promise<void> {
 
 export const issueToPullRequest: Row = {
   name: 'M7',
-  what: 'issue with its label opened → pull request open, without the time in which the built-in agent worked on its prompt; one after another, and 4 at once',
+  what: 'issue with its label opened → pull request open, without a reviewer and without the time in which the built-in agent worked on its prompt; one after another, and 4 at once',
   aim: 'p50 ≤ 3 s, one after another',
   baseline: 'the same git commands and requests, directly',
   async measure() {
-    await using whoosh = await startWhoosh({ env: { DEV_AGENTS: '0' } });
+    await using whoosh = await startWhoosh({ env: { DEV_AGENTS: '0', WHOOSH_COMPOSER_MAX_TEAM_SIZE: '1' } });
     await addRepository(whoosh);
     await issueToPull(whoosh, 'warm-up');
     const single: number[] = [];

@@ -229,6 +229,7 @@ class Names {
   replace(text: string): string {
     return text
       .replaceAll(/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g, (id) => this.#name(id))
+      .replaceAll(/\b[0-9a-f]{40}\b/g, (commit) => this.#name(commit))
       .replaceAll(/(?<=127\.0\.0\.1:)\d+/g, 'port')
       .replaceAll(/(?<=-)[0-9a-f]{8,12}\b/g, (fragment) => this.#name(fragment));
   }

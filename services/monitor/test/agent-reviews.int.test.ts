@@ -84,8 +84,8 @@ test('findings are comments on their lines, and the answers go into their thread
   await untilInGitea(async () =>
     (await on.as<Review[]>('dev', 'GET', REVIEWS)).some(({ state }) => state === 'COMMENT'),
   );
-  const comments = [{ path: 'retry.txt', new_position: 3, body: 'WISH: say four.' }];
-  await dev.review(REPO, PULL, { event: 'REQUEST_CHANGES', comments });
+  const comments = [{ path: 'retry.txt', new_position: 3, body: '@whoosh WISH: say four.' }];
+  await dev.review(REPO, PULL, { event: 'COMMENT', comments });
   const [review, ...others] = await writtenReviews();
   expect([review?.commit_id, others.length]).toEqual([head, 1]);
   expect(review?.body).toMatch(/^\*\*Changes needed\*\*.*`retry.txt:99`: Beyond the end.*No such file/s);

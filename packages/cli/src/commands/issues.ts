@@ -79,7 +79,7 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
 
 function stateOf({ stuck, queued, not_started: reason, status, result, pull_request: pull }: Task): string {
   if (stuck) return 'stuck';
-  if (queued) return `queued (${queued.position})`;
+  if (queued) return `queued (position ${queued.position})`;
   if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
   return reason && status === 'open' ? 'not started' : words(status);
 }

@@ -62,6 +62,7 @@ const END_TO_END = [
   'command-line',
   'repository-secrets',
   'rest-fuzz',
+  'reviewer',
   'running-agents',
   'trace',
   'without-beat',

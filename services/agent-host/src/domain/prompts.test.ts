@@ -1,6 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
+import { findingPoints } from './finding-points.ts';
 import { executorPrompt, pointsToAnswer } from './prompts.ts';
 import { rulesOf } from './repository-rules.ts';
 
@@ -85,8 +86,8 @@ test('the answer to a question comes with the question', () => {
 test('after a review, only its findings are the work', () => {
   const finding = { path: 'a.ts', line: 3, blocking: true, text: 'It\nfails.' };
   const reviewed = task([record(1, {}), record(2, { outcome: 'changes_requested', findings: [finding] })]);
-  const prompt = executorPrompt(reviewed, { ...common, hasCommits: true, feedback: [] });
-  expect(prompt).toMatch(/Result 1[\s\S]*- blocking a\.ts:3: It fails\./);
+  const prompt = executorPrompt(reviewed, { ...common, hasCommits: true, feedback: findingPoints(reviewed) });
+  expect(prompt).toMatch(/Result 1[\s\S]*Point 9001 \(review, a\.ts:3\)[\s\S]*It\nfails\./);
   expect(prompt).not.toContain('List the acceptance criteria');
 });
 

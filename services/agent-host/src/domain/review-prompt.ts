@@ -90,8 +90,6 @@ function introduction({ request, base_branch: base }: work.TaskWork, foreign: st
   return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`;
 }
 
-function earlierFindings({ findings }: work.RoundRecord): string {
-  return `# Your findings in the last round
 /** What WHOOSH has found out by itself. Names of checks and tests come from the repository, so they are marked as data. */
 function hostResults({ head, checks, proof: found }: work.RoundRecord, reviewed: string): string[] {
   const about = head === reviewed ? '' : ` The results are about the earlier commit ${head}.`;

@@ -9,8 +9,6 @@ const TASKS = 1_000;
 const MINUTE_MS = 60_000;
 /** Between equally capable agents, the most used one gets at most this many times the seats of the least used one. */
 const FAIR_RATIO_MAX = 1.1;
-/** Higher, because the author is passed over even when it is next in turn. */
-const REVIEWER_RATIO_MAX = 1.15;
 
 const SETTINGS: DecisionSettings = {
   defaultStrategy: 'minimal_viable',
@@ -123,9 +121,9 @@ test.each([1, 2])('equally capable agents get nearly the same number of seats (s
   for (const group of [typescript, python, rust]) {
     expect(ratio(group, 'executor')).toBeLessThanOrEqual(FAIR_RATIO_MAX);
   }
-  // One of the two agents for Rust is the author, so the choice of its reviewer is no matter of turns.
+  // No risky task is for Rust, so its agents review only when the others are busy.
   for (const group of [typescript, python]) {
-    expect(ratio(group, 'reviewer')).toBeLessThanOrEqual(REVIEWER_RATIO_MAX);
+    expect(ratio(group, 'reviewer')).toBeLessThanOrEqual(FAIR_RATIO_MAX);
   }
 });
 

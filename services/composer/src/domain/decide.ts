@@ -130,12 +130,19 @@ function scoreAll(
 }
 
 /** Decisions of earlier releases have no rule for reviews. They keep their order, so that computing them again gives the same team. */
-function withPreferredReviewer(scores: Scored[], { review, claims }: Decision['input']): Scored[] {
+function withPreferredReviewer(
+  scores: Scored[],
+  { input: { review, claims }, weights }: Pick<Decision, 'input' | 'weights'>,
+): Scored[] {
   const author = scores.find(({ role, qualified }) => role === 'executor' && qualified)?.agent_id;
   if (review === undefined || author === undefined) return scores;
   const of = (wanted: TeamRole) => scores.filter(({ role }) => role === wanted);
   const claimant = claims?.find(({ role }) => role === 'reviewer')?.agent_id;
-  return [...of('executor'), ...reviewersFor(author, of('reviewer'), claimant), ...of(COORDINATOR)];
+  return [
+    ...of('executor'),
+    ...reviewersFor(of('reviewer'), { author, claimant, weights }),
+    ...of(COORDINATOR),
+  ];
 }
 
 function composeFrom(
@@ -146,7 +153,7 @@ function composeFrom(
   },
 ): Pick<Decision, 'candidates' | 'team' | 'alternatives'> {
   const { analysis, roles, min, hasAlternatives } = from;
-  const all = withPreferredReviewer(scoreAll(from.input.agents, roles, from, from.input.claims), from.input);
+  const all = withPreferredReviewer(scoreAll(from.input.agents, roles, from, from.input.claims), from);
   const { team, alternatives } = compose(analysis, all, { roles, min, hasAlternatives });
   const kept = new Set(team.members.map(({ role }) => role));
   const candidates = all

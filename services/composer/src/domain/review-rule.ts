@@ -1,6 +1,6 @@
 /** Whether a team has a reviewer, and who is preferred for this seat. */
-import { type Scored } from './balance.ts';
-import { type Decision } from './match.ts';
+import { byPreference, type Scored } from './balance.ts';
+import { type Decision, type Weights } from './match.ts';
 
 /** What the task and its repository ask of a team. */
 export type TeamWishes = Pick<Decision['input'], 'goal' | 'review'>;
@@ -27,22 +27,19 @@ export function reasonForNoReviewer(
 /**
  * The candidates for the reviewer's seat in their final order: an agent that has claimed it, suitable other agents, then the author. The
  * author is always suitable, because it has the skills for the work itself.
- *
- * @param ranked the preferred one first
  */
 export function reviewersFor(
-  author: string,
-  ranked: readonly Scored[],
-  claimant: string | undefined,
+  candidates: readonly Scored[],
+  { author, claimant, weights }: { author: string; claimant: string | undefined; weights: Weights },
 ): Scored[] {
-  const rank = ({ agent_id: id, qualified }: Scored): number => {
-    if (qualified && (id === claimant || id !== author)) return 0;
-    return id === author ? 1 : 2;
-  };
-  return ranked
-    .toSorted((a, b) => rank(a) - rank(b))
+  // The others take turns among themselves, also when the author has a better score than all of them.
+  const others = byPreference(
+    candidates.filter(({ agent_id: id }) => id !== author),
+    weights,
+  );
+  const own = candidates
+    .filter(({ agent_id: id }) => id === author)
     .map((one) => {
-      if (one.agent_id !== author) return one;
       const reasons = one.reasons.filter((reason) => !reason.startsWith('rejected:'));
       return {
         ...one,
@@ -50,4 +47,6 @@ export function reviewersFor(
         reasons: [...reasons, 'would review its own work, in a new session'],
       };
     });
+  const rank = ({ agent_id: id, qualified }: Scored): number => (!qualified ? 2 : id === claimant ? 0 : 1);
+  return [...others, ...own].toSorted((a, b) => rank(a) - rank(b));
 }

@@ -1,4 +1,5 @@
 import { sql, type Kysely, type Transaction } from 'kysely';
+import { NO_LONGER_QUEUED } from './domain/seat-comment.ts';
 import { type DB } from '@whoosh/db';
 import { sha256Hex, type Instant } from '@whoosh/stdx';
 import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
@@ -124,7 +125,8 @@ export class CommentStore {
           ]),
         )
         .where(
-          sql<boolean>`not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))`,
+          sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
+            or (comment.body = ${NO_LONGER_QUEUED.body} and comment.gitea_comment_id is not null))`,
         )
         .where('task.number', 'is not', null)
         .where('task.removed_at', 'is', null)
