@@ -184,7 +184,7 @@ export function findingOf({ path, line, blocking, text }: work.Finding): string 
   return `- ${blocking ? 'blocking' : 'optional'}${place}: ${text.replaceAll(/\s+/g, ' ')}`;
 }
 
-function pointOf({ number, kind, author, path, line, body }: work.Feedback): string {
+export function pointOf({ number, kind, author, path, line, body }: work.Feedback): string {
   const place = path === null ? '' : `, ${path}${line === null ? '' : `:${line}`}`;
   const from = author === null ? kind.replace('_', ' ') : `${kind.replace('_', ' ')} by ${author}`;
   return `Point ${number} (${from}${place}):\n${marked('feedback', body)}`;

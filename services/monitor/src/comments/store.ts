@@ -1,10 +1,10 @@
 import { sql, type Kysely, type Transaction } from 'kysely';
-import { NO_LONGER_QUEUED } from './domain/seat-comment.ts';
 import { type DB } from '@whoosh/db';
 import { sha256Hex, type Instant } from '@whoosh/stdx';
 import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
+import { NO_LONGER_QUEUED } from './domain/seat-comment.ts';
 
-/** They announce what agents do or did. When a task is cancelled, they are out of date. */
+/** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" is still corrected. */
 const WORK_TOPICS = '^(team|pull_request|pull_request_closed|round_[0-9]+|checks_[0-9]+)$';
 
 export interface UnpostedComment {
