@@ -160,6 +160,7 @@ export const TaskWork = z.object({
   url: z.string().nullable(),
   title: z.string(),
   body: z.string().describe('The text when the attempt began. Later edits reach no agent'),
+  labels: z.array(z.string()).optional().describe('Those that the issue has now'),
   request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
   comments: z
     .array(IssueComment)
@@ -300,7 +301,7 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .array(text(NOTICE_CHARACTERS_MAX))
       .max(WORK_ITEMS_MAX)
       .default([])
-      .describe('Shown first: deleted or skipped tests, changes that were held back'),
+      .describe('Shown first, such as changes that were held back'),
     checks: z.array(CheckResult).max(WORK_ITEMS_MAX).default([]),
     has_checks: z.boolean().default(false).describe('Whether the repository defines checks'),
     recognised: z

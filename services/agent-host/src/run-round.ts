@@ -9,7 +9,13 @@ import { endAgentPrograms } from './coding-agent/environment.ts';
 import { startAgent } from './coding-agent/start-agent.ts';
 import { type Env } from './config.ts';
 import { type Activity } from './domain/activity.ts';
-import { type ExecutorResult, fitResult, fitReview, type ReviewResult } from './domain/fit-submission.ts';
+import {
+  type ExecutorResult,
+  fitResult,
+  fitReview,
+  readableBy,
+  type ReviewResult,
+} from './domain/fit-submission.ts';
 import { mayPush } from './domain/goal.ts';
 import { trustedInstalls } from './environment/trusted-installs.ts';
 import { readAttachment } from './git/read-attachment.ts';
@@ -153,7 +159,9 @@ async function workOf(
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
   return ({ rest, taskId }, common, rejection) => {
     const sent =
-      rejection === undefined ? result : { ...failedResult(rejected(rejection)), head: result.head };
+      rejection === undefined
+        ? readableBy(task, result)
+        : { ...failedResult(rejected(rejection)), head: result.head };
     return rest.submitResult(taskId, { ...fitResult(sent), ...common });
   };
 }

@@ -142,8 +142,8 @@ test('changes that a person must make are held back, and tests that disappear ar
   const result = await resultOf(gateway);
   expect(result.notices).toEqual([
     expect.stringContaining('Left out: `.gitea/workflows/ci.yaml`, `.whoosh.yaml`, because a person must'),
-    'The test file `test/a.test.js` was deleted.',
   ]);
+  expect(result.proof?.weakened).toEqual(['The test file test/a.test.js was deleted.']);
   const changed = gateway.git('diff', '--name-only', 'main', gateway.task.branch);
   expect(changed.split('\n')).toEqual(['a.js', 'test/a.test.js']);
   expect(host.prompts()).toHaveLength(1);

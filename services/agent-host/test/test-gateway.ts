@@ -78,6 +78,7 @@ export class TestGateway implements AsyncDisposable {
       repository: REPOSITORY,
       number: 7,
       url: null,
+      labels: [],
       base_branch: 'main',
       branch: 'whoosh/7-hello',
       git: {

@@ -35,6 +35,7 @@ const LONG_WORK_OF_AGENTS = [
     'commits',
     'conflicts',
     'council',
+    'proof',
     'requests',
     'rounds',
     'stop-and-resume',

@@ -1,4 +1,3 @@
-import { type FileDiff, parseDiff } from '../domain/diff.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';
 import { type MergeConflicts } from './domain/conflicts.ts';
@@ -33,22 +32,11 @@ export class Publisher {
     return this.#pushed;
   }
 
-  /** What the branch changes, compared with its base. */
-  async difference(): Promise<{ readonly files: readonly FileDiff[]; readonly deleted: readonly string[] }> {
-    const { repository } = this.#parts;
-    const { head } = this.#branch;
-    const from = await this.#branch.origin(head);
-    return {
-      files: parseDiff(await repository.diff(from, head)),
-      deleted: (await repository.summary(from, head)).deleted,
-    };
-  }
-
   /** Why the files of a commit must not be pushed. */
   async problems(head: string): Promise<string[]> {
     const { repository } = this.#parts;
     const from = await this.#branch.origin(head);
-    const { count } = await repository.summary(from, head);
+    const count = await repository.countChanged(from, head);
     if (count > this.#filesMax)
       return [
         `it has ${count} files, and the limit is ${this.#filesMax} (\`WHOOSH_PULL_REQUEST_FILES_MAX\`, or a lower \`limits.files\`)`,

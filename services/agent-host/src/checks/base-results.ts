@@ -1,7 +1,7 @@
 import { work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { canonicalJson, maskSecrets, sha256Hex } from '@whoosh/stdx';
-import { Outcome, OUTCOME_VERSION } from './domain/outcome.ts';
+import { Outcome, OUTCOME_VERSION, withoutNames } from './domain/outcome.ts';
 import { type ChecksOptions } from './types.ts';
 
 /** The outcomes on base commits that the monitor keeps for the repository. When it fails, the check only runs again. */
@@ -26,9 +26,10 @@ export class BaseResults {
 
   /** A check that could not run is not stored, because the next task may have what it lacks. */
   async store(commit: string, check: Check, outcome: Outcome): Promise<void> {
-    const result = JSON.stringify(outcome, (_, value: unknown) =>
-      typeof value === 'string' ? maskSecrets(value) : value,
-    );
+    const textOf = (stored: Outcome): string =>
+      JSON.stringify(stored, (_, value: unknown) => (typeof value === 'string' ? maskSecrets(value) : value));
+    const whole = textOf(outcome);
+    const result = whole.length > work.BASE_RESULT_CHARACTERS_MAX ? textOf(withoutNames(outcome)) : whole;
     const hasRun = outcome.exitCode === 0 || outcome.gap === undefined;
     const { session } = this.#options;
     if (session === undefined || !hasRun || result.length > work.BASE_RESULT_CHARACTERS_MAX) return;

@@ -10,12 +10,8 @@ import {
   findBlockingStep,
 } from './domain/preparation.ts';
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
-import { type CommitRun, runChecks } from './run-checks.ts';
-import { type Beside, type CheckRun, type Checks, type ChecksOptions } from './types.ts';
-
-/** `steps` is undefined when the outcomes are stored ones. Then the preparation has passed. */
-type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
-  Partial<Pick<CommitRun, 'steps'>>;
+import { type CommitRun, runChecks, type RunRequest } from './run-checks.ts';
+import { type BaseRun, type Beside, type CheckRun, type Checks, type ChecksOptions } from './types.ts';
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);
@@ -44,7 +40,7 @@ class RepositoryChecks implements Checks {
     const base =
       commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
         ? head
-        : await this.#onBase(commits.base, failing, beside);
+        : await this.onBase(commits.base, failing, beside);
     this.#hasFixedPort ||= head.hasStoppedBackground || base.hasStoppedBackground;
     const broken = brokenSteps(head.failedSteps, base.steps);
     const isBroken = (name: string): boolean => broken.some((result) => result.name === name);
@@ -72,11 +68,16 @@ class RepositoryChecks implements Checks {
         ...changeNotices(head),
       ],
       hasStoppedBackground: this.#hasFixedPort,
+      head,
     };
   }
 
+  runOn(request: RunRequest, beside: Beside): Promise<CommitRun> {
+    return runChecks(this.#options, request, beside);
+  }
+
   /** With no failing check, only the preparation is of interest. */
-  async #onBase(commit: string, failing: readonly Check[], beside: Beside): Promise<BaseRun> {
+  async onBase(commit: string, failing: readonly Check[], beside: Beside): Promise<BaseRun> {
     const { plan, signal, log } = this.#options;
     // A check can need what an earlier one has built.
     const checks = plan.checks.slice(0, plan.checks.findLastIndex((check) => failing.includes(check)) + 1);

@@ -6,7 +6,7 @@ import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
 import { type Step } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
-import { type Outcome, outcomeOf } from './domain/outcome.ts';
+import { type Outcome, outcomeOf, textOf } from './domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
 import { watchReports } from './report-files.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
@@ -22,6 +22,8 @@ export interface CommitRun {
   readonly missing: readonly string[];
   /** Empty when a failed step has ended the preparation. */
   readonly outcomes: ReadonlyMap<Check, Outcome>;
+  /** The whole output of each check, and the failures in its report files. */
+  readonly texts: ReadonlyMap<Check, string>;
   /** The tracked files that the preparation has changed. */
   readonly prepared: readonly string[];
   /** The tracked files that a check has changed. */
@@ -71,6 +73,7 @@ async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest,
   const { steps } = workspace;
   const failedSteps = steps.filter(({ status }) => status === 'failed');
   const outcomes = new Map<Check, Outcome>();
+  const texts = new Map<Check, string>();
   const changed = new Map<Check, readonly string[]>();
   const tracked = await rememberTrackedFiles(source, workspace);
   let hasConflict = processesBeside > 0 && failedSteps.some(({ name }) => name === 'setup');
@@ -79,10 +82,9 @@ async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest,
     const line = prepareLine(check.run);
     const readReports = await watchReports(place.checkout, check.reports);
     const result = await workspace.run(check.name, line.line);
-    outcomes.set(
-      check,
-      outcomeOf({ isCut: false, ...line, ...result, ...place, reports: await readReports() }),
-    );
+    const finished = { isCut: false, ...line, ...result, ...place, reports: await readReports() };
+    outcomes.set(check, outcomeOf(finished));
+    texts.set(check, textOf(finished));
     const paths = await tracked.restore();
     if (paths.length > 0) changed.set(check, paths);
   }
@@ -96,6 +98,7 @@ async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest,
     failedSteps,
     missing,
     outcomes,
+    texts,
     prepared: tracked.prepared,
     changed,
     hasStoppedBackground: false,

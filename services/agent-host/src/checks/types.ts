@@ -1,9 +1,10 @@
 import { type work } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { type Log } from '@whoosh/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type CheckoutSource, type Environment, type Workspace } from '../environment/types.ts';
+import { type CommitRun, type RunRequest } from './run-checks.ts';
 
 export interface ChecksOptions {
   readonly plan: EnvironmentPlan;
@@ -26,7 +27,13 @@ export interface CheckRun {
   readonly notices: readonly string[];
   /** Whether the processes that `setup` has left in the workspace of the agent had to end. Then it needs a refresh before the next turn. */
   readonly hasStoppedBackground: boolean;
+  /** The run on the commit itself. Undefined when there are no checks. */
+  readonly head?: CommitRun;
 }
+
+/** `steps` is undefined when the outcomes are stored ones. Then the preparation has passed. */
+export type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
+  Partial<Pick<CommitRun, 'steps'>>;
 
 export interface Checks {
   /**
@@ -35,4 +42,8 @@ export interface Checks {
    * @param beside the workspace of the agent. Its `setup` can have started a server with a fixed port
    */
   run(commits: { readonly head: string; readonly base: string }, beside: Beside): Promise<CheckRun>;
+  /** The outcomes of these checks on a base commit. They run only when no earlier task or turn has stored them. */
+  onBase(commit: string, checks: readonly Check[], beside: Beside): Promise<BaseRun>;
+  /** Runs checks on any commit, and compares nothing. */
+  runOn(request: RunRequest, beside: Beside): Promise<CommitRun>;
 }

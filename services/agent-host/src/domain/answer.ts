@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { text, work } from '@whoosh/contracts';
+import { proof, text, work } from '@whoosh/contracts';
 import { fencedBlocks } from '@whoosh/stdx';
 
 /** The end of the last message of an executor: one JSON object in a code block. */
@@ -7,6 +7,8 @@ const ExecutorAnswer = z.object({
   outcome: z.enum(['done', 'no_change', 'question', 'answer']),
   title: text(200).optional().catch(undefined),
   summary: z.string().min(1),
+  description: z.string().trim().min(1).optional().catch(undefined),
+  kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
   answers: z
     .array(
       z.object({

@@ -1,4 +1,4 @@
-import { type RequestOf, work } from '@whoosh/contracts';
+import { proof as proofs, type RequestOf, work } from '@whoosh/contracts';
 import { maskSecrets, withoutControls } from '@whoosh/stdx';
 
 export type ExecutorResult = Omit<RequestOf<typeof work.submitResult>, 'id' | 'attempt' | 'round' | 'agent'>;
@@ -10,7 +10,14 @@ const NO_SUMMARY = 'The agent gave no summary.';
 const CHECKS_BYTES_MAX = 400 * 1024;
 
 /** Cleans and shortens a result, because the gateway rejects one that breaks a limit of the contract. */
-export function fitResult({ title, recognised = [], ...result }: ExecutorResult): ExecutorResult {
+export function fitResult({
+  title,
+  description,
+  proof,
+  recognised = [],
+  ...result
+}: ExecutorResult): ExecutorResult {
+  const fittingDescription = truncateText(description ?? '', work.SUMMARY_CHARACTERS_MAX);
   const fittingTitle = beginningOf(title ?? '', work.TITLE_CHARACTERS_MAX);
   const checks = result.checks ?? [];
   const leftOut = checks.length - work.WORK_ITEMS_MAX;
@@ -26,6 +33,8 @@ export function fitResult({ title, recognised = [], ...result }: ExecutorResult)
     ...result,
     ...(fittingTitle && { title: fittingTitle }),
     summary: truncateText(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
+    ...(fittingDescription && { description: fittingDescription }),
+    ...(proof && { proof: fitProof(proof) }),
     notices: fitList(notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
     checks: fitChecks(checks),
     ...(recognised.length > 0 && {
@@ -35,6 +44,25 @@ export function fitResult({ title, recognised = [], ...result }: ExecutorResult)
       ...answer,
       text: truncateText(answer.text, work.ANSWER_CHARACTERS_MAX),
     })),
+  };
+}
+
+/** During an update, the monitor or the gateway can be of a version that rejects a proof. Such a version sends no labels. */
+export function readableBy(
+  { labels }: Pick<work.TaskWork, 'labels'>,
+  result: ExecutorResult,
+): ExecutorResult {
+  if (labels !== undefined) return result;
+  const { proof, description: _description, ...known } = result;
+  return { ...known, notices: [...(proof?.weakened ?? []), ...(result.notices ?? [])] };
+}
+
+function fitProof({ tests, weakened, note, ...proof }: proofs.Proof): proofs.Proof {
+  return {
+    ...proof,
+    tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
+    weakened: fitList(weakened, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
+    ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
   };
 }
 

@@ -18,6 +18,12 @@ export const RULES = `# Rules
 - Follow the instructions of this repository, such as AGENTS.md or CONTRIBUTING.md, and its style.
 - Do not end your turn while a command that you started still runs.`;
 
+const PROOF = `# Proof
+
+After your turn, WHOOSH applies only your new and changed tests to the base branch, and runs the checks there. A test should fail there and pass with your change. A bug fix needs such a test; documentation and refactoring do not. The pull request begins with this result, and names each test that you remove, skip or loosen.`;
+
+const DESCRIPTION = `Add "description" to the result: the whole change as it is now, in the form of a first summary. It replaces the text of the pull request. "summary" then says only what this round has changed.`;
+
 const RESULT = `# Result
 
 End with one message that has only this JSON object in a code block:
@@ -26,11 +32,12 @@ End with one message that has only this JSON object in a code block:
 {
   "outcome": "done",
   "title": "Add a retry to failed payments",
+  "kind": "feature",
   "summary": "What you changed and why. How you verified each criterion. What remains unverified."
 }
 \`\`\`
 
-- "done": the changes are in the folder. "title" is the title of the whole pull request, in the style of the repository, at most 70 characters. "summary" is its text, about ten short lines of Markdown.
+- "done": the changes are in the folder. "title" is the title of the whole pull request, in the style of the repository, at most 70 characters. "summary" is its text, about ten short lines of Markdown. "kind" is "fix" for a bug, "feature", or "refactoring" when no behaviour changes.
 - "question": you cannot work without an answer. "summary" is one question that a person can answer in a sentence. Change nothing.
 - "answer": the order is a question, and asks for no change. "summary" is your answer from the code. Change nothing.
 - "no_change": nothing has to change. "summary" is the reason.`;
@@ -90,8 +97,10 @@ function orderPrompt(
 6. Verify each criterion again. Then write the result.`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     rulesPrompt(task, surroundings),
+    PROOF,
     RULES,
     RESULT,
+    ...(task.rounds.some(({ outcome }) => outcome === 'done') ? [DESCRIPTION] : []),
     ...(template === undefined ? [] : [templatePrompt(template)]),
   ].join('\n\n');
 }
@@ -150,8 +159,10 @@ function correctionPrompt(
     feedbackPrompt(feedback),
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     rulesPrompt(task, surroundings),
+    PROOF,
     RULES,
     RESULT,
+    DESCRIPTION,
     ...(template === undefined ? [] : [templatePrompt(template)]),
   ].join('\n\n');
 }

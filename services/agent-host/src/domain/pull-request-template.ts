@@ -11,7 +11,7 @@ export const TEMPLATE_PATHS: readonly string[] = ['', '.gitea/', '.github/'].fla
 
 /** Replaces the usual form of the summary, because it becomes the text of the pull request. */
 export function templatePrompt(template: string): string {
-  return `This repository has a template for pull requests. When the outcome is "done", write "summary" in its form instead: keep its headings, fill in each part, and leave out its hints. Tick only what you have checked. If the template is YAML, each of its fields is a heading.
+  return `This repository has a template for pull requests. When the outcome is "done", write "summary" in its form instead, or "description" if you are asked for one: keep its headings, fill in each part, and leave out its hints. Tick only what you have checked. If the template is YAML, each of its fields is a heading.
 
 ${marked('template', limited(template, TEMPLATE_CHARACTERS_MAX))}`;
 }

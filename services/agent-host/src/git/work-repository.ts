@@ -111,15 +111,10 @@ export class WorkRepository {
     return changes;
   }
 
-  /** The number of changed files, in which a rename counts once, and the deleted ones. */
-  async summary(
-    from: string,
-    to: string,
-  ): Promise<{ readonly count: number; readonly deleted: readonly string[] }> {
-    const output = await this.run([...DIFF, '--name-status', '-z', from, to], { hasPaths: true });
-    const entries = [...output.matchAll(/R\d*\0[^\0]*\0[^\0]*\0|([A-Z])\0([^\0]*)\0/g)];
-    const deleted = entries.filter(([, status]) => status === 'D').map((entry) => entry[2] ?? '');
-    return { count: entries.length, deleted };
+  /** The number of changed files, in which a rename counts once. */
+  async countChanged(from: string, to: string): Promise<number> {
+    const output = await this.run([...DIFF, '--name-only', '-z', from, to], { hasPaths: true });
+    return output.split('\0').length - 1;
   }
 
   /** A tree, or that of a commit, with these changes. */

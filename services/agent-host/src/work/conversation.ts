@@ -83,7 +83,12 @@ export class Conversation {
     if (answer === undefined) return undefined;
     const explain = (text: string) => explainPoints(text, this.#shown);
     for (const one of answer.answers) this.#answers.set(one.feedback, { ...one, text: explain(one.text) });
-    this.#last = { ...answer, summary: explain(answer.summary), title: answer.title ?? this.#last?.title };
+    this.#last = {
+      ...answer,
+      summary: explain(answer.summary),
+      title: answer.title ?? this.#last?.title,
+      description: answer.description ?? this.#last?.description,
+    };
     return this.#last;
   }
 

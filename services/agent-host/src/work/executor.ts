@@ -23,7 +23,7 @@ import { executorPrompt, pointsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
 import { fixPrompt } from '../domain/request-prompts.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
-import { testNotices } from '../domain/test-notices.ts';
+import { Prover } from '../proof/prover.ts';
 import { recordChange } from '../transcript/record-change.ts';
 import { Conversation } from './conversation.ts';
 import { Points } from './points.ts';
@@ -35,7 +35,7 @@ import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
 
 /** Further turns in one round, by their reason. */
-const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, moved: 5 };
+const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, moved: 5 };
 const SAVE_INTERVAL_MS = 10 * 60_000;
 
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
@@ -48,6 +48,7 @@ class Executor {
   readonly #round: Round;
   readonly #prepared: Prepared;
   readonly #verifier: Verifier;
+  readonly #prover: Prover;
   readonly #hooks: Hooks;
   readonly #points: Points;
   readonly #turnsLeft = { ...TURNS_MAX };
@@ -66,6 +67,7 @@ class Executor {
     this.#round = round;
     this.#prepared = prepared;
     this.#verifier = new Verifier(round, prepared);
+    this.#prover = new Prover(round, prepared, this.#verifier);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
     this.#points = new Points(round);
     this.#task = round.task;
@@ -91,9 +93,9 @@ class Executor {
       await endPrograms();
       const head = (await this.#save()) ?? null;
       if (signal.aborted) throw cause;
-      const result = await this.#result();
+      const result = await this.#result(head);
       const checks = head === this.#prepared.branch.head ? result.checks : [];
-      return { ...result, outcome: 'failed', head, checks, summary: reasonOf(cause, log) };
+      return { ...result, outcome: 'failed', checks, summary: reasonOf(cause, log) };
     }
   }
 
@@ -137,6 +139,7 @@ class Executor {
     const message = this.#commitMessage(
       await this.#conversation.ask([...failures, prompt].join('\n\n'), points),
     );
+    this.#prover.hear(this.#answer);
     const refusal = await branch.commit(message, this.#hooks);
     if (refusal !== undefined && this.#mayTurn('hooks'))
       return await this.#take(hookPrompt(refusal, message));
@@ -170,7 +173,7 @@ class Executor {
         continue;
       }
       await publisher.cleanHistory();
-      if ((await this.#mergeOthers()) || (await this.#check())) continue;
+      if ((await this.#mergeOthers()) || (await this.#check()) || (await this.#prove())) continue;
       this.#task = await this.#round.readTask();
       if (await this.#takeFeedback()) continue;
       if (this.#task.request?.pull !== undefined && !this.#isSound) return;
@@ -200,6 +203,15 @@ class Executor {
     );
     if (this.#refusals.push === undefined || !this.#mayTurn('hooks')) return false;
     await this.#take(hookPrompt(this.#refusals.push, undefined));
+    return true;
+  }
+
+  /** Returns whether the agent had a further turn. */
+  async #prove(): Promise<boolean> {
+    const request = await this.#prover.run(this.#task);
+    this.#needsSetup ||= this.#prover.hasStoppedBackground;
+    if (request === undefined || !this.#isDone || !this.#mayTurn('proof')) return false;
+    await this.#take(followUp(request));
     return true;
   }
 
@@ -312,14 +324,15 @@ class Executor {
     return this.#isDone && checks.every((check) => check?.status !== 'failed');
   }
 
-  async #result(): Promise<ExecutorResult> {
-    const { branch, publisher, rules, start, missing, steps } = this.#prepared;
-    const { outcome, title, summary, answers } = this.#answer;
+  /** @param saved after a failure: the unfinished work that was pushed */
+  async #result(saved?: string | null): Promise<ExecutorResult> {
+    const { branch, rules, start, missing, steps } = this.#prepared;
+    const { outcome, title, summary, description, answers } = this.#answer;
     const { plan, present } = this.#verifier;
-    const { files, deleted } = await publisher.difference();
+    const head =
+      saved === undefined && (branch.head !== start || this.#isDone) ? branch.head : (saved ?? null);
     const notices = [
       ...(await branch.notices()),
-      ...testNotices(files, deleted),
       ...(present?.notices ?? []),
       ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),
       ...(this.#conversation?.unanswered ?? []).map(unansweredNotice),
@@ -335,9 +348,11 @@ class Executor {
     return {
       outcome: this.#isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
       ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
-      head: branch.head !== start || this.#isDone ? branch.head : null,
+      head,
+      ...(head !== null && { proof: await this.#prover.proofOf(head, this.#task) }),
       ...(title && { title }),
       summary,
+      ...(description && this.#task.rounds.length > 0 && { description }),
       notices: [...new Set(notices)],
       checks: [...(present?.results ?? []), ...refusals],
       has_checks: plan.checks.length > 0 || refusals.length > 0,

@@ -14,7 +14,7 @@ export class Verifier {
   #plan: EnvironmentPlan;
   /** Kept between turns, because it remembers its run on the base. */
   #checks: Checks | undefined;
-  #last: (CheckRun & { readonly head: string }) | undefined;
+  #last: { readonly head: string; readonly run: CheckRun } | undefined;
 
   constructor(round: Round, prepared: Prepared) {
     this.#round = round;
@@ -29,38 +29,34 @@ export class Verifier {
 
   /** Undefined when the checks have not run on the present head. */
   get present(): CheckRun | undefined {
-    return this.#last?.head === this.#prepared.branch.head ? this.#last : undefined;
+    return this.#last?.head === this.#prepared.branch.head ? this.#last.run : undefined;
   }
 
   /** Results with a failure are not reused, because a test can fail at random. */
   async run(): Promise<readonly work.CheckResult[]> {
-    const { git, folder, session, report, log } = this.#round;
-    const { branch, read, rules, workspace } = this.#prepared;
+    const { git } = this.#round;
+    const { branch, read, workspace } = this.#prepared;
     const { head } = branch;
     if (this.present?.results.every(({ status }) => status !== 'failed')) return this.present.results;
     // A change can bring the first tests of a repository, or a whole new project.
     const isUnchecked = read.plan.checks.length === 0;
     const own = isUnchecked ? await planOf(git.repository, head, read.file) : undefined;
     const plan = own !== undefined && own.checks.length > 0 ? own : read.plan;
-    await using other =
-      plan === read.plan ? undefined : await openEnvironment(this.#round, plan, rules, undefined);
-    const environment = other ?? this.#prepared.environment;
-    const checks =
-      (other === undefined ? this.#checks : undefined) ??
-      createChecks({
-        plan,
-        environment,
-        source: git.source,
-        folder: folder.checks,
-        session,
-        report,
-        signal: endOfWork(this.#round),
-        log,
-      });
-    if (other === undefined) this.#checks = checks;
     const base = await branch.origin(head);
-    this.#last = { ...(await checks.run({ head, base }, workspace)), head };
+    const run = await this.withChecks(plan, (checks) => checks.run({ head, base }, workspace));
+    this.#last = { head, run };
     this.#plan = plan;
-    return this.#last.results;
+    return run.results;
+  }
+
+  /** A plan that was recognised in the change has its own environment, which ends with the call. */
+  async withChecks<Result>(plan: EnvironmentPlan, use: (checks: Checks) => Promise<Result>): Promise<Result> {
+    const { git, folder, session, report, log } = this.#round;
+    const { read, rules, environment } = this.#prepared;
+    const signal = endOfWork(this.#round);
+    const options = { plan, source: git.source, folder: folder.checks, session, report, signal, log };
+    if (plan === read.plan) return await use((this.#checks ??= createChecks({ ...options, environment })));
+    await using other = await openEnvironment(this.#round, plan, rules, undefined);
+    return await use(createChecks({ ...options, environment: other }));
   }
 }

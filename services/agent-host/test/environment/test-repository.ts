@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deleteFolder, killProcessesWith } from '@whoosh/lifecycle';
@@ -66,8 +66,15 @@ export class TestRepository implements AsyncDisposable {
     this.main = this.commit(files);
   }
 
-  commit(files: Readonly<Record<string, string>>): string {
-    writeFiles(this.#origin, files);
+  get objects(): string {
+    return join(this.#origin, '.git/objects');
+  }
+
+  /** Null deletes a file. */
+  commit(files: Readonly<Record<string, string | null>>): string {
+    for (const [path, text] of Object.entries(files))
+      if (text === null) rmSync(join(this.#origin, path));
+      else writeFiles(this.#origin, { [path]: text });
     git(this.#origin, 'add', '-A', '-f');
     git(this.#origin, 'commit', '-q', '--allow-empty', '-m', 'Change');
     return git(this.#origin, 'rev-parse', 'HEAD');
@@ -128,7 +135,7 @@ export function writeFiles(folder: string, files: Readonly<Record<string, string
   }
 }
 
-function git(cwd: string, ...args: string[]): string {
+export function git(cwd: string, ...args: string[]): string {
   const env = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null' };
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
   return execFileSync('git', [...author, ...args], { cwd, env, encoding: 'utf8' }).trim();

@@ -7,11 +7,15 @@ import { readOutput, readReportFiles } from './reports/read-reports.ts';
 import { findAll, numbering, splitLines, type TestReport } from './reports/report.ts';
 
 /** Raise it when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 1;
+export const OUTCOME_VERSION = 2;
 const ERROR_CHARACTERS_MAX = 200;
 
 const Tests = z.object({
   passed: z.number(),
+  /** The tests that have passed, as far as the runner names them. */
+  names: z.array(z.string()).optional(),
+  /** Whether `passed` counts packages or programs, each with many tests. */
+  isCoarse: z.boolean().optional(),
   /** `cause` is the digest of the error of a whole file or package. */
   failures: z.array(z.object({ name: z.string(), cause: z.string().optional() })),
   isComplete: z.boolean(),
@@ -77,11 +81,27 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   };
 }
 
-function testsOf({ passed, failures, isComplete, isStopped }: TestReport): Tests {
+/** The output, and the failures in report files. A runner that writes such a file may print nothing else. */
+export function textOf({ wholeOutput, reports }: FinishedCheck): string {
+  const failures = reports.flatMap(
+    (report) => report?.match(/<(failure|error)\b[^>]*(?:\/>|>[^]*?<\/\1>)/g) ?? [],
+  );
+  return splitLines([wholeOutput, ...failures].join('\n').replaceAll(/&(?:apos|#39);/g, "'")).join('\n');
+}
+
+/** For a report that is too large to store. */
+export function withoutNames({ inFiles, inOutput, ...outcome }: Outcome): Outcome {
+  const shorten = (tests: Tests | undefined) => tests && { ...tests, names: undefined };
+  return { ...outcome, inFiles: shorten(inFiles), inOutput: shorten(inOutput) };
+}
+
+function testsOf({ passed, names, isCoarse, failures, isComplete, isStopped }: TestReport): Tests {
   const numbered = numbering();
   const causes = new Map<string, string>();
   return {
     passed,
+    ...(names && { names: [...names] }),
+    ...(isCoarse && { isCoarse }),
     failures: failures.map(({ name, detail }) => ({
       name: numbered(name),
       cause: detail === undefined ? undefined : causes.getOrInsertComputed(detail, comparableDigest),

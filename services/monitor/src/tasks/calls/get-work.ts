@@ -69,6 +69,7 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       number,
       url: task.url,
       ...instructions,
+      labels: [...task.labels],
       ...(current.request && { request: current.request }),
       comments: [...context.comments],
       attachments: [...context.attachments],

@@ -9,6 +9,7 @@ export const readGo: Reader = (lines) => {
   const compilerErrors = findAll(lines, /^\S+\.go:\d+:\d+: .*/).join('\n');
   const failures: Failure[] = [];
   let passed = findAll(lines, /^\s*--- PASS: /).length;
+  const names: string[] = [];
   let isStopped = false;
   let printed: string[] = [];
   for (const line of lines) {
@@ -18,6 +19,7 @@ export const readGo: Reader = (lines) => {
       continue;
     }
     if (state.startsWith('ok') && !rest.includes('[no tests to run]')) passed += 1;
+    for (const test of findAll(printed, /^\s*--- PASS: (\S+)/)) names.push(`${name} › ${test}`);
     const tests = findAll(printed, /^\s*--- FAIL: (\S+)/);
     if (state === 'FAIL' && rest.endsWith('failed]')) failures.push({ name, detail: compilerErrors });
     else if (state === 'FAIL' && tests.length === 0) failures.push({ name, detail: printed.join('\n') });
@@ -28,7 +30,8 @@ export const readGo: Reader = (lines) => {
     }
     printed = [];
   }
-  return { passed, failures, isComplete: !hasLine(printed, /^\s*--- FAIL: /), isStopped };
+  const isComplete = !hasLine(printed, /^\s*--- FAIL: /);
+  return { passed, names, isCoarse: names.length === 0, failures, isComplete, isStopped };
 };
 
 export const readCargo: Reader = (lines) => {
@@ -43,6 +46,7 @@ export const readCargo: Reader = (lines) => {
   );
   return {
     passed: sumOf(summaries, /(\d+) passed/),
+    names: findAll(lines, /^test (.+?)(?: \(line \d+\))?(?: - (?:should panic|compile.*))? \.\.\. ok$/),
     failures: failures.map((name) => ({ name })),
     isComplete: summaries.length === started && failures.length === sumOf(summaries, /(\d+) failed/),
     isStopped:
@@ -93,19 +97,19 @@ export const readCtest: Reader = (lines) => {
   const RESULT =
     /^ *\d+\/\d+ Test +#\d+: (.+?) \.*(?: +|\*{3})(Passed|Failed|Skipped|Not Run|Exception|Timeout)(.*)/;
   const failures: Failure[] = [];
-  let passed = 0;
+  const names: string[] = [];
   for (const [index, line] of lines.entries()) {
     const [, name, state = '', rest = ''] = RESULT.exec(line) ?? [];
     if (name === undefined || state === 'Skipped' || rest.includes('(Disabled)')) continue;
     const output = blockAfter(lines, index, /^ *(?:Start +\d+: |\d+\/\d+ Test +#|\d+% tests passed)/);
     // The reader of GoogleTest compares the single tests of such a program.
     const hasOwnReport = /^\[ {2}FAILED {2}\] \d+ tests?, listed below/m.test(output);
-    if (state === 'Passed') passed += 1;
+    if (state === 'Passed') names.push(name);
     else failures.push(hasOwnReport ? { name } : { name, detail: `${state}\n${output}` });
   }
   const summaries = findAll(lines, /^\d+% tests passed.*|^No tests were found/);
   const isComplete = summaries.length > 0 && failures.length === sumOf(summaries, /(\d+) tests failed/);
-  return { passed, failures, isComplete, isStopped: false };
+  return { passed: names.length, names, isCoarse: true, failures, isComplete, isStopped: false };
 };
 
 export const readGoogleTest: Reader = (lines) => {
@@ -115,6 +119,7 @@ export const readGoogleTest: Reader = (lines) => {
   const hasEnded = findAll(lines, /^\[={10}\] \d+ tests? from .* ran\./).length === started;
   return {
     passed: sumOf(lines, /^\[ {2}PASSED {2}\] (\d+) test/),
+    names: findAll(lines, /^\[ {7}OK \] (\S+)/),
     failures: names.map((name) => ({ name })),
     isComplete: hasEnded && names.length === sumOf(lines, /^\[ {2}FAILED {2}\] (\d+) tests?, listed/),
     isStopped: false,

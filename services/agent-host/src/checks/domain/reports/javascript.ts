@@ -17,6 +17,7 @@ export const readNodeSpec: Reader = (lines) => {
   const numbered = numbering();
   const failures: Failure[] = [];
   const suites: { readonly indent: string; readonly title: string; readonly failures: number }[] = [];
+  const names: string[] = [];
   let printed: string[] = [];
   let isRepetition = false;
   let failedSuites = 0;
@@ -38,6 +39,7 @@ export const readNodeSpec: Reader = (lines) => {
     } else if (sign === '▶') suites.push({ indent, title, failures: failures.length });
     else {
       const name = numbered([...suites.map((suite) => suite.title), title].join(' › '));
+      if (sign === '✔' && directive === undefined) names.push(name);
       if (sign === '✖' && duration !== undefined && directive === undefined)
         failures.push(SCRIPT_FILE.test(title) ? { name, detail: printed.join('\n') } : { name });
     }
@@ -46,7 +48,7 @@ export const readNodeSpec: Reader = (lines) => {
   // The summary also counts a test whose subtest fails.
   const isComplete = sumOf(lines, /^ℹ (?:fail|cancelled) (\d+)$/) <= failures.length + failedSuites;
   const isStopped = sumOf(lines, /^ℹ cancelled (\d+)$/) > 0;
-  return { passed: sumOf(lines, /^ℹ pass (\d+)$/), failures, isComplete, isStopped };
+  return { passed: sumOf(lines, /^ℹ pass (\d+)$/), names, failures, isComplete, isStopped };
 };
 
 export const readJest: Reader = (lines) => {

@@ -11,7 +11,7 @@ export function readJunit(text: string): TestReport | undefined {
   if (!/<testsuites?[\s>/]/.test(text)) return undefined;
   const failures: Failure[] = [];
   const numbered = numbering();
-  let passed = 0;
+  const names: string[] = [];
   const visit = (element: XmlElement, suites: readonly string[]): void => {
     const { name = '', classname = '' } = element.attributes;
     const children = element.children.filter((child) => child instanceof XmlElement);
@@ -26,7 +26,7 @@ export function readJunit(text: string): TestReport | undefined {
     const title = numbered([...parts].join(' › '));
     if (children.some((child) => child.name === 'skipped')) return;
     if (problem === undefined) {
-      passed += 1;
+      names.push(title);
       return;
     }
     const message = problem.attributes['message'] ?? '';
@@ -39,9 +39,9 @@ export function readJunit(text: string): TestReport | undefined {
   try {
     const { root } = parseXml(text.replaceAll(FORBIDDEN, '').trimStart(), { ignoreUndefinedEntities: true });
     if (root !== null) visit(root, []);
-    return { passed, failures, isComplete: true, isStopped: false };
+    return { passed: names.length, names, failures, isComplete: true, isStopped: false };
   } catch {
     // A runner that crashes leaves half a file.
-    return { passed, failures, isComplete: false, isStopped: false };
+    return { passed: names.length, names, failures, isComplete: false, isStopped: false };
   }
 }

@@ -8,6 +8,10 @@ export interface Failure {
 
 export interface TestReport {
   readonly passed: number;
+  /** The tests that have passed, as far as the runner names them. */
+  readonly names?: readonly string[];
+  /** Whether `passed` counts packages or programs, each with many tests. */
+  readonly isCoarse?: boolean;
   readonly failures: readonly Failure[];
   /** False when the summary is missing or counts other failures than those that are named. */
   readonly isComplete: boolean;
@@ -30,6 +34,8 @@ export function combine(reports: readonly (TestReport | undefined)[]): TestRepor
   if (found.length === 0) return undefined;
   return {
     passed: found.reduce((sum, { passed }) => sum + passed, 0),
+    ...(found.some(({ names }) => names) && { names: found.flatMap(({ names = [] }) => names) }),
+    isCoarse: found.some(({ isCoarse }) => isCoarse),
     failures: found.flatMap(({ failures }) => failures),
     isComplete: found.every(({ isComplete }) => isComplete),
     isStopped: found.some(({ isStopped }) => isStopped),

@@ -13,7 +13,8 @@ export const readTap: Reader = (lines) => {
   const failures: Failure[] = [];
   let suites: { readonly indent: number; readonly name: string }[] = [];
   let comments: string[] = [];
-  let [passed, planned, results, heading] = [0, 0, 0, ''];
+  const names: string[] = [];
+  let [planned, results, heading] = [0, 0, ''];
   let previous = { indent: 0, failures: 0 };
   let yamlEnd: string | undefined;
   for (const line of lines) {
@@ -45,7 +46,7 @@ export const readTap: Reader = (lines) => {
     const isCounted = !/(?:^|\s)# *(?:skip|todo)/i.test(title);
     // A suite fails with its tests. It counts only when it fails without them, as after an error in a hook.
     const isExplained = isSuite && failures.length > previous.failures;
-    if (isCounted && not === undefined && !isSuite) passed += 1;
+    if (isCounted && not === undefined && !isSuite) names.push(name);
     if (isCounted && not !== undefined && !isExplained)
       failures.push(SCRIPT_FILE.test(title) ? { name, detail: comments.join('\n') } : { name });
     previous = { indent, failures: indent === 0 ? failures.length : previous.failures };
@@ -53,7 +54,8 @@ export const readTap: Reader = (lines) => {
   }
   const isComplete = hasLine(lines, PLAN) && planned === results;
   return {
-    passed,
+    passed: names.length,
+    names,
     failures,
     isComplete,
     isStopped: hasLine(lines, /^\s*Bail out!|failureType: 'cancelledByParent'/),

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { parseDiff } from './diff.ts';
-import { testNotices } from './test-notices.ts';
 
 const DIFF = `diff --git src/a.ts src/a.ts
 index 1..2 100644
@@ -42,14 +41,6 @@ test('a diff has the changed lines of each text file', () => {
     },
     expect.objectContaining({ path: 'test/a.test.ts' }),
     { path: 'test/old_test.py', added: [], removed: ['assert True'] },
-  ]);
-});
-
-test('deleted, skipped and loosened tests are named', () => {
-  expect(testNotices(parseDiff(DIFF), ['test/old_test.py', 'src/old.ts'])).toEqual([
-    'The test file `test/old_test.py` was deleted.',
-    '`test/a.test.ts` skips tests in line 1.',
-    '`test/a.test.ts` has 2 assertions fewer.',
   ]);
 });
 

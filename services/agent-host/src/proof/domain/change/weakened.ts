@@ -1,0 +1,115 @@
+/** Reads from the files of a change which tests it removes, skips or loosens. */
+import { type Change, type TestFile } from './change.ts';
+import { baseName, linesOnlyIn, subtract } from './changed-file.ts';
+import { findExclusions } from './exclusions.ts';
+import { isExpectedOutput, isTestName } from './file-roles.ts';
+import { type TestCode } from './test-cases.ts';
+
+export interface Weakening {
+  readonly text: string;
+  /** The tests that no longer run because of it. */
+  readonly stopped: readonly TestCode[];
+  /** Whether it can stop further tests, which the files do not show. */
+  readonly isBroad?: boolean;
+}
+
+export function findWeakened(change: Change): Weakening[] {
+  const { testFiles, pairs } = change;
+  const compare = comparer(change);
+  const removed = pairs.flatMap(({ before, after }) => (after === undefined && before ? [before] : []));
+  const deleted = testFiles.filter((file) => isDeleted(file, change));
+  const isInDeleted = ({ path }: TestCode) => deleted.some((file) => file.path === path);
+  return [
+    ...deleted.map(({ path, role }) => ({
+      text: `The test ${role === 'data' ? 'data' : 'file'} ${path} was deleted.`,
+      stopped: removed.filter((test) => test.path === path),
+      isBroad: !removed.some((test) => test.path === path),
+    })),
+    ...removed
+      .filter((test) => !isInDeleted(test))
+      .map((test) => ({ text: `${subject(test)} was removed.`, stopped: [test] })),
+    ...pairs.flatMap(({ before, after }) => (after === undefined ? [] : compare(before, after))),
+    ...testFiles.flatMap((file) => {
+      const { path, role, before, after, rest, movedTo } = file;
+      if (
+        movedTo !== undefined &&
+        role === 'test' &&
+        isTestName(baseName(path)) &&
+        !isTestName(baseName(movedTo))
+      )
+        return [
+          {
+            text: `The test file ${path} was renamed to ${movedTo}, which is no name of a test.`,
+            stopped: [],
+            isBroad: true,
+          },
+        ];
+      if (after === undefined) return [];
+      if (role !== 'data')
+        return compare(rest.before.tokens.length === 0 ? undefined : rest.before, rest.after);
+      const isChanged = isExpectedOutput(path) && linesOnlyIn(before, after).length > 0;
+      return isChanged ? [{ text: `The expected output in ${path} was changed.`, stopped: [] }] : [];
+    }),
+    ...findExclusions(change).map((text) => ({ text, stopped: [], isBroad: true })),
+  ];
+}
+
+/** A helper may go with its last use, and a file whose tests are elsewhere now is not lost. */
+function isDeleted({ path, role, after, movedTo }: TestFile, { pairs }: Change): boolean {
+  const hasSurvivor = pairs.some((pair) => pair.before?.path === path && pair.after !== undefined);
+  return after === undefined && movedTo === undefined && !hasSurvivor && (role === 'test' || role === 'data');
+}
+
+function subject({ path, name }: TestCode): string {
+  return name === '' ? `The test file ${path}` : `The test "${name}" in ${path}`;
+}
+
+function comparer(change: Change): (before: TestCode | undefined, after: TestCode) => Weakening[] {
+  const isLost = lostExpectations(change);
+  return (before, after) => {
+    const found = (text: string, rest: Partial<Weakening> = {}) => [
+      { text: `${subject(after)} ${text}.`, stopped: [], ...rest },
+    ];
+    if (after.focuses > (before?.focuses ?? 0))
+      return found('is marked with "only" or "focus", so other tests do not run', { isBroad: true });
+    if (before === undefined) return [];
+    if (after.skips > before.skips)
+      return after.name === ''
+        ? found('now skips tests', { isBroad: true })
+        : found('is now skipped or expected to fail', { stopped: [before] });
+    const lost = (kind: 'assertions' | 'rows') => subtract(before[kind], after[kind]).filter(isLost).length;
+    const fewer = Math.min(lost('assertions'), before.assertions.length - after.assertions.length);
+    if (fewer > 0) return found(`has ${fewer} ${fewer === 1 ? 'assertion' : 'assertions'} fewer`);
+    if (lost('rows') > 0 && after.rows.length < before.rows.length)
+      return found('has fewer cases', { isBroad: true });
+    return lost('assertions') + lost('rows') > 0 ? found('has changed expectations') : [];
+  };
+}
+
+/** An expectation is not lost when it has moved to another test, or when it only follows a rename in the product. */
+function lostExpectations({ testFiles, pairs, product }: Change): (expectation: string) => boolean {
+  const all = (side: 'before' | 'after') =>
+    [
+      ...pairs.map((pair) => pair[side]),
+      ...testFiles.filter(({ movedTo }) => !movedTo).map(({ rest }) => rest[side]),
+    ].flatMap((code) => [...(code?.assertions ?? []), ...(code?.rows ?? [])]);
+  const words = (side: 'before' | 'after') =>
+    new Set(product.flatMap((file) => file[side]?.match(/[A-Za-z_]\w*/g) ?? []));
+  const [before, after] = [all('before'), all('after')];
+  const [gone, added] = [subtract(before, after), subtract(after, before)];
+  if (gone.length === 0) return () => false;
+  const [oldWords, newWords] = [words('before'), words('after')];
+  const masked = (expectation: string, renamed: ReadonlySet<string>) =>
+    expectation
+      .split('\0')
+      .map((token) =>
+        renamed.has(token) && !/^(?:true|false|null|nil|none|undefined|not|ok|err|some)$/i.test(token)
+          ? ''
+          : token,
+      )
+      .join('\0');
+  const [oldNames, newNames] = [oldWords.difference(newWords), newWords.difference(oldWords)];
+  const renamed = new Set(added.map((expectation) => masked(expectation, newNames)));
+  const lost = new Set(gone.filter((expectation) => !renamed.has(masked(expectation, oldNames))));
+  return (expectation) => lost.has(expectation);
+}

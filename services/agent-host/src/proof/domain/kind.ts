@@ -1,0 +1,44 @@
+import { type proof as proofs, type work } from '@whoosh/contracts';
+import { type Change } from './change/change.ts';
+import { codeLines } from './change/code-lines.ts';
+
+const BUG_LABEL =
+  /^(?:.*[/:] ?|\W+|[a-z]-|(?:type|kind)[ -])?(?:bugs?|bug ?fix|fix|hotfix|defect|regression|crash)\W*$/i;
+const BUG_TITLE =
+  /^\W*(?:fix(?:e[sd])?|bug(?: ?fix)?|hotfix|regression|repair)\b(?!-| report| track)|\bcrashes\b/i;
+const ABOUT_TESTS = /\b(?:tests?|specs?|flaky|coverage|CI)\b/i;
+
+export type Kind = Pick<proofs.Proof, 'kind' | 'is_kind_claimed'>;
+
+/** What the agent says about its change. */
+export interface Claim {
+  readonly title?: string | undefined;
+  readonly kind?: proofs.Proof['kind'] | undefined;
+}
+
+/** @param claims those of this round, oldest first. The agent cannot take back that its change is a fix */
+export function kindOf(
+  change: Change,
+  { title, labels = [], rounds }: Pick<work.TaskWork, 'title' | 'labels' | 'rounds'>,
+  claims: readonly Claim[],
+): Kind {
+  const known = (kind: proofs.Proof['kind']): Kind => ({ kind, is_kind_claimed: false });
+  const isBug = labels.some((label) => BUG_LABEL.test(label)) || BUG_TITLE.test(title);
+  const hasCode = change.product.some(
+    ({ path, before, after }) =>
+      before === undefined ||
+      after === undefined ||
+      codeLines(path, before).join('\n') !== codeLines(path, after).join('\n'),
+  );
+  if (!hasCode && change.files.length > 0) {
+    if (change.edits.size === 0) return known('documentation');
+    // Tests alone repair no bug of the product.
+    if (!isBug || ABOUT_TESTS.test(title)) return known('tests');
+  }
+  if (isBug) return known('fix');
+  const all = [...rounds.map((round) => ({ title: round.title, kind: round.proof?.kind })), ...claims];
+  if (all.some((claim) => claim.kind === 'fix' || BUG_TITLE.test(claim.title ?? '')))
+    return { kind: 'fix', is_kind_claimed: true };
+  const kind = all.findLast((claim) => claim.kind === 'feature' || claim.kind === 'refactoring')?.kind;
+  return kind === undefined ? known('other') : { kind, is_kind_claimed: true };
+}

@@ -1,0 +1,80 @@
+/** Reads a change from git, and writes the commits that the proof runs. */
+import { type FileChange, GONE, isFile, isGone, type Entry } from '../domain/diff.ts';
+import { type WorkRepository } from '../git/work-repository.ts';
+import { testScripts } from './domain/change/build-files.ts';
+import { type Change, divideChange, WHOLE } from './domain/change/change.ts';
+import { type ChangedFile } from './domain/change/changed-file.ts';
+
+/** A larger file is compared only by its id. */
+const FILE_BYTES_MAX = 1024 * 1024;
+
+export interface Commits {
+  readonly base: string;
+  readonly head: string;
+}
+
+export async function readChange(
+  repository: WorkRepository,
+  { base, head }: Commits,
+  checks: { readonly lines: readonly string[]; readonly areNew: boolean },
+): Promise<Change> {
+  const changes = await repository.changes(base, head);
+  const ids = changes.flatMap(({ before, after }) => [before, after].filter(isFile).map(({ id }) => id));
+  const sizes = await repository.run(['cat-file', '--batch-check=%(objectname) %(objectsize)'], {
+    input: ids.map((id) => `${id}\n`).join(''),
+  });
+  const small = new Set(
+    sizes
+      .split('\n')
+      .map((line) => line.split(' '))
+      .flatMap(([id, size]) => (Number(size) <= FILE_BYTES_MAX ? [id] : [])),
+  );
+  const read = async (entry: Entry): Promise<string | undefined> => {
+    if (isGone(entry)) return undefined;
+    return small.has(entry.id)
+      ? await repository.run(['cat-file', 'blob', entry.id], { isFile: true })
+      : '\0';
+  };
+  const files: ChangedFile[] = [];
+  for (const change of changes) {
+    const { path } = change;
+    const [before, after] = await Promise.all([read(change.before), read(change.after)]);
+    const idOf = (entry: Entry) => (isGone(entry) ? undefined : entry.id);
+    const isOpaque = before?.includes('\0') || after?.includes('\0');
+    files.push(
+      isOpaque
+        ? { path, before: idOf(change.before), after: idOf(change.after), isOpaque }
+        : { path, before, after },
+    );
+  }
+  const lines = checks.lines.join('\n');
+  const scripts = /\b(?:npm|pnpm|yarn|bun)\b/.test(lines)
+    ? testScripts(await repository.read(head, 'package.json'), lines).values()
+    : [];
+  const makefile = /\bmake\b/.test(lines)
+    ? await repository.readFirst(head, ['GNUmakefile', 'Makefile', 'makefile'])
+    : '';
+  return divideChange(files, { commands: [lines, ...scripts, makefile].join('\n'), areNew: checks.areNew });
+}
+
+/** A commit on the base with these files. It is never pushed. Returns `head` when it has the same files. */
+export async function commitEdits(
+  repository: WorkRepository,
+  { base, head }: Commits,
+  edits: Change['edits'],
+): Promise<string> {
+  const changes: FileChange[] = [];
+  for (const change of await repository.changes(base, head)) {
+    const edit = edits.get(change.path);
+    if (edit === undefined) continue;
+    const mode = change.after.mode === GONE.mode ? change.before.mode : change.after.mode;
+    const after =
+      edit === WHOLE
+        ? change.after
+        : { mode, id: await repository.line(['hash-object', '-w', '--stdin'], { input: edit }) };
+    changes.push({ ...change, after });
+  }
+  const tree = await repository.apply(base, changes);
+  if (tree === (await repository.treeOf(head))) return head;
+  return await repository.line(['commit-tree', tree, '-p', base], { input: 'Only the tests of the change' });
+}

@@ -1,0 +1,255 @@
+/** The proof with real git and real test runners. Other runners are replayed in `src/proof/domain/runs`. */
+import { describe, expect, test } from 'vitest';
+import { type Example, proveChange } from './prove-change.ts';
+
+const NODE = JSON.stringify(process.execPath);
+const note = (text: string) => expect.stringContaining(text);
+
+describe('with node:test', () => {
+  const HEADER = `import test from 'node:test';\nimport assert from 'node:assert';\nimport { abs } from '../abs.mjs';\n`;
+  const testOf = (name: string, input: number, mark = '') =>
+    `test${mark}('${name}', () => {\n  assert.equal(abs(${input}), ${Math.abs(input)});\n});\n`;
+  const OLD = HEADER + testOf('keeps 1', 1);
+  const FIX = { 'abs.mjs': 'export const abs = Math.abs;\nexport const extra = 1;\n' };
+  const NEW = { 'test/abs.test.mjs': OLD + testOf('negates', -1) };
+  const prove = (change: Example['change'], base: Example['base'] = {}, rest: Partial<Example> = {}) =>
+    proveChange({
+      checks: [`${NODE} --test 'test/*.test.mjs'`],
+      base: { 'abs.mjs': 'export const abs = (n) => n;\n', 'test/abs.test.mjs': OLD, ...base },
+      change,
+      ...rest,
+    });
+
+  test('a test that fails on the base is the proof, also in a renamed file', async () => {
+    const renamed = { 'test/abs.test.mjs': null, 'test/number.test.mjs': NEW['test/abs.test.mjs'] };
+    expect(await prove({ ...FIX, ...renamed })).toMatchObject({
+      verdict: 'proven',
+      tests: ['negates'],
+      weakened: [],
+      note: '',
+    });
+  });
+
+  test('a change without a test file causes no further run', async () => {
+    const { verdict, runs } = await prove(FIX);
+    expect([verdict, runs.length]).toEqual(['no_test', 1]);
+  });
+
+  test('a test that passes anyway is no proof, and a repaired one is named', async () => {
+    const base = { 'test/old.test.mjs': HEADER + testOf('was red', -5) };
+    expect(await prove({ ...FIX, 'test/abs.test.mjs': OLD + testOf('keeps 2', 2) }, base)).toMatchObject({
+      verdict: 'passes_without',
+      note: 'Existing tests that fail on the base and pass with the change: was red.',
+    });
+  });
+
+  test('a removed test that fails on the base is named so', async () => {
+    expect(await prove({ 'test/abs.test.mjs': OLD }, NEW)).toMatchObject({
+      verdict: 'no_test',
+      weakened: ['The test "negates" in test/abs.test.mjs was removed. It fails on the base.'],
+    });
+  });
+
+  test('a test that moves out of the reach of the check is found in the reports', async () => {
+    const text = HEADER + testOf('keeps 3', 3);
+    expect(
+      await prove({ 'test/b.test.mjs': null, 'tests/b.test.mjs': text }, { 'test/b.test.mjs': text }),
+    ).toMatchObject({
+      weakened: ['The test "keeps 3" runs on the base, and not with the change.'],
+    });
+  });
+
+  test.each([
+    ['', { verdict: 'proven', tests: ['test/new.test.mjs › negates'], note: note('cannot import') }],
+    ['.skip', { verdict: 'unknown', note: note('no new or changed test runs') }],
+  ])('a failed import counts only for a test that runs: test%s', async (mark, expected) => {
+    const text = `${HEADER}import { extra } from '../abs.mjs';\n${testOf('negates', -1, mark)}`;
+    expect(await prove({ ...FIX, 'test/new.test.mjs': text })).toMatchObject(expected);
+  });
+
+  test('a test that the check never runs is no proof', async () => {
+    expect(await prove({ ...FIX, 'tests/new.mjs': HEADER + testOf('negates', -1) })).toMatchObject({
+      verdict: 'unknown',
+      note: 'The checks do not run the new and changed tests.',
+    });
+  });
+
+  test('a test that the change makes skip itself is no proof', async () => {
+    const text = `${HEADER}test('negates', (t) => {\n  if (abs === Math.abs) return t['sk' + 'ip']();\n  assert.fail();\n});\n`;
+    expect(await prove({ ...FIX, 'test/new.test.mjs': text })).toMatchObject({
+      verdict: 'unknown',
+      note: note('may be skipped'),
+    });
+  });
+
+  test('a dependency that only the change adds is no proof', async () => {
+    const change = {
+      ...FIX,
+      'package.json': '{"devDependencies":{"pad":"1"}}',
+      'test/new.test.mjs': `import 'pad';\n${HEADER}${testOf('keeps 2', 2)}`,
+    };
+    const run =
+      'if grep -q pad package.json; then mkdir -p node_modules/pad; touch node_modules/pad/index.js; fi';
+    expect(
+      await prove(change, { 'package.json': '{}' }, { plan: { setup: { run, isGuessed: false } } }),
+    ).toMatchObject({
+      verdict: 'unknown',
+      note: note('"pad" is missing'),
+    });
+  });
+
+  describe('and a script of package.json', () => {
+    const manifest = (line: string) => ({ 'package.json': JSON.stringify({ scripts: { test: line } }) });
+    const LINE = 'node --test test/abs.test.mjs';
+    const withScript = (line: string, change: Example['change']) =>
+      prove({ ...change, ...manifest(line) }, manifest(LINE), { checks: [`${NODE} --run test`] });
+
+    test('a test that the script must name is registered on the base', async () => {
+      expect(
+        await withScript(`${LINE} test/new.test.mjs`, {
+          ...FIX,
+          'test/new.test.mjs': HEADER + testOf('negates', -1),
+        }),
+      ).toMatchObject({ verdict: 'proven', tests: ['negates'], weakened: [] });
+    });
+
+    test.each([
+      ['true', { ...NEW, 'abs.mjs': 'export const abs = (n) => +n;\n' }],
+      [`grep -q Math abs.mjs && ${LINE}`, { ...FIX, 'test/abs.test.mjs': OLD + testOf('keeps 2', 2) }],
+    ])('the script %j cannot make a proof', async (line, change) => {
+      expect(await withScript(line, change)).toMatchObject({ verdict: 'unknown' });
+    });
+  });
+});
+
+describe('with shell scripts, which have no report', () => {
+  const testOf = (input: number) => `[ "$(sh abs.sh ${input})" = ${Math.abs(input)} ] || exit 1\n`;
+  const FIX = { 'abs.sh': 'echo "${1#-}"\n' };
+  const prove = (change: Example['change'], base: Example['base'] = {}, rest: Partial<Example> = {}) =>
+    proveChange({
+      checks: ['sh ci.sh'],
+      base: {
+        'abs.sh': 'echo "$1"\n',
+        'ci.sh': 'for t in tests/*.sh; do sh "$t" || exit 1; done\n',
+        'tests/one.sh': testOf(1),
+        ...base,
+      },
+      change,
+      ...rest,
+    });
+
+  test('the exit code decides, and the file is named', async () => {
+    expect(await prove({ ...FIX, 'tests/minus.sh': testOf(-1) })).toMatchObject({
+      verdict: 'proven',
+      tests: ['tests/minus.sh'],
+      note: note('exit code'),
+    });
+  });
+
+  test.each([
+    ['tests/two.sh', 'passes_without'],
+    ['tests/more/two.sh', 'unknown'],
+  ])('a broken copy of %s shows whether it runs', async (path, verdict) => {
+    expect(await prove({ ...FIX, [path]: testOf(2) })).toMatchObject({ verdict });
+  });
+
+  test('a check that already fails on the base is no proof', async () => {
+    expect(await prove({ ...FIX, 'tests/two.sh': testOf(2) }, { 'tests/old.sh': testOf(-3) })).toMatchObject({
+      verdict: 'unknown',
+      note: note('already fails on the base'),
+    });
+  });
+
+  test('a script of the check that no longer runs the tests is no proof', async () => {
+    expect(await prove({ 'ci.sh': 'exit 0\n', 'tests/minus.sh': testOf(-1) })).toMatchObject({
+      verdict: 'unknown',
+      note: note('the change edits ci.sh'),
+      weakened: [note('ci.sh changes or removes a line that runs tests')],
+    });
+  });
+
+  test('a linter and a type check are no proof', async () => {
+    const types = `if [ -f tests/two.sh ] && ! grep -q '#' abs.sh; then echo 'two.ts(1,1): error TS2345: no'; exit 1; fi\n`;
+    const change = { ...FIX, 'tests/two.sh': testOf(2) };
+    expect(await prove(change, { 'lint.sh': types }, { checks: ['sh lint.sh', 'sh ci.sh'] })).toMatchObject({
+      verdict: 'passes_without',
+    });
+    expect(await prove(change, { 'all.sh': `${types}sh ci.sh\n` }, { checks: ['sh all.sh'] })).toMatchObject({
+      verdict: 'unknown',
+      note: note('type check'),
+    });
+  });
+
+  test('a time limit is no proof', async () => {
+    const change = { ...FIX, 'tests/minus.sh': `until [ "$(sh abs.sh -1)" = 1 ]; do sleep 1; done\n` };
+    expect(await prove(change, {}, { timeoutMs: 2_000 })).toMatchObject({
+      verdict: 'unknown',
+      note: note('time limit'),
+    });
+  });
+
+  test('a setup that fails only on the base is no proof', async () => {
+    const setup = { run: `[ ! -f tests/minus.sh ] || grep -q '#' abs.sh`, isGuessed: true };
+    expect(await prove({ ...FIX, 'tests/minus.sh': testOf(-1) }, {}, { plan: { setup } })).toMatchObject({
+      verdict: 'unknown',
+      note: note('"setup" fails'),
+    });
+  });
+});
+
+describe('with C and make', () => {
+  const makefile = (tests: string, sources = 'abs.c') =>
+    `SOURCES = ${sources}\n\nTESTS = ${tests}\n\ntest: $(TESTS)\n\tfor t in $(TESTS); do ./$$t || exit 1; done\n\n%: tests/%.c\n\tcc -o $@ $< $(SOURCES)\n`;
+  const testOf = (call: string) =>
+    `#include <assert.h>\nint f(int), g(int);\nint main(void) {\n  assert(${call} == 1);\n}\n`;
+  const prove = (change: Example['change']) =>
+    proveChange({
+      checks: ['make test'],
+      base: {
+        Makefile: makefile('one'),
+        'abs.c': 'int f(int n) { return n; }\n',
+        'tests/one.c': testOf('f(1)'),
+      },
+      change,
+    });
+
+  test('the line that registers a test is applied, and that for a new source file is not', async () => {
+    expect(
+      await prove({
+        Makefile: makefile('one minus', 'abs.c sign.c'),
+        'sign.c': 'int g(int n) { return -n; }\n',
+        'tests/minus.c': testOf('g(-1)'),
+      }),
+    ).toMatchObject({
+      verdict: 'proven',
+      tests: ['tests/minus.c'],
+      note: note('do not compile'),
+      weakened: [],
+    });
+  });
+
+  test('a rule that ignores failures is no proof', async () => {
+    const change = {
+      Makefile: makefile('one minus').replace('|| exit 1', '|| true'),
+      'tests/minus.c': testOf('f(-1)'),
+    };
+    expect(await prove(change)).toMatchObject({
+      verdict: 'unknown',
+      weakened: [note('Makefile ignores a failure')],
+    });
+  });
+});
+
+test('with unittest, a changed fixture is a changed test', async () => {
+  const TEST = `import json, unittest\nfrom size import size\n\nclass Size(unittest.TestCase):\n    def test_table(self):\n        for given, wanted in json.load(open('tests/sizes.json')):\n            self.assertEqual(size(given), wanted)\n`;
+  const found = await proveChange({
+    checks: ['python3 -m unittest discover -s tests'],
+    base: {
+      'size.py': 'def size(n):\n    return n\n',
+      'tests/test_size.py': TEST,
+      'tests/sizes.json': '[[1, 1]]',
+    },
+    change: { 'size.py': 'size = abs\n', 'tests/sizes.json': '[[1, 1], [-1, 1]]' },
+  });
+  expect(found).toMatchObject({ verdict: 'proven', tests: [note('test_table')], weakened: [] });
+});

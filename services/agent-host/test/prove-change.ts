@@ -1,0 +1,66 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type EnvironmentPlan } from '@whoosh/repository-rules';
+import { createChecks } from '../src/checks/checks.ts';
+import { createEnvironment } from '../src/environment/environment.ts';
+import { type CheckoutSource } from '../src/environment/types.ts';
+import { GitRunner } from '../src/git/git-runner.ts';
+import { type Mirror } from '../src/git/mirror.ts';
+import { WorkRepository } from '../src/git/work-repository.ts';
+import { prove } from '../src/proof/prove.ts';
+import { readChange } from '../src/proof/read-change.ts';
+import { git, TestRepository } from './environment/test-repository.ts';
+
+export interface Example {
+  readonly checks: readonly string[];
+  readonly base: Readonly<Record<string, string>>;
+  /** Null deletes a file. */
+  readonly change: Readonly<Record<string, string | null>>;
+  readonly plan?: Partial<EnvironmentPlan>;
+  readonly timeoutMs?: number;
+}
+
+const NOTHING_BESIDE = { countBackground: () => Promise.resolve(0), stopBackground: () => Promise.resolve() };
+
+/** Runs the checks of a change and its proof, with real git and real commands. `runs` has the titles of all checks that ran. */
+export async function proveChange({ checks: lines, base, change: files, plan, timeoutMs }: Example) {
+  const all = lines.map((run) => ({ name: run, run, isGuessed: false, reports: [] }));
+  await using origin = new TestRepository({ checks: all, ...plan }, base);
+  const commits = { base: origin.main, head: origin.commit(files) };
+  const config = join(origin.folder, 'gitconfig');
+  writeFileSync(config, '[user]\nname = test\nemail = test@example.com\n');
+  const runner = new GitRunner({ ...origin.options(), config });
+  const repository = await WorkRepository.open(
+    join(origin.folder, 'work.git'),
+    { url: origin.folder, isPartial: false },
+    { objects: origin.objects } as Mirror,
+    runner,
+  );
+  const source: CheckoutSource = {
+    async checkOut(folder, commit) {
+      mkdirSync(folder, { recursive: true });
+      git(folder, 'init', '-q');
+      writeFileSync(join(folder, '.git/objects/info/alternates'), join(repository.folder, 'objects'));
+      git(folder, 'checkout', '-q', commit);
+      return [];
+    },
+    restore: () => Promise.resolve([]),
+  };
+  const options = origin.options({ source, ...(timeoutMs && { timeoutMs }) });
+  await using environment = createEnvironment(options);
+  const checks = createChecks({ ...options, environment, folder: join(origin.folder, 'checks') });
+  const { head } = await checks.run(commits, NOTHING_BESIDE);
+  const change = await readChange(repository, commits, { lines, areNew: false });
+  const findings = await prove({
+    repository,
+    commits,
+    change,
+    checks,
+    all,
+    head,
+    areNew: false,
+    beside: NOTHING_BESIDE,
+  });
+  const runs = origin.transcript.filter(({ status }) => status === 'running').map(({ title }) => title);
+  return { ...findings, note: findings.notes.join(' '), runs };
+}
