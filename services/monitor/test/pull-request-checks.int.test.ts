@@ -42,7 +42,7 @@ test('a draft becomes ready when its checks have passed in Gitea', async () => {
   expect((await on.pulls())[0]?.title).toBe('Add retry');
 });
 
-test('waits until the required checks have reported, but not without end', async () => {
+test('waits until the required checks have reported', async () => {
   await on.environment.admin.protect(REPO, 'main', {
     enable_status_check: true,
     status_check_contexts: ['ci/*'],
@@ -63,14 +63,6 @@ test('waits until the required checks have reported, but not without end', async
   await on.as('dev', 'POST', `/statuses/${head}`, { state: 'success', context: 'ci/test' });
   await compare();
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready for review' });
-
-  await on.environment.sql.query("update task_results set submitted_at = now() - interval '1 hour'");
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'WIP: Add retry' });
-  await on.commit('b');
-  await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready in the end' });
-  await untilInGitea(async () =>
-    (await on.comments(1)).some((body) => body.includes('have not reported: `ci/*`')),
-  );
 });
 
 test('a check that could not run keeps a draft, and its output is text in Gitea', async () => {
@@ -90,22 +82,25 @@ test('a check that could not run keeps a draft, and its output is text in Gitea'
   expect(draft).toBe(true);
   expect(body).toContain('- `tox`, from `tox.ini`');
   const page = await (await fetch(`${on.environment.gitea.url}/${REPO}/pulls/2`)).text();
-  expect(page).toMatch(/<details open[^>]*><summary>The end of its output<\/summary>/);
+  expect(page).toMatch(/<details><summary>Output of the checks that did not pass<\/summary>/);
   expect(/<code class="[^"]*language-text[^]*?<\/code>/.exec(page)?.[0]).toMatch(/tox: not found[^]*closes/);
 });
 
-test('after a push of somebody else, the results are shown as outdated', async () => {
+test('after a push of somebody else, it is a draft until the checks have run on that commit', async () => {
   await on.newTask();
   const checks = [{ name: 'test', status: 'passed' as const, exit_code: 0, output: '' }];
   const head = await on.commit('a');
   await on.submit({ head, has_checks: true, checks });
   await until(async () => (await on.task()).pull_request?.state === 'open');
-  expect((await on.pulls())[0]?.body).toContain(`Checks of commit ${head.slice(0, 10)}:`);
+  expect((await on.pulls())[0]?.body).toContain(`| Commit ${head.slice(0, 10)} |`);
   const push = { branch: BRANCH, message: 'Break it', files: { 'retry.txt': 'broken' } };
-  await on.environment.gitea.as('dev').commit(REPO, push);
-  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('**Outdated:**'));
+  const pushed = await on.environment.gitea.as('dev').commit(REPO, push);
+  await until(async () => (await on.task()).pull_request?.state === 'draft');
+  const { body } = (await on.pulls())[0]!;
+  expect(body).toContain(`| Commit ${pushed.slice(0, 10)} |`);
+  expect(body).not.toContain('Passed');
   await on.submit({ round: 2, head: await on.commit('b'), has_checks: true, checks });
-  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('Checks of commit'));
+  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('**Passed:**'));
 });
 
 test('keeps the first result on a base commit, for the executors of the repository and within limits', async () => {

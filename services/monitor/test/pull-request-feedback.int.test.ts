@@ -71,14 +71,12 @@ test('a failed status of the newest commit is feedback twice, then a comment ask
   const submitFailing = async (round: number) => {
     const head = await on.commit(`${round}`);
     await on.as('dev', 'POST', `/statuses/${head}`, { state: 'failure', context: 'ci/test' });
-    await on.submit({ round, head });
+    await on.submit({ round, head }, round > 1 && {});
   };
   await submitFailing(1);
   await until(async () => (await on.task()).pull_request?.checks === 'failure');
   expect(await on.task()).toMatchObject({ feedback: 0 });
-  // As after the event of the team.
-  await on.environment.sql.query("update tasks set status = 'in_review'");
-  await on.as('dev', 'PATCH', '/issues/1', { body: 'Edited, which is a hint.' });
+  await on.team({ round: 1 });
   await until(async () => (await on.task()).feedback === 1, { describe: 'the first failure' });
   await submitFailing(2);
   await until(async () => (await on.task()).feedback === 2, { describe: 'the second failure' });

@@ -1,6 +1,7 @@
 import { CallError, agents, tasks, work, type Principal, type RequestOf } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { type GiteaPull, until } from '@whoosh/testkit';
+import { type PlayedTeam, playTeam } from './running-team.ts';
 import {
   openIntakeEnvironment,
   type IntakeEnvironment,
@@ -25,8 +26,11 @@ export interface WorkEnvironment extends AsyncDisposable {
   agentFor(task: tasks.TaskView, slot: number, role?: string): Principal;
   /** Commits a file to the branch of the task, as the agent host does. Returns the commit. */
   commit(content: string, branch?: string): Promise<string>;
-  submit(result: Partial<Result>): Promise<tasks.TaskView>;
-  review(review: Partial<Review>): Promise<tasks.TaskView>;
+  /** Afterwards the team comes to rest, unless `then` says something else. With `false`, the team says nothing. */
+  submit(result: Partial<Result>, then?: Partial<PlayedTeam> | false): Promise<tasks.TaskView>;
+  review(review: Partial<Review>, then?: Partial<PlayedTeam> | false): Promise<tasks.TaskView>;
+  /** Publishes an event of the team of a task, as the composer does, and waits until the monitor has read it. */
+  team(state: PlayedTeam, of?: tasks.TaskView): Promise<void>;
   /** Of a new task. It is ready for review. */
   newPullRequest(summary?: string): Promise<GiteaPull>;
   pulls(state?: 'open'): Promise<GiteaPull[]>;
@@ -51,9 +55,13 @@ export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkE
   await environment.addRepository();
 
   const task = async () => (await bus.call(tasks.listTasks, { limit: 5 })).items.at(-1)!;
-  const agentFor: WorkEnvironment['agentFor'] = ({ id: taskId }, round, role = 'executor') => {
+  const agentFor: WorkEnvironment['agentFor'] = (
+    { id: taskId, assigned_team_id: team },
+    round,
+    role = 'executor',
+  ) => {
     const id = `01890a5d-ac96-774b-bcce-${String(seats.size).padStart(12, '0')}`;
-    seats.set(id, agentSeat({ task_id: taskId, round, role }));
+    seats.set(id, agentSeat({ task_id: taskId, round, role, ...(team && { owner_id: team }) }));
     return { kind: 'agent', id: 'agent-1', role: 'agent', deployment_id: id, generation: 1 };
   };
   const submission = async (round = 1) => {
@@ -77,19 +85,25 @@ export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkE
     },
     commit: (content, branch = BRANCH) =>
       gitea.as('whoosh').commit(REPO, { branch, message: 'Add retry', files: { 'retry.txt': content } }),
-    async submit(result) {
+    async submit(result, then = {}) {
       const common = await submission(result.round);
       const nothing = { notices: [], checks: [], has_checks: false, answers: [] };
       const principal = agentFor(await task(), common.round);
       const submitted = { ...common, ...nothing, outcome: 'done' as const, ...result };
-      return bus.call(work.submitResult, submitted, { principal });
+      const view = await bus.call(work.submitResult, submitted, { principal });
+      if (then) await on.team({ round: submitted.round, feedback: submitted.feedback, ...then });
+      return view;
     },
-    async review(review) {
+    async review(review, then = {}) {
       const common = await submission(review.round);
       const principal = agentFor(await task(), common.round, 'reviewer');
       const submitted = { ...common, outcome: 'approved' as const, findings: [], ...review };
-      return bus.call(work.submitReview, submitted, { principal });
+      const view = await bus.call(work.submitReview, submitted, { principal });
+      const { round, feedback } = submitted;
+      if (then) await on.team({ round, feedback, role: 'reviewer', hasReviewer: true, ...then });
+      return view;
     },
+    team: async (state, of) => playTeam(environment, of ?? (await task()), state),
     async newPullRequest(summary = 'Retries twice.') {
       await on.newTask();
       await on.submit({ head: await on.commit('retry'), summary });

@@ -5,7 +5,7 @@ import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
 import { NO_LONGER_QUEUED } from './domain/seat-comment.ts';
 
 /** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" is still corrected. */
-const WORK_TOPICS = '^(team|pull_request|pull_request_closed|round_[0-9]+|checks_[0-9]+)$';
+const WORK_TOPICS = '^(team|pull_request|pull_request_closed|pull_request_table|round_[0-9]+|checks_[0-9]+)$';
 
 export interface UnpostedComment {
   readonly taskId: string;

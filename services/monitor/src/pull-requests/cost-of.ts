@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { usage } from '@whoosh/contracts';
 import { type Log } from '@whoosh/telemetry';
-import { type TaskCost } from './domain/pull-request-text.ts';
+import { type TaskCost } from './domain/cost-text.ts';
 
 /** What the agents of a task have spent on models. A pull request without its cost is better than none, so this does not throw. */
 export async function costOf(

@@ -8,17 +8,31 @@ import { opensNoPullRequest } from '../requests/domain/request.ts';
 import { reconcileRequest } from '../requests/reconcile-request.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { type Task } from '../tasks/domain/task.ts';
+import { presentTeamState, type TeamState } from '../tasks/domain/team-state.ts';
 import { type TaskType } from '../tasks/entity.ts';
 import { storeFeedback } from '../tasks/store-feedback.ts';
 import { type TaskStore } from '../tasks/store.ts';
+import { readTeamState } from '../tasks/team-state-store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
 import { type CiFeedback } from './ci/ci-feedback.ts';
+import { readCi } from './ci/read-ci.ts';
+import { isDone } from './domain/evidence.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
-import { publishResults, type AttemptContext, type PublishDeps, findPull } from './publish-results.ts';
+import { readLaterHead } from './later-heads/read-later-head.ts';
+import {
+  publishResults,
+  type AttemptContext,
+  type PublishDeps,
+  type PullContext,
+  findPull,
+} from './publish-results.ts';
 import { type FeedbackReader } from './read-feedback.ts';
+import { type RequestDeps } from './request-review.ts';
 import { AttemptEnded } from './require-wanted.ts';
+import { showReadiness } from './show-readiness.ts';
+import { ShownRecord } from './shown-record.ts';
 
-export interface ReconcileDeps extends PublishDeps {
+export interface ReconcileDeps extends PublishDeps, RequestDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
@@ -41,12 +55,14 @@ export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Pr
 }
 
 async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
+  // The team comes first: all results that it knows of are then among those that are read below.
+  const team = await readTeamState(deps.db, due);
   const task = await deps.tasks.get(deps.db, due.taskId);
   // With a person's own token, their pull request would look like one of WHOOSH.
   if (!due.isCurrent) return due.goal === 'change' ? closeEarlier(deps, due) : null;
   if (!hasWork(task)) return null;
   if (opensNoPullRequest(task.work)) return reconcileRequest(deps, due, task);
-  const nextAt = await reconcileCurrent(deps, due, task);
+  const nextAt = await reconcileCurrent(deps, due, task, team);
   // Removing an obstacle is no hint.
   if (nextAt === 'blocked') return deps.clock.now() + OPEN_INTERVAL_MS;
   if (task.stuck !== null) await deps.setStuck(due, null);
@@ -57,47 +73,58 @@ async function reconcileCurrent(
   deps: ReconcileDeps,
   due: DueAttempt,
   task: AttemptContext['task'],
+  storedTeam: TeamState | undefined,
 ): Promise<Instant | null | 'blocked'> {
   const { db, forge, work, clock } = deps;
   const results = await work.results(db, due);
   // Nothing to show and nothing to read: the agents have only begun.
   if (results.length === 0) return null;
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
-  const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
-  const state = hasEnded
-    ? await readState(context.remote, await findPull(deps, context))
-    : await publishNewResults(deps, context);
-  if (state !== undefined) {
-    await closeIssue(context, state.pull);
-    await storePullRequest(deps, task, state);
+  const team = presentTeamState(storedTeam, task, results);
+  const shown = await ShownRecord.read(db, due);
+  const context: PullContext = { due, task, results, team, shown, remote: forge.repository(due.giteaId) };
+  const pull = hasEnded ? await findPull(deps, context) : await publishNewResults(deps, context);
+  if (pull?.state === 'open' && !hasEnded) return reconcileOpen(deps, context, pull);
+  if (pull !== undefined) {
+    await closeIssue(context, pull);
+    await storePullRequest(deps, task, await readState(context.remote, pull));
   }
   // A person who closes the pull request wants no further change. Reopening it continues the work.
   if (hasEnded) return null;
-  if (state?.pull.state === 'closed') {
-    if (!state.pull.isMerged) await answerWhileClosed(deps, context, state.pull);
+  if (pull !== undefined) {
+    if (!pull.isMerged) await answerWhileClosed(deps, context, pull);
     return null;
   }
-  const remarks = await deps.feedbackReader.read(context, state?.pull, clock.now());
-  const ci = state && (await deps.ciFeedback.read(context, state, await work.feedback(db, due), clock.now()));
-  await storeFeedback(deps, task, [...remarks, ...(ci?.found ?? [])]);
-  const isWaiting = results.some(({ outcome, isPublished }) => outcome === 'done' && !isPublished);
-  if (state === undefined) return isWaiting ? 'blocked' : null;
-  return clock.now() + (ci?.isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
+  await storeFeedback(deps, task, await deps.feedbackReader.read(context, undefined, clock.now()));
+  return results.some(({ outcome, isPublished }) => outcome === 'done' && !isPublished) ? 'blocked' : null;
+}
+
+/** Everything that can start another round is read and stored before the judgement. */
+async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
+  const { db, work, clock } = deps;
+  const { due, task, remote, results } = context;
+  const later = await readLaterHead(deps, context, pull);
+  const checks = await readCi(deps, remote, pull, later ?? results.findLast(isDone));
+  const ci = await deps.ciFeedback.read(context, { pull, checks }, await work.feedback(db, due), clock.now());
+  const remarks = await deps.feedbackReader.read(context, pull, clock.now());
+  await storeFeedback(deps, task, [...remarks, ...ci.found]);
+  const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
+  const hasConflict = ci.found.some(({ kind }) => kind === 'conflict');
+  const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });
+  await storePullRequest(deps, task, judged);
+  return clock.now() + (ci.isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */
-function publishNewResults(deps: ReconcileDeps, context: AttemptContext): Promise<PullState | undefined> {
+function publishNewResults(deps: ReconcileDeps, context: PullContext): Promise<PullRequest | undefined> {
   const publish = () => publishResults(deps, context);
   if (context.results.every(({ isPublished }) => isPublished)) return publish();
   const task = { db: deps.db, service: 'monitor', entityId: context.task.id } as const;
   return inTraceOf(task, 'publish results', publish);
 }
 
-async function readState(
-  { branches }: ForgeRepository,
-  pull: PullRequest | undefined,
-): Promise<PullState | undefined> {
-  return pull && { pull, checks: await branches.getChecks(pull.headCommit) };
+async function readState({ branches }: ForgeRepository, pull: PullRequest): Promise<PullState> {
+  return { pull, checks: await branches.getChecks(pull.headCommit) };
 }
 
 /** A server with other closing words does not understand those of the pull request. The next step of a plan waits for the issue. */
@@ -134,8 +161,8 @@ export async function readPullRequest(
   const known = task.work?.pullRequest;
   if (known === null || known === undefined || known.state === 'merged') return;
   const remote = deps.forge.repository(giteaId);
-  const state = await readState(remote, await remote.pulls.find(known.number));
-  if (state !== undefined) await storePullRequest(deps, task, state);
+  const pull = await remote.pulls.find(known.number);
+  if (pull !== undefined) await storePullRequest(deps, task, await readState(remote, pull));
 }
 
 async function storePullRequest(

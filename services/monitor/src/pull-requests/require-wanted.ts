@@ -3,7 +3,7 @@ import { type Kysely } from 'kysely';
 import { type Task } from '../tasks/domain/task.ts';
 import { type WorkStore } from '../tasks/work-store.ts';
 
-/** The task was cancelled, or its next attempt has begun, while results were published. */
+/** The task was cancelled, its next attempt has begun, or its pull request has changed, while results were published. */
 export class AttemptEnded extends Error {
   override readonly name = 'AttemptEnded';
 }

@@ -53,10 +53,8 @@ export interface DueAttempt extends AttemptKey {
   readonly pullRequest: number | null;
   readonly branch: string;
   readonly baseBranch: string;
-  /** Of the monitor's text in the pull request. */
-  readonly textSha256: string | null;
-  /** Of the text that the monitor was about to write. Null when it has written it. */
-  readonly nextTextSha256: string | null;
+  /** The digests of what a monitor of an earlier release has written into the pull request. */
+  readonly earlierTexts: readonly string[];
   readonly beganAt: Instant;
 }
 
@@ -203,15 +201,6 @@ export class WorkStore {
     await db.updateTable('task_results').set({ replies_due: false }).where('id', '=', id).execute();
   }
 
-  /** Before the monitor writes a text into the pull request. */
-  async writingText(db: Connection, key: AttemptKey, sha256: string): Promise<void> {
-    await this.#at(db, key).set({ pull_request_next_sha256: sha256 }).execute();
-  }
-
-  async textWritten(db: Connection, key: AttemptKey, sha256: string): Promise<void> {
-    await this.#at(db, key).set({ pull_request_sha256: sha256, pull_request_next_sha256: null }).execute();
-  }
-
   /** The attempts to reconcile with their pull requests now. Those that wait longest come first. */
   async due(db: Connection, now: Instant, limit: number): Promise<DueAttempt[]> {
     const rows = await db
@@ -249,8 +238,7 @@ export class WorkStore {
       branch: row.branch,
       baseBranch: row.base_branch,
       pullRequest: row.pull_request,
-      textSha256: row.pull_request_sha256,
-      nextTextSha256: row.pull_request_next_sha256,
+      earlierTexts: [row.pull_request_sha256, row.pull_request_next_sha256].filter((each) => each !== null),
       beganAt: row.created_at.getTime(),
     }));
   }

@@ -17,6 +17,7 @@ export type CommentTopic =
   | 'team_finished'
   | 'pull_request'
   | 'pull_request_closed'
+  | 'pull_request_table'
   | 'secret_found'
   | 'merge_queue'
   | `approval_${string}`
@@ -26,7 +27,6 @@ export type CommentTopic =
   | `long_${string}`
   | `reply_${string}`
   | `checks_${number}`
-  | `outdated_${number}`
   | `result_${number}`
   | `round_${number}`;
 

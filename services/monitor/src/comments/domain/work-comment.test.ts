@@ -75,31 +75,22 @@ test.each([
   expect(saved.includes('kept in commit abc1234')).toBe(outcome === 'failed');
 });
 
+const WAITING = { state: 'waiting', on: 'checks', reason: 'its checks run' } as const;
+const BLOCKED = { state: 'blocked', reason: '`a` failed' } as const;
+const READY = { state: 'ready' } as const;
+
 test.each([
-  {
-    isDraft: true,
-    isChecking: true,
-    reasons: ['`a` failed', '`b` could not run'],
-    missing: [],
-    text: 'is a draft, because `a` failed, and `b` could not run',
-  },
-  {
-    isDraft: false,
-    isChecking: false,
-    reasons: ['`a` failed'],
-    missing: [],
-    text: 'is ready for review, although `a` failed',
-  },
-  { isDraft: true, isChecking: true, missing: ['ci'], text: 'is a draft while its checks run' },
-  { isDraft: false, isChecking: true, missing: [], text: 'is ready for review' },
-  {
-    isDraft: false,
-    isChecking: false,
-    missing: ['ci', 'lint'],
-    text: 'is ready for review. Required checks have not reported: `ci`, `lint`',
-  },
-])('the comment on a pull request: $text', ({ text, ...state }) => {
-  expect(pullRequestComment(8, state).body).toBe(`**Pull request #8** ${text}.`);
+  ['is a draft while its checks run.', WAITING, true, false],
+  ['is a draft, because `a` failed.', BLOCKED, true, false],
+  ['was marked as ready by a person, although `a` failed.', BLOCKED, false, true],
+  ['is not ready while its checks run. Do not merge it yet', WAITING, false, false],
+  ['is ready for review.', READY, false, false],
+  ['is ready for review, but Gitea still shows it as a draft.', READY, true, false],
+  ['is a draft, because a person has marked it as one.', READY, true, true],
+])('the comment on a pull request: %s', (text, readiness, isDraft, isByPerson) => {
+  expect(pullRequestComment(8, readiness, { isDraft, isByPerson }).body).toContain(
+    `**Pull request #8** ${text}`,
+  );
 });
 
 test('a change that was held back is named', () => {

@@ -2,6 +2,7 @@
 import { type teams, type work } from '@whoosh/contracts';
 import { REPAIRS_MAX } from '../../pull-requests/domain/feedback.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
+import { type Readiness } from '../../pull-requests/domain/readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
@@ -106,39 +107,31 @@ export function resultComment(
 }
 
 /**
- * @param isMarked whether the server shows it as a draft, which depends on the server's prefixes for drafts
- * @param reasons why it is a draft. Without one, it waits for its checks in Gitea
- * @param missing required checks that have not reported in time
+ * @param isDraft what Gitea shows
+ * @param isByPerson whether a person has set or removed the draft mark
+ * @param note a further sentence
  */
 export function pullRequestComment(
   number: number,
-  {
-    isDraft,
-    isMarked = isDraft,
-    isChecking,
-    reasons = [],
-    missing,
-  }: {
-    readonly isDraft: boolean;
-    readonly isMarked?: boolean;
-    readonly isChecking: boolean;
-    readonly reasons?: readonly string[];
-    readonly missing: readonly string[];
-  },
+  readiness: Readiness,
+  { isDraft, isByPerson, note }: { isDraft: boolean; isByPerson: boolean; note?: string | undefined },
 ): StatusComment {
-  const why = reasons.length === 0 ? ' while its checks run' : `, because ${reasons.join(', and ')}`;
-  const draft = isMarked
-    ? `is a draft${why}`
-    : `is not ready${why}. Do not merge it yet: this Gitea has other prefixes for drafts, so WHOOSH cannot mark it as one`;
-  const ready = isMarked
-    ? 'is ready for review, but Gitea still shows it as a draft. Remove the prefix of its title'
-    : 'is ready for review';
-  const state = isDraft
-    ? draft
-    : `${ready}${reasons.length === 0 ? '' : `, although ${reasons.join(', and ')}`}`;
-  const names = missing.slice(0, LIST_ITEMS_MAX).map(code).join(', ');
-  const silent = isChecking || names === '' ? '' : ` Required checks have not reported: ${names}.`;
-  return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${silent}` };
+  const state = describeState(readiness, isDraft, isByPerson);
+  return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${note ? ` ${note}` : ''}` };
+}
+
+function describeState(readiness: Readiness, isDraft: boolean, isByPerson: boolean): string {
+  if (readiness.state === 'ready') {
+    if (!isDraft) return 'is ready for review';
+    return isByPerson
+      ? 'is a draft, because a person has marked it as one. WHOOSH has finished its work'
+      : 'is ready for review, but Gitea still shows it as a draft. Remove the prefix of its title';
+  }
+  const { state, reason } = readiness;
+  const why = state === 'waiting' ? ` while ${reason}` : `, because ${reason}`;
+  if (isDraft) return `is a draft${why}`;
+  if (isByPerson) return `was marked as ready by a person, although ${reason}`;
+  return `is not ready${why}. Do not merge it yet: this Gitea has other prefixes for drafts, so WHOOSH cannot mark it as one`;
 }
 
 /**

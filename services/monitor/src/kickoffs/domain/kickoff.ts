@@ -5,7 +5,7 @@
 import { type councils } from '@whoosh/contracts';
 import { sanitizeLine } from '../../comments/domain/sanitize.ts';
 import { type StatusComment } from '../../comments/domain/status-comment.ts';
-import { costLine, type TaskCost } from '../../pull-requests/domain/pull-request-text.ts';
+import { costLine, type TaskCost } from '../../pull-requests/domain/cost-text.ts';
 import { branchName } from '../../tasks/domain/work.ts';
 import { type PlanStep } from './plan-steps.ts';
 

@@ -20,5 +20,9 @@ export async function readCi(
   if (pull.state === 'closed' || pushed === undefined) return { ...checks, missing: [] };
   const missing = await branches.listMissingChecks(pull.baseBranch, checks.reported);
   const isWaiting = missing.length > 0 && clock.now() < pushed.at + REQUIRED_CHECKS_WAIT_MS;
-  return { ...checks, missing, state: isWaiting && checks.state !== 'failure' ? 'pending' : checks.state };
+  return {
+    ...checks,
+    missing: isWaiting ? [] : missing,
+    state: isWaiting && checks.state !== 'failure' ? 'pending' : checks.state,
+  };
 }

@@ -1,12 +1,14 @@
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { findCode } from '../../comments/domain/find-code.ts';
-import { checksText, withPresentCommit } from './checks-text.ts';
+import { checkDetails, checkGroups } from './checks-text.ts';
+import { CELL } from './inline-text.ts';
 
-const [HEAD, OTHER] = ['a'.repeat(40), 'b'.repeat(40)];
 const FAILED: work.CheckResult = { name: 'test', status: 'failed', exit_code: 1, output: 'wrong sum' };
-const text = (...checks: Partial<work.CheckResult>[]) =>
-  checksText({ head: HEAD, hasChecks: true, checks: checks.map((check) => ({ ...FAILED, ...check })) });
+const text = (...checks: Partial<work.CheckResult>[]) => {
+  const all = checks.map((check) => ({ ...FAILED, ...check }));
+  return [...checkGroups(all, CELL), checkDetails(all)].join('\n\n');
+};
 
 test.each<[Partial<work.CheckResult>, string[]]>([
   [
@@ -33,18 +35,10 @@ test('an output stays in its block, and mentions and closes nothing', () => {
   expect(lines).toContain('@dev closes  #3 <!--  checks -->');
 });
 
-test('many long outputs are left out with their number, and every check is named', () => {
+test('many long outputs are left out with their number', () => {
   const body = text(
     ...Array.from({ length: 100 }, (_, index) => ({ name: `c${index}`, output: 'x'.repeat(4_000) })),
   );
   expect(body.length).toBeLessThan(35_000);
-  expect(body).toMatch(/`c99`[^]*The output of 93 more checks/);
-});
-
-test('the results are outdated while the branch has another commit', () => {
-  const body = text({ status: 'passed' });
-  expect(body).toContain('Checks of commit aaaaaaaaaa:');
-  const outdated = withPresentCommit(body, HEAD, OTHER);
-  expect(outdated).toMatch(/\*\*Outdated:\*\* .* aaaaaaaaaa/);
-  expect(withPresentCommit(outdated, HEAD, HEAD)).toBe(body);
+  expect(body).toMatch(/`c4` and 95 more[^]*The output of 93 more checks/);
 });

@@ -2,19 +2,10 @@
 import { type work } from '@whoosh/contracts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeBlock, codeSpan, sanitizeLine } from '../../comments/domain/sanitize.ts';
-
-export interface CheckedCommit {
-  readonly head: string | null;
-  readonly checks: readonly work.CheckResult[];
-  readonly hasChecks: boolean;
-}
+import { foldedSection, names, type Style } from './inline-text.ts';
 
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */
 const DETAILS_CHARACTERS_MAX = 30_000;
-const COMMIT_CHARACTERS = 10;
-/** Precedes the line that names the commit. No text of an agent can contain it, because HTML is sanitized. */
-const MARK = '<!-- checks -->';
-const HEADING = /(?<=<!-- checks -->\r?\n\r?\n).*/;
 
 type Kind = work.CheckResult['status'] | 'no_tests';
 
@@ -26,44 +17,21 @@ const LABELS: readonly (readonly [Kind, string])[] = [
   ['failed_before', 'Fails on the base in the same way'],
 ];
 
-export function checksText({ head, checks, hasChecks }: CheckedCommit): string {
-  if (checks.length === 0) {
-    return hasChecks
-      ? '**Not checked:** this repository has checks, but the agent has submitted no results for this commit.'
-      : '**Not checked:** WHOOSH knows no checks for this repository. Name them in a file `.whoosh.yaml`, for example `checks: [npm test]`.';
-  }
-  const groups = LABELS.map(([kind, label]) => ({
-    label,
-    members: checks.filter((check) => kindOf(check) === kind),
-  })).filter(({ members }) => members.length > 0);
-  const lines = groups.map(
-    ({ label, members }) => `**${label}:** ${members.map(({ name }) => code(name)).join(', ')}`,
+/** One line for each kind of result, the worst first. */
+export function checkGroups(checks: readonly work.CheckResult[], style: Style): string[] {
+  return LABELS.flatMap(([kind, label]) => {
+    const members = checks.filter((check) => kindOf(check) === kind).map(({ name }) => name);
+    return members.length === 0 ? [] : [`${style.strong(`${label}:`)} ${names(members, style)}`];
+  });
+}
+
+/** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */
+export function checkDetails(checks: readonly work.CheckResult[]): string {
+  const notPassed = LABELS.flatMap(([kind]) =>
+    checks.filter((check) => check.status !== 'passed' && check.status === kind),
   );
-  const notPassed = groups.flatMap(({ members }) => members).filter(({ status }) => status !== 'passed');
-  return [
-    ...(head === null ? [] : [MARK, heading(head, head)]),
-    lines.join('\n'),
-    ...detailsOf(notPassed),
-  ].join('\n\n');
-}
-
-/**
- * Returns the text of a pull request with a line that says whether its results are still about the branch.
- *
- * @param present the newest commit of the branch
- */
-export function withPresentCommit(body: string, checked: string, present: string): string {
-  return body.replace(HEADING, heading(checked, present));
-}
-
-export function outdatedText(checked: string): string {
-  return `**Outdated:** the results of WHOOSH's checks are about commit ${checked.slice(0, COMMIT_CHARACTERS)}. The branch has changed since then, and they say nothing about its newest commit.`;
-}
-
-function heading(checked: string, present: string): string {
-  return checked === present
-    ? `Checks of commit ${checked.slice(0, COMMIT_CHARACTERS)}:`
-    : outdatedText(checked);
+  if (notPassed.length === 0) return '';
+  return foldedSection('Output of the checks that did not pass', detailsOf(notPassed).join('\n\n'));
 }
 
 function kindOf({ status, has_no_tests: hasNoTests }: work.CheckResult): Kind {
@@ -88,28 +56,26 @@ function detailsOf(checks: readonly work.CheckResult[]): string[] {
   return shown;
 }
 
-/** What keeps the pull request a draft is unfolded. */
 function describe(check: work.CheckResult): string {
-  const { name, status, exit_code: exitCode, output, base_output: baseOutput, note } = check;
+  const { name, exit_code: exitCode, output, base_output: baseOutput, note } = check;
   const { new_failures: added = [], known_failures: known = [] } = check;
-  const isKnown = status === 'failed_before';
   const end = exitCode === null ? '' : ` (exit code ${exitCode})`;
   const hasOutput = exitCode !== null || output.trim() !== '';
   return [
     `${code(name)}${end}${note === undefined ? '' : `: ${sanitizeLine(note, 1_000).replaceAll(/[[$]/g, '\\$&')}`}`,
-    added.length > 0 && section('Tests that fail only with this change', added.join('\n'), true),
-    known.length > 0 && section('Tests that also fail on the base', known.join('\n'), isKnown),
-    hasOutput && section('The end of its output', output, !isKnown),
-    baseOutput !== undefined && section('The end of its output on the base', baseOutput, false),
+    added.length > 0 && section('Tests that fail only with this change', added.join('\n')),
+    known.length > 0 && section('Tests that also fail on the base', known.join('\n')),
+    hasOutput && section('The end of its output', output),
+    baseOutput !== undefined && section('The end of its output on the base', baseOutput),
   ]
     .filter((part) => part !== false)
     .join('\n\n');
 }
 
 /** Closing words count also in the code block, because the text of a pull request can become the message of its merge commit. */
-function section(title: string, text: string, isOpen: boolean): string {
+function section(title: string, text: string): string {
   const block = spaceClosingPhrases(codeBlock(text.trimEnd() || '(nothing)'));
-  return `<details${isOpen ? ' open' : ''}><summary>${title}</summary>\n\n${block}\n\n</details>`;
+  return `${title}:\n\n${block}`;
 }
 
 export function code(text: string): string {

@@ -40,6 +40,16 @@ export function checkDiff(
   return { secrets: secretsIn(addedLines(diff ?? ''), known), problems, warnings };
 }
 
+/** For commits that no agent has submitted. A secret in them makes the pull request a draft, but does not close it. */
+export function withPushedSecrets({
+  secrets,
+  problems,
+  warnings,
+}: CheckedDiff): Omit<CheckedDiff, 'secrets'> {
+  const found = `A pushed commit seems to contain a secret (${secrets.join(', ')}). Revoke it, and remove it from the branch.`;
+  return { problems: secrets.length === 0 ? problems : [found, ...problems], warnings };
+}
+
 /** Removed lines are in the repository already. An added line can begin with `++ ` and look like the name of a file. */
 function addedLines(diff: string): string {
   return diff

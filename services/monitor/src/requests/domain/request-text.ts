@@ -2,7 +2,9 @@
 import { work } from '@whoosh/contracts';
 import { codeBlock, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { code, escape, type StatusComment } from '../../comments/domain/status-comment.ts';
-import { checksText } from '../../pull-requests/domain/checks-text.ts';
+import { checkDetails } from '../../pull-requests/domain/checks-text.ts';
+import { CELL } from '../../pull-requests/domain/inline-text.ts';
+import { checksVerdict } from '../../pull-requests/domain/verdicts.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Task, type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
@@ -11,6 +13,7 @@ import { goalOf } from './request.ts';
 const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
 
 export interface RequestResult extends ResultText {
+  readonly hasChecks: boolean;
   readonly is_answer?: boolean | undefined;
   readonly suggestion?: work.Suggestion | undefined;
 }
@@ -73,7 +76,7 @@ function partsOf(
 }
 
 function evidence(result: RequestResult): string[] {
-  return [checksText({ ...result, head: null })];
+  return [checksVerdict({ ...result, ci: undefined }, CELL).lines.join('\n'), checkDetails(result.checks)];
 }
 
 /** Adapts a comment about the team to a task without a label. After the end of the task, its team has nothing more to say. */

@@ -10,6 +10,8 @@ export interface TeamState {
   /** Whether that round is the reviewer's. */
   readonly isReviewRound: boolean;
   readonly hasReviewer: boolean;
+  /** Why no reviewer judges the newest commit, as plain text. */
+  readonly noReviewReason?: string | undefined;
   /** Feedback up to this number starts no further round. Null for a team that has ended: then none does. */
   readonly feedback: number | null;
   /** Why it is at rest, as plain text. */
@@ -18,7 +20,7 @@ export interface TeamState {
 
 const ENDED: ReadonlySet<string> = new Set(['completed', 'failed', 'cancelled']);
 
-export function teamStateOf({ status, round, members, reason }: teams.TeamView): TeamState {
+export function teamStateOf({ status, round, members, review, reason }: teams.TeamView): TeamState {
   const hasEnded = ENDED.has(status);
   const isAtRest = hasEnded || status === 'in_review';
   return {
@@ -26,6 +28,7 @@ export function teamStateOf({ status, round, members, reason }: teams.TeamView):
     round: round?.number ?? 0,
     isReviewRound: round?.role === 'reviewer',
     hasReviewer: members.some(({ role }) => role === 'reviewer'),
+    ...(review?.reason != null && { noReviewReason: review.reason }),
     feedback: hasEnded ? null : (round?.feedback ?? 0),
     reason: isAtRest ? reason : null,
   };

@@ -1,0 +1,159 @@
+/** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
+import { type proof } from '@whoosh/contracts';
+import { assert, spaceClosingPhrases } from '@whoosh/stdx';
+import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { checkDetails } from './checks-text.ts';
+import { type Evidence, isDone } from './evidence.ts';
+import { CELL, foldedSection, NAMES_MAX, shortCommit } from './inline-text.ts';
+import { folded, type ResultText, warningList } from './pull-request-text.ts';
+import { type Readiness } from './readiness.ts';
+import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
+
+const TITLE_CHARACTERS_MAX = 200;
+/** The judgement decides whether a pull request is a draft, not the title that an agent has chosen. */
+const IN_PROGRESS = /^((wip:|\[wip\]:?)\s*)+/i;
+const LATER_SUMMARY_CHARACTERS_MAX = 400;
+const LATER_SUMMARIES_SHOWN_MAX = 3;
+const SCREENSHOTS_SHOWN_MAX = 2;
+
+export interface DescribedResult extends ResultText {
+  readonly description?: string | undefined;
+  readonly screenshots?: readonly proof.Screenshot[] | undefined;
+}
+
+export interface DescriptionParts {
+  readonly issue: { readonly number: number; readonly title: string };
+  /** Oldest first. */
+  readonly results: readonly DescribedResult[];
+  readonly evidence: Evidence;
+  readonly readiness: Readiness;
+  /** What the monitor has found in the files and commits. */
+  readonly warnings: readonly string[];
+  /** Markdown for one line. */
+  readonly cost: string;
+}
+
+export function pullRequestText(parts: DescriptionParts): { title: string; body: string } {
+  const { issue, evidence } = parts;
+  const done = parts.results.filter(isDone);
+  const newest = done.at(-1);
+  assert(newest, 'a pull request has a result');
+  const chosen = done.findLast((result) => result.title !== null)?.title ?? issue.title;
+  const title = sanitizeLine(chosen, TITLE_CHARACTERS_MAX).replace(IN_PROGRESS, '');
+  const body = paragraphs(
+    ...summary(parts),
+    ...story(done),
+    laterHeadNote(evidence),
+    screenshots(done, evidence),
+    ...details(evidence),
+    recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
+    `Written by ${CELL.name(newest.agent)} for this issue: closes #${issue.number}`,
+  );
+  return { title: title === '' ? `Issue ${issue.number}` : title, body };
+}
+
+/** For a pull request whose text a person has edited. */
+export function tableComment(parts: DescriptionParts): string {
+  return paragraphs(
+    ...summary(parts),
+    screenshots(parts.results.filter(isDone), parts.evidence),
+    ...details(parts.evidence),
+    'A person has edited the text of this pull request, so WHOOSH keeps this table current instead of the one there.',
+  );
+}
+
+function paragraphs(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+/** The table, and directly below it all that limits what it says. */
+function summary({ evidence, readiness, warnings, cost }: DescriptionParts): string[] {
+  const rows = [
+    ['Checks', checksVerdict(evidence, CELL).lines],
+    ['Proof', proofVerdict(evidence, CELL).lines],
+    ['Tests removed or weakened', weakenedVerdict(evidence, CELL).lines],
+    ['Review', reviewVerdict(evidence, CELL).lines],
+    ['Cost', [cost]],
+  ] as const;
+  const table = [
+    `| Commit ${shortCommit(evidence.head)} | ${heading(readiness)} |`,
+    '|:--|:--|',
+    ...rows.map(([name, lines]) => `| ${name} | ${lines.join('<br>')} |`),
+  ];
+  const weakened = evidence.proof?.weakened ?? [];
+  const notices = evidence.notices.filter((notice) => !weakened.includes(notice));
+  return [table.join('\n'), warningList([...warnings, ...notices])];
+}
+
+function heading(readiness: Readiness): string {
+  if (readiness.state === 'ready') return 'Ready for review';
+  return `Not ready${readiness.state === 'waiting' ? ' while' : ', because'} ${readiness.reason}`;
+}
+
+/** The newest account of the whole change, and what later rounds have changed since. */
+function story(done: readonly DescribedResult[]): string[] {
+  const start = Math.max(
+    0,
+    done.findLastIndex(({ description }) => description !== undefined),
+  );
+  const whole = done[start];
+  const later = done
+    .filter(({ head }, index) => index > start && head !== done[index - 1]?.head)
+    .map(({ summary: text }) => `- ${sanitizeLine(text, LATER_SUMMARY_CHARACTERS_MAX)}`);
+  const title = 'Changed since then';
+  const list = later.join('\n');
+  return [
+    folded(spaceClosingPhrases(sanitizeMarkdown(whole?.description ?? whole?.summary ?? ''))),
+    later.length > LATER_SUMMARIES_SHOWN_MAX ? foldedSection(title, list) : list && `${title}:\n\n${list}`,
+  ];
+}
+
+function laterHeadNote({ head, change, submitted }: Evidence): string {
+  if (head === submitted) return '';
+  const [present, described] = [shortCommit(head), shortCommit(submitted)];
+  return change === submitted
+    ? `Commit ${present} only merges the base branch into the agent's commit ${described}.`
+    : `**This text describes commit ${described}.** It does not cover what was pushed since then.`;
+}
+
+function screenshots(done: readonly DescribedResult[], { change }: Evidence): string {
+  const result = done.findLast((each) => (each.screenshots?.length ?? 0) > 0);
+  if (result?.screenshots === undefined) return '';
+  const pictures = result.screenshots
+    .map(({ name, id }) => `![${name.replaceAll(/[^\p{L}\p{N}.-]+/gu, ' ')}](/attachments/${id})`)
+    .map((picture) => `${picture}\n\n`);
+  const list = (some: readonly string[]): string => some.join('').trimEnd();
+  if (result.head !== change)
+    return foldedSection(
+      `Screenshots of the earlier commit ${shortCommit(result.head ?? '')}`,
+      list(pictures),
+    );
+  const rest = pictures.slice(SCREENSHOTS_SHOWN_MAX);
+  return paragraphs(
+    'Screenshots by the agent:',
+    list(pictures.slice(0, SCREENSHOTS_SHOWN_MAX)),
+    rest.length === 0 ? '' : foldedSection(`${rest.length} more`, list(rest)),
+  );
+}
+
+/** What the table has no room for. */
+function details({ checks = [], proof: found }: Evidence): string[] {
+  const rest = (title: string, all: readonly string[], show: (item: string) => string): string => {
+    const rows = all.slice(NAMES_MAX).map((item) => `- ${show(item)}`);
+    return rows.length === 0 ? '' : foldedSection(title, rows.join('\n'));
+  };
+  return [
+    checkDetails(checks),
+    rest('Further tests that are removed or weakened', found?.weakened ?? [], (line) => CELL.text(line)),
+    rest('Further tests that fail before and pass now', found?.tests ?? [], (name) => CELL.name(name)),
+  ];
+}
+
+function recognisedList(recognised: readonly string[]): string {
+  if (recognised.length === 0) return '';
+  const rows = recognised.map((line) => `- ${sanitizeLine(line, 1_000)}`).join('\n');
+  return foldedSection(
+    'What WHOOSH has recognised in the files of the repository',
+    `${rows}\n\n\`.whoosh.yaml\` can set it differently.`,
+  );
+}

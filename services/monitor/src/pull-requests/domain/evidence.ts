@@ -1,0 +1,99 @@
+/** What is known about the present head of a pull request. The judgement, the table and the commit statuses all read this. */
+import { type proof, type work } from '@whoosh/contracts';
+import { assert } from '@whoosh/stdx';
+import { type TeamState } from '../../tasks/domain/team-state.ts';
+import { type LaterHead } from './later-head.ts';
+import { type CiState } from './pull-request-state.ts';
+
+export interface SubmittedResult {
+  readonly round: number;
+  readonly outcome: work.RoundRecord['outcome'];
+  readonly head: string | null;
+  readonly agent: string;
+  readonly checks: readonly work.CheckResult[];
+  readonly hasChecks: boolean;
+  readonly notices: readonly string[];
+  readonly proof?: proof.Proof | undefined;
+  readonly findings: readonly work.Finding[];
+}
+
+export interface ReviewVerdict {
+  readonly isApproved: boolean;
+  readonly agent: string;
+  readonly commit: string;
+  readonly findings: readonly work.Finding[];
+}
+
+export interface Evidence {
+  readonly head: string;
+  /** The newest commit that an agent has submitted as done. */
+  readonly submitted: string;
+  /** The commit whose proof and review count: the head, or the submitted commit when the head only merges the base into it. */
+  readonly change: string;
+  /** Undefined while the head has no results yet. */
+  readonly checks: readonly work.CheckResult[] | undefined;
+  readonly hasChecks: boolean;
+  /** Undefined before the pull request exists. */
+  readonly ci: CiState | undefined;
+  /** About `submitted`. */
+  readonly proof: proof.Proof | undefined;
+  /** The agent host's warnings about `submitted`. */
+  readonly notices: readonly string[];
+  /** The newest verdict on the change, otherwise on any commit. */
+  readonly review: ReviewVerdict | undefined;
+  readonly team: TeamState;
+}
+
+export interface EvidenceSources {
+  readonly head: string;
+  /** Oldest first. At least one is done. */
+  readonly results: readonly SubmittedResult[];
+  readonly later: LaterHead | undefined;
+  readonly ci: CiState | undefined;
+  readonly team: TeamState;
+}
+
+/** Whether a result belongs into a pull request. */
+export function isDone<Result extends Pick<SubmittedResult, 'outcome' | 'head'>>(
+  result: Result,
+): result is Result & { readonly head: string } {
+  return result.outcome === 'done' && result.head !== null;
+}
+
+export function collectEvidence({ head, results, later, ci, team }: EvidenceSources): Evidence {
+  const done = results.filter(isDone);
+  const newest = done.at(-1);
+  assert(newest, 'a pull request has a result');
+  // A round that changes nothing may run nothing. Then the earlier results for the same commit still apply.
+  const same = done.filter((result) => result.head === newest.head);
+  const checked = same.findLast(({ checks }) => checks.length > 0) ?? newest;
+  const isSubmitted = head === newest.head;
+  const change = later?.isBaseMerge === true ? newest.head : head;
+  const verdicts = verdictsIn(results);
+  return {
+    head,
+    submitted: newest.head,
+    change,
+    checks: isSubmitted ? checked.checks : later?.checks,
+    hasChecks: isSubmitted ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
+    ci,
+    proof: same.findLast((result) => result.proof !== undefined)?.proof,
+    notices: [...new Set([...checked.notices, ...newest.notices])],
+    review: verdicts.findLast(({ commit }) => commit === change || commit === head) ?? verdicts.at(-1),
+    team,
+  };
+}
+
+/** Whether the reviewer's verdict is about what the pull request has now. */
+export function isPresent({ commit }: ReviewVerdict, { head, change }: Evidence): boolean {
+  return commit === head || commit === change;
+}
+
+/** A review that names no commit is about the one that was submitted before it. */
+function verdictsIn(results: readonly SubmittedResult[]): ReviewVerdict[] {
+  return results.flatMap(({ outcome, head, agent, findings }, index) => {
+    if (outcome !== 'approved' && outcome !== 'changes_requested') return [];
+    const commit = head ?? results.slice(0, index).findLast(isDone)?.head;
+    return commit === undefined ? [] : [{ isApproved: outcome === 'approved', agent, commit, findings }];
+  });
+}

@@ -1,0 +1,106 @@
+/** The one judgement whether a pull request is ready for a person, and why not. */
+import { type work } from '@whoosh/contracts';
+import { type Instant } from '@whoosh/stdx';
+import { type Evidence, isDone, isPresent, type SubmittedResult } from './evidence.ts';
+import { askedAt } from './feedback.ts';
+import { CELL, names } from './inline-text.ts';
+
+/** Reasons are Markdown for one line, also in a table. */
+export type Readiness =
+  | { readonly state: 'ready' }
+  /** It goes on by itself. The reason can follow the word "while". */
+  | { readonly state: 'waiting'; readonly on: 'agents' | 'checks'; readonly reason: string }
+  /** It needs a person. The reason can follow the word "because". */
+  | { readonly state: 'blocked'; readonly reason: string };
+
+export interface ReadinessFacts {
+  readonly evidence: Evidence;
+  /** Oldest first. */
+  readonly results: readonly (SubmittedResult & {
+    readonly answers: readonly work.Answer[];
+    readonly at: Instant;
+  })[];
+  /** The numbers of the newest feedback that is stored, and that the agent of the newest result has read. */
+  readonly feedback: { readonly stored: number; readonly read: number };
+  readonly hasConflict: boolean;
+  /** What the monitor has found in the files and commits. */
+  readonly problems: readonly string[];
+}
+
+export function judgeReadiness(facts: ReadinessFacts): Readiness {
+  // Agents may still repair whatever is wrong, so nothing else counts before their end.
+  const agents = waitForAgents(facts);
+  if (agents !== undefined) return { state: 'waiting', on: 'agents', reason: agents };
+  const { evidence, hasConflict, problems } = facts;
+  const reasons = [
+    ...(roundReasons(facts) ?? reviewReasons(evidence)),
+    ...checkReasons(evidence),
+    ...ciReasons(evidence),
+    ...(hasConflict ? ['it conflicts with its base branch'] : []),
+    ...(problems.length > 0 ? ['a warning in it needs your attention'] : []),
+  ];
+  if (reasons.length > 0) return { state: 'blocked', reason: reasons.join(', and ') };
+  const { checks, ci } = evidence;
+  const isChecking = checks === undefined || ci === undefined || ci.state === 'pending';
+  return isChecking ? { state: 'waiting', on: 'checks', reason: 'its checks run' } : { state: 'ready' };
+}
+
+function waitForAgents({ evidence: { team }, results, feedback }: ReadinessFacts): string | undefined {
+  const hasResult = (results.at(-1)?.round ?? 0) >= team.round;
+  if (!team.isAtRest && !hasResult) return team.isReviewRound ? 'the reviewer reads it' : 'the agent works';
+  const isWaiting = team.feedback !== null && feedback.stored > Math.max(team.feedback, feedback.read);
+  if (isWaiting) return 'new feedback waits for the agent';
+  // The event of the team can be older than the result.
+  const isBehind = !team.isAtRest || (results.at(-1)?.round ?? 0) > team.round;
+  return isBehind ? 'the team decides on its next step' : undefined;
+}
+
+/** Returns undefined when the last round has ended well. */
+function roundReasons({ evidence, results, feedback }: ReadinessFacts): string[] | undefined {
+  const { team, head } = evidence;
+  const newest = results.at(-1);
+  const who = team.isReviewRound ? 'the reviewer' : 'the agent';
+  if ((newest?.round ?? 0) < team.round) return [`the last round of ${who} has ended without a result`];
+  if (newest?.outcome === 'failed') return [`${who} has failed`];
+  if (askedAt(results) !== undefined) return ['the agent has asked a question'];
+  if (feedback.stored > feedback.read) {
+    const why = team.reason === null ? '' : ` (${CELL.text(team.reason)})`;
+    return [`no agent has read the newest feedback${why}`];
+  }
+  const onHead = results.filter((result) => result.head === head);
+  const isUnfinished =
+    onHead.some(({ outcome }) => outcome === 'failed' || outcome === 'question') && !onHead.some(isDone);
+  return isUnfinished ? ['its newest commit is unfinished work of the agent'] : undefined;
+}
+
+/** No reviewer follows the push of a person, so the verdict on the agent's commit decides. */
+function reviewReasons(evidence: Evidence): string[] {
+  const { review, team, submitted } = evidence;
+  if (review !== undefined && (isPresent(review, evidence) || review.commit === submitted))
+    return review.isApproved ? [] : ['the reviewer has found a blocking defect'];
+  return team.hasReviewer ? ["the reviewer has not judged the agent's newest commit"] : [];
+}
+
+function checkReasons({ checks, hasChecks }: Evidence): string[] {
+  if (checks === undefined) return [];
+  const named = (status: work.CheckResult['status']): string[] =>
+    checks.filter((check) => check.status === status).map(({ name }) => name);
+  return [
+    ...about(named('failed'), (list) => `${list} failed`),
+    ...about(named('could_not_run'), (list) => `${list} could not run`),
+    ...(hasChecks && checks.length === 0 ? ['its checks have no results'] : []),
+  ];
+}
+
+function ciReasons({ ci }: Evidence): string[] {
+  if (ci === undefined) return [];
+  return [
+    ...(ci.state === 'failure' ? ['its checks in Gitea fail'] : []),
+    ...about(ci.notStarted, (list) => `no runner has started ${list}`),
+    ...about(ci.missing, (list) => `required checks have not reported: ${list}`),
+  ];
+}
+
+function about(items: readonly string[], say: (list: string) => string): string[] {
+  return items.length === 0 ? [] : [say(names(items, CELL))];
+}

@@ -1,0 +1,120 @@
+/** Judges an open pull request, and shows the judgement: in its statuses, text and draft mark, in a request for a review, and on the issue. */
+import { type PullRequest } from '@whoosh/forge';
+import { sha256Hex } from '@whoosh/stdx';
+import { type PlacedComment, pullRequestComment } from '../comments/domain/work-comment.ts';
+import { costOf } from './cost-of.ts';
+import { commitStatuses } from './domain/commit-statuses.ts';
+import { costText } from './domain/cost-text.ts';
+import { pullRequestText, tableComment } from './domain/description.ts';
+import { isDraftWanted } from './domain/draft.ts';
+import { collectEvidence, type Evidence } from './domain/evidence.ts';
+import { type LaterHead } from './domain/later-head.ts';
+import { isOwn } from './domain/own-text.ts';
+import { type CiState } from './domain/pull-request-state.ts';
+import { judgeReadiness, type Readiness } from './domain/readiness.ts';
+import { type PublishDeps, type PullContext } from './publish-results.ts';
+import { type RequestDeps, requestReview } from './request-review.ts';
+import { requireWanted } from './require-wanted.ts';
+import { writeText } from './write-text.ts';
+
+/** An open pull request, with what was read about its head. */
+export interface OpenPull {
+  readonly pull: PullRequest;
+  readonly checks: CiState;
+  readonly later: LaterHead | undefined;
+  readonly hasConflict: boolean;
+  /** The number of the newest feedback, after the comments were read. */
+  readonly feedback: number;
+}
+
+export interface JudgedPull extends OpenPull {
+  readonly readiness: Readiness;
+}
+
+/** Returns the pull request as it is afterwards. Throws `AttemptEnded`. */
+export async function showReadiness(
+  deps: PublishDeps & RequestDeps,
+  context: PullContext,
+  open: OpenPull,
+): Promise<JudgedPull> {
+  const { task, results, team, shown } = context;
+  const { checks: ci, later, hasConflict } = open;
+  const { problems = [], warnings = [] } = shown.value.diff ?? {};
+  const evidence = collectEvidence({ head: open.pull.headCommit, results, later, ci, team });
+  const feedback = { stored: open.feedback, read: task.work.result?.feedback ?? 0 };
+  const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, problems });
+  const isWanted = isDraftWanted(readiness, evidence, shown.value.draft?.isWanted ?? open.pull.isDraft);
+  const draft = { isWanted, occasion: `${evidence.submitted} ${open.feedback}` };
+  const request = { occasion: `${results.at(-1)?.round} ${evidence.change}` };
+  // An earlier release, or a person, has made it ready. That is no news for anybody.
+  const isAdopted = shown.value.body === undefined && !open.pull.isDraft && readiness.state !== 'waiting';
+  if (isAdopted && results.every(({ isPublished }) => isPublished))
+    await shown.save({
+      draft: { ...draft, isMarked: isWanted },
+      ...(!isWanted && { reviewRequest: request }),
+    });
+
+  // The statuses come first, because a person may merge as soon as the mark is gone.
+  await writeStatuses(deps, context, evidence, open.pull.url);
+  const cost = await readCost(deps, context);
+  const parts = { issue: task, results, evidence, readiness, warnings: [...problems, ...warnings], cost };
+  const pull = await writeText(deps, context, open.pull, { ...pullRequestText(parts), draft });
+  const isReady = readiness.state === 'ready';
+  if (isReady && shown.value.reviewRequest?.occasion !== request.occasion)
+    await shown.save({
+      reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },
+    });
+
+  const topic = 'pull_request_table';
+  if (!isOwn(shown.value.body, pull.body) || shown.value.comments?.[topic] !== undefined)
+    await ensureComment(deps, context, { topic, body: tableComment(parts), pullRequest: pull.number });
+  // While the checks of a merge of the base run, the comment stays as the mark does.
+  if (isWanted || isReady) {
+    const isByPerson = pull.isDraft !== shown.value.draft?.isMarked;
+    const note = isReady ? shown.value.reviewRequest?.note : undefined;
+    const comment = pullRequestComment(pull.number, readiness, { isDraft: pull.isDraft, isByPerson, note });
+    await ensureComment(deps, context, comment);
+  }
+  return { ...open, pull, readiness };
+}
+
+/** Gitea keeps every status that was ever sent, so only changes are. */
+async function writeStatuses(
+  deps: PublishDeps,
+  { task, remote, shown }: PullContext,
+  evidence: Evidence,
+  url: string,
+): Promise<void> {
+  for (const status of commitStatuses(evidence, url)) {
+    const digest = sha256Hex(JSON.stringify([evidence.head, status]));
+    if (shown.value.statuses?.[status.name] === digest) continue;
+    await requireWanted(deps, task);
+    // After a lost response, the former status must not count as shown.
+    await shown.save({ statuses: { ...shown.value.statuses, [status.name]: undefined } });
+    await remote.statuses.create(evidence.head, status);
+    await shown.save({ statuses: { ...shown.value.statuses, [status.name]: digest } });
+  }
+}
+
+/** The cost is read at the end of a round. During one, each reading would cause an edit, and each edit a further reading. */
+async function readCost(deps: PublishDeps, { task, results, team, shown }: PullContext): Promise<string> {
+  const occasion = [results.at(-1)?.id, team.isAtRest && team.round].join(' ');
+  if (shown.value.cost?.occasion === occasion) return shown.value.cost.text;
+  const cost = await costOf(deps, task.id);
+  const text = costText(cost);
+  if (cost !== 'unknown') await shown.save({ cost: { occasion, text } });
+  return text;
+}
+
+async function ensureComment(
+  deps: PublishDeps,
+  { due, task, shown }: PullContext,
+  comment: PlacedComment,
+): Promise<void> {
+  const digest = sha256Hex(comment.body);
+  if (shown.value.comments?.[comment.topic] === digest) return;
+  await requireWanted(deps, task);
+  await shown.save({ comments: { ...shown.value.comments, [comment.topic]: '' } });
+  await deps.comments.ensure(due, comment);
+  await shown.save({ comments: { ...shown.value.comments, [comment.topic]: digest } });
+}

@@ -1,0 +1,61 @@
+/** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
+import { type DB } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { type AttemptKey } from '../tasks/work-store.ts';
+import { type CheckedDiff } from './domain/diff-check.ts';
+import { type DraftMark } from './domain/draft.ts';
+import { type OwnText } from './domain/own-text.ts';
+
+/** Each part is missing until it was first written. */
+export interface Shown {
+  readonly title?: OwnText | undefined;
+  readonly body?: OwnText | undefined;
+  readonly draft?: DraftMark | undefined;
+  /** The digests of the commit statuses, by name. */
+  readonly statuses?: Readonly<Record<string, string | undefined>>;
+  /** The digests of the comments, by topic. */
+  readonly comments?: Readonly<Record<string, string>>;
+  /** `note` says why nobody could be asked. */
+  readonly reviewRequest?: { readonly occasion: string; readonly note?: string | undefined };
+  readonly diff?: Omit<CheckedDiff, 'secrets'> & { readonly occasion: string };
+  readonly cost?: { readonly occasion: string; readonly text: string };
+}
+
+/** Only the reconciliation of an attempt uses its record, and never two at once. */
+export class ShownRecord {
+  readonly #db: Kysely<DB>;
+  readonly #key: AttemptKey;
+  #value: Shown;
+
+  private constructor(db: Kysely<DB>, key: AttemptKey, value: Shown) {
+    this.#db = db;
+    this.#key = key;
+    this.#value = value;
+  }
+
+  static async read(db: Kysely<DB>, key: AttemptKey): Promise<ShownRecord> {
+    const row = await db
+      .selectFrom('task_attempts')
+      .select('pull_request_shown')
+      .where('task_id', '=', key.taskId)
+      .where('attempt', '=', key.attempt)
+      .executeTakeFirstOrThrow();
+    return new ShownRecord(db, key, (row.pull_request_shown as Shown | null) ?? {});
+  }
+
+  get value(): Shown {
+    return this.#value;
+  }
+
+  async save(change: Shown): Promise<void> {
+    const value = { ...this.#value, ...change };
+    if (JSON.stringify(value) === JSON.stringify(this.#value)) return;
+    await this.#db
+      .updateTable('task_attempts')
+      .where('task_id', '=', this.#key.taskId)
+      .where('attempt', '=', this.#key.attempt)
+      .set({ pull_request_shown: JSON.stringify(value) })
+      .execute();
+    this.#value = value;
+  }
+}
