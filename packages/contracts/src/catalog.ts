@@ -8,6 +8,7 @@ import * as git from './git.ts';
 import * as gitea from './gitea.ts';
 import * as history from './history.ts';
 import * as mergeQueue from './merge-queue.ts';
+import * as proof from './proof.ts';
 import * as repositories from './repositories.ts';
 import * as scaling from './scaling.ts';
 import * as secrets from './secrets.ts';
@@ -26,6 +27,7 @@ const AREAS = [
   secrets,
   tasks,
   work,
+  proof,
   environments,
   mergeQueue,
   councils,

@@ -1,11 +1,16 @@
 /** What the agent host finds out about a change by running its tests without the rest of it. No model is involved. */
 import * as z from 'zod';
+import { Id } from './common.ts';
+import { call } from './define.ts';
 import { text } from './text.ts';
 
 export const PROOF_ITEMS_MAX = 50;
 export const PROOF_ITEM_CHARACTERS_MAX = 300;
 export const PROOF_NOTE_CHARACTERS_MAX = 1_000;
 export const SCREENSHOTS_MAX = 10;
+export const SCREENSHOTS_PER_ATTEMPT_MAX = 50;
+/** In Base64, it must fit into one message of NATS. */
+export const SCREENSHOT_BYTES_MAX = 2 * 1024 * 1024;
 
 const Items = z.array(text(PROOF_ITEM_CHARACTERS_MAX)).max(PROOF_ITEMS_MAX);
 
@@ -39,3 +44,18 @@ export const Screenshot = z.object({
     .describe('As in the address that a text in Gitea uses: `/attachments/{id}`'),
 });
 export type Screenshot = z.infer<typeof Screenshot>;
+
+export const attachScreenshot = call('monitor', 'task.attach_screenshot', {
+  request: z.strictObject({
+    id: Id,
+    name: text(PROOF_ITEM_CHARACTERS_MAX).min(1),
+    content: z
+      .string()
+      .max(4 * Math.ceil(SCREENSHOT_BYTES_MAX / 3))
+      .describe('A PNG, JPEG, GIF or WebP image, in Base64'),
+  }),
+  reply: Screenshot.pick({ id: true }),
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description:
+    'Stores a screenshot of the current attempt of a task in Gitea, for its result. The same content again has no further effect',
+});

@@ -128,6 +128,8 @@ export interface Issues {
   createComment(number: number, body: string): Promise<number>;
   /** Returns false when somebody has deleted the comment. */
   updateComment(id: number, body: string): Promise<boolean>;
+  /** Returns the id of the attachment. Everybody who may read the comment may read it. */
+  attachToComment(id: number, file: { readonly name: string; readonly content: Uint8Array }): Promise<string>;
   /** A second call changes nothing. Returns false when the target is gone or locked, or the server does not allow the emoji. */
   react(target: ReactionTarget, emoji: Emoji): Promise<boolean>;
 }

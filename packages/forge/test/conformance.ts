@@ -128,6 +128,16 @@ export function testConformance(openWorld: () => Promise<World>): void {
     ]);
   });
 
+  test('an attachment of a comment is none of its issue', async () => {
+    await using world = await openWorld();
+    const { bot } = await openShop(world);
+    await bot.issues.create(issueOf('One'));
+    const comment = await bot.issues.createComment(1, 'Hello');
+    const id = await bot.issues.attachToComment(comment, { name: 'größe.png', content: new Uint8Array(3) });
+    expect(await bot.issues.listComments(1)).toMatchObject([{ attachments: [{ id, name: 'größe.png', bytes: 3 }] }]);
+    expect(await bot.issues.find(1)).toMatchObject({ attachments: [] });
+  });
+
   test('comments are created and updated, and labels can have the same name', async () => {
     await using world = await openWorld();
     const { bot, reader } = await openShop(world);

@@ -18,7 +18,7 @@ import {
 } from './domain/fit-submission.ts';
 import { mayPush } from './domain/goal.ts';
 import { trustedInstalls } from './environment/trusted-installs.ts';
-import { readAttachment } from './git/read-attachment.ts';
+import { readAttachment, uploadScreenshot } from './git/attachments.ts';
 import { openRepository } from './git/open-repository.ts';
 import { Transcript } from './transcript/transcript.ts';
 import { answerRound } from './work/answerer.ts';
@@ -219,6 +219,7 @@ async function openRound(
     endPrograms: () => endAgentPrograms(run),
     readTask,
     readAttachment: (id) => readAttachment(access, id, { signal, log }),
+    uploadScreenshot: (name, content) => uploadScreenshot(access, name, content, { signal, log }),
     report,
     reportWait: (wait) => session.rest.reportWait(session.agentId, wait),
   };

@@ -1,7 +1,7 @@
 /** Joins the subjects of the monitor. The `wiring.ts` of each one lists its calls, consumers and jobs. */
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
-import { history } from '@whoosh/contracts';
+import { history, proof } from '@whoosh/contracts';
 import { AdvisoryLock, type DB } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { FORGE, type Forge } from '@whoosh/forge';
@@ -26,6 +26,7 @@ import { wireProposals } from './proposals/wiring.ts';
 import { wireProviderWaits } from './provider-waits/wiring.ts';
 import { wirePullRequests } from './pull-requests/wiring.ts';
 import { wireRepositories } from './repositories/wiring.ts';
+import { attachScreenshot } from './screenshots/attach-screenshot.ts';
 import { wireSecrets } from './secrets/wiring.ts';
 import { findEntities } from './shared/find-entities.ts';
 import { type Service } from './shared/service.ts';
@@ -125,6 +126,7 @@ export async function wireSubjects(
   wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
   const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
+  bus.serve(proof.attachScreenshot, attachScreenshot({ db, forge, installation, mayComment: settings.commenting }));
   const reconcileNow = (): void => pullRequests.reconcileNow();
   wireMergeQueue(service, { forge, reviewer, access, comments, reconcileNow });
   const pullRequests = wirePullRequests(service, {

@@ -193,6 +193,13 @@ export class GiteaIssues implements Issues {
     return id;
   }
 
+  async attachToComment(id: number, { name, content }: { name: string; content: Uint8Array }): Promise<string> {
+    const form = new FormData();
+    form.set('attachment', new Blob([new Uint8Array(content)]), name);
+    const response = await this.#api.send('POST', await this.#scope.path(`issues/comments/${id}/assets`), form);
+    return parse(z.object({ uuid: z.string() }), response).uuid;
+  }
+
   async updateComment(id: number, body: string): Promise<boolean> {
     const path = await this.#scope.path(`issues/comments/${id}`);
     return this.#api.send('PATCH', path, { body }).then(() => true, recover(false, 'not_found'));

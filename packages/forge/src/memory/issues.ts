@@ -132,6 +132,14 @@ export function memoryIssues(context: Context): Issues {
       comments.push({ id, author: user, body, createdAt: context.now(), attachments: [] });
       return id;
     },
+    attachToComment(id, { name, content }) {
+      const all = context.open('comment').issues.flatMap(({ comments }) => comments);
+      const comment = all.find((each) => each.id === id) ?? refuse('not_found', 'There is no such comment.');
+      if (comment.author?.id !== user.id) context.open('write');
+      const file = { id: crypto.randomUUID(), name, bytes: content.length, createdAt: context.now() };
+      comment.attachments = [...comment.attachments, file];
+      return file.id;
+    },
     updateComment(id, body) {
       const all = context.open('comment').issues.flatMap(({ comments }) => comments);
       const comment = all.find((each) => each.id === id);

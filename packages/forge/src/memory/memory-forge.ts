@@ -11,7 +11,7 @@ type Facts = Partial<Pick<Repository, 'fullName' | 'isArchived' | 'hasIssues' | 
 
 /**
  * A forge for tests that need speed or a manual clock. People act through {@link as}; the other methods do what the interface does not
- * offer. All repositories are public. It has no organizations, merges, submodules, assignments, dependencies, signatures, comments on lines, attachments or deliveries.
+ * offer. All repositories are public. It has no organizations, merges, submodules, assignments, dependencies, signatures, comments on lines, attachments of issues or deliveries.
  */
 export class MemoryForge {
   /** While it is set, every call fails with this kind. */

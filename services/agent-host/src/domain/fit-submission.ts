@@ -35,6 +35,9 @@ export function fitResult({
     summary: truncateText(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
     ...(fittingDescription && { description: fittingDescription }),
     ...(proof && { proof: fitProof(proof) }),
+    ...(result.screenshots && {
+      screenshots: result.screenshots.map(({ id, name }) => ({ id, name: beginningOf(name, proofs.PROOF_ITEM_CHARACTERS_MAX) || 'screenshot' })),
+    }),
     notices: fitList(notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
     checks: fitChecks(checks),
     ...(recognised.length > 0 && {

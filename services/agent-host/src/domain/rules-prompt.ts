@@ -1,4 +1,5 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
+import { proof } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { limited, marked } from './marked.ts';
 import { type RepositoryRules } from './repository-rules.ts';
@@ -12,12 +13,14 @@ export interface Surroundings {
   readonly problems: readonly string[];
   /** What the server has said against a trial commit. */
   readonly pushWarning: string | undefined;
+  /** The folder whose images the pull request shows. */
+  readonly screenshots?: string;
 }
 
 /** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
 export function rulesPrompt(
   branches: { readonly branch: string; readonly base_branch: string },
-  { rules, plan, problems, pushWarning }: Surroundings,
+  { rules, plan, problems, pushWarning, screenshots }: Surroundings,
   place: string = `It is a clone on the branch ${branches.branch}. The pull request goes into ${branches.base_branch}, which is also origin/${branches.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
@@ -26,6 +29,9 @@ export function rulesPrompt(
     '# This checkout',
     place,
     'Commit your work on this branch, with messages and sign-offs as the repository wants them. You may amend your own commits. WHOOSH commits what you leave, with your title as the subject.',
+    ...(screenshots === undefined
+      ? []
+      : [`If your change can be seen, save screenshots in the folder \`${screenshots}\`, which is not committed. The pull request shows up to ${proof.SCREENSHOTS_MAX}: PNG, JPEG, GIF or WebP, each of at most ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB.`]),
     ...preparationOf(plan),
     ...problems,
     ...(pushWarning === undefined

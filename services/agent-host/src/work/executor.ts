@@ -24,6 +24,7 @@ import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
 import { fixPrompt } from '../domain/request-prompts.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { Prover } from '../proof/prover.ts';
+import { clearScreenshots, uploadScreenshots } from '../screenshots/screenshots.ts';
 import { recordChange } from '../transcript/record-change.ts';
 import { Conversation } from './conversation.ts';
 import { Points } from './points.ts';
@@ -41,7 +42,11 @@ const SAVE_INTERVAL_MS = 10 * 60_000;
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
 export async function executeRound(round: Round): Promise<ExecutorResult> {
   await using prepared = await prepare(round, { willPush: true });
-  return await handOver(round, prepared, await new Executor(round, prepared).work());
+  if (prepared.session === undefined) await clearScreenshots(round);
+  const result = await handOver(round, prepared, await new Executor(round, prepared).work());
+  if (result.outcome === 'failed' || prepared.onlyReads) return result;
+  const { screenshots, notices } = await uploadScreenshots(round);
+  return { ...result, ...(screenshots.length > 0 && { screenshots }), notices: [...(result.notices ?? []), ...notices] };
 }
 
 class Executor {
@@ -123,6 +128,7 @@ class Executor {
       plan: read.plan,
       problems: [...missing, ...failedStepsPrompt(workspace.steps)],
       pushWarning,
+      ...(!this.#prepared.onlyReads && { screenshots: this.#round.folder.screenshots }),
     };
     const change = await readPullChange(this.#round, this.#prepared);
     if (change) return fixPrompt(this.#task, change, { surroundings, proposals, feedback, files });

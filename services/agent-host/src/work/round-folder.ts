@@ -22,6 +22,8 @@ export class RoundFolder {
   readonly home: string;
   /** The files of the issue. In the home folder, because the agent may read there. */
   readonly attachments: string;
+  /** Among the temporary files, because every coding agent may write there. */
+  readonly screenshots: string;
   readonly checkout: string;
   /** For the checkouts of the checks. */
   readonly checks: string;
@@ -33,6 +35,7 @@ export class RoundFolder {
     this.path = folder;
     this.home = join(folder, 'home');
     this.attachments = join(this.home, 'attachments');
+    this.screenshots = join(this.home, 'tmp/screenshots');
     this.checkout = join(folder, 'checkout');
     this.checks = join(folder, 'checks');
     this.environment = join(folder, 'environment');

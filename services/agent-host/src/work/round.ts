@@ -39,6 +39,8 @@ export interface Round {
   readonly readTask: () => Promise<work.TaskWork>;
   /** Reads a file of the issue. */
   readonly readAttachment: (id: string) => Promise<Uint8Array>;
+  /** Returns the id of the attachment. */
+  readonly uploadScreenshot: (name: string, content: Uint8Array) => Promise<string>;
   readonly report: (activity: Activity) => void;
   readonly reportWait: ReportWait;
   /** For people who watch the agent. */

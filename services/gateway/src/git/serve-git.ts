@@ -10,6 +10,7 @@ import { logRejections } from './log-rejection.ts';
 import { advertise, attachment, receivePack, uploadPack } from './relay-git.ts';
 import { LFS_TYPE, lfsBatch, lfsDownload, lfsLocks, lfsUpload, lfsVerify } from './relay-lfs.ts';
 import { signCommit, type SignOptions } from './sign-commit.ts';
+import { uploadScreenshot } from './upload-screenshot.ts';
 
 /** Git LFS makes 8 transfers at once in each repository, and asks for the next batch meanwhile. */
 const LFS_WAITING_MAX = 64;
@@ -43,6 +44,7 @@ export function serveGit(options: GitRelayOptions): Router {
   serve('post', 'git-receive-pack', git, receivePack);
   serve('post', 'sign', git, signCommit);
   serve('get', 'attachments/{id}', git, attachment);
+  serve('put', 'screenshots/{name}', git, uploadScreenshot);
   serve('post', 'info/lfs/objects/batch', lfs, lfsBatch);
   serve('get', 'info/lfs/objects/{oid}', lfs, lfsDownload);
   serve('put', 'info/lfs/objects/{oid}/{size}', lfs, lfsUpload);

@@ -40,7 +40,7 @@ describe('the table of routes', () => {
       ROUTES.flatMap(({ answer }) => (answer.by === 'call' ? [answer.contract.name] : [])),
     );
     const unreached = CALLS.map(({ name }) => name).filter((name) => !reached.has(name));
-    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need the seats of agents, the preferred profile and the token of Gitea. The monitor deploys runs, and archives travel as streams.
+    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need the seats of agents, the preferred profile and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
@@ -59,6 +59,7 @@ describe('the table of routes', () => {
       'run.read_archive_part',
       'run.write_archive_part',
       'status.get',
+      'task.attach_screenshot',
       'task.get_preferred_profile',
       'usage.get_price',
       'usage.reserve',

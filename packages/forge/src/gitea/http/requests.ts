@@ -167,11 +167,14 @@ export class GiteaRequests {
     if (debugUrls) log.info({ method, url: `${baseUrl}/api/v1${path}` }, 'gitea request');
     const startedAt = performance.now();
     const timeout = AbortSignal.timeout(timeoutMs);
+    // Octokit would call a form JSON.
+    const form = body instanceof FormData ? new Response(body) : undefined;
+    const data = form === undefined ? body : await form.bytes();
     // The token goes with each request and not into the client: a redirect to another host must not carry it.
     const response = await this.#octokit.request(`${method} ${path}`, {
-      ...(body === undefined ? {} : { data: body }),
+      ...(data === undefined ? {} : { data }),
       baseUrl: `${baseUrl}/api/v1`,
-      headers: { accept: 'application/json', authorization: `token ${token.reveal()}` },
+      headers: { ...(form && Object.fromEntries(form.headers)), accept: 'application/json', authorization: `token ${token.reveal()}` },
       request: {
         redirect: 'manual',
         // A write that has begun is finished, so that its result is known.
