@@ -90,6 +90,9 @@ test('a bzzz-task becomes a pull request, and the decision about its team can be
   const pull = await whoosh.gitea.send<{ body: string; draft: boolean; head: { ref: string } }>('GET', path);
   expect(pull).toMatchObject({ draft: false, head: { ref: task.branch } });
   expect(pull.body).toContain(`closes #${work}`);
+  expect(task.result).toMatchObject({ round: 2, outcome: 'approved' });
+  const reviews = await whoosh.gitea.send<{ body: string }[]>('GET', `${path}/reviews`);
+  expect(reviews[0]?.body).toContain('No blocking defect found');
   const files = await whoosh.gitea.send<{ filename: string }[]>('GET', `${path}/files`);
   expect(files.map(({ filename }) => filename)).toEqual(['src/total.ts']);
   const decision = await whoosh.rest.get<{ candidates: { agent_id: string; chosen: boolean }[] }>(
@@ -196,6 +199,8 @@ test('a review that requests changes leads to another commit in the same pull re
   });
   const again = await pullRequestReady(whoosh, work);
   expect(again.pull_request.number).toBe(pull.number);
+  // The new commit has its own review, which knows what the person has asked for.
+  expect(again.result).toMatchObject({ round: 4, outcome: 'approved' });
 }, 200_000);
 
 test('merging the pull request completes the task and removes its agents', async () => {

@@ -1,4 +1,4 @@
-import { agents, CONSUMERS, history, tasks, teams, work } from '@whoosh/contracts';
+import { agents, CONSUMERS, history, type ReplyOf, tasks, teams, work } from '@whoosh/contracts';
 import { canonicalJson } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
@@ -31,6 +31,7 @@ test('three events about a task compose one team, with the reasons for its membe
     classification: { task_type: 'feature_development' },
     members: [
       { role: 'executor', agent_id: 'profile:claude', reasons: ['has typescript, postgres', 'lacks data'] },
+      { role: 'reviewer', agent_id: 'profile:codex' },
     ],
   });
   await until(() => running.eventNames(team.id).length > 0);
@@ -65,7 +66,39 @@ test('a repository with an own image gets a profile instead of an agent that run
   running.bus.serve(work.getPreferredProfile, async () => ({ profile_agent_id: null, image: 'android:3' }));
   await running.bus.flush();
   const { members } = await running.team(await running.task());
-  expect(members.map(({ agent_id: id }) => id)).toEqual(['profile:gemini']);
+  expect(members.map(({ agent_id: id }) => id)).toEqual(['profile:gemini', 'profile:gemini']);
+});
+
+test("the repository's rule and the goal decide about the seats, and untrusted code waits for a profile", async () => {
+  await using running = await RunningComposer.start();
+  await running.profile('x', ['*'], {
+    agent_id: 'somebody',
+    source: 'registered',
+    accepts_assignments: true,
+  });
+  const withGoal = async (goal: tasks.TaskGoal) => {
+    const task = { ...(await running.task()), goal };
+    running.tasks.set(task.id, task);
+    return task;
+  };
+  let wanted: Partial<ReplyOf<typeof work.getPreferredProfile>> = { review: 'never' };
+  running.bus.serve(work.getPreferredProfile, async () => ({ profile_agent_id: null, ...wanted }));
+  await running.bus.flush();
+  expect(await running.team(await running.task())).toMatchObject({
+    members: [{ role: 'executor' }],
+    review: { state: 'none', reason: '.whoosh.yaml says "review: never"' },
+  });
+  expect(await running.team(await withGoal('review'))).toMatchObject({
+    members: [{ role: 'reviewer', agent_id: 'somebody' }],
+    round: { number: 1, role: 'reviewer' },
+  });
+  wanted = { needs_container: true };
+  const untrusted = await running.team(await withGoal('suggestion'));
+  expect(untrusted).toMatchObject({ status: 'waiting', members: [{ role: 'executor', agent_id: null }] });
+  const claim = { id: untrusted.id, agent_id: 'somebody', role: 'executor' } as const;
+  running.bus.serve(agents.getAgent, async () => running.agents[0]!);
+  const principal = { kind: 'agent', id: 'somebody', role: 'agent' } as const;
+  await expect(running.bus.call(teams.claimSeat, claim, { principal })).rejects.toThrow(/in a container/);
 });
 
 test('two replicas that receive the same event at once compose one team', async () => {
@@ -152,7 +185,10 @@ test('running agents with the same skills take turns, and the decision says how 
     const { id, members } = await running.team(await running.task());
     holders.push(members[0]?.agent_id);
     const decision = await running.bus.call(teams.getDecision, { id });
-    const recent = decision.candidates.map((one) => one.recent_seats).toSorted();
+    const recent = decision.candidates
+      .filter(({ role }) => role === 'executor')
+      .map((one) => one.recent_seats)
+      .toSorted();
     // A seat counts a little less with each moment.
     expect(recent.map((one) => Math.round(one * 100) / 100)).toEqual([Math.floor(at / 2), Math.ceil(at / 2)]);
     expect(canonicalJson(recomputeDecision(decision))).toBe(canonicalJson(decision));
@@ -199,7 +235,11 @@ test('a task without a repository waits with this reason', async () => {
   await using running = await RunningComposer.start();
   await running.profile('claude');
   const team = await running.team(await running.task({ repository: null, number: null }));
-  expect(team).toMatchObject({ status: 'waiting', round: null, members: [{ agent_id: null }] });
+  expect(team).toMatchObject({
+    status: 'waiting',
+    round: null,
+    members: [{ agent_id: null }, { agent_id: null }],
+  });
   expect(team.reason).toContain('belongs to no repository');
 });
 

@@ -57,7 +57,7 @@ test.for([
   const team = await running.team(await running.task());
   expect(team).toMatchObject({
     classification: { task_type: 'research', evidence: ['language model'] },
-    members: [{ agent_id: 'profile:other' }],
+    members: [{ agent_id: 'profile:other' }, { role: 'reviewer' }],
   });
   const decision = await running.bus.call(teams.getDecision, { id: team.id });
   expect(decision).toMatchObject({
@@ -115,7 +115,7 @@ test('without the fallback, a task waits for a valid answer', async () => {
   await using server = await ModelServer.start(answers);
   await using running = await start(envOf(server, { WHOOSH_COMPOSER_ENABLE_FAILSAFE_FALLBACK: 'false' }));
   const team = await running.team(await running.task());
-  expect(team).toMatchObject({ status: 'waiting', members: [{ agent_id: null }] });
+  expect(team).toMatchObject({ status: 'waiting', members: [{ agent_id: null }, { agent_id: null }] });
   expect(team.reason).toContain('the language model did not do the skills: the answer does not match');
   const text = { title: 'Another task', body: '', labels: [] };
   await expect(running.bus.call(teams.analyzeTask, text)).rejects.toMatchObject({ code: 'unavailable' });

@@ -58,7 +58,10 @@ test('an open seat is announced, and an agent without its skills or with another
   });
   await expect(claim('cook')).rejects.toMatchObject({ code: 'not_qualified' });
   await expect(claim('agent:1', 'agent:2')).rejects.toMatchObject({ code: 'permission_denied' });
-  expect(await claim('agent:1')).toMatchObject({ status: 'composed', members: [{ agent_id: 'agent:1' }] });
+  expect(await claim('agent:1')).toMatchObject({
+    status: 'composed',
+    members: [{ agent_id: 'agent:1' }, { agent_id: 'agent:1' }],
+  });
 });
 
 test('one of many agents that claim a seat at once wins it, over two replicas', async () => {
@@ -112,7 +115,10 @@ test('a seat has one winner although the transactions of its claims break in the
     if (result instanceof CallError) expect(result.details).toEqual({ role: 'executor', agent_id: holder });
   }
   // The winner may repeat its claim.
-  expect(await claim(holder ?? '')).toMatchObject({ id: team.id, members: [{ agent_id: holder }] });
+  expect(await claim(holder ?? '')).toMatchObject({
+    id: team.id,
+    members: [{ agent_id: holder }, { agent_id: holder }],
+  });
   await until(() => running.eventNames(team.id).length > 1);
   expect(running.eventNames(team.id)).toEqual(['waiting', 'composed']);
 });
@@ -196,6 +202,8 @@ test('an agent takes a task by its number, and a service names the agent', async
   const service: Principal = { kind: 'service', id: 'service:bubble', role: 'service' };
   // It was started for another seat, and takes no assignments.
   await expect(take(service, { agent_id: 'busy' })).rejects.toMatchObject({ code: 'failed_precondition' });
-  expect(await take(service, { agent_id: 'ada' })).toMatchObject({ members: [{ agent_id: 'ada' }] });
+  expect(await take(service, { agent_id: 'ada' })).toMatchObject({
+    members: [{ agent_id: 'ada' }, { agent_id: 'ada' }],
+  });
   expect(await take(principal('ada'))).toMatchObject({ status: 'composed' });
 });

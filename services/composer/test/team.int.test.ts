@@ -7,8 +7,6 @@ import { replay } from '../src/domain/team-step.ts';
 import { TeamStore } from '../src/store/teams.ts';
 import { ADMIN, deploymentOf, RunningComposer } from './running-composer.ts';
 
-const WITH_REVIEWER = { WHOOSH_COMPOSER_MIN_TEAM_SIZE: '2' };
-
 /** Lets the agent of the current round start and work. */
 async function startAgent(running: RunningComposer, team: teams.TeamView): Promise<void> {
   const one = deploymentOf(team);
@@ -38,7 +36,7 @@ async function changeTask(
 }
 
 test('a team works in rounds until the pull request is merged, and a replay of its history gives the same team', async () => {
-  await using running = await RunningComposer.start({ instances: 2, env: WITH_REVIEWER });
+  await using running = await RunningComposer.start({ instances: 2 });
   await running.profile('claude');
   const task = await running.task();
   const team = await running.team(task);
@@ -146,7 +144,10 @@ describe('a team', () => {
       retry_at: new Date().toISOString(),
     });
     const retrying = await running.until(team.task_id, ({ reason }) => reason === 'it crashed');
-    expect(retrying).toMatchObject({ status: 'composed', members: [{ deployment_status: 'failed' }] });
+    expect(retrying).toMatchObject({
+      status: 'composed',
+      members: [{ deployment_status: 'failed' }, { deployment_status: null }],
+    });
     await running.publishEvent(deployments.deploymentFailed, one.id, { ...one, retry_at: null });
     const failed = await running.until(team.task_id, ({ status }) => status === 'failed');
     expect(failed.reason).toMatch(/^no agent could be deployed for executor: it crashed\. To try again, /);

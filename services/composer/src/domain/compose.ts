@@ -54,7 +54,7 @@ export function compose(
   const needed = neededSeats(analysis, min);
   const seats = roles
     .map((role) => ({ role, qualified: scores.filter((one) => one.role === role && one.qualified) }))
-    // No team waits for a coordinator. A reviewer's seat is empty only while the executor's is, and returns with it.
+    // No team waits for a coordinator. A reviewer's seat that the team does not need yet returns when it has an executor.
     .filter(({ role, qualified }, at) => qualified.length > 0 || (at < needed && role !== COORDINATOR));
   const members = seats.map(({ role, qualified: [best] }): Member =>
     best === undefined

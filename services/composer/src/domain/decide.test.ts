@@ -361,7 +361,7 @@ test('any agents and settings give a valid team', () => {
       const hasReviewer = made.team.members.some(
         ({ role, agent_id: id }) => role === 'reviewer' && id !== null,
       );
-      if (made.team.members[0]?.agent_id !== null) expect(hasReviewer).toBe(chosen.size.max > 1);
+      if (missingOf(made).length === 0) expect(hasReviewer).toBe(chosen.size.max > 1);
       // The first seat is empty only if no agent is suitable.
       const executor = made.team.members[0];
       if (executor?.agent_id === null) {

@@ -132,17 +132,12 @@ function scoreAll(
 /** Decisions of earlier releases have no rule for reviews. They keep their order, so that computing them again gives the same team. */
 function withPreferredReviewer(
   scores: Scored[],
-  { input: { review, claims }, weights }: Pick<Decision, 'input' | 'weights'>,
+  from: Pick<Decision, 'input' | 'analysis' | 'weights'>,
 ): Scored[] {
   const author = scores.find(({ role, qualified }) => role === 'executor' && qualified)?.agent_id;
-  if (review === undefined || author === undefined) return scores;
+  if (from.input.review === undefined || author === undefined) return scores;
   const of = (wanted: TeamRole) => scores.filter(({ role }) => role === wanted);
-  const claimant = claims?.find(({ role }) => role === 'reviewer')?.agent_id;
-  return [
-    ...of('executor'),
-    ...reviewersFor(of('reviewer'), { author, claimant, weights }),
-    ...of(COORDINATOR),
-  ];
+  return [...of('executor'), ...reviewersFor(author, of('reviewer'), from), ...of(COORDINATOR)];
 }
 
 function composeFrom(

@@ -1,6 +1,6 @@
 /** Whether a team has a reviewer, and who is preferred for this seat. */
 import { byPreference, type Scored } from './balance.ts';
-import { type Decision, type Weights } from './match.ts';
+import { type Decision, isProfile } from './match.ts';
 
 /** What the task and its repository ask of a team. */
 export type TeamWishes = Pick<Decision['input'], 'goal' | 'review'>;
@@ -25,12 +25,14 @@ export function reasonForNoReviewer(
 }
 
 /**
- * The candidates for the reviewer's seat in their final order: an agent that has claimed it, suitable other agents, then the author. The
- * author is always suitable, because it has the skills for the work itself.
+ * The candidates for the reviewer's seat in their final order: an agent that has claimed it, suitable other agents, then the author.
+ *
+ * The author needs no further skill. Only a running agent does with `balanced_standard`: its team waits for a second agent instead.
  */
 export function reviewersFor(
+  author: string,
   candidates: readonly Scored[],
-  { author, claimant, weights }: { author: string; claimant: string | undefined; weights: Weights },
+  { input, analysis, weights }: Pick<Decision, 'input' | 'analysis' | 'weights'>,
 ): Scored[] {
   // The others take turns among themselves, also when the author has a better score than all of them.
   const others = byPreference(
@@ -40,6 +42,7 @@ export function reviewersFor(
   const own = candidates
     .filter(({ agent_id: id }) => id === author)
     .map((one) => {
+      if (!one.qualified && !isProfile(one) && analysis.strategy === 'balanced_standard') return one;
       const reasons = one.reasons.filter((reason) => !reason.startsWith('rejected:'));
       return {
         ...one,
@@ -47,6 +50,7 @@ export function reviewersFor(
         reasons: [...reasons, 'would review its own work, in a new session'],
       };
     });
+  const claimant = input.claims?.find(({ role }) => role === 'reviewer')?.agent_id;
   const rank = ({ agent_id: id, qualified }: Scored): number => (!qualified ? 2 : id === claimant ? 0 : 1);
   return [...others, ...own].toSorted((a, b) => rank(a) - rank(b));
 }

@@ -2,11 +2,12 @@ import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, sql } from 'kysely';
 import { HALF_LIVES_MAX, SEAT_HALF_LIFE_MS } from '../domain/balance.ts';
-import { COORDINATOR } from '../domain/match.ts';
 
-/** The present and past teams of an agent. Those that it only coordinated count in `recent_seats`, because they gave it no work. */
+/** The present and past teams of an agent. A team counts once, although an agent can have several of its seats. */
 export interface TrackRecord {
+  /** The teams whose current round is its own. */
   readonly load: number;
+  /** This and `failed` count the teams in which it was the executor. */
   readonly completed: number;
   readonly failed: number;
   /** The sum of `seatWeight()` over its seats, by role. */
@@ -31,8 +32,8 @@ export async function trackRecords(
   { agentIds, at, withoutTeam }: TrackRecordFilter,
 ): Promise<ReadonlyMap<string, TrackRecord>> {
   if (agentIds.length === 0) return new Map();
-  const count = (statuses: string) =>
-    sql<number>`count(*) filter (where teams.status in (${sql.raw(statuses)}) and team_roles.role <> ${COORDINATOR})::int`;
+  const count = (statuses: string, role = sql`'executor'`) =>
+    sql<number>`count(*) filter (where teams.status in (${sql.raw(statuses)}) and team_roles.role = ${role})::int`;
   const ageMs = sql`extract(epoch from ${new Date(at)}::timestamptz - team_assignments.assigned_at) * 1000`;
   const halfLives = sql`least(${HALF_LIVES_MAX}, greatest(0, ${ageMs}) / ${SEAT_HALF_LIFE_MS})`;
   const rows = await db
@@ -42,7 +43,7 @@ export async function trackRecords(
     .select([
       'team_assignments.agent_id',
       'team_roles.role',
-      count(`'composed', 'deployed', 'working'`).as('load'),
+      count(`'composed', 'deployed', 'working'`, sql`teams.round ->> 'role'`).as('load'),
       count(`'completed'`).as('completed'),
       count(`'failed'`).as('failed'),
       sql<number>`sum(power(0.5::float8, (${halfLives})::float8))`.as('recent'),

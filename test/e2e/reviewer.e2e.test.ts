@@ -1,0 +1,109 @@
+/** Reviews by agents and queued tasks, with two profiles that have one slot each. */
+import { execFile } from 'node:child_process';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { until } from '@whoosh/testkit';
+import { deploymentsOf, pullRequestReady, taskOf, teamsOf } from '../main-workflow/main-workflow.ts';
+import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { UserRepository } from '../main-workflow/user-repository.ts';
+
+const PATIENT = { timeoutMs: 120_000, everyMs: 300 };
+const resources = new AsyncDisposableStack();
+let whoosh: RunningWhoosh;
+
+beforeAll(async () => {
+  const file = join(
+    resources.use(await mkdtempDisposable(join(tmpdir(), 'whoosh-agents-'))).path,
+    'agents.yaml',
+  );
+  const command = [join(import.meta.dirname, '../main-workflow/reviewing-agent.sh'), '{prompt_file}'];
+  await writeFile(
+    file,
+    JSON.stringify({ agents: ['one', 'two'].map((id) => ({ id, command, agents_max: 1 })) }),
+  );
+  const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_AGENT: 'one,two', WHOOSH_AGENTS_FILE: file };
+  whoosh = resources.use(await startWhoosh({ env }));
+}, 240_000);
+afterAll(() => resources.disposeAsync());
+
+/** The rounds of an issue whose pull request is ready, such as `executor one`. */
+async function roundsOf({ fullName }: UserRepository, issue: number) {
+  const task = await pullRequestReady(whoosh, issue, PATIENT.timeoutMs, fullName);
+  const [team] = await teamsOf(whoosh, task.id);
+  const deployments = (await deploymentsOf(whoosh, team!.id)).toSorted((a, b) => a.slot - b.slot);
+  const rounds = deployments.map(
+    ({ role, profile_agent_id: id }) => `${role} ${id?.replace('profile:', '')}`,
+  );
+  return { rounds, review: team?.review, pull: task.pull_request.number };
+}
+
+test('another profile reviews on lines, the author replies in the thread, and the repair gets its own review', async () => {
+  const repository = await (
+    await UserRepository.create(whoosh, 'reviewed', { 'README.md': 'Notes\n' })
+  ).watch();
+  const issue = await repository.order("printf 'one\\nUNFINISHED\\n' > notes.txt");
+  const { rounds, review, pull } = await roundsOf(repository, issue);
+  expect(rounds).toEqual(['executor one', 'reviewer two', 'executor one', 'reviewer two']);
+  expect(review).toEqual({ state: 'finished', reason: null });
+  const reviews = await repository.api<{ id: number; body: string }[]>('GET', `/pulls/${pull}/reviews`);
+  const written = reviews.filter(({ body }) => body !== '');
+  expect(written.map(({ body }) => body)).toEqual(
+    ['Changes needed', 'Answers of `one`', 'No blocking defect found'].map((text) =>
+      expect.stringContaining(text),
+    ),
+  );
+  const lines = written.map(({ id }) =>
+    repository.api<unknown[]>('GET', `/pulls/${pull}/reviews/${id}/comments`),
+  );
+  expect((await Promise.all(lines)).flat()).toMatchObject(
+    ['Finish this.', 'It is finished now.'].map((text) => ({
+      path: 'notes.txt',
+      position: 2,
+      body: expect.stringContaining(text),
+    })),
+  );
+}, 240_000);
+
+test('tasks are queued behind a busy profile, which the repository names for both seats', async () => {
+  const repository = await (
+    await UserRepository.create(whoosh, 'busy', { '.whoosh.yaml': 'agent: two\n' })
+  ).watch();
+  const { fullName } = repository;
+  const gate = join(whoosh.directory, 'gate');
+  const said = async (issue: number) =>
+    (await whoosh.gitea.comments(fullName, issue)).map(({ body }) => body).join('\n');
+  const says = (issue: number, text: string) =>
+    until(async () => (await said(issue)).includes(text), { ...PATIENT, describe: text });
+  const first = await repository.order(`until [ -e ${gate} ]; do sleep 0.2; done; echo 1 > a.txt`);
+  await says(first, '`two` works on this issue');
+  const stopped = await repository.order('echo 2 > b.txt');
+  await says(stopped, '**Queued**, position 1: 1 agent with profile:two already runs');
+  await repository.push({ '.whoosh.yaml': 'agent: two\nreview: never\n' });
+  const last = await repository.order('echo 3 > c.txt');
+  await says(last, '**Queued**, position 2');
+  expect(await said(last)).not.toContain('works');
+  expect((await taskOf(whoosh, last, fullName))?.queued).toMatchObject({ position: 2 });
+  const { gateway, tokens } = whoosh.run.file();
+  const cli = join(import.meta.dirname, '../../packages/cli/src/main.ts');
+  const env = { HOME: whoosh.directory, WHOOSH_URL: gateway, WHOOSH_TOKEN: tokens.user };
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    [cli, 'task', 'show', `${fullName}#${last}`],
+    { env },
+  );
+  expect(stdout).toMatch(/queued +position 2: 1 agent with profile:two/);
+
+  await whoosh.gitea.edit(fullName, stopped, { state: 'closed' });
+  await says(last, '**Queued**, position 1');
+  await says(stopped, 'no longer queued');
+  await writeFile(gate, '');
+  expect((await roundsOf(repository, first)).rounds).toEqual(['executor two', 'reviewer two']);
+  expect(await roundsOf(repository, last)).toMatchObject({
+    rounds: ['executor two'],
+    review: { state: 'none', reason: '.whoosh.yaml says "review: never"' },
+  });
+  expect(await said(last)).not.toContain('Queued');
+}, 240_000);
