@@ -23,6 +23,7 @@ const DETAILS_OF_GITEA = [
     'proposals',
     'pull-request-checks',
     'pull-request-feedback',
+    'ready-details',
     'repositories',
     'requested-issues',
     'server-settings',

@@ -84,7 +84,13 @@ async function reconcileCurrent(
   const shown = await ShownRecord.read(db, due);
   const context: PullContext = { due, task, results, team, shown, remote: forge.repository(due.giteaId) };
   const pull = hasEnded ? await findPull(deps, context) : await publishNewResults(deps, context);
-  if (pull?.state === 'open' && !hasEnded) return reconcileOpen(deps, context, pull);
+  if (pull?.state === 'open' && !hasEnded) {
+    return reconcileOpen(deps, context, pull).catch(async (error: unknown) => {
+      // The task names its new pull request also while a later step fails.
+      if (due.pullRequest === null) await storePullRequest(deps, task, await readState(context.remote, pull));
+      throw error;
+    });
+  }
   if (pull !== undefined) {
     await closeIssue(context, pull);
     await storePullRequest(deps, task, await readState(context.remote, pull));

@@ -44,8 +44,8 @@ async function ask(
   const last = (await pulls.listReviews(pull.number)).findLast(
     ({ author, verdict }) => isSame(author?.login) && verdict !== 'commented',
   );
-  const isPresent = last?.commit === evidence.head || last?.commit === evidence.change;
-  if (last?.verdict === 'approved' && !last.isDismissed && isPresent) return undefined;
+  if (last?.verdict === 'approved' && !last.isDismissed && evidence.equivalent.includes(last.commit))
+    return undefined;
   return (await pulls.requestReview(pull.number, login))
     ? undefined
     : `Gitea does not accept ${code(login)} as a reviewer`;

@@ -82,7 +82,7 @@ const READY = { state: 'ready' } as const;
 test.each([
   ['is a draft while its checks run.', WAITING, true, false],
   ['is a draft, because `a` failed.', BLOCKED, true, false],
-  ['was marked as ready by a person, although `a` failed.', BLOCKED, false, true],
+  ['is marked as ready, although `a` failed.', BLOCKED, false, true],
   ['is not ready while its checks run. Do not merge it yet', WAITING, false, false],
   ['is ready for review.', READY, false, false],
   ['is ready for review, but Gitea still shows it as a draft.', READY, true, false],

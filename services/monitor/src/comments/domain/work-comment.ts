@@ -130,7 +130,7 @@ function describeState(readiness: Readiness, isDraft: boolean, isByPerson: boole
   const { state, reason } = readiness;
   const why = state === 'waiting' ? ` while ${reason}` : `, because ${reason}`;
   if (isDraft) return `is a draft${why}`;
-  if (isByPerson) return `was marked as ready by a person, although ${reason}`;
+  if (isByPerson) return `is marked as ready, although ${reason}`;
   return `is not ready${why}. Do not merge it yet: this Gitea has other prefixes for drafts, so WHOOSH cannot mark it as one`;
 }
 

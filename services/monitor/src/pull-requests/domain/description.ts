@@ -119,21 +119,23 @@ function laterHeadNote({ head, change, submitted }: Evidence): string {
 function screenshots(done: readonly DescribedResult[], { change }: Evidence): string {
   const result = done.findLast((each) => (each.screenshots?.length ?? 0) > 0);
   if (result?.screenshots === undefined) return '';
-  const pictures = result.screenshots
-    .map(({ name, id }) => `![${name.replaceAll(/[^\p{L}\p{N}.-]+/gu, ' ')}](/attachments/${id})`)
-    .map((picture) => `${picture}\n\n`);
-  const list = (some: readonly string[]): string => some.join('').trimEnd();
-  if (result.head !== change)
-    return foldedSection(
-      `Screenshots of the earlier commit ${shortCommit(result.head ?? '')}`,
-      list(pictures),
-    );
-  const rest = pictures.slice(SCREENSHOTS_SHOWN_MAX);
+  if (result.head === change) return screenshotList(result.screenshots);
+  const title = `Screenshots of the earlier commit ${shortCommit(result.head ?? '')}`;
+  return foldedSection(title, paragraphs(...result.screenshots.map(picture)));
+}
+
+/** Empty without any. */
+export function screenshotList(all: readonly proof.Screenshot[]): string {
+  const [shown, rest] = [all.slice(0, SCREENSHOTS_SHOWN_MAX), all.slice(SCREENSHOTS_SHOWN_MAX)];
   return paragraphs(
-    'Screenshots by the agent:',
-    list(pictures.slice(0, SCREENSHOTS_SHOWN_MAX)),
-    rest.length === 0 ? '' : foldedSection(`${rest.length} more`, list(rest)),
+    shown.length === 0 ? '' : 'Screenshots by the agent:',
+    ...shown.map(picture),
+    rest.length === 0 ? '' : foldedSection(`${rest.length} more`, paragraphs(...rest.map(picture))),
   );
+}
+
+function picture({ name, id }: proof.Screenshot): string {
+  return `![${name.replaceAll(/[^\p{L}\p{N}.-]+/gu, ' ')}](/attachments/${id})`;
 }
 
 /** What the table has no room for. */

@@ -28,8 +28,10 @@ export interface Evidence {
   readonly head: string;
   /** The newest commit that an agent has submitted as done. */
   readonly submitted: string;
-  /** The commit whose proof and review count: the head, or the submitted commit when the head only merges the base into it. */
+  /** The commit whose proof and review count: the head, or the oldest commit that the head only merges the base into. */
   readonly change: string;
+  /** The head, and all commits that it only merges the base into. A review of any of them is about the present change. */
+  readonly equivalent: readonly string[];
   /** Undefined while the head has no results yet. */
   readonly checks: readonly work.CheckResult[] | undefined;
   readonly hasChecks: boolean;
@@ -68,25 +70,23 @@ export function collectEvidence({ head, results, later, ci, team }: EvidenceSour
   const same = done.filter((result) => result.head === newest.head);
   const checked = same.findLast(({ checks }) => checks.length > 0) ?? newest;
   const isSubmitted = head === newest.head;
-  const change = later?.isBaseMerge === true ? newest.head : head;
+  const merged = later?.mergedInto ?? [];
+  const change = later?.isBaseMerge === true ? newest.head : (merged.at(-1) ?? head);
+  const equivalent = [head, ...merged, change];
   const verdicts = verdictsIn(results);
   return {
     head,
     submitted: newest.head,
     change,
+    equivalent,
     checks: isSubmitted ? checked.checks : later?.checks,
     hasChecks: isSubmitted ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
     ci,
     proof: same.findLast((result) => result.proof !== undefined)?.proof,
     notices: [...new Set([...checked.notices, ...newest.notices])],
-    review: verdicts.findLast(({ commit }) => commit === change || commit === head) ?? verdicts.at(-1),
+    review: verdicts.findLast(({ commit }) => equivalent.includes(commit)) ?? verdicts.at(-1),
     team,
   };
-}
-
-/** Whether the reviewer's verdict is about what the pull request has now. */
-export function isPresent({ commit }: ReviewVerdict, { head, change }: Evidence): boolean {
-  return commit === head || commit === change;
 }
 
 /** A review that names no commit is about the one that was submitted before it. */

@@ -44,7 +44,13 @@ export function names(all: readonly string[], style: Style): string {
 
 export function someOf(all: readonly string[], show: (item: string) => string, separator: string): string {
   const shown = all.slice(0, NAMES_MAX).map(show).join(separator);
-  return all.length > NAMES_MAX ? `${shown} and ${all.length - NAMES_MAX} more` : shown;
+  return all.length > NAMES_MAX ? `${shown} and ${countOf(all) - NAMES_MAX} more` : shown;
+}
+
+/** The agent host ends a list that it has cut with an item that counts the rest. */
+export function countOf(all: readonly string[]): number {
+  const rest = /^… and (\d+) more$/.exec(all.at(-1) ?? '')?.[1];
+  return rest === undefined ? all.length : all.length - 1 + Number(rest);
 }
 
 export function shortCommit(commit: string): string {

@@ -121,9 +121,9 @@ describe('the judgement', () => {
     ['the team decides on its next step', { team: { isAtRest: false } }],
     // The team still rests from the round before.
     ['the team decides on its next step', { rounds: [{}, { head: B }], team: { round: 1 } }],
-    ['the reviewer reads it', { team: { ...REVIEWED, isAtRest: false, round: 2 } }],
+    ['it waits for the reviewer', { team: { ...REVIEWED, isAtRest: false, round: 2 } }],
     [
-      'the agent works',
+      'it waits for the agent',
       { rounds: [{ checks: [FAILED] }, BLOCKING], ci: RED, team: { isAtRest: false, round: 3 } },
     ],
     ['new feedback waits for the agent', { feedback: { stored: 1, read: 0 }, hasConflict: true }],
@@ -175,6 +175,7 @@ describe('the judgement', () => {
 
   test.each<[Partial<LaterHead>, boolean]>([
     [{ isBaseMerge: true, checks: undefined }, false],
+    [{ mergedInto: [B], checks: undefined }, false],
     [{ isBaseMerge: true, checks: [FAILED] }, true],
     [{ isBaseMerge: false, checks: undefined }, true],
   ])('after a push with %j, a ready pull request becomes a draft: %s', (later, isDraft) => {
@@ -303,8 +304,13 @@ describe('a row and its status', () => {
     const reviewed = { rounds: [{}, APPROVED], team: REVIEWED };
     const merged = show({ ...reviewed, later: { isBaseMerge: true } });
     const pushed = show({ ...reviewed, later: {} });
+    const unchecked = show({ ...reviewed, later: { isBaseMerge: true, checks: undefined } });
     for (const name of ['proof', 'review'])
-      expect([merged.status(name)?.state, pushed.status(name)?.state]).toEqual(['success', 'pending']);
+      expect([merged, pushed, unchecked].map(({ status }) => status(name)?.state)).toEqual([
+        'success',
+        'pending',
+        'pending',
+      ]);
     for (const name of ['Proof', 'Tests removed or weakened', 'Review'])
       expect(pushed.row(name)).toMatch(/^\*\*Earlier commit\*\* aaaaaaaaaa: /);
     expect(pushed.body).toMatch(/^\| Commit cccccccccc [^]*This text describes commit aaaaaaaaaa/);
@@ -345,11 +351,11 @@ describe('title and text', () => {
 
   test('fold long lists, outputs and the rest of a long summary, and lose nothing', () => {
     const lines = (word: string) => Array.from({ length: 12 }, (_, index) => `${word} ${index + 1}`);
-    const found = { ...PROVEN, tests: lines('test'), weakened: lines('gone') };
+    const found = { ...PROVEN, tests: lines('test'), weakened: [...lines('gone'), '… and 8 more'] };
     const summary = `${'a\n'.repeat(7)}\`\`\`\nx\n\ny\n\`\`\`\n\nlast`;
     const round = { proof: found, checks: [FAILED], notices: lines('notice'), recognised: ['npm'], summary };
     const { body, row } = show({ rounds: [round] });
-    expect(row('Tests removed or weakened')).toMatch(/^\*\*12:\*\* gone 1; .* and 7 more$/);
+    expect(row('Tests removed or weakened')).toMatch(/^\*\*20:\*\* gone 1; .* and 15 more$/);
     const shown = body.replaceAll(/<details>[^]*?<\/details>/g, '');
     expect(shown).toContain('x\n\ny\n```');
     for (const part of ['test 12', 'gone 12', 'notice 12', 'wrong sum', '- npm', 'last'])

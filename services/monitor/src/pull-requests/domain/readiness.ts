@@ -1,7 +1,7 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type Evidence, isDone, isPresent, type SubmittedResult } from './evidence.ts';
+import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
 import { askedAt } from './feedback.ts';
 import { CELL, names } from './inline-text.ts';
 
@@ -47,7 +47,8 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
 
 function waitForAgents({ evidence: { team }, results, feedback }: ReadinessFacts): string | undefined {
   const hasResult = (results.at(-1)?.round ?? 0) >= team.round;
-  if (!team.isAtRest && !hasResult) return team.isReviewRound ? 'the reviewer reads it' : 'the agent works';
+  if (!team.isAtRest && !hasResult)
+    return team.isReviewRound ? 'it waits for the reviewer' : 'it waits for the agent';
   const isWaiting = team.feedback !== null && feedback.stored > Math.max(team.feedback, feedback.read);
   if (isWaiting) return 'new feedback waits for the agent';
   // The event of the team can be older than the result.
@@ -74,9 +75,8 @@ function roundReasons({ evidence, results, feedback }: ReadinessFacts): string[]
 }
 
 /** No reviewer follows the push of a person, so the verdict on the agent's commit decides. */
-function reviewReasons(evidence: Evidence): string[] {
-  const { review, team, submitted } = evidence;
-  if (review !== undefined && (isPresent(review, evidence) || review.commit === submitted))
+function reviewReasons({ review, team, submitted, equivalent }: Evidence): string[] {
+  if (review !== undefined && (equivalent.includes(review.commit) || review.commit === submitted))
     return review.isApproved ? [] : ['the reviewer has found a blocking defect'];
   return team.hasReviewer ? ["the reviewer has not judged the agent's newest commit"] : [];
 }

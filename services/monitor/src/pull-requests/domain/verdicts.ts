@@ -2,8 +2,8 @@
 import { type proof } from '@whoosh/contracts';
 import { type CommitStatus } from '@whoosh/forge';
 import { checkGroups } from './checks-text.ts';
-import { type Evidence, isPresent } from './evidence.ts';
-import { names, shortCommit, someOf, type Style } from './inline-text.ts';
+import { type Evidence } from './evidence.ts';
+import { countOf, names, shortCommit, someOf, type Style } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
 
 /** `pending`: nothing is known about this commit. `failure`: something is known, and it is no pass. */
@@ -91,16 +91,18 @@ function judgeProof(found: proof.Proof, style: Style): Verdict {
   const lack = {
     passes_without: 'the tests also pass without the change',
     no_test: 'no test',
-    unknown: 'the result of the tests is unknown',
+    unknown: 'the tests could not decide',
   }[found.verdict];
   const exemption = NEEDS_NO_PROOF[kind];
   if (exemption === undefined) {
     const label = found.verdict === 'unknown' ? 'Unknown:' : 'No proof:';
-    const why = found.verdict === 'unknown' ? 'the tests could not decide' : lack;
-    return verdict('failure', `${style.strong(label)} ${why}`);
+    return verdict('failure', `${style.strong(label)} ${lack}`);
   }
   const needless = `${style.strong('Needs none:')} ${exemption}${isClaimed ? ", which is only the agent's word" : ''}`;
-  return verdict('success', kind === 'documentation' && !isClaimed ? needless : `${needless}; ${lack}`);
+  return verdict(
+    'success',
+    kind === 'documentation' && found.verdict === 'no_test' ? needless : `${needless}; ${lack}`,
+  );
 }
 
 export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict {
@@ -108,7 +110,7 @@ export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict 
   if (weakened === undefined) return verdict('pending', 'Unknown');
   if (weakened.length === 0) return forHead(verdict('success', 'None found'), evidence, style);
   const list = someOf(weakened, (line) => style.text(line.replace(/\.\s*$/, '')), '; ');
-  return forHead(verdict('failure', `${style.strong(`${weakened.length}:`)} ${list}`), evidence, style);
+  return forHead(verdict('failure', `${style.strong(`${countOf(weakened)}:`)} ${list}`), evidence, style);
 }
 
 /** A pass of the agent's commit says nothing about what was pushed on top of it. */
@@ -124,7 +126,7 @@ function earlier({ lines }: Verdict, commit: string, style: Style): Verdict {
 export function reviewVerdict(evidence: Evidence, style: Style): Verdict {
   const { review, team, submitted } = evidence;
   const last = review && reviewerSaid(review, style);
-  if (review && last && isPresent(review, evidence)) return last;
+  if (review && last && evidence.equivalent.includes(review.commit)) return last;
   const before = review && last ? [earlier(last, review.commit, style)] : [];
   const none = style.strong('No review:');
   if (!team.hasReviewer) {
