@@ -24,7 +24,7 @@ beforeAll(async () => {
     file,
     JSON.stringify({ agents: ['one', 'two'].map((id) => ({ id, command, agents_max: 1 })) }),
   );
-  const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_AGENT: 'one,two', WHOOSH_AGENTS_FILE: file };
+  const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_AGENT: 'one', WHOOSH_AGENTS_FILE: file };
   whoosh = resources.use(await startWhoosh({ env }));
 }, 240_000);
 afterAll(() => resources.disposeAsync());
@@ -77,7 +77,7 @@ test('tasks are queued behind a busy profile, which the repository names for bot
     (await whoosh.gitea.comments(fullName, issue)).map(({ body }) => body).join('\n');
   const says = (issue: number, text: string) =>
     until(async () => (await said(issue)).includes(text), { ...PATIENT, describe: text });
-  const first = await repository.order(`until [ -e ${gate} ]; do sleep 0.2; done; echo 1 > a.txt`);
+  const first = await repository.order(`until [ -e '${gate}' ]; do sleep 0.2; done; echo 1 > a.txt`);
   await says(first, '`two` works on this issue');
   const stopped = await repository.order('echo 2 > b.txt');
   await says(stopped, '**Queued**, position 1: 1 agent with profile:two already runs');
