@@ -177,6 +177,16 @@ test("work that fails, asks or breaks a check is not pushed to a person's branch
   expect(pushes(gateway)).toEqual([]);
 });
 
+test("the proof of a fix compares with the person's commit, and not with the base", async () => {
+  const base = { '.whoosh.yaml': 'checks: [node --test]\n', 'price.mjs': 'export default 2;\n' };
+  const { gateway } = await openPull('fix', { base, theirs: { 'price.mjs': 'export default 3;\n' } });
+  const check = `import { test } from 'node:test'; import price from './price.mjs'; test('is 2', () => { if (price !== 2) throw 1; });\n`;
+  const round = await playRound(gateway, [
+    { files: { 'price.mjs': base['price.mjs'], 'price.test.mjs': check }, says: DONE },
+  ]);
+  expect(round.proof).toMatchObject({ verdict: 'proven', tests: [expect.stringContaining('is 2')] });
+});
+
 test('a fix whose push is refused becomes a suggestion with the reason', async () => {
   const { gateway, head } = await openPull('fix', { theirs: { 'a.txt': 'a\n' } });
   const hook = join(gateway.git('rev-parse', '--absolute-git-dir'), 'hooks/pre-receive');

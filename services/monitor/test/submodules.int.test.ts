@@ -116,3 +116,22 @@ test('the work has the facts for git also after a restart during an outage, whic
   expect(await bus.call(work.getWork, { id: task.id })).toMatchObject({ git, files_max: 500 });
   await expect(ask('tools/lib')).rejects.toMatchObject({ code: 'unavailable' });
 });
+
+test('the code of a fork reads only public submodules, whoever has started the task', async () => {
+  const request = {
+    goal: 'suggestion',
+    gesture: 'mention',
+    by: 'dev',
+    pull: { head_commit: '1'.repeat(40), is_trusted: false },
+  };
+
+  const { sql } = on.environment;
+  // The monitor remembers what it has granted.
+  await on.restart({});
+  await sql.query('update task_attempts set request = $1 where task_id = $2', [
+    JSON.stringify(request),
+    task.id,
+  ]);
+  await expect(ask('tools/lib')).rejects.toMatchObject(refusal('is not trusted'));
+  expect(await ask('acme/open')).toBe('acme/renamed');
+});

@@ -107,10 +107,11 @@ export function fixPrompt(
       {
         outcome: 'done',
         title: 'Retry failed payments',
+        kind: 'fix',
         summary: 'What you changed and why. What remains unverified.',
       },
       [
-        '"done": the changes are in the folder. "title" is the subject of your commit. "summary" becomes a comment on the pull request, a few lines of Markdown.',
+        '"done": the changes are in the folder. "title" is the subject of your commit. "summary" becomes a comment on the pull request, a few lines of Markdown. "kind" is "fix" for a bug, "feature", or "refactoring" when no behaviour changes.',
         '"answer": the order is a question. "summary" is your answer. Change nothing.',
         QUESTION,
         '"no_change": nothing has to change. "summary" is the reason.',

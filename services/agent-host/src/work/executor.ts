@@ -18,6 +18,7 @@ import {
 } from '../domain/follow-ups.ts';
 import { sanitizeCommitText } from '../domain/sanitize-commit-text.ts';
 import { missingFileNotices } from '../domain/points.ts';
+import { mayPush } from '../domain/goal.ts';
 import { pathList } from '../domain/path-list.ts';
 import { executorPrompt, pointsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
@@ -46,7 +47,11 @@ export async function executeRound(round: Round): Promise<ExecutorResult> {
   const result = await handOver(round, prepared, await new Executor(round, prepared).work());
   if (result.outcome === 'failed' || prepared.onlyReads) return result;
   const { screenshots, notices } = await uploadScreenshots(round);
-  return { ...result, ...(screenshots.length > 0 && { screenshots }), notices: [...(result.notices ?? []), ...notices] };
+  return {
+    ...result,
+    ...(screenshots.length > 0 && { screenshots }),
+    notices: [...(result.notices ?? []), ...notices],
+  };
 }
 
 class Executor {
@@ -128,7 +133,7 @@ class Executor {
       plan: read.plan,
       problems: [...missing, ...failedStepsPrompt(workspace.steps)],
       pushWarning,
-      ...(!this.#prepared.onlyReads && { screenshots: this.#round.folder.screenshots }),
+      ...(mayPush(this.#task.request) && { screenshots: this.#round.folder.screenshots }),
     };
     const change = await readPullChange(this.#round, this.#prepared);
     if (change) return fixPrompt(this.#task, change, { surroundings, proposals, feedback, files });

@@ -1,18 +1,20 @@
 /** The comments about work that opens no pull request. They appear where the person has asked. */
-import { work } from '@whoosh/contracts';
+import { type proof, work } from '@whoosh/contracts';
 import { codeBlock, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { code, escape, type StatusComment } from '../../comments/domain/status-comment.ts';
 import { checkDetails } from '../../pull-requests/domain/checks-text.ts';
+import { type DescribedResult, screenshotList } from '../../pull-requests/domain/description.ts';
 import { CELL } from '../../pull-requests/domain/inline-text.ts';
-import { checksVerdict } from '../../pull-requests/domain/verdicts.ts';
-import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
+import { checksVerdict, proofVerdict, weakenedVerdict } from '../../pull-requests/domain/verdicts.ts';
+import { answerList, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Task, type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { goalOf } from './request.ts';
 
 const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
 
-export interface RequestResult extends ResultText {
+export interface RequestResult extends DescribedResult {
+  readonly proof?: proof.Proof | undefined;
   readonly hasChecks: boolean;
   readonly is_answer?: boolean | undefined;
   readonly suggestion?: work.Suggestion | undefined;
@@ -75,8 +77,20 @@ function partsOf(
   }
 }
 
+/** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
 function evidence(result: RequestResult): string[] {
-  return [checksVerdict({ ...result, ci: undefined }, CELL).lines.join('\n'), checkDetails(result.checks)];
+  const about = { proof: result.proof, change: '', submitted: '' };
+  const rows = [
+    ['Checks', checksVerdict({ ...result, ci: undefined }, CELL)],
+    ['Proof', proofVerdict(about, CELL)],
+    ['Tests removed or weakened', weakenedVerdict(about, CELL)],
+  ] as const;
+  const table = [
+    "| The agent's change | |",
+    '|:--|:--|',
+    ...rows.map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
+  ];
+  return [table.join('\n'), screenshotList(result.screenshots ?? []), checkDetails(result.checks)];
 }
 
 /** Adapts a comment about the team to a task without a label. After the end of the task, its team has nothing more to say. */
