@@ -93,9 +93,12 @@ export class UserRepository {
   }
 
   /** The pull request of an issue when WHOOSH has decided whether it is ready. Rejects when the round ends without one. */
-  async pullOf(
-    issue: number,
-  ): Promise<{ readonly draft: boolean; readonly body: string; readonly head: { readonly sha: string } }> {
+  async pullOf(issue: number): Promise<{
+    readonly number: number;
+    readonly draft: boolean;
+    readonly body: string;
+    readonly head: { readonly sha: string };
+  }> {
     const { rest, gitea } = this.#whoosh;
     const ended = /Pull request #(\d+)\*\* is (?:ready|a draft, because)/;
     const number = await until(

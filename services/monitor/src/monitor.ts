@@ -126,9 +126,12 @@ export async function wireSubjects(
   wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
   const { filesMax } = settings;
   const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
-  bus.serve(proof.attachScreenshot, attachScreenshot({ db, forge, installation, mayComment: settings.commenting }));
+  bus.serve(
+    proof.attachScreenshot,
+    attachScreenshot({ db, forge, installation, mayComment: settings.commenting }),
+  );
   const reconcileNow = (): void => pullRequests.reconcileNow();
-  wireMergeQueue(service, { forge, reviewer, access, comments, reconcileNow });
+  const mergeQueue = wireMergeQueue(service, { forge, reviewer, access, comments, reconcileNow });
   const pullRequests = wirePullRequests(service, {
     forge,
     reviewer,
@@ -137,6 +140,7 @@ export async function wireSubjects(
     tokens,
     installation,
     filesMax,
+    mergeQueue,
   });
   wireEnvironments(service, { forge, secrets, installs: settings.installs, onChecked: pullRequests.checked });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });

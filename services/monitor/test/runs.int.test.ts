@@ -3,6 +3,7 @@ import { type deployments, environments, type Principal, type RequestOf, secrets
 import { agentSeat } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { deploymentOf } from './running-queue.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const MIB = environments.ARCHIVE_PART_BYTES;
@@ -28,26 +29,11 @@ beforeAll(async () => {
   await on.environment.sql.query('update tasks set assigned_team_id = $1', [taskSeat.owner_id]);
   on.environment.bus.serve(environments.deployRun, async (request) => {
     deployed.set(request.run_id, request);
-    return { ...deploymentOf(request), ...hosts.get(request.run_id) };
+    return { ...deploymentOf(request.run_id, request.project), ...hosts.get(request.run_id) };
   });
   await storeSecret(TOKEN);
 });
 afterAll(() => on[Symbol.asyncDispose]());
-
-function deploymentOf({ run_id: id, kind, project }: RequestOf<typeof environments.deployRun>) {
-  const at = new Date().toISOString();
-  const nulls = {
-    task_id: null,
-    profile_agent_id: null,
-    reason: null,
-    runtime_ref: null,
-    first_claim_at: null,
-  };
-  const counts = { slot: 0, attempt: 1, generation: 1, revision: 1, healthy_deadline_at: null };
-  const state = { runtime: 'process', image: 'agent', desired: 'present', status: 'healthy' } as const;
-  const names = { id, owner_kind: 'run', owner_id: id, project, role: kind, agent_id: 'host' } as const;
-  return { ...nulls, ...counts, ...state, ...names, created_at: at, updated_at: at };
-}
 
 function seated(seat: Parameters<typeof agentSeat>[0]): Principal {
   const id = randomUUID();

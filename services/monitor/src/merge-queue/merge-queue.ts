@@ -6,11 +6,14 @@ import { type Kysely } from 'kysely';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { type MonitorMetrics } from '../metrics.ts';
 import { feedbackOfConflict } from '../pull-requests/domain/feedback.ts';
+import { repeatChecks } from '../pull-requests/later-heads/read-later-head.ts';
 import { type AttemptContext } from '../pull-requests/publish-results.ts';
+import { requireWanted } from '../pull-requests/require-wanted.ts';
 import { storeFeedback, type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
-import { type AttemptKey } from '../tasks/work-store.ts';
+import { type DueAttempt } from '../tasks/work-store.ts';
 import { type AdmissionRule } from './admission/rule.ts';
 import { type Admission, type Entry, hasEnded, hasTurn, headOf, spentBy } from './domain/entry.ts';
+import { type Judged, type Look, lookOf } from './domain/look.ts';
 import { feedbackOfFailure, queueComment } from './domain/queue-text.ts';
 import { enter, type Facts, removed, type Step, stepAfter, stepEntry } from './domain/step-entry.ts';
 import { QueueStore } from './store.ts';
@@ -21,11 +24,6 @@ export interface MergeQueueDeps extends StoreFeedbackDeps {
   readonly comments: StatusComments;
   readonly metrics: Pick<MonitorMetrics, 'mergeQueue'>;
   readonly reconcileNow: () => void;
-}
-
-/** What the reconciliation has found out about an open pull request. */
-export interface Look extends Pick<Facts, 'notReady' | 'checks' | 'mergedInto' | 'ci'> {
-  readonly pull: PullRequest;
 }
 
 /** Without a webhook, nothing tells when CI ends, and all other entries wait for it. */
@@ -41,71 +39,94 @@ export class MergeQueue {
   }
 
   /** Returns when the queue needs the next look at this pull request. */
-  async follow(context: AttemptContext, look: Look): Promise<Instant | undefined> {
-    const { db, work, admit, clock } = this.#deps;
+  async follow(context: AttemptContext, judged: Judged): Promise<Instant | undefined> {
+    const { db, work, admit, clock, reconcileNow } = this.#deps;
+    const look = lookOf(judged);
     const { pull } = look;
     const stored = await this.#store.find(db, context.due);
-    const queued = stored === undefined || hasEnded(stored) ? undefined : stored;
+    let entry = stored === undefined || hasEnded(stored) ? undefined : stored;
     const readFeedback = () => work.feedback(db, context.due);
-    const commits =
-      queued === undefined ? [pull.headCommit] : [...new Set([...queued.commits, pull.headCommit])];
-    const isQueued = queued !== undefined;
+    const commits = [...new Set([...(entry?.commits ?? []), pull.headCommit])];
+    const isQueued = entry !== undefined;
     const admission = await admit({ context, pull, commits, spent: spentBy(stored), isQueued, readFeedback });
-    const first =
-      queued ?? ('refusal' in admission ? undefined : this.#newEntry(context, pull, admission, stored));
-    if (first === undefined) return undefined;
+    if (entry === undefined)
+      return 'refusal' in admission ? undefined : this.#add(context, look, admission, stored);
     const feedback = (await readFeedback()).at(-1);
-    let entry = queued ?? { ...first, feedback: feedback?.number ?? 0 };
-    for (let isNew = !isQueued; ; isNew = false) {
+    for (;;) {
       const line = await this.#store.line(db, entry);
       const base = hasTurn(entry) ? await readBase(context, pull) : undefined;
       const step = stepEntry(entry, { ...look, admission, feedback, line, base, now: clock.now() });
-      const saved = await this.#apply(context, look, step, isNew ? undefined : entry);
-      if (saved === undefined) return clock.now();
-      if (step.action !== undefined) return this.#act(context, look, saved);
-      // A new entry takes its turn in the next round, so that the approvals of one poll are all in the line before.
-      if (saved.state === entry.state || !hasTurn(saved)) return this.#nextLook(saved, entry);
+      const saved: Entry | undefined = await this.#apply(context, look, step, entry);
+      if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
+      if (saved?.state === entry.state) return hasTurn(saved) ? clock.now() + TURN_INTERVAL_MS : undefined;
+      if (saved === undefined || !hasTurn(saved)) break;
       entry = saved;
     }
+    reconcileNow();
+    return clock.now();
   }
 
-  /** The pull request has been merged, or nothing follows it any more. The reason can follow the word "because". */
-  async end(attempt: AttemptKey, reason: string | { readonly isMerged: true }): Promise<void> {
-    const { db, clock } = this.#deps;
-    const entry = await this.#store.find(db, attempt);
-    if (entry === undefined || entry.state === 'merged') return;
-    if (typeof reason !== 'string') await this.#save(enter(entry, 'merged', clock.now()), entry);
-    else if (!hasEnded(entry)) await this.#save(removed(entry, reason, clock.now()), entry);
+  /** Nothing follows the pull request any more. The reason can follow the word "because". */
+  async remove(due: DueAttempt, reason: string): Promise<void> {
+    const entry = await this.#find(due);
+    if (entry && !hasEnded(entry)) await this.#save(removed(entry, reason, this.#deps.clock.now()), entry);
   }
 
-  #newEntry(
-    { due: { taskId, attempt }, task: { repositoryId } }: AttemptContext,
-    { baseBranch, number, headCommit }: PullRequest,
+  /** The pull request or its task has ended. */
+  async end(due: DueAttempt, { isMerged, state }: PullRequest): Promise<void> {
+    if (!isMerged) return this.remove(due, state === 'closed' ? 'it was closed' : 'its task was cancelled');
+    const entry = await this.#find(due);
+    if (entry && entry.state !== 'merged')
+      await this.#save(enter(entry, 'merged', this.#deps.clock.now()), entry);
+  }
+
+  async #find(due: DueAttempt): Promise<Entry | undefined> {
+    return due.pullRequest === null ? undefined : this.#store.find(this.#deps.db, due);
+  }
+
+  /**
+   * The hint of an earlier approval can still be on its way. So all pull requests of the base get a look now. This entry needs two more
+   * looks until its turn, and by then they are in the line.
+   */
+  async #add(
+    { due, task: { repositoryId } }: AttemptContext,
+    { pull, checks = [], notReady }: Look,
     admission: Admission,
     before: Entry | undefined,
-  ): Entry {
+  ): Promise<Instant> {
+    const { db, work, clock, reconcileNow } = this.#deps;
     assert(repositoryId, 'a task with a pull request has a repository');
-    return {
-      taskId,
-      attempt,
+    const { baseBranch, headCommit } = pull;
+    // A test can fail at random, and the cause of a broken run can be gone.
+    if (checks.some(({ status }) => status === 'failed' || status === 'could_not_run'))
+      await repeatChecks(db, due, headCommit);
+    if ((await this.#store.line(db, { repositoryId, baseBranch })).length === 0)
+      await work.pullRequestsDue(db, repositoryId, baseBranch, clock.now());
+    const entry: Entry = {
+      taskId: due.taskId,
+      attempt: due.attempt,
       repositoryId,
       baseBranch,
-      pullRequest: number,
+      pullRequest: pull.number,
       state: 'admitted',
-      reason: null,
+      reason: notReady ?? null,
       admission,
       spent: spentBy(before),
       commits: [headCommit],
       baseCommit: null,
-      feedback: 0,
+      feedback: (await work.feedback(db, due)).at(-1)?.number ?? 0,
       tries: 0,
       revision: before?.revision ?? 0,
-      changedAt: this.#deps.clock.now(),
+      changedAt: clock.now(),
     };
+    await this.#save(entry, undefined);
+    reconcileNow();
+    return clock.now();
   }
 
   async #act(context: AttemptContext, look: Look, entry: Entry): Promise<Instant | undefined> {
     const { clock, reconcileNow } = this.#deps;
+    await requireWanted(this.#deps, context.task);
     const outcome = await (entry.state === 'updating' ? update(context, entry) : merge(context, entry));
     await this.#apply(context, look, stepAfter(entry, outcome, clock.now()), entry);
     if (outcome.state === 'busy')
@@ -114,19 +135,12 @@ export class MergeQueue {
     return clock.now();
   }
 
-  #nextLook(entry: Entry, before: Entry): Instant | undefined {
-    const now = this.#deps.clock.now();
-    if (hasTurn(entry)) return now + TURN_INTERVAL_MS;
-    // A removed pull request can have a new admission already.
-    return entry.state === before.state ? undefined : now;
-  }
-
   /** The feedback comes first: after a crash, it removes the entry by itself. */
   async #apply(
     { task }: AttemptContext,
     { checks = [] }: Look,
     { entry, repair }: Step,
-    before: Entry | undefined,
+    before: Entry,
   ): Promise<Entry | undefined> {
     const now = this.#deps.clock.now();
     if (repair === 'checks') await storeFeedback(this.#deps, task, [feedbackOfFailure(entry, checks, now)]);
@@ -134,9 +148,7 @@ export class MergeQueue {
       await storeFeedback(this.#deps, task, [
         feedbackOfConflict(headOf(entry), entry.baseBranch, new Date(now).toISOString()),
       ]);
-    return before !== undefined && canonicalJson(entry) === canonicalJson(before)
-      ? before
-      : this.#save(entry, before);
+    return canonicalJson(entry) === canonicalJson(before) ? before : this.#save(entry, before);
   }
 
   /** Also stores the comments of the whole line, and makes its first entry due. Returns undefined when another monitor was faster. */
@@ -179,12 +191,16 @@ async function update(
   return merging.updateBranch(entry.pullRequest);
 }
 
-async function merge({ remote: { issues, merging } }: AttemptContext, entry: Entry): Promise<MergeOutcome> {
+async function merge(
+  { remote: { issues, pulls, merging } }: AttemptContext,
+  entry: Entry,
+): Promise<MergeOutcome> {
   // Gitea would refuse without a reason.
   if ((await issues.listBlockers(entry.pullRequest)).some((blocker) => blocker !== 'hidden'))
     return { state: 'refused', reason: 'It depends on an open issue or pull request' };
-  // Gitea takes no commit for the base, so this is the last request before the merge.
-  if ((await merging.getTip(entry.baseBranch)) !== entry.baseCommit)
+  // Gitea takes neither a name nor a commit for the base, so these are the last requests before the merge.
+  const isRetargeted = (await pulls.find(entry.pullRequest))?.baseBranch !== entry.baseBranch;
+  if (isRetargeted || (await merging.getTip(entry.baseBranch)) !== entry.baseCommit)
     return { state: 'busy', reason: 'The base has moved' };
   return merging.merge(entry.pullRequest, headOf(entry));
 }

@@ -4,6 +4,7 @@ import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { closedComment } from '../comments/domain/work-comment.ts';
+import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { opensNoPullRequest } from '../requests/domain/request.ts';
 import { reconcileRequest } from '../requests/reconcile-request.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
@@ -38,6 +39,7 @@ export interface ReconcileDeps extends PublishDeps, RequestDeps {
   readonly tasks: TaskStore;
   readonly feedbackReader: FeedbackReader;
   readonly ciFeedback: CiFeedback;
+  readonly mergeQueue: MergeQueue;
 }
 
 /** While CI or Gitea checks a commit, no change of the pull request says when they end. */
@@ -91,7 +93,9 @@ async function reconcileCurrent(
       throw error;
     });
   }
+  if (pull === undefined) await deps.mergeQueue.remove(due, 'Gitea no longer has it');
   if (pull !== undefined) {
+    await deps.mergeQueue.end(due, pull);
     await closeIssue(context, pull);
     await storePullRequest(deps, task, await readState(context.remote, pull));
   }
@@ -118,7 +122,8 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const hasConflict = ci.found.some(({ kind }) => kind === 'conflict');
   const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });
   await storePullRequest(deps, task, judged);
-  return clock.now() + (ci.isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
+  const nextAt = clock.now() + (ci.isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
+  return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged)) ?? nextAt);
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */
@@ -190,6 +195,7 @@ async function storePullRequest(
 
 /** A newer attempt has its own pull request. */
 async function closeEarlier(deps: ReconcileDeps, due: DueAttempt): Promise<null> {
+  await deps.mergeQueue.remove(due, 'a new attempt has begun');
   const remote = deps.forge.repository(due.giteaId);
   const pull = await findPull(deps, { due, remote, results: await deps.work.results(deps.db, due) });
   if (pull?.state === 'open') await remote.pulls.close(pull.number);

@@ -29,6 +29,7 @@ export interface OpenPull {
 
 export interface JudgedPull extends OpenPull {
   readonly readiness: Readiness;
+  readonly evidence: Evidence;
 }
 
 /** Returns the pull request as it is afterwards. Throws `AttemptEnded`. */
@@ -75,7 +76,7 @@ export async function showReadiness(
     const comment = pullRequestComment(pull.number, readiness, { isDraft: pull.isDraft, isByPerson, note });
     await ensureComment(deps, context, comment);
   }
-  return { ...open, pull, readiness };
+  return { ...open, pull, readiness, evidence };
 }
 
 /** Gitea keeps every status that was ever sent, so only changes are. */

@@ -5,6 +5,7 @@ import { linkToTrace } from '@whoosh/telemetry';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { type ChangeListener } from '../intake/change-hints.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
+import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
 import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
 import { taskType } from '../tasks/entity.ts';
@@ -23,6 +24,7 @@ interface Needs {
   readonly tokens: () => readonly string[];
   readonly installation: string;
   readonly filesMax: number;
+  readonly mergeQueue: MergeQueue;
 }
 
 export interface PullRequestsSubject extends ChangeListener {
@@ -46,11 +48,14 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
     reconcile: (due) => reconcileAttempt(deps, due),
     reconciled: (due, nextAt) => work.reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => work.reconcileFailed(db, due, reason, retryAt),
-    stuck: (due, reason) =>
-      setStuck(
+    async stuck(due, reason) {
+      // Otherwise all pull requests behind it would wait too.
+      await needs.mergeQueue.remove(due, 'WHOOSH has failed several times to read or change it in Gitea');
+      await setStuck(
         due,
         `WHOOSH cannot ${due.pullRequest === null ? 'open' : 'follow'} the pull request: ${reason}`,
-      ),
+      );
+    },
   };
   const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-pull-requests') };
   const wake = new WakeSignal();

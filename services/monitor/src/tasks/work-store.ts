@@ -292,6 +292,16 @@ export class WorkStore {
     return rows.map(({ task_id: id }) => id);
   }
 
+  /** Makes the open pull requests into this branch due, unless they wait after a failure. */
+  async pullRequestsDue(db: Connection, repositoryId: string, base: string, now: Instant): Promise<void> {
+    await currentOf(db, repositoryId)
+      .where('task_attempts.base_branch', '=', base)
+      .where('task_attempts.pull_request_state', '=', 'open')
+      .where('task_attempts.failures', '=', 0)
+      .set({ due_at: new Date(now) })
+      .execute();
+  }
+
   /** Reconciles the work of a repository that waits after a failure, and open work that waits for a hint. Returns how many attempts. */
   async reconcileWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
     const { numUpdatedRows } = await currentOf(db, repositoryId)

@@ -25,7 +25,7 @@ function stateText(entry: Entry, line: readonly Entry[]): string {
   const head = headOf(entry).slice(0, 10);
   switch (state) {
     case 'admitted':
-      return `${approved}. It gets its position when it is ready. Now it is not, because ${reason}.`;
+      return `${approved}. It gets its position when it is ready.${reason === null ? '' : ` It is not yet, because ${reason}.`}`;
     case 'waiting':
       return `${place} It waits for its turn.`;
     case 'updating':

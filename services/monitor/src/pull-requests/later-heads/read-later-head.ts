@@ -7,6 +7,7 @@ import { newId } from '@whoosh/lifecycle';
 import { assert, type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { RunStore } from '../../environments/run-store.ts';
+import { type AttemptKey } from '../../tasks/work-store.ts';
 import {
   guessMergedInto,
   isPlainPush,
@@ -45,6 +46,13 @@ export async function readLaterHead(
     ? await followRun(deps, context, stored)
     : await addHead(deps, context, { pull, submitted, before: stored });
   return { commit, at, isBaseMerge: mergedInto.includes(submitted), mergedInto, checks };
+}
+
+/** Lets the next reconciliation run the checks again, if this commit is a later head. */
+export async function repeatChecks(db: Kysely<DB>, attempt: AttemptKey, commit: string): Promise<void> {
+  const head = await heads.find(db, attempt);
+  if (head?.commit === commit)
+    await heads.save(db, attempt, { ...head, checks: undefined, runId: null, runs: 0 });
 }
 
 async function addHead(

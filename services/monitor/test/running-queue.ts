@@ -1,0 +1,182 @@
+import { randomUUID } from 'node:crypto';
+import { agents, environments, mergeQueue, type Principal, type proof, tasks, work } from '@whoosh/contracts';
+import { agentSeat } from '@whoosh/contracts/testing';
+import { type GiteaPull, until } from '@whoosh/testkit';
+import { type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { playTeam } from './running-team.ts';
+
+export const PASSED = { name: 'test', status: 'passed', exit_code: 0, output: '' } as const;
+const PROOF: proof.Proof = {
+  verdict: 'proven',
+  kind: 'fix',
+  is_kind_claimed: false,
+  tests: ['works'],
+  weakened: [],
+};
+const WAIT = { timeoutMs: 90_000 };
+
+export interface QueuedPull {
+  readonly task: tasks.TaskView;
+  readonly number: number;
+  readonly branch: string;
+  /** The commit that the agent has submitted. */
+  readonly head: string;
+}
+
+/** The answer of the agent host of a run. Null: the run breaks. */
+type PlayedRun = Partial<Pick<environments.RunReport, 'checks' | 'merged_into'>> | null;
+
+/** Plays the orchestrator, the teams and the agent hosts around a monitor. */
+export class RunningQueue {
+  /** The heads that runs have asked for, in their order. */
+  readonly checked: string[] = [];
+  playRun: (commit: string) => PlayedRun | Promise<PlayedRun> = () => ({});
+  readonly #environment: IntakeEnvironment;
+  readonly #seats = new Map<string, agents.AgentSeat>();
+  #repositoryId = '';
+  #files = 0;
+
+  constructor(environment: IntakeEnvironment) {
+    this.#environment = environment;
+    const started = new Set<string>();
+    environment.bus.serve(agents.getSeat, async ({ id }) => this.#seats.get(id)!);
+    environment.bus.serve(environments.deployRun, async ({ run_id: id, project, is_wanted: isWanted }) => {
+      // After a failed call, the next request of the monitor starts the host again.
+      if (isWanted && !started.has(id)) void this.#host(id).catch(() => started.delete(id));
+      started.add(id);
+      return deploymentOf(id, project);
+    });
+  }
+
+  async watch(): Promise<void> {
+    this.#repositoryId = await this.#environment.addRepository();
+  }
+
+  /** A person commits to the base. */
+  pushToBase(files: Record<string, string> = this.#newFile()): Promise<string> {
+    return this.#environment.dev.commit(REPO, { branch: 'main', files });
+  }
+
+  /** Returns when it is open, and unless its team still works, ready. */
+  async open({ files = this.#newFile(), isAtRest = true } = {}): Promise<QueuedPull> {
+    const { bus, dev, gitea } = this.#environment;
+    const issue = await dev.createIssue(REPO, { title: 'Change', body: 'Do it.', labels: ['bzzz-task'] });
+    const read = async () =>
+      (await bus.call(tasks.listTasks, { limit: 50 })).items.find(({ number }) => number === issue.number);
+    const task = await until(read, WAIT);
+    const branch = task.branch!;
+    const head = await gitea.as('whoosh').commit(REPO, { branch, files });
+    const round = { id: task.id, attempt: task.attempt, round: 1, agent: 'claude', feedback: 0 };
+    const result = { outcome: 'done' as const, head, summary: 'Done.', notices: [], answers: [] };
+    const principal = this.#seated({ task_id: task.id, round: 1, role: 'executor' });
+    await bus.call(
+      work.submitResult,
+      { ...round, ...result, checks: [PASSED], has_checks: true, proof: PROOF },
+      { principal },
+    );
+    await playTeam(this.#environment, task, { round: 1, status: isAtRest ? 'in_review' : 'working' });
+    const wanted = isAtRest ? 'open' : 'draft';
+    const { number } = await until(async () => {
+      const pull = (await read())?.pull_request;
+      return pull?.state === wanted && pull;
+    }, WAIT);
+    return { task, number, branch, head };
+  }
+
+  approve({ number }: QueuedPull, login = 'dev', more: object = {}): Promise<{ readonly id: number }> {
+    return this.#environment.gitea.as(login).review(REPO, number, { event: 'APPROVED', ...more });
+  }
+
+  async entries(): Promise<mergeQueue.QueueEntry[]> {
+    return (await this.#environment.bus.call(mergeQueue.listMergeQueue, { id: this.#repositoryId })).items;
+  }
+
+  async until({ number }: QueuedPull, state: mergeQueue.EntryState): Promise<mergeQueue.QueueEntry> {
+    let entry: mergeQueue.QueueEntry | undefined;
+    const read = async () => {
+      entry = (await this.entries()).find(({ pull_request: pull }) => pull === number);
+      return entry?.state === state && entry;
+    };
+    return until(read, { ...WAIT, everyMs: 100 }).catch((cause: unknown) => {
+      throw new Error(`#${number} is not ${state}: ${JSON.stringify(entry)}`, { cause });
+    });
+  }
+
+  /** Returns all comments of the pull request. */
+  untilSaid({ number }: QueuedPull, text: string): Promise<string[]> {
+    const read = async () => {
+      const bodies = (await this.#environment.dev.comments(REPO, number)).map(({ body }) => body);
+      return bodies.some((body) => body.includes(text)) && bodies;
+    };
+    return untilInGitea(read, { ...WAIT, describe: `"${text}" on #${number}` });
+  }
+
+  pull({ number }: QueuedPull): Promise<GiteaPull & { readonly merged: boolean }> {
+    return this.#environment.dev.send('GET', `/repos/${REPO}/pulls/${number}`);
+  }
+
+  async parents(commit: string): Promise<string[]> {
+    const path = `/repos/${REPO}/git/commits/${commit}?stat=false&files=false`;
+    const { parents } = await this.#environment.dev.send<{ parents: { sha: string }[] }>('GET', path);
+    return parents.map(({ sha }) => sha);
+  }
+
+  async feedback({ task }: QueuedPull): Promise<{ kind: string; body: string }[]> {
+    const query = 'select kind, body from task_feedback where task_id = $1 order by number';
+    return (await this.#environment.sql.query<{ kind: string; body: string }>(query, [task.id])).rows;
+  }
+
+  #newFile(): Record<string, string> {
+    this.#files += 1;
+    return { [`file-${this.#files}.txt`]: 'text\n' };
+  }
+
+  #seated(seat: Parameters<typeof agentSeat>[0]): Principal {
+    const id = randomUUID();
+    this.#seats.set(id, agentSeat(seat));
+    return { kind: 'agent', id: 'agent', role: 'agent', deployment_id: id, generation: 1 };
+  }
+
+  async #host(id: string): Promise<void> {
+    const { bus } = this.#environment;
+    const principal = { ...this.#seated({ owner_kind: 'run', owner_id: id, task_id: null }), run_id: id };
+    const { commit } = (await bus.call(environments.getRunWork, { id }, { principal })).head!;
+    this.checked.push(commit);
+    const merged: string[] = [];
+    for (
+      let parents = await this.parents(commit);
+      parents.length === 2;
+      parents = await this.parents(parents[0]!)
+    )
+      merged.push(parents[0]!);
+    const played = await this.playRun(commit);
+    const lists = { recognised: [], steps: [], notices: [], proposed_file: null, merged_into: merged };
+    const report = played && {
+      branch: 'main',
+      commit,
+      has_rules_file: true,
+      ...lists,
+      checks: [PASSED],
+      ...played,
+    };
+    const result = report
+      ? ({ outcome: 'passed', reason: null } as const)
+      : ({ outcome: 'failed', reason: 'The disk is full.' } as const);
+    await bus.call(environments.submitRun, { id, ...result, report }, { principal });
+  }
+}
+
+export function deploymentOf(id: string, project: string) {
+  const at = new Date().toISOString();
+  const nulls = {
+    task_id: null,
+    profile_agent_id: null,
+    reason: null,
+    runtime_ref: null,
+    first_claim_at: null,
+  };
+  const counts = { slot: 0, attempt: 1, generation: 1, revision: 1, healthy_deadline_at: null };
+  const state = { runtime: 'process', image: 'agent', desired: 'present', status: 'healthy' } as const;
+  const names = { id, owner_kind: 'run', owner_id: id, project, role: 'setup', agent_id: 'host' } as const;
+  return { ...nulls, ...counts, ...state, ...names, created_at: at, updated_at: at };
+}

@@ -1,0 +1,72 @@
+/** The merge queue in a whole WHOOSH: real checks, real runs without a model, and a script as the agent. */
+import { type mergeQueue, type repositories } from '@whoosh/contracts';
+import { until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
+import { startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+
+const WAIT = { timeoutMs: 200_000, everyMs: 500 };
+const FILES = {
+  '.whoosh.yaml': 'merge: approved\nchecks: [sh check.sh]\n',
+  'check.sh': '. ./library.sh\nfor use in use-*.sh; do (set -e; . "./$use") || exit 1; done\n',
+  'library.sh': 'greet() { echo hello; }\n',
+  'use-first.sh': 'greet\n',
+};
+/** The second renames a function that the fourth begins to use. In its repair, the fourth finds the new name. */
+const ORDERS = [
+  'echo one > one.md',
+  'sed -i s/greet/welcome/ library.sh use-first.sh',
+  'echo three > three.md',
+  `sed 's/(.*//' library.sh > use-second.sh`,
+  'echo five > five.md',
+];
+
+interface Pull {
+  readonly number: number;
+  readonly draft: boolean;
+  readonly head: { readonly sha: string };
+}
+
+test('five approved pull requests, two of which fail together, are all merged after one repair, and the base is never red', async () => {
+  await using whoosh = await startWhoosh({ env: SCRIPT_AGENT });
+  const repository = await (await UserRepository.create(whoosh, 'queue', FILES)).watch();
+  const issues: number[] = [];
+  for (const script of ORDERS) issues.push(await repository.order(script));
+  const pulls = await Promise.all(issues.map((issue) => repository.pullOf(issue)));
+  expect(pulls.map(({ draft }) => draft)).toEqual([false, false, false, false, false]);
+  const numbers = pulls.map(({ number }) => number);
+  const approve = (number: number) =>
+    repository.api('POST', `/pulls/${number}/reviews`, { event: 'APPROVED' });
+  const { items: all } = await whoosh.rest.get<{ items: repositories.RepositoryView[] }>(
+    '/api/v1/repositories',
+  );
+  const path = `/api/v1/repositories/${all.find(({ full_name: name }) => name === repository.fullName)?.id}/merge-queue`;
+  const untilEnded = (states: string) =>
+    until(async () => {
+      const { items } = await whoosh.rest.get<{ items: mergeQueue.QueueEntry[] }>(path);
+      const entries = numbers.map((number) => items.find(({ pull_request: pull }) => pull === number));
+      if (entries.map((entry) => entry?.state).join(' ') !== states) throw new Error(JSON.stringify(items));
+      return entries;
+    }, WAIT);
+
+  for (const number of numbers) await approve(number);
+  const [, , , broken] = await untilEnded('merged merged merged removed merged');
+  expect(broken?.reason).toContain('`sh check.sh` failed together with the base');
+  const { pull_request: number, commit: failed } = broken!;
+  await until(async () => {
+    const { draft, head } = await repository.api<Pull>('GET', `/pulls/${number}`);
+    return !draft && head.sha !== failed;
+  }, WAIT);
+  await untilEnded('merged merged merged removed merged');
+  await approve(number);
+  await untilEnded('merged merged merged merged merged');
+
+  await repository.sh('git fetch -q origin');
+  const history = await repository.sh('git log --first-parent --reverse --format="%H %s" origin/main');
+  const commits = history.split('\n');
+  const merged = commits.slice(1).map((line) => Number(/\(#(\d+)\)/.exec(line)?.[1]));
+  expect(merged).toEqual([0, 1, 2, 4, 3].map((index) => numbers[index]));
+  const check = (commit: string) => repository.sh(`git checkout -q ${commit.slice(0, 40)}; sh check.sh`);
+  for (const commit of commits) expect(await check(commit)).toContain('hello');
+  await expect(check(failed)).rejects.toThrow('greet');
+});
