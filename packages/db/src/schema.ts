@@ -807,6 +807,7 @@ export interface TaskAttempts {
   branch: string | null;
   created_at: Timestamp;
   due_at: Timestamp | null;
+  earlier_head: string | null;
   failures: Generated<number>;
   feedback: Generated<number>;
   files: Generated<Json>;
@@ -822,6 +823,9 @@ export interface TaskAttempts {
   pull_request_url: string | null;
   request: Json | null;
   result: Json | null;
+  seen_base: string | null;
+  seen_head: string | null;
+  seen_head_at: Timestamp | null;
   task_id: string;
   team_state: Json | null;
   title: string;

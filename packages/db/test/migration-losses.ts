@@ -8,6 +8,12 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  58: [
+    'task_attempts.earlier_head',
+    'task_attempts.seen_base',
+    'task_attempts.seen_head',
+    'task_attempts.seen_head_at',
+  ],
   57: ['merge_queue'],
   56: ['gesture_checks', 'gestures', 'issue_texts.is_edited', 'repositories.gestures_since'],
   55: [

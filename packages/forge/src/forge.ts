@@ -14,7 +14,10 @@ import {
   type Author,
   type Blocker,
   type ChangedFile,
+  type Check,
+  type CheckList,
   type Checks,
+  type CiEvent,
   type Comment,
   type Commit,
   type CommitNode,
@@ -26,6 +29,7 @@ import {
   type IssuePage,
   type Label,
   type LineComment,
+  type MissingChecks,
   type NewReview,
   type MergeOutcome,
   type PullRequest,
@@ -71,6 +75,8 @@ export interface Forge {
   listRepositories(limit: number): Promise<Repository[]>;
   /** The changed issues and pull requests of every repository that the token can read. */
   searchIssues(since: Instant): AsyncIterable<IssuePage>;
+  /** The ids of the repositories that may have had a push since then. Undefined when they are too many to list. */
+  listPushedRepositories(since: Instant): Promise<number[] | undefined>;
   /**
    * Makes no request. The result reads the repository once, with its first request, so use it for one piece of work and do not keep it:
    * a name can pass to another repository.
@@ -92,6 +98,8 @@ export interface ForgeRepository {
    */
   findOwnAuthor(issue?: number): Promise<Author | undefined>;
   readonly issues: Issues;
+  readonly ci: Ci;
+  readonly conflicts: Conflicts;
   readonly labels: Labels;
   readonly pulls: PullRequests;
   readonly branches: Branches;
@@ -189,6 +197,8 @@ export interface PullRequests {
 
 export interface Branches {
   exists(name: string): Promise<boolean>;
+  /** The tip of the branch. */
+  findCommit(name: string): Promise<string | undefined>;
   /** Starts a branch with one commit on top of the branch `from`. */
   create(name: string, from: string, commit: Commit): Promise<void>;
   /** In an empty repository, creates the default branch with this commit and returns true. Otherwise changes nothing. */
@@ -205,8 +215,31 @@ export interface Branches {
   /** The protection rule that would reject the token's push to this branch. Undefined also when the token may not read the rules. */
   findBlockingRule(name: string): Promise<string | undefined>;
   getChecks(commit: string): Promise<Checks>;
-  /** The patterns of the checks that this branch requires before a merge, and that none of the reported names matches. */
-  listMissingChecks(name: string, reported: readonly string[]): Promise<string[]>;
+  listMissingChecks(name: string, reported: readonly string[]): Promise<MissingChecks>;
+}
+
+export interface Ci {
+  listChecks(commit: string): Promise<CheckList>;
+  /** The events for which the workflows of the head should start the forge's own CI. */
+  listEvents(pull: PullRequest): Promise<CiEvent[]>;
+  /** The names of the pending checks on which no runner works. Only the forge's own CI tells this. */
+  listWaiting(checks: readonly Check[]): Promise<string[]>;
+  /**
+   * Streams the log of a failed check, without timestamps. After a network error, `read` is called again. Undefined for another CI system,
+   * and when the log is not found. The search can take several hundred requests, so keep the result.
+   */
+  readLog<T>(
+    commit: string,
+    check: Check,
+    read: (lines: AsyncIterable<string>) => Promise<T>,
+  ): Promise<T | undefined>;
+}
+
+/** Both methods take commits, so their results never change. They return undefined when the commits differ too much to tell. */
+export interface Conflicts {
+  findMergeBase(base: string, head: string): Promise<string | undefined>;
+  /** The files that keep the commits from being merged. Unlike `isMergeable`, it also works for a draft. */
+  list(base: string, head: string): Promise<string[] | undefined>;
 }
 
 /** A merge is never repeated. When its method rejects, it may have taken effect. */

@@ -11,6 +11,8 @@ export interface Server {
 export interface Capabilities {
   /** Whether a webhook reports the results of checks. Otherwise only polling finds them. */
   readonly checkEvents: boolean;
+  /** Whether a user with write access can find the logs of the forge's own CI. */
+  readonly jobLogs: boolean;
 }
 
 /** Compare users by id: after a user was renamed, somebody else can take the old login. */
@@ -205,6 +207,8 @@ export interface PullRequest {
   readonly mergeCommit: string | null;
   readonly mergedBy: User | null;
   readonly baseBranch: string;
+  /** The present tip of the base. Empty when that branch was deleted. */
+  readonly baseCommit: string;
   /** Null unless it is a branch of this repository. Everybody can open a pull request from a fork, or without a branch. */
   readonly headBranch: string | null;
   /** The id of the repository with the head, which differs for a fork. Null when that was deleted. */
@@ -264,9 +268,43 @@ export interface NewReview extends Pick<Review, 'verdict' | 'body'> {
   readonly comments?: readonly NewLineComment[];
 }
 
+/** What makes the forge's own CI run for a pull request. */
+export type CiEvent = 'push' | 'pull_request';
+
+/** The newest report of one check on a commit. */
+export interface Check {
+  /** A further report of this check on this commit has another one. */
+  readonly id: number;
+  readonly name: string;
+  /** The name without the event, which is the same on a pull request and on its base. */
+  readonly job: string;
+  /** Null for other CI systems. */
+  readonly event: CiEvent | null;
+  readonly state: 'pending' | 'passed' | 'skipped' | 'failed' | 'cancelled';
+  readonly description: string;
+  /** Absolute, or empty. */
+  readonly url: string;
+  readonly updatedAt: Instant | null;
+}
+
+export interface CheckList {
+  /** Without the statuses of WHOOSH, whose names begin with `whoosh/`. */
+  readonly checks: readonly Check[];
+  /** False when a check could not be read. */
+  readonly isComplete: boolean;
+}
+
+/** What a branch requires before a merge, and CI has not reported. */
+export interface MissingChecks {
+  /** The patterns that only CI can satisfy. */
+  readonly patterns: readonly string[];
+  /** Also true for a pattern such as `*`, which a status of WHOOSH satisfies too. */
+  readonly mayNeedCi: boolean;
+}
+
 /** What CI reports about a commit. */
 export interface Checks {
-  /** `pending` also when a check has an unknown state or could not be read. */
+  /** `pending` also when a check was cancelled, has an unknown state or could not be read. */
   readonly state: 'none' | 'pending' | 'success' | 'failure';
   readonly failed: readonly { readonly name: string; readonly description: string; readonly url: string }[];
   /** The names of all checks that have reported, in any state. */

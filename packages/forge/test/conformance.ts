@@ -134,7 +134,9 @@ export function testConformance(openWorld: () => Promise<World>): void {
     await bot.issues.create(issueOf('One'));
     const comment = await bot.issues.createComment(1, 'Hello');
     const id = await bot.issues.attachToComment(comment, { name: 'größe.png', content: new Uint8Array(3) });
-    expect(await bot.issues.listComments(1)).toMatchObject([{ attachments: [{ id, name: 'größe.png', bytes: 3 }] }]);
+    expect(await bot.issues.listComments(1)).toMatchObject([
+      { attachments: [{ id, name: 'größe.png', bytes: 3 }] },
+    ]);
     expect(await bot.issues.find(1)).toMatchObject({ attachments: [] });
   });
 
@@ -327,8 +329,14 @@ export function testConformance(openWorld: () => Promise<World>): void {
     ]);
     // Only an administrator may read the rules.
     expect(await bot.branches.findBlockingRule('whoosh/1-retry')).toBeUndefined();
-    expect(await bot.branches.listMissingChecks('main', ['ci/lint'])).toEqual(requiredChecks);
-    expect(await bot.branches.listMissingChecks('main', ['ci/test', 'Lint / a/b (push)'])).toEqual([]);
+    expect(await bot.branches.listMissingChecks('main', ['ci/lint'])).toEqual({
+      patterns: requiredChecks,
+      mayNeedCi: true,
+    });
+    expect(await bot.branches.listMissingChecks('main', ['ci/test', 'Lint / a/b (push)'])).toEqual({
+      patterns: [],
+      mayNeedCi: false,
+    });
   });
 
   test('only an administrator reads whether a branch requires signatures, and others see that it is protected', async () => {

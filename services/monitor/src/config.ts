@@ -16,6 +16,7 @@ import { work } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
 import { BranchPrefix } from '@whoosh/repository-rules';
+import { type CiLimits } from './pull-requests/ci/domain/judge-ci.ts';
 import { BRANCH_PREFIX_DEFAULT } from './tasks/domain/work.ts';
 
 const SECRET_KEY_CHARACTERS_MIN = 32;
@@ -44,6 +45,8 @@ export const MonitorEnv = z.object({
   WHOOSH_PULL_REQUEST_FILES_MAX: integer(work.FILES_MAX_DEFAULT, { min: 1, max: 100_000 }),
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
+  WHOOSH_CI_START_TIMEOUT: duration('15m'),
+  WHOOSH_CI_RUN_TIMEOUT: duration('3h'),
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
   WHOOSH_MONITOR_SWEEP_INTERVAL: duration('1h'),
   WHOOSH_INSTALL_TIME_MAX: duration('1h'),
@@ -102,6 +105,7 @@ export interface MonitorSettings {
   readonly createsIssues: boolean;
   /** The address of WHOOSH's page for people, for links in comments. */
   readonly publicUrl?: string | undefined;
+  readonly ciLimits: CiLimits;
   readonly pollIntervalMs: number;
   readonly sweepIntervalMs: number;
   /** How often webhook, labels and name of a repository are checked. */
@@ -137,6 +141,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     filesMax: env.WHOOSH_PULL_REQUEST_FILES_MAX,
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,
     publicUrl: env.WHOOSH_PUBLIC_URL,
+    ciLimits: { startMs: env.WHOOSH_CI_START_TIMEOUT, runMs: env.WHOOSH_CI_RUN_TIMEOUT },
     pollIntervalMs: env.WHOOSH_MONITOR_POLL_INTERVAL,
     sweepIntervalMs: env.WHOOSH_MONITOR_SWEEP_INTERVAL,
     checkIntervalMs: CHECK_INTERVAL_MS,

@@ -141,6 +141,8 @@ export async function wireSubjects(
     installation,
     filesMax,
     mergeQueue,
+    ciLimits: settings.ciLimits,
+    pollIntervalMs: settings.pollIntervalMs,
   });
   wireEnvironments(service, { forge, secrets, installs: settings.installs, onChecked: pullRequests.checked });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });

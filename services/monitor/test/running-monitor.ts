@@ -136,6 +136,7 @@ export interface MonitorTestOptions {
   readonly sweepIntervalMs?: number;
   readonly installs?: Partial<MonitorSettings['installs']>;
   readonly checkIntervalMs?: number;
+  readonly ciLimits?: MonitorSettings['ciLimits'];
   readonly commenting?: boolean;
   readonly publicUrl?: string;
   readonly filesMax?: number;
@@ -208,6 +209,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     pollIntervalMs: addresses.pollIntervalMs ?? 100,
     sweepIntervalMs: addresses.sweepIntervalMs ?? 3_600_000,
     installs: { msMax: 3_600_000, oneMibMax: 1_024, allMibMax: 4_096, ...addresses.installs },
+    ciLimits: addresses.ciLimits ?? { startMs: 900_000, runMs: 10_800_000 },
     checkIntervalMs: addresses.checkIntervalMs ?? 3_600_000,
   };
 }

@@ -14,9 +14,10 @@ const KILLS_AND_OUTAGES = [
 ];
 
 const DETAILS_OF_GITEA = [
-  ...integration('packages/forge/test', ['gitea', 'merging', 'settings', 'versions']),
+  ...integration('packages/forge/test', ['ci', 'gitea', 'merging', 'settings', 'versions']),
   ...integration('services/monitor/test', [
     'branch-rules',
+    'ci',
     'comments',
     'gitea-connection',
     'kickoffs',

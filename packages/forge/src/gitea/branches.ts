@@ -2,9 +2,9 @@
 import * as z from 'zod';
 import { ForgeError } from '../errors.ts';
 import { type Branches } from '../forge.ts';
-import { type Checks, type Commit, type SignatureRule, type User } from '../model.ts';
+import { type Checks, type Commit, type MissingChecks, type SignatureRule, type User } from '../model.ts';
 import { encodePath } from './domain/address.ts';
-import { readChecks } from './checks.ts';
+import { listChecks, summarizeChecks } from './checks.ts';
 import { Flag, Text } from './documents.ts';
 import { type Api } from './http/api.ts';
 import { emptyWhenHidden, recover } from './http/errors.ts';
@@ -41,6 +41,11 @@ export class GiteaBranches implements Branches {
 
   async exists(name: string): Promise<boolean> {
     return (await this.#api.find(await this.#path(name), z.object({ name: z.string() }))) !== undefined;
+  }
+
+  async findCommit(name: string): Promise<string | undefined> {
+    return (await this.#api.find(await this.#path(name), z.object({ commit: z.object({ id: z.string() }) })))
+      ?.commit.id;
   }
 
   async create(name: string, from: string, commit: Commit): Promise<void> {
@@ -94,10 +99,10 @@ export class GiteaBranches implements Branches {
   }
 
   async getChecks(commit: string): Promise<Checks> {
-    return readChecks(this.#api, await this.#scope.path(`commits/${commit}/status`));
+    return summarizeChecks(await listChecks(this.#scope, commit));
   }
 
-  async listMissingChecks(name: string, reported: readonly string[]): Promise<string[]> {
+  async listMissingChecks(name: string, reported: readonly string[]): Promise<MissingChecks> {
     return missingChecks(await this.#api.get(await this.#path(name), RequiredChecksDocument), reported);
   }
 

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { summarizeChecks } from './checks.ts';
+import { summarizeChecks, toChecks } from './checks.ts';
+
+const PAGE = 'https://git.example.com/gitea/acme/orders';
+const STATUS = { id: 1, status: 'failure', context: 'ci', description: '', target_url: '', updated_at: 0 };
+const read = (status: Partial<typeof STATUS>) => toChecks([{ ...STATUS, ...status }], PAGE);
 
 test.each([
   { states: [], combined: 'none' },
@@ -9,12 +13,31 @@ test.each([
   { states: ['success', 'pending'], combined: 'pending' },
   { states: ['success', 'a word that Gitea does not know'], combined: 'pending' },
 ])('$states are combined to $combined', ({ states, combined }) => {
-  expect(
-    summarizeChecks(states.map((state) => ({ name: state, state, description: '', url: '' }))).state,
-  ).toBe(combined);
+  const checks = states.flatMap((status) => read({ status }));
+  expect(summarizeChecks({ checks, isComplete: true }).state).toBe(combined);
 });
 
 test('a status of WHOOSH is no check', () => {
-  const own = { name: 'whoosh/proof', state: 'failure', description: '', url: '' };
-  expect(summarizeChecks([own])).toMatchObject({ state: 'none', failed: [], reported: [] });
+  expect(read({ context: 'whoosh/proof' })).toEqual([]);
+});
+
+test('a cancelled job has neither failed nor passed', () => {
+  const checks = read({ description: 'Has been cancelled' });
+  expect(summarizeChecks({ checks, isComplete: true })).toMatchObject({ state: 'pending', failed: [] });
+});
+
+test.each([
+  ['CI / test (20) (push)', 'CI / test (20) (pull_request)'],
+  ['ci/woodpecker/push/test', 'ci/woodpecker/pr/test'],
+  ['continuous-integration/drone/push', 'continuous-integration/drone/pr'],
+])('%s and %s are the same job', (onBase, onPull) => {
+  expect(read({ context: onBase })[0]?.job).toBe(read({ context: onPull })[0]?.job);
+});
+
+test.each([
+  ['/gitea/acme/orders/actions/runs/1/jobs/0', `${PAGE}/actions/runs/1/jobs/0`],
+  ['https://ci.example.com/7', 'https://ci.example.com/7'],
+  ['', ''],
+])('the link "%s" becomes "%s"', (link, url) => {
+  expect(read({ target_url: link })).toMatchObject([{ url }]);
 });

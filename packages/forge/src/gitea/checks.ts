@@ -1,33 +1,38 @@
 /** Reads what CI reports about a commit. */
 import * as z from 'zod';
-import { type Checks } from '../model.ts';
+import { type Check, type CheckList, type Checks } from '../model.ts';
 import { isOwnCheck } from './domain/protections.ts';
-import { Text } from './documents.ts';
-import { type Api, Entries, pagePath, parse } from './http/api.ts';
+import { OptionalTime, orElse, Text } from './documents.ts';
+import { Entries, pagePath, parse } from './http/api.ts';
+import { type RepositoryScope } from './scope.ts';
 
 /** With more checks, the commit never counts as successful, because nobody knows the rest. */
 const STATUS_PAGES_MAX = 20;
 const FAILED: ReadonlySet<string> = new Set(['error', 'failure']);
-const PASSED: ReadonlySet<string> = new Set(['success', 'warning', 'skipped']);
+const PASSED: ReadonlySet<string> = new Set(['success', 'warning']);
+/** Actions reports a cancelled job as a failure with this description, in every language of the page. */
+const CANCELLED = 'Has been cancelled';
+const ACTIONS_EVENT = / \((push|pull_request)\w*\)$/;
+/** Woodpecker and Drone name the event in a segment, as in `ci/woodpecker/pr/test`. */
+const EVENT_SEGMENT = /\/(?:push|pr|pull_request)(?=\/|$)/;
 
-const StatusDocument = z
-  .object({ status: z.string(), context: z.string(), description: Text, target_url: Text })
-  .transform(({ context, status, description, target_url: url }) => ({
-    name: context,
-    state: status,
-    description,
-    url,
-  }));
+const StatusDocument = z.object({
+  id: orElse(z.number(), 0),
+  status: z.string(),
+  context: z.string(),
+  description: Text,
+  target_url: Text,
+  updated_at: OptionalTime,
+});
 type Status = z.infer<typeof StatusDocument>;
 
 /** Gitea's combined state covers only the checks of the page, so it is not read. */
 const StatusPage = z.object({ statuses: Entries.optional() });
 
-/**
- * Versions count the checks in different ways, and a missed one could be a failure. So only a page without a new check ends the list.
- * @param path of the commit's combined status
- */
-export async function readChecks(api: Api, path: string): Promise<Checks> {
+/** Versions count the checks in different ways, and a missed one could be a failure. So only a page without a new check ends the list. */
+export async function listChecks(scope: RepositoryScope, commit: string): Promise<CheckList> {
+  const { api } = scope;
+  const path = await scope.path(`commits/${commit}/status`);
   // Newest first. A check that reports meanwhile moves others to the next page, so a check can come twice.
   const found = new Map<string, Status>();
   let [hasEnded, hasUnreadable] = [false, false];
@@ -36,21 +41,43 @@ export async function readChecks(api: Api, path: string): Promise<Checks> {
     const statuses = api.readable(path, entries, StatusDocument);
     hasUnreadable ||= statuses.length < entries.length;
     const known = found.size;
-    for (const status of statuses) found.getOrInsert(status.name, status);
+    for (const status of statuses) found.getOrInsert(status.context, status);
     hasEnded = found.size === known;
   }
-  return summarizeChecks([...found.values()], hasEnded && !hasUnreadable);
+  const { url } = await scope.get();
+  return { checks: toChecks([...found.values()], url), isComplete: hasEnded && !hasUnreadable };
+}
+
+/** @param page the address of the repository's page, because the links of Actions are relative */
+export function toChecks(statuses: readonly Status[], page: string): Check[] {
+  return statuses
+    .filter(({ context }) => !isOwnCheck(context))
+    .map(({ id, context: name, description, target_url: link, ...status }) => ({
+      id,
+      name,
+      job: name.replace(ACTIONS_EVENT, '').replace(EVENT_SEGMENT, ''),
+      event: (ACTIONS_EVENT.exec(name)?.[1] as Check['event'] | undefined) ?? null,
+      state: stateOf(status.status, description),
+      description,
+      url: link === '' ? '' : (URL.parse(link, page)?.href ?? link),
+      updatedAt: status.updated_at,
+    }));
 }
 
 /** Gitea stores any word as a state. An unknown one counts as `pending`. */
-export function summarizeChecks(all: readonly Status[], isComplete = true): Checks {
-  const statuses = all.filter(({ name }) => !isOwnCheck(name));
-  const failed = statuses
-    .filter(({ state }) => FAILED.has(state))
+function stateOf(word: string, description: string): Check['state'] {
+  if (FAILED.has(word)) return description === CANCELLED ? 'cancelled' : 'failed';
+  if (word === 'skipped') return 'skipped';
+  return PASSED.has(word) ? 'passed' : 'pending';
+}
+
+export function summarizeChecks({ checks, isComplete }: CheckList): Checks {
+  const failed = checks
+    .filter(({ state }) => state === 'failed')
     .map(({ name, description, url }) => ({ name, description, url }));
-  const reported = statuses.map(({ name }) => name);
+  const reported = checks.map(({ name }) => name);
   if (failed.length > 0) return { state: 'failure', failed, reported };
-  if (!isComplete || !statuses.every(({ state }) => PASSED.has(state)))
+  if (!isComplete || checks.some(({ state }) => state === 'pending' || state === 'cancelled'))
     return { state: 'pending', failed, reported };
-  return { state: statuses.length === 0 ? 'none' : 'success', failed, reported };
+  return { state: checks.length === 0 ? 'none' : 'success', failed, reported };
 }

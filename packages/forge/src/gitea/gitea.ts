@@ -5,7 +5,9 @@ import { type Connection, type Forge, type ForgeRepository } from '../forge.ts';
 import { type IssuePage, type Repository, type Server, type User } from '../model.ts';
 import { encodePath } from './domain/address.ts';
 import { serverUrls } from './domain/server-urls.ts';
+import { GiteaCi } from './actions/ci.ts';
 import { GiteaBranches } from './branches.ts';
+import { GiteaConflicts } from './conflicts.ts';
 import { CloneDocument, RepositoryDocument, UserDocument } from './documents.ts';
 import { Api } from './http/api.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
@@ -14,6 +16,7 @@ import { GiteaLabels } from './labels.ts';
 import { GiteaMerging } from './merging.ts';
 import { findOwnAuthor } from './own-author.ts';
 import { GiteaPullRequests } from './pull-requests.ts';
+import { listPushedRepositories } from './pushes.ts';
 import { checkReader } from './readers.ts';
 import { RepositoryScope, Session } from './scope.ts';
 import { readServer } from './server.ts';
@@ -107,6 +110,10 @@ class Gitea implements Forge {
     return readIssuePages(this.#api, '/repos/issues/search', { since, withPulls: true });
   }
 
+  listPushedRepositories(since: Instant): Promise<number[] | undefined> {
+    return listPushedRepositories(this.#api, since);
+  }
+
   repository(id: number): ForgeRepository {
     const scope = this.#scope(id);
     const getOwnUser = (): Promise<User | undefined> => this.getOwnUser();
@@ -121,6 +128,8 @@ class Gitea implements Forge {
         ),
       findOwnAuthor: (issue) => findOwnAuthor(scope, issue),
       issues: new GiteaIssues(scope),
+      ci: new GiteaCi(scope),
+      conflicts: new GiteaConflicts(scope),
       labels: new GiteaLabels(scope),
       pulls: new GiteaPullRequests(scope, getOwnUser),
       branches: new GiteaBranches(scope, getOwnUser),

@@ -288,6 +288,7 @@ export class GiteaPullRequests implements PullRequests {
       mergeCommit: document.merge_commit_sha,
       mergedBy: document.merged_by,
       baseBranch: base.ref,
+      baseCommit: base.sha,
       headBranch: hasBranch ? head.ref : null,
       // Gitea sends -1 for a deleted fork.
       headRepository: (head.repo_id ?? 0) > 0 ? (head.repo_id ?? null) : null,

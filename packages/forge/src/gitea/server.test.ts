@@ -11,5 +11,5 @@ test.each([
   ['7.0.5+gitea-1.21.11', 'Forgejo', false],
   ['13.0.1', 'Forgejo', false],
 ])('%s is %s, with events for checks: %s', (version, product, checkEvents) => {
-  expect(describeServer(version)).toEqual({ product, version, capabilities: { checkEvents } });
+  expect(describeServer(version)).toMatchObject({ product, version, capabilities: { checkEvents } });
 });

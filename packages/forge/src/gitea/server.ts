@@ -15,9 +15,10 @@ export async function readServer(api: Api): Promise<Server> {
 export function describeServer(version: string): Server {
   const [, major = 0, minor = 0] = (/^v?(\d+)\.(\d+)/.exec(version) ?? []).map(Number);
   const isForgejo = version.includes('+gitea-') || major >= FIRST_FORGEJO_MAJOR;
+  const isGiteaFrom = (first: number): boolean => !isForgejo && (major > 1 || minor >= first);
   return {
     product: isForgejo ? 'Forgejo' : 'Gitea',
     version,
-    capabilities: { checkEvents: !isForgejo && (major > 1 || minor >= 24) },
+    capabilities: { checkEvents: isGiteaFrom(24), jobLogs: isGiteaFrom(25) },
   };
 }

@@ -5,6 +5,7 @@ import { closedIssues } from '../gitea/domain/closing-words.ts';
 import { matchesBranch } from '../gitea/domain/glob.ts';
 import { blockingRule, missingChecks, needsSignatures } from '../gitea/domain/protections.ts';
 import { type Commit, type PullRequest } from '../model.ts';
+import { memoryChecks } from './ci.ts';
 import { addIssue } from './issues.ts';
 import {
   type Context,
@@ -55,6 +56,7 @@ export function memoryBranches(context: Context): Branches {
     blockingRule(context.open().protections, name, context.user.login);
   return remote<Branches>({
     exists: (name) => context.open().branches.has(name),
+    findCommit: (name) => context.open().branches.get(name)?.commit,
     create(name, from, wanted) {
       if (findBlockingRule(name) !== undefined) refuse('forbidden', `The branch ${name} is protected.`);
       commit(context.open('write'), name, wanted, from);
@@ -90,15 +92,7 @@ export function memoryBranches(context: Context): Branches {
     },
     findBlockingRule: (name) =>
       context.open().roles.get(context.user.login) === 'admin' ? findBlockingRule(name) : undefined,
-    getChecks: (hash) =>
-      summarizeChecks(
-        [...(context.open().checks.get(hash) ?? [])].map(([name, state]) => ({
-          name,
-          state,
-          description: '',
-          url: '',
-        })),
-      ),
+    getChecks: (hash) => summarizeChecks(memoryChecks(context, hash)),
     listMissingChecks(name, reported) {
       const protection = context.open().protections.find(({ rule }) => matchesBranch(rule, name));
       return missingChecks(protection?.requiredChecks ?? [], reported);
@@ -123,6 +117,7 @@ function pullView({ branches, facts }: StoredRepository, { issue, pull }: Stored
     mergeCommit: pull.merged?.commit ?? null,
     mergedBy: pull.merged?.by ?? null,
     baseBranch: pull.base,
+    baseCommit: branches.get(pull.base)?.commit ?? '',
     headBranch: head === undefined ? null : pull.head,
     headRepository: facts.id,
     headCommit: head?.commit ?? '',

@@ -2,6 +2,7 @@ import { type Clock, type Instant } from '@whoosh/stdx';
 import { type ForgeErrorKind } from '../errors.ts';
 import { type Forge, type ForgeRepository, type Statuses, type Webhooks, type Writers } from '../forge.ts';
 import { type Repository, type User } from '../model.ts';
+import { memoryCi, memoryConflicts } from './ci.ts';
 import { commit, memoryBranches, memoryPulls } from './code.ts';
 import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
 import { memoryMerging } from './merging.ts';
@@ -90,6 +91,7 @@ export class MemoryForge {
           nextId: () => ++this.#lastId,
           open: (need) => this.#open(id, user, need),
         }),
+      listPushedRepositories: () => Promise.try(() => all().map(({ facts }) => facts.id)),
       async *searchIssues(since) {
         yield issuePage(all(), { since, withPulls: true }, now());
       },
@@ -100,7 +102,11 @@ export class MemoryForge {
         >
       >({
         getServer: () =>
-          this.#answer({ product: 'Memory', version: '1', capabilities: { checkEvents: false } }),
+          this.#answer({
+            product: 'Memory',
+            version: '1',
+            capabilities: { checkEvents: false, jobLogs: false },
+          }),
         getOwnUser: () => this.#answer(user),
         checkToken: () => this.#answer({ login, checks: [] }),
         hasSigningKey: () => this.#answer(false),
@@ -168,6 +174,8 @@ function openRepository(context: Context): ForgeRepository {
       findOwnAuthor: () => context.open() && { name: login, email: `${login}@example.com` },
     }),
     issues: memoryIssues(context),
+    ci: memoryCi(context),
+    conflicts: memoryConflicts(context),
     labels: memoryLabels(context),
     pulls: memoryPulls(context),
     branches: memoryBranches(context),

@@ -21,6 +21,8 @@ export interface ChangeListener {
   scanned(repositoryId: string): Promise<void>;
   /** CI has reported about a commit. */
   checked?(repositoryId: string, sha: string): Promise<void>;
+  /** @param ref such as `refs/heads/main` */
+  pushed?(repositoryId: string, ref: string, sha: string): Promise<void>;
 }
 
 export interface ChangeHintsDeps {
@@ -68,6 +70,10 @@ export class ChangeHints {
 
   async checked({ id }: Pick<Repository, 'id'>, sha: string): Promise<void> {
     for (const listener of this.#deps.listeners) await listener.checked?.(id, sha);
+  }
+
+  async pushed({ id }: Pick<Repository, 'id'>, ref: string, sha: string): Promise<void> {
+    for (const listener of this.#deps.listeners) await listener.pushed?.(id, ref, sha);
   }
 
   #isNews({ id }: Repository, { number, updatedAt }: Issue, serverTime: Instant | undefined): boolean {

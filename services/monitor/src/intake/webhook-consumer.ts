@@ -94,6 +94,7 @@ async function handle(
     }
     case 'push': {
       const { ref, before, after, commits, pusher } = event;
+      await hints.pushed(repository, ref, after);
       return publish(contract.repositoryPushed, { ref, before, after, total_commits: commits, pusher });
     }
     case 'checks':

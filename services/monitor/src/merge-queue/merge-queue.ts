@@ -5,7 +5,7 @@ import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { type MonitorMetrics } from '../metrics.ts';
-import { feedbackOfConflict } from '../pull-requests/domain/feedback.ts';
+import { feedbackOfConflict } from '../pull-requests/ci/domain/conflicts.ts';
 import { repeatChecks } from '../pull-requests/later-heads/read-later-head.ts';
 import { type AttemptContext } from '../pull-requests/publish-results.ts';
 import { requireWanted } from '../pull-requests/require-wanted.ts';

@@ -16,8 +16,8 @@ import { type TaskStore } from '../tasks/store.ts';
 import { readTeamState } from '../tasks/team-state-store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
 import { type CiFeedback } from './ci/ci-feedback.ts';
+import { type CiReader } from './ci/ci-reader.ts';
 import { readCi } from './ci/read-ci.ts';
-import { isDone } from './domain/evidence.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
 import { readLaterHead } from './later-heads/read-later-head.ts';
 import {
@@ -38,12 +38,10 @@ export interface ReconcileDeps extends PublishDeps, RequestDeps {
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
   readonly feedbackReader: FeedbackReader;
+  readonly ci: CiReader;
   readonly ciFeedback: CiFeedback;
   readonly mergeQueue: MergeQueue;
 }
-
-/** While CI or Gitea checks a commit, no change of the pull request says when they end. */
-const CHECKING_INTERVAL_MS = 30_000;
 
 /** Returns when to reconcile again; null waits for a hint. */
 export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
@@ -112,17 +110,17 @@ async function reconcileCurrent(
 /** Everything that can start another round is read and stored before the judgement. */
 async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
   const { db, work, clock } = deps;
-  const { due, task, remote, results } = context;
+  const { due, task, remote } = context;
   const later = await readLaterHead(deps, context, pull);
-  const checks = await readCi(deps, remote, pull, later ?? results.findLast(isDone));
+  const checks = await readCi(deps, remote, pull, due);
   const ci = await deps.ciFeedback.read(context, { pull, checks }, await work.feedback(db, due), clock.now());
   const remarks = await deps.feedbackReader.read(context, pull, clock.now());
   await storeFeedback(deps, task, [...remarks, ...ci.found]);
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
-  const hasConflict = ci.found.some(({ kind }) => kind === 'conflict');
+  const { hasConflict } = ci;
   const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });
   await storePullRequest(deps, task, judged);
-  const nextAt = clock.now() + (ci.isChecking ? CHECKING_INTERVAL_MS : OPEN_INTERVAL_MS);
+  const nextAt = clock.now() + ci.waitMs;
   return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged)) ?? nextAt);
 }
 

@@ -12,7 +12,11 @@ import { taskType } from '../tasks/entity.ts';
 import { stuckSetter } from '../tasks/set-stuck.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { type DueAttempt, WorkStore } from '../tasks/work-store.ts';
+import { BaseWatcher } from './ci/base-watcher.ts';
 import { CiFeedback } from './ci/ci-feedback.ts';
+import { CiReader } from './ci/ci-reader.ts';
+import { ConflictReader } from './ci/conflict-reader.ts';
+import { type CiLimits } from './ci/domain/judge-ci.ts';
 import { FeedbackReader } from './read-feedback.ts';
 import { readPullRequest, reconcileAttempt } from './reconcile-attempt.ts';
 
@@ -25,6 +29,8 @@ interface Needs {
   readonly installation: string;
   readonly filesMax: number;
   readonly mergeQueue: MergeQueue;
+  readonly ciLimits: CiLimits;
+  readonly pollIntervalMs: number;
 }
 
 export interface PullRequestsSubject extends ChangeListener {
@@ -39,10 +45,26 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   const tasks = new TaskStore();
   const work = new WorkStore();
   const feedbackReader = new FeedbackReader(needs);
-  const ciFeedback = new CiFeedback(needs);
+  const readers = {
+    ci: new CiReader({ ...needs, log }),
+    conflicts: new ConflictReader({ ...needs, clock, log }),
+  };
+  const ciFeedback = new CiFeedback({ ...needs, ...readers });
   const writing = { writer, clock, taskType: taskType(tasks) };
   const setStuck = stuckSetter(writing);
-  const deps = { ...needs, ...writing, bus, db, log, tasks, work, feedbackReader, ciFeedback, setStuck };
+  const deps = {
+    ...needs,
+    ...writing,
+    ...readers,
+    bus,
+    db,
+    log,
+    tasks,
+    work,
+    feedbackReader,
+    ciFeedback,
+    setStuck,
+  };
   const reconciler: Reconciler<DueAttempt> = {
     due: (now, limit) => work.due(db, now, limit),
     reconcile: (due) => reconcileAttempt(deps, due),
@@ -60,6 +82,8 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-pull-requests') };
   const wake = new WakeSignal();
   every('pull requests', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
+  const bases = new BaseWatcher({ ...job, db, reconcileNow: () => wake.wake() });
+  every('bases of pull requests', needs.pollIntervalMs, () => bases.poll());
   return {
     reconcileNow: () => wake.wake(),
     read: (giteaId, taskId) => readPullRequest(deps, giteaId, taskId),
@@ -73,6 +97,8 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
     async scanned(repositoryId) {
       if ((await work.reconcileWaiting(db, repositoryId, clock.now())) > 0) wake.wake();
     },
+    pushed: (repositoryId, ref, sha) =>
+      bases.moved({ repositoryId, branch: ref.replace(/^refs\/heads\//, '') }, sha),
     async checked(repositoryId, sha) {
       if ((await work.commitChecked(db, repositoryId, sha, clock.now())) > 0) wake.wake();
     },

@@ -321,21 +321,11 @@ export class WorkStore {
     return Number(numUpdatedRows);
   }
 
-  /** The same as `changed` for a commit that an agent has submitted, or a later head. */
+  /** The same as `changed` for a commit that an agent has submitted, or the head of a pull request. */
   async commitChecked(db: Connection, repositoryId: string, sha: string, now: Instant): Promise<number> {
     const { numUpdatedRows } = await currentOf(db, repositoryId)
       .where((where) =>
-        where.or([
-          where('task_attempts.head', '=', sha),
-          where.exists(
-            where
-              .selectFrom('later_heads as later')
-              .select('later.commit')
-              .whereRef('later.task_id', '=', 'task_attempts.task_id')
-              .whereRef('later.attempt', '=', 'task_attempts.attempt')
-              .where('later.commit', '=', sha),
-          ),
-        ]),
+        where.or([where('task_attempts.head', '=', sha), where('task_attempts.seen_head', '=', sha)]),
       )
       .set({ due_at: new Date(now) })
       .executeTakeFirstOrThrow();

@@ -42,5 +42,10 @@ test.each([
     enable_status_check: isEnabled,
     status_check_contexts: patterns,
   });
-  expect(missingChecks(required, reported)).toEqual(missing);
+  expect(missingChecks(required, reported).patterns).toEqual(missing);
+});
+
+test('a pattern for any check asks for CI, and one for the statuses of WHOOSH does not', () => {
+  expect(missingChecks(['*'], [])).toEqual({ patterns: [], mayNeedCi: true });
+  expect(missingChecks(['whoosh/*'], [])).toEqual({ patterns: [], mayNeedCi: false });
 });

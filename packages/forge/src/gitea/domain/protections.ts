@@ -1,5 +1,6 @@
 /** What the protection of a branch allows and requires. */
 import * as z from 'zod';
+import { type MissingChecks } from '../../model.ts';
 import { Flag, listOf } from '../documents.ts';
 import { matchesBranch, matchesCheck } from './glob.ts';
 
@@ -67,10 +68,11 @@ export function isOwnCheck(name: string): boolean {
   return name.startsWith('whoosh/');
 }
 
-/** Gitea is content with one status for each pattern. So a pattern that a status of WHOOSH matches, such as `*`, asks for no CI. */
-export function missingChecks(required: readonly string[], reported: readonly string[]): string[] {
-  const names = [...reported, ...OWN_CHECKS];
-  return required.filter(
-    (pattern) => !isOwnCheck(pattern) && !names.some((name) => matchesCheck(pattern, name)),
-  );
+/** Gitea is content with one status for each pattern, also with one of WHOOSH. */
+export function missingChecks(required: readonly string[], reported: readonly string[]): MissingChecks {
+  const isMatched = (pattern: string, names: readonly string[]) =>
+    names.some((name) => matchesCheck(pattern, name));
+  const open = required.filter((pattern) => !isOwnCheck(pattern) && !isMatched(pattern, reported));
+  const patterns = open.filter((pattern) => !isMatched(pattern, OWN_CHECKS));
+  return { patterns, mayNeedCi: open.length > 0 };
 }

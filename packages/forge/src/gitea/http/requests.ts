@@ -12,7 +12,7 @@ import { ForgeError } from '../../errors.ts';
 import { type Connection } from '../../forge.ts';
 import { giteaAddress } from '../domain/address.ts';
 import { giteaError } from './errors.ts';
-import { limitedFetch } from './limited-fetch.ts';
+import { type BodyReader, limitedFetch } from './limited-fetch.ts';
 import { networkProblem } from './network-problem.ts';
 import { redirectedPath } from './redirect.ts';
 import { ServerState } from './server-state.ts';
@@ -46,6 +46,8 @@ export interface RequestLimits {
   /** Rejects a larger response. */
   readonly bytesMax?: number | undefined;
   readonly timeoutMs?: number | undefined;
+  /** Takes a response that is too large for the memory. Each attempt calls it again. */
+  readonly read?: BodyReader | undefined;
 }
 
 interface SingleRequest {
@@ -55,6 +57,7 @@ interface SingleRequest {
   readonly stop: AbortSignal;
   readonly timeoutMs: number;
   readonly bytesMax: number;
+  readonly read: BodyReader | undefined;
 }
 
 const CONCURRENT_REQUESTS_MAX = 4;
@@ -135,7 +138,7 @@ export class GiteaRequests {
       try {
         // Only while a request is under way: one that waits for its next attempt must not delay the others.
         const response = await this.#semaphore.run(() =>
-          this.#sendOnce({ method, path, body, stop, timeoutMs, bytesMax }),
+          this.#sendOnce({ method, path, body, stop, timeoutMs, bytesMax, read: limits.read }),
         );
         const receivedAt = performance.now();
         this.#state.succeeded(receivedAt);
@@ -174,13 +177,17 @@ export class GiteaRequests {
     const response = await this.#octokit.request(`${method} ${path}`, {
       ...(data === undefined ? {} : { data }),
       baseUrl: `${baseUrl}/api/v1`,
-      headers: { ...(form && Object.fromEntries(form.headers)), accept: 'application/json', authorization: `token ${token.reveal()}` },
+      headers: {
+        ...(form && Object.fromEntries(form.headers)),
+        accept: 'application/json',
+        authorization: `token ${token.reveal()}`,
+      },
       request: {
         redirect: 'manual',
         // A write that has begun is finished, so that its result is known.
         signal: method === 'GET' ? AbortSignal.any([stop, timeout]) : timeout,
         parseSuccessResponseBody: true,
-        fetch: limitedFetch(bytesMax),
+        fetch: limitedFetch(bytesMax, request.read),
       },
     });
     this.#options.seconds?.observe((performance.now() - startedAt) / 1_000);

@@ -27,6 +27,7 @@ export type CommentTopic =
   | `long_${string}`
   | `reply_${string}`
   | `checks_${number}`
+  | `conflict_${string}`
   | `result_${number}`
   | `round_${number}`;
 

@@ -1,6 +1,6 @@
 /** The comments about the work of a team on an issue: who works, what the agents ask, and how it ended. */
 import { type teams, type work } from '@whoosh/contracts';
-import { REPAIRS_MAX } from '../../pull-requests/domain/feedback.ts';
+import { REPAIRS_MAX } from '../../pull-requests/ci/domain/failed-checks.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Readiness } from '../../pull-requests/domain/readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';

@@ -109,7 +109,7 @@ function stepTurn(before: Entry, facts: Facts): Step {
   if (before.baseCommit !== null && before.baseCommit !== base.commit)
     return remove('its base branch was reset to an earlier commit');
   const entry = { ...before, baseCommit: base.commit };
-  const silent = [...ci.missing, ...ci.notStarted];
+  const silent = [...ci.missing, ...ci.notStarted, ...(ci.unfinished ?? [])];
   if (silent.length > 0) return remove(`CI has no result for ${listOf(silent)}`);
   if (checks === undefined || ci.state === 'pending') {
     if (entry.state === 'checking' && now - entry.changedAt >= CHECKING_MS_MAX)

@@ -1,57 +1,107 @@
 import { type work } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { type PullRequest } from '@whoosh/forge';
+import { type Instant, isoTime } from '@whoosh/stdx';
 import { failedRepairsComment } from '../../comments/domain/work-comment.ts';
 import { type StatusComments } from '../../comments/status-comments.ts';
-import { Conflicts } from '../domain/conflicts.ts';
-import {
-  feedbackOfChecks,
-  feedbackOfConflict,
-  isAfterLastRepair,
-  type NewFeedback,
-} from '../domain/feedback.ts';
-import { type PullState } from '../domain/pull-request-state.ts';
+import { OPEN_INTERVAL_MS } from '../../shared/domain/planned-time.ts';
+import { type NewFeedback } from '../domain/feedback.ts';
+import { type CiState } from '../domain/pull-request-state.ts';
 import { type AttemptContext } from '../publish-results.ts';
+import { type CiReader } from './ci-reader.ts';
+import { type ConflictReader } from './conflict-reader.ts';
+import { feedbackOfConflict, planConflictRepair } from './domain/conflicts.ts';
+import { type FailedCheck, feedbackOfChecks, LOGS_MAX, repairState } from './domain/failed-checks.ts';
 
-/** Turns failures of CI and merge conflicts into feedback for the agent. */
+/** No hint says when Gitea's search for conflicts ends. */
+const SEARCH_INTERVAL_MS = 3_000;
+
+interface CiFeedbackDeps {
+  readonly comments: StatusComments;
+  readonly ci: CiReader;
+  readonly conflicts: ConflictReader;
+}
+
+interface Head {
+  readonly pull: PullRequest;
+  readonly checks: CiState;
+}
+
+/** Turns failures of CI and merge conflicts into feedback for the agent. While an agent works, its next commit may repair them anyway. */
 export class CiFeedback {
-  readonly #comments: StatusComments;
-  readonly #conflicts = new Conflicts();
+  readonly #deps: CiFeedbackDeps;
 
-  constructor({ comments }: { readonly comments: StatusComments }) {
-    this.#comments = comments;
+  constructor(deps: CiFeedbackDeps) {
+    this.#deps = deps;
   }
 
-  /** @param known the feedback that is stored already */
+  /**
+   * Also returns how long the next reconciliation may wait.
+   * @param known the feedback that is stored already
+   */
   async read(
     context: AttemptContext,
-    state: PullState,
+    head: Head,
     known: readonly work.Feedback[],
     now: Instant,
-  ): Promise<{ found: readonly NewFeedback[]; isChecking: boolean }> {
-    await this.#reportFailedRepairs(context, state, known);
-    const { headCommit, baseBranch, isMergeable } = state.pull;
-    const hasFailed = state.checks.state === 'failure';
-    const merging = this.#conflicts.observe(headCommit, isMergeable, now);
-    const isChecking = merging === 'checking' || state.checks.state === 'pending';
-    // While an agent works, its next commit may repair the rest.
-    if (context.task.status !== 'in_review')
-      return { found: [], isChecking: isChecking || hasFailed || merging === 'conflict' };
-    const at = new Date(now).toISOString();
-    const checks = hasFailed ? feedbackOfChecks(headCommit, state.checks.failed, known, at) : undefined;
-    const conflict = merging === 'conflict' ? feedbackOfConflict(headCommit, baseBranch, at) : undefined;
-    return { found: [checks, conflict].filter((one) => one !== undefined), isChecking };
+  ): Promise<{ found: readonly NewFeedback[]; hasConflict: boolean; waitMs: number }> {
+    const { state, files } = await this.#deps.conflicts.read(context.remote, head.pull);
+    const found = [
+      await this.#ofChecks(context, head, known, isoTime(now)),
+      state === 'conflict'
+        ? await this.#ofConflict(context, { ...head, files }, known, isoTime(now))
+        : undefined,
+    ];
+    return {
+      found: found.filter((one) => one !== undefined),
+      hasConflict: state === 'conflict',
+      waitMs: state === 'checking' ? SEARCH_INTERVAL_MS : (head.checks.recheckMs ?? OPEN_INTERVAL_MS),
+    };
   }
 
-  /** Agents repair failed checks only a few times. Then a comment asks for a person. */
-  async #reportFailedRepairs(
-    { due, task }: AttemptContext,
-    { pull, checks: { state: checks, failed } }: PullState,
+  async #ofChecks(
+    { due, task, remote }: AttemptContext,
+    { pull, checks: { toRepair = [], failingOnBase } }: Head,
     known: readonly work.Feedback[],
-  ): Promise<void> {
-    const hasFailed = task.status === 'in_review' && checks === 'failure' && failed.length > 0;
-    if (!hasFailed || !isAfterLastRepair(pull.headCommit, known)) return;
-    const names = failed.map(({ name }) => name);
-    const round = task.work.result?.round ?? 0;
-    await this.#comments.ensure(due, { ...failedRepairsComment(round, names), pullRequest: pull.number });
+    at: string,
+  ): Promise<NewFeedback | undefined> {
+    const { comments, ci } = this.#deps;
+    const state = repairState(pull.headCommit, known);
+    if (task.status !== 'in_review' || toRepair.length === 0 || state === 'given') return undefined;
+    if (state === 'exhausted') {
+      const comment = failedRepairsComment(
+        task.work.result?.round ?? 0,
+        toRepair.map(({ name }) => name),
+      );
+      await comments.ensure(due, { ...comment, pullRequest: pull.number });
+      return undefined;
+    }
+    // One job can fail for the push and for the pull request.
+    const jobs = Map.groupBy(toRepair, ({ job }) => job)
+      .values()
+      .toArray();
+    const ordered = [...jobs.flatMap((same) => same.slice(0, 1)), ...jobs.flatMap((same) => same.slice(1))];
+    const failed: FailedCheck[] = [];
+    for (const [index, check] of ordered.entries())
+      failed.push({
+        ...check,
+        log: index < LOGS_MAX ? await ci.findLog(remote, pull.headCommit, check) : undefined,
+      });
+    return feedbackOfChecks(pull.headCommit, { failed, failingOnBase }, at);
+  }
+
+  async #ofConflict(
+    { due, task }: AttemptContext,
+    { pull, files }: Head & { readonly files: readonly string[] },
+    known: readonly work.Feedback[],
+    at: string,
+  ): Promise<NewFeedback | undefined> {
+    const read = task.work.result?.feedback ?? 0;
+    const { comment, sourceId, hasGivenUp } = planConflictRepair(pull, files, { known, read });
+    const isIdle = task.status === 'in_review';
+    if (isIdle || !hasGivenUp)
+      await this.#deps.comments.ensure(due, { ...comment, pullRequest: pull.number });
+    return isIdle && sourceId !== undefined
+      ? { ...feedbackOfConflict(pull.headCommit, pull.baseBranch, at, pull.baseCommit), sourceId }
+      : undefined;
   }
 }

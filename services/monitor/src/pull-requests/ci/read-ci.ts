@@ -1,28 +1,41 @@
+import { type DB } from '@whoosh/db';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
-import { type Clock, type Instant } from '@whoosh/stdx';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type AttemptKey } from '../../tasks/work-store.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
+import { type CiReader } from './ci-reader.ts';
+import { FIRST_REPORT_MS, judgeCi, needsWaiting } from './domain/judge-ci.ts';
+import { seeCommits } from './seen-commits.ts';
 
-/** CI that is switched off never reports. Then a person decides. */
-const REQUIRED_CHECKS_WAIT_MS = 30 * 60_000;
+export interface ReadCiDeps {
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly ci: CiReader;
+}
 
-/**
- * Required checks that have not reported yet count as running, for a limited time.
- *
- * @param pushed when the head was pushed
- */
+/** What CI says about the head of an open pull request, whoever has pushed it. The first call for a head starts its time limits. */
 export async function readCi(
-  { clock }: { readonly clock: Clock },
-  { branches }: ForgeRepository,
+  { db, clock, ci }: ReadCiDeps,
+  remote: ForgeRepository,
   pull: PullRequest,
-  pushed: { readonly at: Instant } | undefined,
+  attempt: AttemptKey,
 ): Promise<CiState> {
-  const checks = { ...(await branches.getChecks(pull.headCommit)), failingOnBase: [], notStarted: [] };
-  if (pull.state === 'closed' || pushed === undefined) return { ...checks, missing: [] };
-  const missing = await branches.listMissingChecks(pull.baseBranch, checks.reported);
-  const isWaiting = missing.length > 0 && clock.now() < pushed.at + REQUIRED_CHECKS_WAIT_MS;
-  return {
-    ...checks,
-    missing: isWaiting ? [] : missing,
-    state: isWaiting && checks.state !== 'failure' ? 'pending' : checks.state,
-  };
+  const seen = await seeCommits(db, attempt, pull, clock.now());
+  const ageMs = clock.now() - seen.at;
+  const [{ checks, isComplete }, expected] = await Promise.all([
+    remote.ci.listChecks(pull.headCommit),
+    ageMs < FIRST_REPORT_MS ? ci.expect(remote, pull, seen.earlierHead) : undefined,
+  ]);
+  const times = { checks, ageMs, forgeTime: ci.forgeTime ?? clock.now() };
+  const failed = checks.filter(({ state }) => state === 'failed');
+  const [required, waiting, onBase] = await Promise.all([
+    remote.branches.listMissingChecks(
+      pull.baseBranch,
+      checks.map(({ name }) => name),
+    ),
+    needsWaiting(times, ci.limits) ? remote.ci.listWaiting(checks) : [],
+    ci.compareWithBase(remote, pull, failed),
+  ]);
+  return judgeCi({ ...times, isComplete, expected, required, waiting, onBase }, ci.limits);
 }

@@ -1,14 +1,5 @@
-import { type work } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import {
-  askedAt,
-  lagOfGitea,
-  feedbackOfChecks,
-  isAfterLastRepair,
-  isChangeRequest,
-  mentions,
-  type Remark,
-} from './feedback.ts';
+import { askedAt, lagOfGitea, isChangeRequest, mentions, type Remark } from './feedback.ts';
 
 describe('a text speaks to WHOOSH', () => {
   test.each([
@@ -89,30 +80,6 @@ test.each([
     at: index + 1,
   }));
   expect(askedAt(results)).toBe(expected);
-});
-
-describe('failed checks', () => {
-  const failed = [{ name: 'ci/test', description: '', url: 'http://ci.example.com/1' }];
-  test.each([
-    { known: [], is: true },
-    { known: ['checks'], is: true },
-    { known: ['checks', 'checks'], is: false },
-    { known: ['checks', 'checks', 'comment'], is: true },
-    { known: ['comment', 'checks', 'checks'], is: false },
-  ])('after $known start a repair: $is', ({ known, is }) => {
-    const kinds = known.map((kind) => ({ kind: kind as 'checks' | 'comment' }));
-    expect(feedbackOfChecks('a', failed, kinds, '') !== undefined).toBe(is);
-  });
-
-  test('need a person when they follow the last repair', () => {
-    const known: Pick<work.Feedback, 'kind' | 'body'>[] = [];
-    const needsPerson = ['a1', 'b2', 'c3'].map((head) => {
-      const found = feedbackOfChecks(head, failed, known, '');
-      if (found !== undefined) known.push(found);
-      return isAfterLastRepair(head, known);
-    });
-    expect(needsPerson).toEqual([false, false, true]);
-  });
 });
 
 test.each([

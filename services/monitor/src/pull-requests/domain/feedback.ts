@@ -28,9 +28,6 @@ export interface NewFeedback {
   readonly createdAt: string;
 }
 
-/** After this many rounds for failed checks in a row, a person has to look. */
-export const REPAIRS_MAX = 2;
-
 /** An agent gets at most this much of one text. */
 export const FEEDBACK_CHARACTERS_MAX = 16_000;
 /** Everybody who may comment can choose a text, and parsing it takes several hundred times its size in memory. */
@@ -107,36 +104,4 @@ function shorten(body: string): string {
   if (body.length <= FEEDBACK_CHARACTERS_MAX) return body;
   const half = Math.floor((FEEDBACK_CHARACTERS_MAX - LEFT_OUT.length) / 2);
   return `${body.slice(0, half)}${LEFT_OUT}${body.slice(-half)}`.toWellFormed();
-}
-
-/** Returns undefined once the limit of CI fixes is reached, because a person must look then. */
-export function feedbackOfChecks(
-  head: string,
-  failed: readonly { readonly name: string; readonly description: string; readonly url: string }[],
-  known: readonly Pick<work.Feedback, 'kind'>[],
-  createdAt: string,
-): NewFeedback | undefined {
-  if (failed.length === 0 || !hasRepairLeft(known)) return undefined;
-  const rows = failed.map(({ name, description, url }) =>
-    [`- ${name}`, description, url].filter((part) => part !== '').join(': '),
-  );
-  const body = `These checks failed on the commit ${head}:\n${rows.join('\n')}`;
-  return { kind: 'checks', sourceId: head, author: null, body, path: null, line: null, createdAt };
-}
-
-function hasRepairLeft(known: readonly Pick<work.Feedback, 'kind'>[]): boolean {
-  return known.length - 1 - known.findLastIndex(({ kind }) => kind !== 'checks') < REPAIRS_MAX;
-}
-
-/** Whether a failure on this commit follows the last repair. A failure that is feedback already gets its repair. */
-export function isAfterLastRepair(
-  head: string,
-  known: readonly Pick<work.Feedback, 'kind' | 'body'>[],
-): boolean {
-  return !hasRepairLeft(known) && !known.some(({ kind, body }) => kind === 'checks' && body.includes(head));
-}
-
-export function feedbackOfConflict(head: string, base: string, createdAt: string): NewFeedback {
-  const body = `The branch has conflicts with ${base}. Merge ${base} and resolve them.`;
-  return { kind: 'conflict', sourceId: head, author: null, body, path: null, line: null, createdAt };
 }

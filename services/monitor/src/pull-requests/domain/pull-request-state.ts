@@ -1,14 +1,20 @@
 import { type tasks } from '@whoosh/contracts';
-import { type Checks, type PullRequest } from '@whoosh/forge';
+import { type Check, type Checks, type PullRequest } from '@whoosh/forge';
 
 /** What CI says about the head of a pull request. The statuses of WHOOSH itself are no part of it. */
 export interface CiState extends Checks {
-  /** Required checks that have not reported. */
+  /** Required checks that have not reported within the limit. `state` stays `pending`. */
   readonly missing: readonly string[];
   /** Checks that fail on the base in the same way. They are not in `failed`, and do not decide `state`. */
   readonly failingOnBase: readonly string[];
   /** Checks that no runner has started within the limit. `state` stays `pending`. */
   readonly notStarted: readonly string[];
+  /** Checks that were cancelled, or have not ended within the limit. `state` stays `pending`. */
+  readonly unfinished?: readonly string[];
+  /** The failed checks, once the others have ended or have had their time. */
+  readonly toRepair?: readonly Check[];
+  /** When to read CI again, if its state can still change. */
+  readonly recheckMs?: number;
 }
 
 /** A pull request with the checks of its newest commit. */

@@ -128,6 +128,7 @@ describe('the judgement', () => {
     ],
     ['new feedback waits for the agent', { feedback: { stored: 1, read: 0 }, hasConflict: true }],
     ['its checks run', { ci: { state: 'pending' } }],
+    ['its checks run', { ci: { ...RED, toRepair: [] } }],
     ['its checks run', { later: { checks: undefined } }],
     ['its checks run', { head: B }],
   ])('waits while %s', (reason, given) => {
@@ -140,6 +141,7 @@ describe('the judgement', () => {
     ['`test` failed', { later: { checks: [FAILED] } }],
     ['`test` could not run', { rounds: [{ checks: [{ ...FAILED, status: 'could_not_run' }] }] }],
     ['its checks have no results', { rounds: [{}, other('done', B)] }],
+    ['CI has not finished `ci`', { ci: { state: 'pending', unfinished: ['ci'] } }],
     ['no runner has started `ci`', { ci: { state: 'pending', notStarted: ['ci'] } }],
     ['required checks have not reported: `ci/*`', { ci: { state: 'pending', missing: ['ci/*'] } }],
     ['the reviewer has found a blocking defect', { rounds: [{}, BLOCKING], team: REVIEWED }],

@@ -4,6 +4,7 @@ import { type Instant } from '@whoosh/stdx';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
 import { askedAt } from './feedback.ts';
 import { CELL, names } from './inline-text.ts';
+import { type CiState } from './pull-request-state.ts';
 
 /** Reasons are Markdown for one line, also in a table. */
 export type Readiness =
@@ -41,7 +42,7 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
   ];
   if (reasons.length > 0) return { state: 'blocked', reason: reasons.join(', and ') };
   const { checks, ci } = evidence;
-  const isChecking = checks === undefined || ci === undefined || ci.state === 'pending';
+  const isChecking = checks === undefined || ci === undefined || ci.state === 'pending' || awaitsRepair(ci);
   return isChecking ? { state: 'waiting', on: 'checks', reason: 'its checks run' } : { state: 'ready' };
 }
 
@@ -95,10 +96,16 @@ function checkReasons({ checks, hasChecks }: Evidence): string[] {
 function ciReasons({ ci }: Evidence): string[] {
   if (ci === undefined) return [];
   return [
-    ...(ci.state === 'failure' ? ['its checks in Gitea fail'] : []),
+    ...(ci.state === 'failure' && !awaitsRepair(ci) ? ['its checks in Gitea fail'] : []),
     ...about(ci.notStarted, (list) => `no runner has started ${list}`),
+    ...about(ci.unfinished ?? [], (list) => `CI has not finished ${list}`),
     ...about(ci.missing, (list) => `required checks have not reported: ${list}`),
   ];
+}
+
+/** The agent gets a failure once the other checks have ended. */
+function awaitsRepair(ci: CiState): boolean {
+  return ci.state === 'failure' && ci.toRepair?.length === 0;
 }
 
 function about(items: readonly string[], say: (list: string) => string): string[] {

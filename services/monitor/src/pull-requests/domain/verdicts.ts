@@ -52,6 +52,7 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
     items.length === 0 ? [] : [`${style.strong(label)} ${names(items, style)}`];
   const stalled = [
     ...line('CI has not started:', ci.notStarted),
+    ...line('CI has not finished:', ci.unfinished ?? []),
     ...line('CI has not reported:', ci.missing),
   ];
   const known = line('CI fails on the base too:', ci.failingOnBase);

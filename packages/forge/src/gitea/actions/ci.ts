@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import { type Ci } from '../../forge.ts';
+import { type Check, type CheckList, type CiEvent, type PullRequest } from '../../model.ts';
+import { listChecks } from '../checks.ts';
+import { Flag } from '../documents.ts';
+import { workflowEvents } from '../domain/workflow-events.ts';
+import { recover } from '../http/errors.ts';
+import { type RepositoryScope } from '../scope.ts';
+import { readBlob, readTree, type TreeEntry } from '../trees.ts';
+import { findFailedJob, isOfActions, listWaiting } from './jobs.ts';
+import { logLines } from './log-lines.ts';
+
+/** The server reads the workflows of the first one that has any. */
+const WORKFLOW_PARENTS = ['.forgejo', '.gitea', '.github'];
+const WORKFLOWS_MAX = 30;
+const LOG_TIMEOUT_MS = 60_000;
+
+export class GiteaCi implements Ci {
+  readonly #scope: RepositoryScope;
+
+  constructor(scope: RepositoryScope) {
+    this.#scope = scope;
+  }
+
+  listChecks(commit: string): Promise<CheckList> {
+    return listChecks(this.#scope, commit);
+  }
+
+  listWaiting(checks: readonly Check[]): Promise<string[]> {
+    return listWaiting(this.#scope, checks);
+  }
+
+  async listEvents({ headCommit, headBranch: head, baseBranch: base }: PullRequest): Promise<CiEvent[]> {
+    const workflows = await this.#listWorkflows(headCommit);
+    if (workflows.length === 0) return [];
+    const { api, id } = this.#scope;
+    if (!(await api.get(`/repositories/${id}`, z.object({ has_actions: Flag }))).has_actions) return [];
+    const events = new Set<CiEvent>();
+    for (const { sha } of workflows.slice(0, WORKFLOWS_MAX)) {
+      const text = (await readBlob(this.#scope, sha))?.toString() ?? '';
+      for (const event of workflowEvents(text, { head, base })) events.add(event);
+    }
+    return [...events];
+  }
+
+  async readLog<T>(
+    commit: string,
+    check: Check,
+    read: (lines: AsyncIterable<string>) => Promise<T>,
+  ): Promise<T | undefined> {
+    if (!(await isOfActions(this.#scope, check))) return undefined;
+    const id = await findFailedJob(this.#scope, commit, check);
+    if (id === undefined) return undefined;
+    let result: T | undefined;
+    const api = this.#scope.api.with({
+      timeoutMs: LOG_TIMEOUT_MS,
+      read: async (chunks) => void (result = await read(logLines(chunks))),
+    });
+    const path = await this.#scope.path(`actions/jobs/${id}/logs`);
+    // Gitea deletes old logs.
+    return api.send('GET', path).then(() => result, recover(undefined, 'not_found'));
+  }
+
+  async #listWorkflows(commit: string): Promise<TreeEntry[]> {
+    const open = async (entry: TreeEntry | undefined) =>
+      entry?.type === 'tree' ? readTree(this.#scope, entry.sha) : undefined;
+    const root = await readTree(this.#scope, commit);
+    for (const name of WORKFLOW_PARENTS) {
+      const folder = await open((await open(root?.get(name)))?.get('workflows'));
+      const files = [...(folder?.values() ?? [])].filter(
+        ({ type, path }) => type === 'blob' && /\.ya?ml$/.test(path),
+      );
+      if (files.length > 0) return files;
+    }
+    return [];
+  }
+}

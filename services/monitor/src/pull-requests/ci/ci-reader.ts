@@ -1,0 +1,116 @@
+import {
+  type Check,
+  type Forge,
+  ForgeError,
+  type ForgeRepository,
+  isUnavailableAfter,
+  type PullRequest,
+} from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { JobLog } from './domain/job-log.ts';
+import { type BaseVerdict, type CiLimits, type Expected, findOnBase } from './domain/judge-ci.ts';
+import { Memo } from './memo.ts';
+
+const HEADS_KEPT = 1_000;
+/** What is kept of one log has mostly some kilobytes, and at most a few megabytes. */
+const LOGS_KEPT = 200;
+/** With more failed checks that the base has too, the names of the others decide. */
+const COMPARISONS_MAX = 20;
+
+export interface CiReaderDeps {
+  readonly forge: Forge;
+  readonly log: Log;
+  readonly tokens: () => readonly string[];
+  readonly ciLimits: CiLimits;
+}
+
+/** The costly facts about CI, which are read once per commit. */
+export class CiReader {
+  readonly limits: CiLimits;
+  readonly #deps: CiReaderDeps;
+  readonly #expected = new Memo<Expected>(HEADS_KEPT);
+  readonly #mergeBases = new Memo<string | undefined>(HEADS_KEPT);
+  readonly #logs = new Memo<JobLog | 'none' | 'unreadable'>(LOGS_KEPT);
+
+  constructor(deps: CiReaderDeps) {
+    this.#deps = deps;
+    this.limits = deps.ciLimits;
+  }
+
+  get forgeTime(): Instant | undefined {
+    return this.#deps.forge.time;
+  }
+
+  /** The workflows tell what the forge's own CI will do. Other systems are known only from their earlier reports. */
+  expect({ ci }: ForgeRepository, pull: PullRequest, earlierHead: string | null): Promise<Expected> {
+    const others = async (commit: string | null): Promise<string[]> => {
+      const checks = commit ? (await ci.listChecks(commit)).checks : [];
+      return checks.filter(({ event }) => event === null).map(({ name }) => name);
+    };
+    return this.#expected.get([pull.url, pull.headCommit], async () => {
+      const [events, names, onBase] = await Promise.all([
+        ci.listEvents(pull),
+        others(earlierHead),
+        others(pull.baseCommit),
+      ]);
+      return { events, names, isAny: onBase.length > 0 };
+    });
+  }
+
+  async compareWithBase(
+    remote: ForgeRepository,
+    pull: PullRequest,
+    failed: readonly Check[],
+  ): Promise<Map<string, BaseVerdict>> {
+    const { headCommit: head, baseCommit: tip } = pull;
+    const verdicts = new Map<string, BaseVerdict>();
+    if (failed.length === 0 || tip === '') return verdicts;
+    const mergeBase = await this.#mergeBases.get([tip, head], () =>
+      remote.conflicts.findMergeBase(tip, head),
+    );
+    const ids = [...new Set([tip, mergeBase ?? tip])];
+    const commits = await Promise.all(ids.map(async (id) => ({ id, ...(await remote.ci.listChecks(id)) })));
+    let comparisons = 0;
+    for (const own of failed) {
+      const onBase = findOnBase(own, commits);
+      let isSame = false;
+      for (const { commit, check } of onBase.failed)
+        isSame ||=
+          ++comparisons > COMPARISONS_MAX || (await this.#isSame(remote, [head, own], [commit.id, check]));
+      verdicts.set(own.name, isSame ? 'same' : onBase.isRunning ? 'awaited' : 'other');
+    }
+    return verdicts;
+  }
+
+  async findLog(remote: ForgeRepository, commit: string, check: Check): Promise<JobLog | undefined> {
+    const log = await this.#readLog(remote, commit, check);
+    return log instanceof JobLog ? log : undefined;
+  }
+
+  /** Without both logs, the name decides. But a log that exists and cannot be read may hide another failure. */
+  async #isSame(remote: ForgeRepository, own: [string, Check], base: [string, Check]): Promise<boolean> {
+    const ours = await this.#readLog(remote, ...own);
+    const theirs = ours === 'none' ? ours : await this.#readLog(remote, ...base);
+    if (ours === 'unreadable' || theirs === 'unreadable') return false;
+    return ours === 'none' || theirs === 'none' || ours.failsOnlyAs(theirs);
+  }
+
+  #readLog(remote: ForgeRepository, commit: string, check: Check): Promise<JobLog | 'none' | 'unreadable'> {
+    const { forge, log, tokens } = this.#deps;
+    const digest = async (lines: AsyncIterable<string>): Promise<JobLog> => {
+      const jobLog = new JobLog(tokens());
+      for await (const line of lines) jobLog.add(line);
+      return jobLog;
+    };
+    return this.#logs.get([check.url, commit, check.id], async () => {
+      try {
+        return (await remote.ci.readLog(commit, check, digest)) ?? 'none';
+      } catch (error) {
+        if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
+        log.warn({ err: error, check: check.name, commit }, 'log of a failed check not read');
+        return 'unreadable';
+      }
+    });
+  }
+}

@@ -1,0 +1,55 @@
+import {
+  type Forge,
+  ForgeError,
+  type ForgeRepository,
+  isUnavailableAfter,
+  type PullRequest,
+} from '@whoosh/forge';
+import { type Clock, type Instant } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { judgeMerge, type MergeState } from './domain/conflicts.ts';
+import { Memo } from './memo.ts';
+
+const PULL_REQUESTS_KEPT = 10_000;
+
+interface ConflictReaderDeps {
+  readonly forge: Forge;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Tells whether a pull request can be merged. It asks the forge once per head and base. After a restart, the times begin again. */
+export class ConflictReader {
+  readonly #deps: ConflictReaderDeps;
+  readonly #found = new Memo<string[] | undefined>(PULL_REQUESTS_KEPT);
+  /** What Gitea said last about each pull request, and since when. */
+  readonly #said = new Map<string, { readonly text: string; readonly since: Instant }>();
+
+  constructor(deps: ConflictReaderDeps) {
+    this.#deps = deps;
+  }
+
+  async read(remote: ForgeRepository, pull: PullRequest): Promise<MergeState> {
+    const { url, headCommit: head, baseCommit: base, isMergeable } = pull;
+    if (pull.state === 'closed' || base === '') return { state: 'clean', files: [] };
+    const found = await this.#found.get([base, head], () => this.#merge(remote, base, head));
+    const [text, now] = [`${base} ${head} ${isMergeable}`, this.#deps.clock.now()];
+    const last = this.#said.get(url);
+    const since = last?.text === text ? last.since : now;
+    if (this.#said.size >= PULL_REQUESTS_KEPT) this.#said.clear();
+    this.#said.set(url, { text, since });
+    return judgeMerge(isMergeable, found, now - since);
+  }
+
+  /** A folder that Gitea cannot list must not stop the pull request. Gitea's own verdict remains then. */
+  async #merge({ conflicts }: ForgeRepository, base: string, head: string): Promise<string[] | undefined> {
+    const { forge, log } = this.#deps;
+    try {
+      return await conflicts.list(base, head);
+    } catch (error) {
+      if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
+      log.warn({ err: error, base, head }, 'commits not compared, relying on gitea');
+      return undefined;
+    }
+  }
+}

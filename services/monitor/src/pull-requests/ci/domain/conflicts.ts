@@ -1,0 +1,83 @@
+/** Whether a pull request conflicts with its base, and what follows from it. */
+import { type work } from '@whoosh/contracts';
+import { type PullRequest } from '@whoosh/forge';
+import { code, LIST_ITEMS_MAX, type StatusComment } from '../../../comments/domain/status-comment.ts';
+import { type NewFeedback } from '../../domain/feedback.ts';
+
+/** After a push, Gitea's `mergeable` is first out of date, and then false while Gitea searches for conflicts. Both mostly end by then. */
+export const SEARCH_MS = 30_000;
+/** A busy Gitea searches longer, so it gets more time to confirm that there is no conflict. */
+export const SLOW_SEARCH_MS = 5 * 60_000;
+/** An agent that cannot resolve a conflict must not get a round for each push to the base. */
+export const ROUNDS_PER_HEAD_MAX = 3;
+
+export interface MergeState {
+  /** `checking`: Gitea still searches for conflicts. */
+  readonly state: 'clean' | 'checking' | 'conflict';
+  /** Can be empty for a conflict that only Gitea has found. */
+  readonly files: readonly string[];
+}
+
+type Commits = Pick<PullRequest, 'headCommit' | 'baseBranch' | 'baseCommit'>;
+
+/**
+ * When Gitea and our own merge agree, or Gitea says nothing, the result counts at once. Otherwise Gitea has the last word, after some time.
+ *
+ * @param found the conflicts of our own merge. Undefined when the changes are too large for it
+ * @param forMs how long Gitea has said this about these commits
+ */
+export function judgeMerge(
+  isMergeable: boolean | null,
+  found: readonly string[] | undefined,
+  forMs: number,
+): MergeState {
+  const hasFound = found !== undefined && found.length > 0;
+  if (hasFound && isMergeable !== true) return { state: 'conflict', files: found };
+  if (!hasFound && isMergeable !== false) return { state: 'clean', files: [] };
+  if (forMs < (found?.length === 0 ? SLOW_SEARCH_MS : SEARCH_MS)) return { state: 'checking', files: [] };
+  return { state: isMergeable === true ? 'clean' : 'conflict', files: [] };
+}
+
+/**
+ * The comment on a conflict, and whether the agent still has to be told.
+ *
+ * @param read the number of the newest feedback that the agent's last result has read
+ */
+export function planConflictRepair(
+  pull: Commits,
+  files: readonly string[],
+  {
+    known,
+    read,
+  }: { readonly known: readonly Pick<work.Feedback, 'number' | 'kind' | 'body'>[]; readonly read: number },
+): { comment: StatusComment; sourceId: string | undefined; hasGivenUp: boolean } {
+  const { headCommit: head, baseCommit: base } = pull;
+  const conflicts = known.filter(({ kind }) => kind === 'conflict');
+  const tried = conflicts.filter(({ number, body }) => number <= read && body.includes(head));
+  const isWaiting = conflicts.some(({ number }) => number > read);
+  const hasGivenUp =
+    !isWaiting && (tried.length >= ROUNDS_PER_HEAD_MAX || tried.some(({ body }) => body.includes(base)));
+  const more = files.length > LIST_ITEMS_MAX ? ` and ${files.length - LIST_ITEMS_MAX} more` : '';
+  const place = files.length === 0 ? '' : ` in ${files.slice(0, LIST_ITEMS_MAX).map(code).join(', ')}${more}`;
+  const branch = code(pull.baseBranch);
+  const body = hasGivenUp
+    ? `**A person has to look:** the agent has not resolved the conflict with ${branch}${place}. Resolve it yourself, or say how in a comment that begins with \`@whoosh\`.`
+    : `**Conflict with ${branch}**${place}. The agent merges ${branch} into this branch and resolves it.`;
+  return {
+    comment: { topic: `conflict_${head}_${tried.length}`, body },
+    sourceId: isWaiting || hasGivenUp ? undefined : tried.length === 0 ? head : `${head}:${base}`,
+    hasGivenUp,
+  };
+}
+
+/** {@link planConflictRepair} finds the commits in the text again. */
+export function feedbackOfConflict(
+  head: string,
+  base: string,
+  createdAt: string,
+  baseCommit?: string,
+): NewFeedback {
+  const tip = baseCommit === undefined ? '' : ` (${baseCommit})`;
+  const body = `The branch (${head}) has conflicts with ${base}${tip}. Merge ${base} and resolve them.`;
+  return { kind: 'conflict', sourceId: head, author: null, body, path: null, line: null, createdAt };
+}

@@ -1,0 +1,134 @@
+import { type Check } from '@whoosh/forge';
+import { expect, test } from 'vitest';
+import { type CiFacts, findOnBase, judgeCi, OTHER_CHECKS_MS, PICK_UP_MS } from './judge-ci.ts';
+
+const LIMITS = { startMs: 900_000, runMs: 10_800_000 };
+const NOTHING = { events: [], names: [], isAny: false };
+const REQUIRED = { patterns: ['ci/*'], mayNeedCi: true };
+
+/** It has reported at the time of the push. */
+function check(name: string, state: Check['state'], fields: Partial<Check> = {}): Check {
+  return { id: 1, name, job: name, event: null, state, description: '', url: '', updatedAt: 0, ...fields };
+}
+
+function judge(checks: readonly Check[], { ageMs = 0, ...facts }: Partial<CiFacts> = {}) {
+  const required = { patterns: [], mayNeedCi: false };
+  const plain = { isComplete: true, expected: undefined, required, waiting: [], onBase: new Map() };
+  return judgeCi({ ...plain, checks, ageMs, forgeTime: ageMs, ...facts }, LIMITS);
+}
+
+test('a repository without CI does not wait, and is not read again', () => {
+  expect(judge([], { expected: NOTHING })).toMatchObject({ state: 'none' });
+  expect(judge([], { expected: NOTHING }).recheckMs).toBeUndefined();
+});
+
+test.each<{ name: string; checks: Check[]; facts: Partial<CiFacts>; later: string }>([
+  {
+    name: 'the base has checks',
+    checks: [],
+    facts: { expected: { ...NOTHING, isAny: true } },
+    later: 'none',
+  },
+  {
+    name: 'any check is required',
+    checks: [],
+    facts: { required: { patterns: [], mayNeedCi: true } },
+    later: 'none',
+  },
+  {
+    name: 'only the push has reported',
+    checks: [check('a', 'passed', { event: 'push' })],
+    facts: { expected: { ...NOTHING, events: ['push', 'pull_request'] } },
+    later: 'success',
+  },
+  {
+    name: 'the head before had a further check',
+    checks: [check('a', 'passed')],
+    facts: { expected: { ...NOTHING, names: ['a', 'b'] } },
+    later: 'success',
+  },
+])('when $name, a new head is pending, and later $later', ({ checks, facts, later }) => {
+  expect(judge(checks, { expected: NOTHING, ...facts })).toMatchObject({
+    state: 'pending',
+    recheckMs: 5_000,
+  });
+  expect(judge(checks, { ...facts, expected: undefined }).state).toBe(later);
+});
+
+test('what never starts or ends is named after its limit, and never passes', () => {
+  const checks = [check('idle', 'pending'), check('slow', 'pending')];
+  const at = (ageMs: number) => judge(checks, { ageMs, waiting: ['idle'], required: REQUIRED });
+  expect(at(LIMITS.startMs - 1)).toMatchObject({ notStarted: [], unfinished: [], missing: [] });
+  expect(at(LIMITS.startMs)).toMatchObject({ notStarted: ['idle'], unfinished: [], missing: [] });
+  expect(at(LIMITS.runMs)).toMatchObject({ state: 'pending', unfinished: ['slow'], missing: ['ci/*'] });
+  expect(judge([], { ageMs: LIMITS.startMs, required: REQUIRED })).toMatchObject({
+    state: 'pending',
+    missing: ['ci/*'],
+  });
+});
+
+test('a re-run starts the limits again', () => {
+  const again = check('a', 'pending', { updatedAt: LIMITS.runMs });
+  expect(judge([again], { ageMs: LIMITS.runMs, waiting: ['a'] })).toMatchObject({
+    notStarted: [],
+    unfinished: [],
+  });
+});
+
+test('a cancelled job is no failure, and is named unless a newer push follows', () => {
+  const checks = [check('a', 'cancelled')];
+  expect(judge(checks)).toMatchObject({ state: 'pending', toRepair: [], unfinished: [] });
+  expect(judge(checks, { ageMs: PICK_UP_MS })).toMatchObject({
+    state: 'pending',
+    toRepair: [],
+    unfinished: ['a'],
+  });
+});
+
+test.each<{ name: string; facts: Partial<CiFacts>; repairs: number }>([
+  { name: 'runs', facts: { ageMs: OTHER_CHECKS_MS - 1 }, repairs: 0 },
+  { name: 'runs too long', facts: { ageMs: OTHER_CHECKS_MS }, repairs: 1 },
+  { name: 'is next for the runner', facts: { waiting: ['b'] }, repairs: 0 },
+  { name: 'has no runner', facts: { ageMs: PICK_UP_MS, waiting: ['b'] }, repairs: 1 },
+])('while another job $name, a failure gets $repairs repairs', ({ facts, repairs }) => {
+  const { state, toRepair } = judge([check('a', 'failed'), check('b', 'pending')], facts);
+  expect([state, toRepair?.length]).toEqual(['failure', repairs]);
+});
+
+test('a failure of the base is named, and the other checks decide', () => {
+  const onBase = new Map([['a', 'same' as const]]);
+  const inherited = { failed: [], toRepair: [], failingOnBase: ['a'] };
+  expect(judge([check('a', 'failed')], { onBase })).toMatchObject({ ...inherited, state: 'none' });
+  expect(judge([check('a', 'failed'), check('b', 'passed')], { onBase })).toMatchObject({
+    ...inherited,
+    state: 'success',
+  });
+});
+
+test('a failure waits for the same job of the base, but not without end', () => {
+  const onBase = new Map([['a', 'awaited' as const]]);
+  expect(judge([check('a', 'failed')], { onBase })).toMatchObject({ state: 'pending', toRepair: [] });
+  expect(judge([check('a', 'failed')], { onBase, ageMs: OTHER_CHECKS_MS })).toMatchObject({
+    toRepair: [{ name: 'a' }],
+  });
+});
+
+test('the interval grows while CI runs, and further after it has failed', () => {
+  const interval = (state: Check['state'], ageMs: number) => judge([check('a', state)], { ageMs }).recheckMs;
+  expect([0, 100_000, 3_600_000].map((ageMs) => interval('pending', ageMs))).toEqual([5_000, 10_000, 60_000]);
+  expect([interval('failed', 3_600_000), interval('passed', 0)]).toEqual([300_000, undefined]);
+});
+
+test.each<{ tip: Check['state']; mergeBase: Check['state']; compared: number; isRunning: boolean }>([
+  { tip: 'passed', mergeBase: 'failed', compared: 0, isRunning: false },
+  { tip: 'failed', mergeBase: 'passed', compared: 1, isRunning: false },
+  { tip: 'pending', mergeBase: 'failed', compared: 1, isRunning: true },
+  { tip: 'skipped', mergeBase: 'cancelled', compared: 0, isRunning: false },
+])(
+  'tip $tip and merge base $mergeBase leave $compared failures to compare',
+  ({ tip, mergeBase, compared, isRunning }) => {
+    const commits = [tip, mergeBase].map((state) => ({ checks: [check('a', state), check('b', 'failed')] }));
+    const found = findOnBase(check('a', 'failed'), commits);
+    expect([found.failed.length, found.isRunning]).toEqual([compared, isRunning]);
+  },
+);
