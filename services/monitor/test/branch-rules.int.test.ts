@@ -17,7 +17,8 @@ const setRules = (text: string) =>
 const commentWith = (text: string) =>
   untilInGitea(async () => (await on.comments(1)).find((body) => body.includes(text)), { describe: text });
 const checkedPull = async () => {
-  await commentWith('**Pull request #');
+  const isFinal = (body: string) => /^\*\*Pull request #\d+\*\* is (ready|a draft, because)/.test(body);
+  await untilInGitea(async () => (await on.comments(1)).some(isFinal), { describe: 'the judgement' });
   return (await on.pulls())[0]!;
 };
 

@@ -46,7 +46,7 @@ test('a required check with alternatives counts as reported', async () => {
   const head = await on.commit('retry');
   await dev.setStatus(REPO, head, 'ci/test', 'success');
   await on.submit({ head });
-  expect(await untilComment('**Pull request #2**')).toContain('is ready for review.\n');
+  expect(await untilComment('**Pull request #2** is ready')).toContain('is ready for review.\n');
 });
 
 test('a dismissed review is no feedback', async () => {
@@ -91,7 +91,7 @@ test('when the server knows none of the prefixes for drafts, the comment does no
   const head = await on.commit('retry');
   await on.environment.dev.setStatus(REPO, head, 'ci/test', 'pending');
   await on.submit({ head });
-  expect(await untilComment('**Pull request #2**')).toContain(
+  expect(await untilComment('while its checks run')).toContain(
     'is not ready while its checks run. Do not merge it yet',
   );
 });
