@@ -156,7 +156,8 @@ test('the task of a silent agent goes to an agent of the pool, and the silent on
   const worked = team.members[0]?.agent_id;
   expect(worked).toMatch(/^whoosh-developer-/);
   expect(await seatOf(taskId)).toMatchObject({ status: 'completed', epoch: 2, agent_id: worked });
-  expect(await deploymentsOf(whoosh, team.id)).toEqual([]);
+  // Only the reviewer is started, because no second agent runs.
+  expect(await deploymentsOf(whoosh, team.id)).toMatchObject([{ role: 'reviewer' }]);
   await until(
     async () =>
       (await whoosh.gitea.comments(REPOSITORY, number)).some(({ body }) => body.includes(`\`${worked}\``)),

@@ -180,7 +180,7 @@ describe('the page answers', () => {
     await team.getByText('Why this team?').click();
     const explanation = await team.locator('dl').textContent();
     expect(explanation).toContain('bug fix, because of title: "fix"');
-    expect(explanation).toContain('An executor does the work.');
+    expect(explanation).toContain('An executor does the work, and a reviewer checks it.');
     expect(explanation).toMatch(/builtin as executor: \d+ %, chosen/);
   });
 

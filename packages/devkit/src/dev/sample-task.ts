@@ -53,7 +53,7 @@ export async function runSampleTask(
       await mergePullRequest(file.gitea, file.tokens.gitea, { repository: sampleRepository, number }, signal);
       isMerged = true;
       printOnce('the developer merged it');
-    } else if (task.status === 'in_review' && !pull && task.result?.outcome !== 'done') break;
+    } else if (task.status === 'in_review' && !pull && !hasCommit(task)) break;
     await delay(pollMs, undefined, { signal }).catch(() => {});
   }
   const pull = task?.pull_request;
@@ -62,6 +62,11 @@ export async function runSampleTask(
     pullRequest: pull ? { number: pull.number, url: pull.url } : undefined,
     status: task?.status,
   };
+}
+
+/** The pull request can open after the review of its commit. */
+function hasCommit({ result }: tasks.TaskView): boolean {
+  return result?.outcome === 'done' || result?.outcome === 'approved';
 }
 
 function isEnded(status: tasks.TaskView['status']): boolean {

@@ -33,15 +33,25 @@ export function TeamDecision({ live, team }: { live: LiveData; team: Team }) {
           {error}
         </p>
       )}
-      {decision ? <Explanation decision={decision} /> : !error && <p class="hint">Loading …</p>}
+      {decision ? (
+        <Explanation decision={decision} review={team.review} />
+      ) : (
+        !error && <p class="hint">Loading …</p>
+      )}
     </details>
   );
 }
 
-function Explanation({ decision }: { decision: Decision }) {
+function rolesText({ members }: Decision['team'], review: Team['review']): string {
+  const has = (wanted: string) => members.some(({ role }) => role === wanted);
+  if (!has('executor')) return 'A reviewer reads the pull request.';
+  if (has('reviewer')) return 'An executor does the work, and a reviewer checks it.';
+  return `An executor does the work.${review?.state === 'none' ? ` It has no reviewer, because ${review.reason}.` : ''}`;
+}
+
+function Explanation({ decision, review }: { decision: Decision; review: Team['review'] }) {
   const { analysis, candidates, threshold, team } = decision;
   const { classification: kind, skills } = analysis;
-  const hasReviewer = team.members.some(({ role }) => role === 'reviewer');
   return (
     <dl>
       <div>
@@ -54,9 +64,7 @@ function Explanation({ decision }: { decision: Decision }) {
       <div>
         <dt>Roles</dt>
         <dd>
-          {hasReviewer
-            ? 'An executor does the work, and a reviewer checks it, because the task is difficult or risky.'
-            : 'An executor does the work. Only difficult or risky tasks have a reviewer.'}
+          {rolesText(team, review)}
           {kind.risk_level && ` Risk: ${[kind.risk_level, ...kind.risk_reasons].join(', ')}.`}
           {kind.complexity !== null && ` Difficulty: ${percent(kind.complexity)}.`}
         </dd>
