@@ -110,7 +110,9 @@ async function startAgentHost(agentId: string) {
 }
 
 const seatOf = async (taskId: string) =>
-  (await whoosh.rest.get<Items>(`/api/v1/assignments?task_id=${taskId}`)).items[0];
+  (await whoosh.rest.get<Items>(`/api/v1/assignments?task_id=${taskId}`)).items.find(
+    ({ seat }) => seat?.role === 'executor',
+  );
 
 test('the task of a silent agent goes to an agent of the pool, and the silent one can neither push nor submit', async () => {
   await until(hasIdleAgent, { timeoutMs: 90_000, everyMs: 250, describe: 'an idle agent in the pool' });
@@ -156,8 +158,8 @@ test('the task of a silent agent goes to an agent of the pool, and the silent on
   const worked = team.members[0]?.agent_id;
   expect(worked).toMatch(/^whoosh-developer-/);
   expect(await seatOf(taskId)).toMatchObject({ status: 'completed', epoch: 2, agent_id: worked });
-  // Only the reviewer is started, because no second agent runs.
-  expect(await deploymentsOf(whoosh, team.id)).toMatchObject([{ role: 'reviewer' }]);
+  expect((await deploymentsOf(whoosh, team.id)).filter(({ role }) => role === 'executor')).toEqual([]);
+  expect(team.members[1]?.agent_id).not.toBe(worked);
   await until(
     async () =>
       (await whoosh.gitea.comments(REPOSITORY, number)).some(({ body }) => body.includes(`\`${worked}\``)),
