@@ -14,6 +14,8 @@ CREATE TABLE gestures (
   state           text NOT NULL CHECK (state IN ('waiting', 'done', 'old')),
   -- The attempt that ran when the gesture began to wait.
   behind_attempt  integer,
+  -- Of a pull request, at the time of the gesture.
+  head            text,
   -- Where a reaction is still to be set.
   reaction        jsonb,
   PRIMARY KEY (repository_id, number, entry)

@@ -17,12 +17,21 @@ export const GiteaCheck = z.object({
 });
 export type GiteaCheck = z.infer<typeof GiteaCheck>;
 
+export const GiteaAccount = z.object({
+  kind: z
+    .enum(['bot', 'person'])
+    .describe("With a person's account, only the label and the literal `@whoosh` start work"),
+  reason: z.string().describe('How WHOOSH tells'),
+});
+export type GiteaAccount = z.infer<typeof GiteaAccount>;
+
 export const GiteaConnectionView = z.object({
   source: z
     .enum(['environment', 'page', 'none'])
     .describe('Who has set the connection. The environment has priority over the page'),
   base_url: z.string().nullable(),
   user: z.string().nullable().describe('The user whose token WHOOSH has'),
+  account: GiteaAccount.optional(),
   checks: z.array(GiteaCheck),
   change_problem: z.string().nullable().describe('Why the page cannot change the connection'),
   webhook_url: z.string().nullable().describe('Where Gitea sends webhooks; null when WHOOSH only polls'),

@@ -29,8 +29,15 @@ export function isBriefTitle(title: string): boolean {
   return title.toLowerCase().includes('design brief');
 }
 
-/** Ends the reason of a failed council or team. The reason becomes a comment on the issue. */
+/** Ends the reason of a failed council. The reason becomes a comment on the issue. */
 export const RETRY_HINT = 'To try again, close the issue and reopen it.';
+
+/** Reopening an issue repeats only work that its label has started. */
+export const TEAM_RETRY_HINT = 'To try again, mention @whoosh in a comment.';
+/** Follows the advice to set the label again. */
+export const NO_LABEL_HINT = `If the issue has no label, set \`${WORK_LABEL}\`.`;
+/** The same while the work has an open pull request, which a first label would only join. */
+export const NO_LABEL_PULL_HINT = `If the issue has no label, close the pull request and set \`${WORK_LABEL}\`.`;
 
 /** The maximum bytes of a stored task body. A longer one is truncated, and `body_truncated` is set. */
 export const TASK_BODY_BYTES_MAX = 256 * 1024;
@@ -159,14 +166,21 @@ export const TaskView = z.object({
   issue_state: z.enum(['open', 'closed']),
   status: z.enum(TASK_STATUSES),
   priority: Priority,
-  attempt: z.int().min(1).describe('Increases when the issue is reopened, or its label is set again'),
+  attempt: z
+    .int()
+    .min(1)
+    .describe('Increases when the issue is reopened, its label is set again, or a person asks for new work'),
   council_id: Id.nullable(),
   assigned_team_id: Id.nullable(),
   not_started: z
     .string()
     .nullable()
     .optional()
-    .describe('Why its label starts no work, as the comment on the issue says it; null when work can start'),
+    .describe('Why its work does not start, as the comment on the issue says it; null when work can start'),
+  is_blocked: z
+    .boolean()
+    .optional()
+    .describe('An open issue blocks it. `not_started` says so, and the work starts by itself'),
   stuck: z
     .string()
     .nullable()
@@ -199,6 +213,15 @@ export const TaskView = z.object({
   updated_at: Timestamp,
 });
 export type TaskView = z.infer<typeof TaskView>;
+
+/** Whether its issue allows work. WHOOSH also answers a question on a closed one. */
+export function isOpenForWork({
+  issue_state: state,
+  goal,
+  status,
+}: Pick<TaskView, 'issue_state' | 'goal' | 'status'>): boolean {
+  return state === 'open' || (goal === 'answer' && status !== 'completed' && status !== 'cancelled');
+}
 
 export const TaskOrder = z.object({ title: z.string(), body: z.string() });
 export type TaskOrder = z.infer<typeof TaskOrder>;
@@ -256,7 +279,7 @@ export const cancelTask = call('monitor', 'task.cancel', {
   reply: TaskView,
   errors: ['not_found', 'failed_precondition'],
   description:
-    'Ends the council or team of a task and its agents. To start again, remove the label of the issue and set it again',
+    'Ends the council or team of a task and its agents. To start again, remove the label of the issue and set it again, or mention `@whoosh`',
 });
 export const reportWait = call('monitor', 'task.report_wait', {
   request: z.strictObject({

@@ -387,6 +387,7 @@ export interface GestureChecks {
 export interface Gestures {
   behind_attempt: number | null;
   entry: Int8;
+  head: string | null;
   number: number;
   reaction: Json | null;
   repository_id: string;

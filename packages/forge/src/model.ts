@@ -255,6 +255,8 @@ export interface LineComment {
   readonly line: number | null;
   /** `old` counts the lines of the base. Comments with the same path, side and line are one thread. */
   readonly side: 'new' | 'old';
+  readonly createdAt: Instant;
+  readonly updatedAt: Instant;
 }
 
 export interface NewLineComment extends Pick<LineComment, 'body' | 'path' | 'side'> {

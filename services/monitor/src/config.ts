@@ -17,6 +17,7 @@ import { type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
 import { BranchPrefix } from '@whoosh/repository-rules';
 import { type CiLimits } from './pull-requests/ci/domain/judge-ci.ts';
+import { type AccountSetting } from './intake/gestures/domain/account.ts';
 import { BRANCH_PREFIX_DEFAULT } from './tasks/domain/work.ts';
 
 const SECRET_KEY_CHARACTERS_MIN = 32;
@@ -41,6 +42,7 @@ export const MonitorEnv = z.object({
   WHOOSH_GITEA_COMMENTS: flag(true),
   WHOOSH_GITEA_PROGRAMS: list(),
   WHOOSH_GITEA_ACCEPT_OWN_LABELS: flag(false),
+  WHOOSH_GITEA_ACCOUNT: z.enum(['auto', 'bot', 'person']).default('auto'),
   WHOOSH_BRANCH_PREFIX: BranchPrefix.default(BRANCH_PREFIX_DEFAULT),
   WHOOSH_PULL_REQUEST_FILES_MAX: integer(work.FILES_MAX_DEFAULT, { min: 1, max: 100_000 }),
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
@@ -95,8 +97,12 @@ export interface MonitorSettings {
   readonly eagerFilter: boolean;
   readonly fullRescan: boolean;
   readonly commenting: boolean;
-  /** Who may start agents with a label, besides the rule that this needs write access. */
-  readonly triggers: { readonly bots: readonly string[]; readonly acceptOwnUser: boolean };
+  /** Who may start agents, besides the rule that this needs write access. */
+  readonly triggers: {
+    readonly bots: readonly string[];
+    readonly acceptOwnUser: boolean;
+    readonly account: AccountSetting;
+  };
   /** For repositories whose `.whoosh.yaml` sets none. */
   readonly branchPrefix: string;
   /** A pull request with more changed files stays a draft. A rename counts once. */
@@ -136,6 +142,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     triggers: {
       bots: env.WHOOSH_GITEA_PROGRAMS,
       acceptOwnUser: env.WHOOSH_GITEA_ACCEPT_OWN_LABELS,
+      account: env.WHOOSH_GITEA_ACCOUNT,
     },
     branchPrefix: env.WHOOSH_BRANCH_PREFIX,
     filesMax: env.WHOOSH_PULL_REQUEST_FILES_MAX,

@@ -164,6 +164,8 @@ export async function wireSubjects(
     inbox,
     outbox,
     forge,
+    reviewer,
+    installation,
     access,
     comments,
     isConnected,

@@ -141,6 +141,7 @@ export interface MonitorTestOptions {
   readonly publicUrl?: string;
   readonly filesMax?: number;
   readonly branchPrefix?: string;
+  readonly triggers?: Partial<MonitorSettings['triggers']>;
   /** Replaces Gitea. */
   readonly forge?: Forge;
 }
@@ -205,7 +206,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     filesMax: addresses.filesMax ?? 200,
     createsIssues: true,
     publicUrl: addresses.publicUrl,
-    triggers: { bots: ['renovate'], acceptOwnUser: false },
+    triggers: { bots: ['renovate'], acceptOwnUser: false, account: 'auto', ...addresses.triggers },
     pollIntervalMs: addresses.pollIntervalMs ?? 100,
     sweepIntervalMs: addresses.sweepIntervalMs ?? 3_600_000,
     installs: { msMax: 3_600_000, oneMibMax: 1_024, allMibMax: 4_096, ...addresses.installs },

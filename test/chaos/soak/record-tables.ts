@@ -3,6 +3,7 @@ export const RECORD_TABLES: ReadonlySet<string> = new Set([
   // What was ordered, who did it, and the result. WHOOSH never deletes these rows.
   'tasks',
   'issue_texts',
+  'gestures',
   'task_attempts',
   'task_results',
   'task_feedback',

@@ -9,6 +9,7 @@ import { holdOf, nameOf, queuedText } from '../domain/task-state.ts';
 import { TEMPLATES } from '../domain/templates.ts';
 import { ago, words } from '../domain/words.ts';
 import { findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
+import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
 import { readBody } from './read-body.ts';
@@ -68,7 +69,12 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
 }
 
 async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: number): Promise<void> {
-  const items = await rest.list<Task>('/api/v1/tasks', { kind, limit });
+  const started = await rest.list<Task>('/api/v1/tasks', { kind, limit });
+  // A blocked issue gets its kind only when its work starts.
+  const blocked = (await unfinishedTasks({ rest, terminal })).filter(
+    (task) => task.is_blocked === true && isBrief(task) === (kind === 'brief'),
+  );
+  const items = [...blocked, ...started].slice(0, limit);
   const rows = items.map((task) => [nameOf(task), stateOf(task), pullRequestOf(task), task.title]);
   const empty = `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
   print(
@@ -77,8 +83,21 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
   );
 }
 
-function stateOf({ stuck, queued, not_started: reason, status, result, pull_request: pull }: Task): string {
+function isBrief({ labels }: Task): boolean {
+  return labels.some((label) => label.toLowerCase() === 'chorus-entrypoint');
+}
+
+function stateOf({
+  stuck,
+  queued,
+  not_started: reason,
+  status,
+  result,
+  pull_request: pull,
+  is_blocked: isBlocked,
+}: Task): string {
   if (stuck) return 'stuck';
+  if (isBlocked) return 'blocked';
   if (queued) return `queued (position ${queued.position})`;
   if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
   return reason && status === 'open' ? 'not started' : words(status);

@@ -80,7 +80,7 @@ async function examine({ rest, terminal, print }: Context): Promise<void> {
 async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
   const { url, token } = rest.connection;
   const health = await rest.getHealth<gateway.HealthDetails>('/admin/health/details');
-  const [beat, models, profiles, all, letters, rights, unfinished] = await Promise.all([
+  const [beat, models, profiles, all, letters, connection, unfinished] = await Promise.all([
     rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
     rest.send<{ items: gateway.ProfileCheck[] }>('POST', '/api/v1/model-providers/checks', {}).then(
       ({ items }) => items,
@@ -90,7 +90,7 @@ async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
     orEmpty(rest.list<agents.AgentView>('/api/v1/agents', { source: 'profile', limit: SHOWN_MAX })),
     orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
     orEmpty(rest.list<gateway.DeadLetter>('/api/v1/dead-letters', { limit: SHOWN_MAX })),
-    orEmpty(rest.get<gitea.GiteaConnectionView>('/api/v1/gitea').then(({ checks }) => checks)),
+    rest.get<gitea.GiteaConnectionView>('/api/v1/gitea').catch(() => undefined),
     orEmpty(unfinishedTasks({ rest, terminal })),
   ]);
   return {
@@ -103,7 +103,8 @@ async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
     repositories: all.filter(({ removed_at: removedAt }) => removedAt === null),
     deadLetters: letters.length,
     stuck: attentionOf(unfinished),
-    rights,
+    rights: connection?.checks ?? [],
+    connection,
   };
 }
 

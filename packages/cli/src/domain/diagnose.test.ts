@@ -211,3 +211,16 @@ test.each([
   });
   expect(findings.find(({ check }) => check === 'database')).toMatchObject({ state, text });
 });
+
+test("the account is shown, and a person's token is a warning that names the setting", () => {
+  const findingFor = (kind: 'bot' | 'person') =>
+    diagnose({ ...observed, connection: { user: 'ada', account: { kind, reason: 'it is so' } } }).find(
+      ({ check }) => check === 'Gitea user',
+    );
+  expect(findingFor('bot')).toMatchObject({ state: 'ok' });
+  expect(findingFor('person')).toMatchObject({
+    state: 'warning',
+    text: 'ada counts as a person, because it is so: only the label and @whoosh start work',
+    advice: expect.stringContaining('WHOOSH_GITEA_ACCOUNT=bot') as string,
+  });
+});

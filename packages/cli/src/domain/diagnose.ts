@@ -26,6 +26,7 @@ export interface Observed {
   >[];
   /** What the token of WHOOSH may do in Gitea. */
   readonly rights: readonly gitea.GiteaCheck[];
+  readonly connection?: Pick<gitea.GiteaConnectionView, 'user' | 'account'> | undefined;
   /** A text says why they could not be checked. */
   readonly models: readonly gateway.ProfileCheck[] | string;
   readonly deadLetters: number;
@@ -43,6 +44,7 @@ export function diagnose(observed: Observed): Finding[] {
     databaseFinding(health),
     beatFinding(observed.beat),
     giteaFinding(components.gitea, observed.rights),
+    ...accountFinding(observed.connection),
     ...repositoryFindings(observed.repositories),
     runtimeFinding(components.docker_swarm),
     agentFinding(observed.profiles),
@@ -133,6 +135,16 @@ function giteaFinding(
       ? 'Set the new token with `whoosh gitea connect ADDRESS`, or in WHOOSH_GITEA_TOKEN.'
       : advice,
   };
+}
+
+function accountFinding({ user, account }: Observed['connection'] = { user: null }): Finding[] {
+  if (account === undefined) return [];
+  const check = 'Gitea user';
+  const start = `${user ?? 'it'} counts as a ${account.kind}, because ${account.reason}`;
+  if (account.kind === 'bot')
+    return [{ check, state: 'ok', text: `${start}: assignments, review requests and mentions start work` }];
+  const advice = 'If only WHOOSH uses this account, set WHOOSH_GITEA_ACCOUNT=bot.';
+  return [{ check, state: 'warning', text: `${start}: only the label and @whoosh start work`, advice }];
 }
 
 function beatFinding({ enabled, connected, beat_index: beat, target_bpm: tempo, pulse }: Beat): Finding {

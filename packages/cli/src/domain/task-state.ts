@@ -64,9 +64,9 @@ export function attentionOf(all: readonly Task[]): Attention[] {
   });
 }
 
-function isRefused({ not_started: reason, labels }: Task): boolean {
+function isRefused({ not_started: reason, labels, is_blocked: isBlocked }: Task): boolean {
   const hasLabel = labels.some((label) => /^(chorus-entrypoint|bzzz-task)$/i.test(label));
-  return hasLabel && Boolean(reason);
+  return isBlocked === true || (hasLabel && Boolean(reason));
 }
 
 export function countTasks(all: readonly Task[]): { open: number; in_review: number; not_started: number } {

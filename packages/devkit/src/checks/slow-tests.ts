@@ -19,6 +19,7 @@ const DETAILS_OF_GITEA = [
     'branch-rules',
     'ci',
     'comments',
+    'gesture-delivery',
     'gitea-connection',
     'kickoffs',
     'merge-queue',

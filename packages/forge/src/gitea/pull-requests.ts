@@ -90,14 +90,18 @@ const LineCommentDocument = z
     path: z.string(),
     position: z.number().nullish(),
     original_position: z.number().nullish(),
+    created_at: Time,
+    updated_at: OptionalTime,
   })
-  .transform(({ id, user, body, path, position, original_position: removedLine }): LineComment => ({
+  .transform(({ id, user, body, path, position, original_position: removedLine, ...times }): LineComment => ({
     id,
     author: user,
     body,
     path,
     line: (position === 0 ? removedLine : position) ?? null,
     side: position === 0 ? 'old' : 'new',
+    createdAt: times.created_at,
+    updatedAt: times.updated_at ?? times.created_at,
   }));
 
 export class GiteaPullRequests implements PullRequests {

@@ -187,7 +187,13 @@ export function memoryPulls(context: Context): PullRequests {
             verdict === 'approved' && earlier.author?.id === user.id && earlier.verdict !== 'commented';
       }
       const review = { id: context.nextId(), author: user, verdict, body, submittedAt: context.now() };
-      const comments = lines.map((line) => ({ ...line, id: context.nextId(), author: user }));
+      const comments = lines.map((line) => ({
+        ...line,
+        id: context.nextId(),
+        author: user,
+        createdAt: review.submittedAt,
+        updatedAt: review.submittedAt,
+      }));
       const head = { commit: seen ?? branch(context.open(), pull.head).commit, isStale: false };
       pull.reviews.push({
         ...review,

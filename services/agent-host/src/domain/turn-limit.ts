@@ -1,3 +1,4 @@
+import { tasks } from '@whoosh/contracts';
 const MINUTE_MS = 60_000;
 
 export interface TurnLimits {
@@ -26,6 +27,6 @@ export function turnLimit(
   }
   return {
     ms: leftMs,
-    reason: `The agents did not finish within the limit of ${taskMinutes} minutes for one task. To continue here, raise \`task_minutes\` first. To start a new attempt, remove the label and set it again.`,
+    reason: `The agents did not finish within the limit of ${taskMinutes} minutes for one task. To continue here, raise \`task_minutes\` first. To start a new attempt, remove the label and set it again. ${tasks.NO_LABEL_HINT}`,
   };
 }

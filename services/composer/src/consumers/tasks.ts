@@ -34,7 +34,7 @@ export function onTask(deps: TaskDependencies): InboxHandler {
 
     // The task may have changed again since the event. A closed or deleted one stays so until its next attempt.
     const causationId = message.eventId;
-    const isFinal = changed.issue_state === 'closed' || changed.removed_at !== null;
+    const isFinal = !tasks.isOpenForWork(changed) || changed.removed_at !== null;
     const current = isFinal ? undefined : await bus.call(tasks.getTask, { id: changed.id }, { causationId });
     const composed = current && isNew && needsTeam(current) ? current : undefined;
     const options = composed
@@ -64,5 +64,5 @@ function inputOf(team: Team, task: tasks.TaskView, at: Instant): TeamInput | und
 }
 
 function needsTeam(task: tasks.TaskView): boolean {
-  return task.kind === 'work' && task.issue_state === 'open' && task.removed_at === null;
+  return task.kind === 'work' && tasks.isOpenForWork(task) && task.removed_at === null;
 }

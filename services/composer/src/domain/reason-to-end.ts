@@ -26,7 +26,7 @@ export function reasonToEnd(
   if (task.attempt === team.attempt && task.status === 'completed' && isMerged) {
     return { status: 'completed', reason: 'the pull request was merged' };
   }
-  if (task.issue_state === 'closed') {
+  if (!tasks.isOpenForWork(task)) {
     // Monitor decides whether a closed issue completes the work.
     return {
       status: task.status === 'completed' ? 'completed' : 'cancelled',
@@ -39,7 +39,7 @@ export function reasonToEnd(
   return cancelled(
     tasks.hasLabel(task.labels, tasks.WORK_LABEL)
       ? `no person with write access has set the label ${tasks.WORK_LABEL}`
-      : `the label ${tasks.WORK_LABEL} was removed. To start again, set it again`,
+      : `the label ${tasks.WORK_LABEL} was removed, or WHOOSH was unassigned. To start again, set the label`,
   );
 }
 

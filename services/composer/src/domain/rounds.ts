@@ -1,5 +1,5 @@
 /** Decides what follows a round of a team: another round, or a person who reviews the result. */
-import { type tasks } from '@whoosh/contracts';
+import { tasks } from '@whoosh/contracts';
 import { type TeamRole } from './match.ts';
 import { type Round } from './team.ts';
 
@@ -112,7 +112,7 @@ function nextRound(before: Round, role: TeamRole, reason: string): Next {
   if (before.number >= ROUNDS_PER_ATTEMPT_MAX) {
     return {
       kind: 'person',
-      reason: `${reason}, but this attempt had its ${ROUNDS_PER_ATTEMPT_MAX} rounds. To go on with a new attempt, remove the label and set it again`,
+      reason: `${reason}, but this attempt had its ${ROUNDS_PER_ATTEMPT_MAX} rounds. To go on with a new attempt, remove the label and set it again. ${tasks.NO_LABEL_PULL_HINT}`,
       feedback: before.feedback,
     };
   }

@@ -116,7 +116,7 @@ describe('a running agent', () => {
     (status) => {
       expect(teamAfter(compose(held), assignment('accepted'), assignment(status))).toMatchObject({
         status: 'failed',
-        reason: `no running agent has finished the work of the executor: why. ${tasks.RETRY_HINT}`,
+        reason: `no running agent has finished the work of the executor: why. ${tasks.TEAM_RETRY_HINT}`,
       });
     },
   );
@@ -134,7 +134,7 @@ describe('a running agent', () => {
     const givenUp = deployment(2, 'failed', { reason: 'it crashed', isGivenUp: true });
     expect(teamAfter(compose(held), assignment('accepted'), failed, givenUp)).toMatchObject({
       status: 'failed',
-      reason: `no agent could be deployed for executor: it crashed. ${tasks.RETRY_HINT}`,
+      reason: `no agent could be deployed for executor: it crashed. ${tasks.TEAM_RETRY_HINT}`,
     });
   });
 
@@ -200,7 +200,7 @@ describe('the deployment of the current round', () => {
     expect(teamAfter(compose(alone), { ...failed, isGivenUp: true })).toMatchObject({
       status: 'failed',
       deploymentStatus: 'failed',
-      reason: `no agent could be deployed for executor: it crashed. ${tasks.RETRY_HINT}`,
+      reason: `no agent could be deployed for executor: it crashed. ${tasks.TEAM_RETRY_HINT}`,
     });
   });
 

@@ -268,7 +268,7 @@ function giveUp(team: Team, round: Round, input: TeamInputOf<'deployment' | 'ass
   const text = `${what} ${round.role}: ${reason ?? 'no reason was given'}`;
   if (round.hasResult) return toReview({ ...team, members }, { reason: text, feedback: round.feedback }, at);
   const failed = { ...team, members, deploymentStatus: 'failed' } as const;
-  return ended(failed, 'failed', { at, reason: `${text}. ${tasks.RETRY_HINT}` });
+  return ended(failed, 'failed', { at, reason: `${text}. ${tasks.TEAM_RETRY_HINT}` });
 }
 
 /** A result of the current round ends this round. While a person reviews, new feedback begins another one. */

@@ -14,6 +14,7 @@ import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorSettings } from '../config.ts';
+import { readAccount } from '../intake/gestures/own-account.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type GiteaConnection } from './gitea-connection.ts';
 
@@ -24,6 +25,7 @@ interface Dependencies {
   readonly connection: GiteaConnection;
   readonly repositories: RepositoryStore;
   readonly webhook: MonitorSettings['webhook'];
+  readonly triggers: MonitorSettings['triggers'];
   readonly open: (connection: Connection) => Forge;
   /** People also enter the address of the API. */
   readonly rootAddress: (baseUrl: string) => string;
@@ -34,7 +36,7 @@ export function getConnection(deps: Dependencies) {
     await deps.connection.reload();
     const { current } = deps.connection;
     if (current === undefined) return view(deps, { user: null, checks: [] });
-    const rights = checkRights(deps.open(current).within(ctx.signal));
+    const rights = checkRights(deps, deps.open(current).within(ctx.signal));
     return view(deps, await rights.catch(withoutRights));
   };
 }
@@ -51,7 +53,7 @@ export function setConnection(deps: Dependencies) {
     }
     const access = { baseUrl: deps.rootAddress(baseUrl), token: new Secret(token) };
     const forge = deps.open(access).within(ctx.signal);
-    const checkingRights = checkRights(forge);
+    const checkingRights = checkRights(deps, forge);
     const checkingServer = checkServer(deps, forge, access.baseUrl);
     // At the same time, because the caller waits only seconds.
     await Promise.allSettled([checkingRights, checkingServer]);
@@ -97,7 +99,7 @@ async function checkServer({ db, repositories }: Dependencies, forge: Forge, bas
   );
 }
 
-type Rights = Pick<contract.GiteaConnectionView, 'user' | 'checks'>;
+type Rights = Pick<contract.GiteaConnectionView, 'user' | 'account' | 'checks'>;
 
 async function view(
   { db, connection, webhook }: Dependencies,
@@ -130,10 +132,11 @@ function withoutRights(error: unknown): Rights {
 }
 
 /** Throws when the server or the whole token does not work. */
-async function checkRights(forge: Forge): Promise<Rights> {
+async function checkRights({ triggers }: Dependencies, forge: Forge): Promise<Rights> {
   const { login, checks } = await forge.checkToken();
   return {
     user: login,
+    account: await readAccount(forge, login ?? undefined, { ...triggers, setting: triggers.account }),
     checks: checks.map(({ name, isOptional, problem, isTokenRejected }) => ({
       name,
       is_optional: isOptional,

@@ -23,7 +23,7 @@ export interface ConnectionSubject {
 /** @param given replaces the forge of the settings and of the page */
 export async function wireConnection(
   { bus, db, clock, log, metrics, stopping }: Service,
-  { gitea, webhook }: Pick<MonitorSettings, 'gitea' | 'webhook'>,
+  { gitea, webhook, triggers }: Pick<MonitorSettings, 'gitea' | 'webhook' | 'triggers'>,
   given: Forge | undefined,
 ): Promise<ConnectionSubject> {
   const { access: fromEnvironment, secretKeys, reviewerToken, ...limits } = gitea;
@@ -41,7 +41,17 @@ export async function wireConnection(
   const open = (current: Connection): Forge =>
     given ?? openGitea({ ...limits, log, connection: { current } });
   const repositories = new RepositoryStore();
-  const calls = { db, log, clock, connection, repositories, webhook, open, rootAddress: giteaAddress };
+  const calls = {
+    db,
+    log,
+    clock,
+    connection,
+    repositories,
+    webhook,
+    triggers,
+    open,
+    rootAddress: giteaAddress,
+  };
   bus.serve(contract.getConnection, getConnection(calls));
   bus.serve(contract.setConnection, setConnection(calls));
   bus.serve(contract.readCredentials, readCredentials(calls));

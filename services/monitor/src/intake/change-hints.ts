@@ -4,6 +4,7 @@ import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { isAheadOfClock } from './domain/cursor.ts';
+import { type GestureHints } from './gestures/gesture-hints.ts';
 import { releasedIssues } from './triggers/domain/closing-pull-request.ts';
 import { type TriggerCheckStore } from './triggers/trigger-check-store.ts';
 
@@ -30,6 +31,7 @@ export interface ChangeHintsDeps {
   readonly triggerChecks: TriggerCheckStore;
   readonly clock: Clock;
   readonly listeners: readonly ChangeListener[];
+  readonly gestures: GestureHints;
 }
 
 /**
@@ -37,11 +39,13 @@ export interface ChangeHintsDeps {
  * several times, and only the first readings count.
  */
 export class ChangeHints {
+  readonly gestures: GestureHints;
   readonly #deps: ChangeHintsDeps;
   readonly #settled = new Map<string, Instant>();
 
   constructor(deps: ChangeHintsDeps) {
     this.#deps = deps;
+    this.gestures = deps.gestures;
   }
 
   async polled(
@@ -55,6 +59,7 @@ export class ChangeHints {
       repository,
       news.map(({ number }) => number),
     );
+    await this.gestures.polled(repository, changes, serverTime);
     const error = 'its other pull request was closed, reading it again';
     const released = releasedIssues(news).map((number) => ({ number, error }));
     await triggerChecks.add(db, repository.id, released, clock.now());

@@ -60,7 +60,7 @@ export function toContent(
   issue: Issue,
   repository: Pick<Repository, 'id' | 'giteaId' | 'defaultBranch'>,
 ): Content {
-  return normalise({
+  const content = normalise({
     sourceType: 'gitea',
     externalId: `${repository.giteaId}#${issue.number}`,
     repositoryId: repository.id,
@@ -77,6 +77,8 @@ export function toContent(
     baseBranch: branchOf(issue.ref) ?? repository.defaultBranch,
     sourceUpdatedAt: issue.updatedAt,
   });
+  // The label of a pull request is a gesture like an assignment.
+  return issue.pullRequest === null ? content : { ...content, kind: 'other' };
 }
 
 /** The branch that a person has chosen on the issue's page. Undefined when it is empty or a tag. */

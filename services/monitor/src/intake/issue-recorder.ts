@@ -1,5 +1,5 @@
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { isDependencyUnavailable } from '@whoosh/failures';
 import { type Forge, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type InboxMessage } from '@whoosh/outbox';
@@ -12,10 +12,12 @@ import { type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryType } from '../repositories/entity.ts';
 import { type Content } from '../tasks/domain/content.ts';
 import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
+import { needsNoLabel } from '../tasks/domain/task.ts';
 import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.ts';
 import { type KnownTask, type TaskStore } from '../tasks/store.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
+import { isBlocked, waitingComment } from './triggers/domain/blockers.ts';
 import { labelComment, warningComment } from './triggers/domain/trigger-text.ts';
 import { asksForWork, isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
 import { type IssueTextStore } from './triggers/issue-text-store.ts';
@@ -34,6 +36,8 @@ export interface IssueRecorderDeps {
   /** A merge closes the issue, and the pull request tells whether there was one. */
   readonly readPullRequest: (giteaId: number, taskId: string) => Promise<void>;
   readonly comments: StatusComments;
+  /** Plans a check for gestures. */
+  readonly planCheck: (unit: UnitOfWork, repositoryId: string, number: number) => Promise<void>;
   readonly clock: Clock;
   readonly newId: () => string;
   readonly metrics: MonitorMetrics;
@@ -144,8 +148,9 @@ export class IssueRecorder {
       // Before the request, so that the reading is newer than the stored task, whatever Gitea's clock says.
       const known = await tasks.known(db, [`${repository.giteaId}#${number}`]);
       const issue = await forge.repository(repository.giteaId).issues.find(number);
-      const isPull = issue !== undefined && issue.pullRequest !== null;
-      const changed = isPull
+      // Only a gesture gives a pull request a task.
+      const isOtherPull = issue !== undefined && issue.pullRequest !== null && known.size === 0;
+      const changed = isOtherPull
         ? 0
         : issue === undefined
           ? await this.recordDeleted(repository, [number], 'the issue was deleted in Gitea', source, message)
@@ -259,7 +264,10 @@ export class IssueRecorder {
         for (const { before, task } of recorded) {
           const trigger = triggers.get(task.externalId);
           const comment = labelComment(before, task, trigger) ?? warningComment(task, trigger);
-          await comments.ensureIn(unit, { taskId: task.id, attempt: task.attempt }, comment);
+          for (const each of [comment, waitingComment(before, task)])
+            await comments.ensureIn(unit, { taskId: task.id, attempt: task.attempt }, each);
+          if (isBlocked(task) || isBlocked(before) || needsNoLabel(task))
+            await this.#deps.planCheck(unit, repository.id, task.number ?? 0);
         }
         if (repository.syncStatus === 'active' || !contents.some(asksForWork)) return;
         const input = { type: 'content_seen', chorusIssues: 1, issues: 1, complete: false, at } as const;

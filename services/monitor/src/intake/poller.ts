@@ -80,6 +80,7 @@ export class Poller {
     if (pages === undefined) {
       for (const repository of together) await this.#readList(repository, since);
     } else {
+      await this.#options.hints.gestures.searched(pages.flatMap((page) => [...page.issues, ...page.pulls]));
       for (const repository of together) {
         const isOwn = (issue: Issue) => issue.repository.id === repository.giteaId;
         const issues = pages.flatMap((page) => page.issues.filter(isOwn));
@@ -129,6 +130,7 @@ export class Poller {
         serverTime ??= page.serverTime;
         await this.#record(repository, page.issues, page.invalid);
         await hints.polled(repository, [...page.issues, ...page.pulls], page.serverTime);
+        await hints.gestures.searched([...page.issues, ...page.pulls]);
       }
       await this.#moveCursor(repository, serverTime);
     } catch (error) {

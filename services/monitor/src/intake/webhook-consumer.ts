@@ -45,8 +45,9 @@ export function onDelivery(deps: InboxDeps): InboxHandler {
     deps.metrics.deliveries.inc({ event: name });
     if (event === undefined) return deps.log.debug({ event: name, delivery: deliveryId }, 'delivery ignored');
     const repository = await deps.repositories.byGiteaId(deps.db, event.repositoryId);
-    if (repository !== undefined && isMonitored(repository))
-      await handle(deps, event, { deliveryId, repository, message });
+    if (repository === undefined || !isMonitored(repository)) return;
+    await handle(deps, event, { deliveryId, repository, message });
+    if ('number' in event) await deps.hints.gestures.delivered(repository, event.number);
   };
 }
 

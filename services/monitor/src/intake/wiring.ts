@@ -1,5 +1,5 @@
 import { CONSUMERS } from '@whoosh/contracts';
-import { type WebhookFormat } from '@whoosh/forge';
+import { type Forge, type WebhookFormat } from '@whoosh/forge';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Inbox, type OutboxWriter } from '@whoosh/outbox';
 import { type MonitorSettings } from '../config.ts';
@@ -13,6 +13,10 @@ import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
 import { taskType } from '../tasks/entity.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { ChangeHints, type ChangeListener } from './change-hints.ts';
+import { checkDue } from './gestures/check-due.ts';
+import { GestureCheckStore } from './gestures/check-store.ts';
+import { GestureHints } from './gestures/gesture-hints.ts';
+import { GestureStore } from './gestures/store.ts';
 import { IssueProblems } from './issue-problems.ts';
 import { IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { Poller } from './poller.ts';
@@ -26,10 +30,18 @@ import { type WriteAccess } from './triggers/write-access.ts';
 import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
 
 type Settings =
-  'webhook' | 'eagerFilter' | 'fullRescan' | 'pollIntervalMs' | 'sweepIntervalMs' | 'branchPrefix';
+  | 'webhook'
+  | 'eagerFilter'
+  | 'fullRescan'
+  | 'pollIntervalMs'
+  | 'sweepIntervalMs'
+  | 'branchPrefix'
+  | 'commenting';
 
 interface Needs extends Pick<IssueRecorderDeps, 'forge' | 'comments' | 'readPullRequest'> {
   readonly settings: Pick<MonitorSettings, Settings>;
+  readonly reviewer: Forge | undefined;
+  readonly installation: string;
   readonly inbox: Inbox;
   readonly outbox: OutboxWriter;
   readonly access: WriteAccess;
@@ -53,6 +65,15 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const base = { db, writer, clock, log, metrics, forge, repositoryType: repositoryType(repositories) };
   const onCount = (issues: number): void => metrics.skippedIssues.set(issues);
   const problems = new IssueProblems({ writer, clock, type: base.repositoryType, onCount });
+  const gestureSignal = new WakeSignal();
+  const checkNow = (): void => gestureSignal.wake();
+  const checking = {
+    ...base,
+    issueTexts,
+    checkNow,
+    gestures: new GestureStore(),
+    checks: new GestureCheckStore(),
+  };
   const recorder = new IssueRecorder({
     ...base,
     newId,
@@ -62,6 +83,10 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     problems,
     comments,
     readPullRequest: needs.readPullRequest,
+    async planCheck(unit, repositoryId, number) {
+      await checking.checks.add(unit.trx, repositoryId, [number], clock.now());
+      unit.afterCommit(checkNow);
+    },
     triggerChecker: new TriggerChecker({
       ...base,
       bus: service.bus,
@@ -72,7 +97,13 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
       ownTriggers,
     }),
   });
-  const hints = new ChangeHints({ db, clock, triggerChecks, listeners });
+  const hints = new ChangeHints({
+    db,
+    clock,
+    triggerChecks,
+    listeners,
+    gestures: new GestureHints(checking),
+  });
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
   const reading = { ...base, repositories, recorder, problems, hints, syncLog };
 
@@ -92,6 +123,19 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   every('scans', SCHEDULE_INTERVAL_MS, () => scanner.startDue(), scanSignal);
 
   every('trigger checks', SCHEDULE_INTERVAL_MS, () => retryTriggerChecks({ ...reading, triggerChecks }));
+  const { branchPrefix, commenting: isCommenting } = settings;
+  const judging = {
+    ...needs,
+    ...reading,
+    ...checking,
+    tasks,
+    newId,
+    branchPrefix,
+    isCommenting,
+    bus: service.bus,
+  };
+  const gestureChecks = { ...judging, taskType: taskType(tasks), lock: lockFor('monitor-gestures') };
+  every('gestures', SCHEDULE_INTERVAL_MS, () => checkDue(gestureChecks), gestureSignal);
   return {
     problems,
     scanNow: () => scanSignal.wake(),

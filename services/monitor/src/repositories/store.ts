@@ -112,7 +112,9 @@ export class RepositoryStore {
 
   async update(trx: Transaction<DB>, repository: Repository): Promise<void> {
     const { id, created_at: _created, ...rest } = toRow(repository);
-    await trx.updateTable('repositories').set(rest).where('id', '=', id).execute();
+    // The gestures from a time in which WHOOSH was not wanted start nothing later.
+    const row = { ...rest, ...(!isMonitored(repository) && { gestures_since: null }) };
+    await trx.updateTable('repositories').set(row).where('id', '=', id).execute();
   }
 
   /** Stores up to which time of Gitea's clock a scan has read all changes. A newer cursor stays. */
@@ -318,6 +320,7 @@ function fromRow(row: Selectable<Repositories>): Repository {
     webhookId: row.webhook_id === null ? null : Number(row.webhook_id),
     webhookSecretSha256: row.webhook_secret_sha256,
     lastIssueSync: row.last_issue_sync?.getTime() ?? null,
+    gesturesSince: row.gestures_since?.getTime(),
     lastSyncAt: row.last_sync_at?.getTime() ?? null,
     lastSweepAt: row.last_sweep_at?.getTime() ?? null,
     removedAt: row.removed_at?.getTime() ?? null,

@@ -111,16 +111,17 @@ export async function saveAttempt(trx: Transaction<DB>, task: Task): Promise<voi
     .execute();
 }
 
-/** Lets the monitor close the pull requests of earlier attempts. */
+/** Lets the monitor close the pull requests of earlier attempts. An answer replaces none, so it leaves the one before it open. */
 export async function endEarlierAttempts(
   trx: Transaction<DB>,
-  { id, attempt, updatedAt }: Task,
+  { id, attempt, updatedAt, work }: Task,
 ): Promise<void> {
+  const isAnswer = work?.request?.goal === 'answer';
   await trx
     .updateTable('task_attempts')
     .where('task_id', '=', id)
-    .where('attempt', '<', attempt)
+    .where('attempt', isAnswer ? '=' : '<=', attempt - 1)
     .where('branch', 'is not', null)
-    .set({ due_at: new Date(updatedAt) })
+    .set({ due_at: isAnswer ? null : new Date(updatedAt) })
     .execute();
 }

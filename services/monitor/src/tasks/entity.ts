@@ -98,8 +98,9 @@ export async function recordContents(
 
 /** The body is a column of the task; the history keeps its digest. Stored entries call the trigger `order`. */
 function withoutBody(input: TaskInput): unknown {
-  if (input.type !== 'seen') return input;
+  if (input.type !== 'seen' && input.type !== 'gesture') return input;
   const { body: _body, ...content } = input.content;
+  if (input.type === 'gesture') return { ...input, content };
   const { trigger, ...rest } = input;
   return { ...rest, content, order: trigger };
 }

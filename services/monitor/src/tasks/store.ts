@@ -3,6 +3,8 @@ import { type DB, type Tasks } from '@whoosh/db';
 import { type PageOptions, readPage } from '@whoosh/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { GestureCheckStore } from '../intake/gestures/check-store.ts';
+import { isBlocked } from '../intake/triggers/domain/blockers.ts';
 import {
   attemptRow,
   planOf,
@@ -12,7 +14,7 @@ import {
   workOf,
   type WorkColumns,
 } from './attempt-store.ts';
-import { type Task } from './domain/task.ts';
+import { isWithoutLabel, type Task } from './domain/task.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -26,7 +28,9 @@ export type KnownTask = Pick<
   | 'sourceUpdatedAt'
   | 'removedAt'
   | 'triggerEntry'
->;
+> & { readonly needsNoLabel: boolean };
+
+const WORKING: ReadonlySet<Task['status']> = new Set(['open', 'forming', 'assigned', 'in_progress']);
 
 /** More open issues than any repository has. */
 const OPEN_NUMBERS_MAX = 100_000;
@@ -40,6 +44,8 @@ const IS_UNFINISHED = sql<boolean>`(
 
 /** The tasks. The monitor is the only writer of `tasks`. */
 export class TaskStore {
+  readonly #gestureChecks = new GestureCheckStore();
+
   /** Locks the task until the transaction ends, so that its changes happen one after another. */
   async lockBySource(
     trx: Transaction<DB>,
@@ -76,6 +82,17 @@ export class TaskStore {
     return fromRow(row);
   }
 
+  async findBySource(
+    db: Connection,
+    { sourceType, externalId }: Pick<Task, 'sourceType' | 'externalId'>,
+  ): Promise<Task | undefined> {
+    const row = await selectTasks(db)
+      .where('source_type', '=', sourceType)
+      .where('external_id', '=', externalId)
+      .executeTakeFirst();
+    return row === undefined ? undefined : fromRow(row);
+  }
+
   /** Returns false when another writer has stored the task of this source. */
   async insert(trx: Transaction<DB>, task: Task): Promise<boolean> {
     const inserted = await trx
@@ -107,6 +124,10 @@ export class TaskStore {
     await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
     if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
     if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
+    const { repositoryId, number, status, updatedAt } = task;
+    // Gestures can wait for the end of this attempt.
+    if (status !== before.status && !WORKING.has(status) && repositoryId !== null && number !== null)
+      await this.#gestureChecks.wake(trx, { repositoryId, number }, updatedAt);
   }
 
   async list(
@@ -132,10 +153,10 @@ export class TaskStore {
   /** The tasks of issues, by external id, as far as they tell whether a reading changes something. */
   async known(db: Connection, externalIds: readonly string[]): Promise<Map<string, KnownTask>> {
     if (externalIds.length === 0) return new Map();
-    const rows = await db
-      .selectFrom('tasks')
+    const rows = await withAttempt(db)
       .select([
         'id',
+        'work.request',
         'external_id',
         'content_revision',
         'repository',
@@ -160,6 +181,8 @@ export class TaskStore {
           sourceUpdatedAt: row.issue_updated_at?.getTime() ?? null,
           removedAt: row.removed_at?.getTime() ?? null,
           triggerEntry: numberOrNull(row.order_entry),
+          needsNoLabel:
+            row.kind === 'work' && isWithoutLabel((row.request as tasks.TaskRequest | null) ?? undefined),
         },
       ]),
     );
@@ -182,13 +205,15 @@ export class TaskStore {
 
 /** Tasks with the work of their current attempt. */
 function selectTasks(db: Connection) {
+  return withAttempt(db).selectAll('tasks').select(WORK_COLUMNS);
+}
+
+function withAttempt(db: Connection) {
   return db
     .selectFrom('tasks')
     .leftJoin('task_attempts as work', (join) =>
       join.onRef('work.task_id', '=', 'tasks.id').onRef('work.attempt', '=', 'tasks.attempt'),
-    )
-    .selectAll('tasks')
-    .select(WORK_COLUMNS);
+    );
 }
 
 export function taskView(task: Task): tasks.TaskView {
@@ -215,6 +240,7 @@ export function taskView(task: Task): tasks.TaskView {
     council_id: task.councilId,
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
+    ...(isBlocked(task) && { is_blocked: true }),
     stuck: task.stuck,
     ...(task.queued && { queued: task.queued }),
     provider_wait: task.providerWait,

@@ -2,6 +2,7 @@
  * A server can be unavailable for hours. When the transfers of a round have waited this long, the round fails with git's message, and the
  * work stays in its folder.
  */
+import { tasks } from '@whoosh/contracts';
 const REPEATED_FOR_MS = 24 * 60 * 60_000;
 
 /** What git and curl print when the server, or a server behind it, does not answer at the moment. */
@@ -45,7 +46,7 @@ export function blockingBranches(branch: string, existing: Iterable<string>): st
 export function rejectionReason(stderr: string): string | undefined {
   const branch = /Not allowed to push to protected branch (\S+)/.exec(stderr)?.[1];
   if (branch !== undefined) {
-    return `A rule in Gitea protects the branch \`${branch}\`. Allow WHOOSH's user to push to \`${branch.replace(/\/.*/, '/*')}\`: add a rule for these branches in the settings of the repository, above the present one. Or set \`branch_prefix\` in \`.whoosh.yaml\` to a prefix that the rules allow; a new prefix counts after you remove the label and set it again.`;
+    return `A rule in Gitea protects the branch \`${branch}\`. Allow WHOOSH's user to push to \`${branch.replace(/\/.*/, '/*')}\`: add a rule for these branches in the settings of the repository, above the present one. Or set \`branch_prefix\` in \`.whoosh.yaml\` to a prefix that the rules allow; a new prefix counts after you remove the label and set it again. ${tasks.NO_LABEL_HINT}`;
   }
   const unsigned = /branch (\S+) is protected from unverified commit/.exec(stderr)?.[1];
   if (unsigned !== undefined) {

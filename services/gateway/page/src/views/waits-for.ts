@@ -14,6 +14,7 @@ export function waitsFor(task: Task, { council, team }: TaskContext): string | n
   if (task.status === 'completed' && plan?.state === 'open')
     return `you: read the plan in pull request #${plan.number}, and merge it if you agree.`;
   if (task.status === 'completed' || task.status === 'cancelled') return null;
+  if (task.is_blocked) return `another issue. ${task.not_started ?? ''}`;
   if (task.kind === 'other')
     return task.not_started ?? 'a label: `chorus-entrypoint` for a council, `bzzz-task` for a team';
   if (task.kind === 'brief') return council === undefined ? 'a council' : waitsForCouncil(council);
@@ -41,7 +42,7 @@ function waitsForCouncil({ status, waiting_for: waiting }: Council): string {
 function waitsForTeam({ status, waiting_for: waiting, reason }: Team): string {
   switch (status) {
     case 'failed':
-      return 'you: the team failed. Close the issue and open it again to start a new team.';
+      return 'you: the team failed. Mention `@whoosh` in a comment to start a new team.';
     case 'in_review': {
       const text = reason ?? 'the work is done';
       return `you: ${text}${/[.?!]$/.test(text) ? '' : '.'} Look at the issue and its pull request.`;

@@ -9,6 +9,7 @@ export type CommentTopic =
   | 'order_refused'
   | 'title_missing'
   | 'work_stopped'
+  | 'blocked'
   | 'warning'
   | 'council_forming'
   | 'council_formed'
@@ -77,7 +78,8 @@ export function ended(
   reason: string | null,
 ): string {
   const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
-  return `**${owner} ${happened}**: ${why}. To start a new attempt, remove the label and set it again, or reopen the issue.`;
+  const otherwise = owner === 'Team' ? 'mention `@whoosh` in a comment' : 'reopen the issue';
+  return `**${owner} ${happened}**: ${why}. To start a new attempt, remove the label and set it again, or ${otherwise}.`;
 }
 
 /**

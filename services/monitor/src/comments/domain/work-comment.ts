@@ -1,6 +1,6 @@
 /** The comments about the work of a team on an issue: who works, what the agents ask, and how it ended. */
-import { type teams, type work } from '@whoosh/contracts';
 import { REPAIRS_MAX } from '../../pull-requests/ci/domain/failed-checks.ts';
+import { tasks, type teams, type work } from '@whoosh/contracts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Readiness } from '../../pull-requests/domain/readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
@@ -151,7 +151,7 @@ export function secretComment(
       : `but may not delete its branch. **Delete the branch ${code(remaining)} by hand**`;
   return {
     topic: 'secret_found',
-    body: `**Revoke the secret** (${secrets.join(', ')}) in pull request #${pullRequest}, because Gitea may still show the commit. WHOOSH closes the pull request ${branch}. To start a new attempt, remove the label and set it again.`,
+    body: `**Revoke the secret** (${secrets.join(', ')}) in pull request #${pullRequest}, because Gitea may still show the commit. WHOOSH closes the pull request ${branch}. To start a new attempt, remove the label and set it again. ${tasks.NO_LABEL_HINT}`,
   };
 }
 
@@ -159,7 +159,7 @@ export function secretComment(
 export function closedComment(pullRequest: number, issue: number): StatusComment {
   return {
     topic: 'pull_request_closed',
-    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. Reopen it, and your comment counts. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again.`,
+    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. Reopen it, and your comment counts. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again. ${tasks.NO_LABEL_HINT}`,
   };
 }
 

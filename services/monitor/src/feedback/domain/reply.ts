@@ -2,7 +2,7 @@
 import { type teams } from '@whoosh/contracts';
 import { sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { code, type StatusComment } from '../../comments/domain/status-comment.ts';
-import { type Task } from '../../tasks/domain/task.ts';
+import { isOpenForWork, type Task } from '../../tasks/domain/task.ts';
 
 const RESTART = 'To start a new attempt, set the label of its issue again.';
 
@@ -18,7 +18,8 @@ export function whyNoAgent(
   const pull = work?.pullRequest;
   if (kind === 'brief') return 'A council plans this task, and takes no messages.';
   if (pull?.state === 'merged') return `Its pull request #${pull.number} is merged.`;
-  if (issueState === 'closed') return 'Its issue is closed. Reopen it to start a new attempt.';
+  if (!isOpenForWork({ issueState, status, work }))
+    return 'Its issue is closed. Reopen it to start a new attempt, and mention @whoosh if it has no label.';
   if (status === 'completed' || status === 'cancelled') return `The task is ${status}. ${RESTART}`;
   if (work === null || kind !== 'work') return 'No work has been started on an issue for it.';
   if (pull?.state === 'closed') return `Its pull request #${pull.number} is closed. Reopen it first.`;

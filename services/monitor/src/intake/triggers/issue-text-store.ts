@@ -47,6 +47,7 @@ export class IssueTextStore {
           .columns(['repository_id', 'number'])
           .doUpdateSet((excluded) => ({
             sha256: excluded.ref('excluded.sha256'),
+            is_edited: true,
             updated_at: sql<Date>`greatest(issue_texts.updated_at, excluded.updated_at)`,
           }))
           .whereRef('issue_texts.sha256', '<>', sql.ref('excluded.sha256'))
@@ -67,6 +68,20 @@ export class IssueTextStore {
       .where('number', '=', number)
       .executeTakeFirst();
     return row === undefined ? undefined : { sha256: row.sha256, updatedAt: row.updated_at.getTime() };
+  }
+
+  /** Whether the monitor has read two different texts of this issue. */
+  async isEdited(
+    db: Kysely<DB>,
+    { repositoryId, number }: { readonly repositoryId: string; readonly number: number },
+  ): Promise<boolean> {
+    const row = await db
+      .selectFrom('issue_texts')
+      .select('is_edited')
+      .where('repository_id', '=', repositoryId)
+      .where('number', '=', number)
+      .executeTakeFirst();
+    return row?.is_edited === true;
   }
 
   /** Whether the texts of all open issues were read once. */

@@ -1,6 +1,6 @@
 import { type DB } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
-import { type TimelineEvent } from '@whoosh/forge';
+import { type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
@@ -11,6 +11,7 @@ import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
 import { type ReaderDeps, type RepositoryReader, checkRepository, readOnce } from './check-repository.ts';
+import { waitingText } from './domain/blockers.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
   checkTrigger,
@@ -154,7 +155,8 @@ export class TriggerChecker {
       (sourceUpdatedAt < last.at || isAheadOfClock(sourceUpdatedAt, last.at));
     // Work that starts needs a present check of its user's rights.
     if (isUnchanged && (isRunning(task, content) || last.trigger?.refused)) return last.trigger;
-    const { events, closedBy, newestEntry, serverTime } = await read.remote.issues.getTimeline(number ?? 0);
+    const timeline = await read.remote.issues.getTimeline(number ?? 0);
+    const { events, newestEntry, serverTime } = timeline;
     const remember = (trigger: Trigger | undefined): void => {
       if (serverTime !== undefined)
         this.#remember(externalId, {
@@ -173,10 +175,32 @@ export class TriggerChecker {
     const refusals = await this.#refusals(repository, content, events);
     const trigger = await this.#checkText(repository, reading, checkTrigger(content, events, refusals));
     const checked =
-      trigger.kind === 'other' ? trigger : await checkRepository(read, trigger, content, closedBy);
+      trigger.kind === 'other'
+        ? trigger
+        : await this.#checkStart(repository, content, trigger, { read, timeline });
     // People can repair the repository without a change of the issue.
     if (checked.kind === trigger.kind) remember(checked);
     return checked;
+  }
+
+  /** Returns the trigger with its request, or one that says why nothing starts yet. */
+  async #checkStart(
+    { id, giteaId }: Repository,
+    content: Content,
+    trigger: Trigger,
+    { read, timeline }: { readonly read: RepositoryReader; readonly timeline: Timeline },
+  ): Promise<Trigger> {
+    const blockers = timeline.hasDependencies
+      ? await read.remote.issues.listBlockers(content.number ?? 0)
+      : [];
+    if (blockers.length > 0) return { kind: 'other', refused: null, waiting: waitingText(blockers, giteaId) };
+    const user = timeline.events.find(({ entry }) => entry === trigger.given?.entry)?.user ?? null;
+    const isOwn =
+      user !== null &&
+      user === (await read.ownUser())?.login &&
+      (await this.#isOwnTrigger(id, content, user));
+    const request = { goal: 'change', gesture: 'label', by: isOwn ? null : user } as const;
+    return checkRepository(read, { ...trigger, request }, content, timeline.closedBy);
   }
 
   async #refusals(

@@ -1,5 +1,7 @@
 import { type Forge, type Writers } from '@whoosh/forge';
 import { type Clock, type Instant, isDue } from '@whoosh/stdx';
+import { type AccountSetting } from '../gestures/domain/account.ts';
+import { OwnAccount } from '../gestures/own-account.ts';
 import { type RefusalReason } from './domain/trigger.ts';
 
 /** A change of somebody's rights counts after this time at the latest. */
@@ -19,15 +21,20 @@ export interface WriteAccessOptions {
   readonly bots: readonly string[];
   /** Accepts labels that the monitor's own user has set. */
   readonly acceptOwnUser: boolean;
+  /** Whether the token belongs to a bot or to a person. `auto` when left out. */
+  readonly account?: AccountSetting;
 }
 
 /** Who may start work in a repository: users with write access, but no bots. */
 export class WriteAccess {
+  readonly account: OwnAccount;
   readonly #options: WriteAccessOptions;
   readonly #bots: ReadonlySet<string>;
   readonly #cache = new Map<number, Cached>();
 
   constructor(options: WriteAccessOptions) {
+    const { forge, acceptOwnUser, account: setting = 'auto' } = options;
+    this.account = new OwnAccount(forge, { setting, acceptOwnUser });
     this.#options = options;
     this.#bots = new Set(options.bots.map(fold));
   }

@@ -1,4 +1,5 @@
 /** What people read when a branch may reject commits for their signatures. */
+import { tasks } from '@whoosh/contracts';
 import { type CommitSignature, type SignatureRule } from '@whoosh/forge';
 import { code } from '../../comments/domain/status-comment.ts';
 import { type CheckedDiff } from './diff-check.ts';
@@ -36,7 +37,7 @@ export function checkSignatures(
   if (rule === 'required')
     return {
       problems: [
-        `${fact}, and ${code(base)} requires signed commits. ${advice} Afterwards, mark this pull request as ready if Gitea verifies its commits, or remove the label and set it again.`,
+        `${fact}, and ${code(base)} requires signed commits. ${advice} Afterwards, mark this pull request as ready if Gitea verifies its commits, or remove the label and set it again. ${tasks.NO_LABEL_PULL_HINT}`,
       ],
       warnings: [],
     };

@@ -34,7 +34,8 @@ export function hiddenFromUntrusted(name: string): string {
 export function refusalFor(name: string, login: string | null, access: ReadAccess): string | undefined {
   if (access === 'granted') return undefined;
   const start = `The submodule ${name} is private, and`;
-  const again = 'let a user who may read it remove the label and set it again';
+  const again =
+    'let a user who may read it remove the label and set it again (or set `bzzz-task`, if the issue has no label)';
   if (login === null) return `${start} Gitea does not tell who started this task. To use it, ${again}.`;
   const who = `${login}, who started this task,`;
   if (access === 'denied')

@@ -13,6 +13,7 @@ import {
   type TeamHappened,
   type WorkInput,
   hasEnded,
+  isOpenForWork,
 } from './task.ts';
 import { type Work } from './work.ts';
 
@@ -154,6 +155,6 @@ function settled(task: Task, wanted: TaskStatus): TaskStatus {
   if (task.work?.pullRequest?.state === 'merged') return 'completed';
   if (isFinished(task)) return task.status;
   const hasLostLabel = task.kind === 'other' && task.status === 'cancelled';
-  if (task.issueState === 'open' && !hasLostLabel) return wanted;
+  if (isOpenForWork(task) && !hasLostLabel) return wanted;
   return wanted === 'completed' ? 'completed' : task.status;
 }

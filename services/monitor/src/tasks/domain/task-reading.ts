@@ -1,10 +1,19 @@
-/** What a reading of the issue changes: rules T1, T2, T4 and T5 of `step-task.ts`. */
+/** What a reading of the issue changes: rules T1, T2, T4, T5 and T8 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
+import { isBlocked } from '../../intake/triggers/domain/blockers.ts';
 import { labelComment, reasonToStop } from '../../intake/triggers/domain/trigger-text.ts';
 import { asksForWork, isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
 import { type Content, type TaskKind } from './content.ts';
-import { changeTask, type Task, type TaskInput, type TaskStatus, type TaskStep } from './task.ts';
+import {
+  changeTask,
+  isOpenForWork,
+  needsNoLabel,
+  type Task,
+  type TaskInput,
+  type TaskStatus,
+  type TaskStep,
+} from './task.ts';
 import { newWork } from './work.ts';
 
 type Seen = Extract<TaskInput, { type: 'seen' }>;
@@ -18,10 +27,21 @@ function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): Tas
   // An issue that was closed before its first reading asks for nothing. After reopening, it is new.
   if (content.issueState === 'closed') return undefined;
   if (chorusLabelsOnly && !asksForWork(content)) return undefined;
-  const kind = trigger?.kind ?? 'other';
-  const task: Task = {
+  const task = newTask({ content, newId, at }, trigger);
+  return {
+    task,
+    event: tasks.taskOpened,
+    change: { from: null, to: 'open', reason: `seen as ${task.kind}`, by },
+  };
+}
+
+export function newTask(
+  { content, newId, at }: Pick<Seen, 'content' | 'newId' | 'at'>,
+  trigger: Trigger | undefined,
+): Task {
+  return {
     ...content,
-    kind,
+    kind: trigger?.kind ?? 'other',
     id: newId,
     status: 'open',
     attempt: 1,
@@ -38,11 +58,6 @@ function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): Tas
     revision: 1,
     createdAt: at,
     updatedAt: at,
-  };
-  return {
-    task,
-    event: tasks.taskOpened,
-    change: { from: null, to: 'open', reason: `seen as ${kind}`, by },
   };
 }
 
@@ -61,9 +76,15 @@ export function hasEarlierTime(
 function again(task: Task, { content, trigger, formerUpdatedAt, by, at }: Seen): TaskStep | undefined {
   if (hasEarlierTime(content, task) && formerUpdatedAt !== task.sourceUpdatedAt) return undefined;
   const kind = kindAfter(task, content, trigger);
-  const isTriggeredAgain = kind === task.kind && trigger?.kind === kind && isNewTrigger(task, trigger);
+  const isTriggeredAgain =
+    kind === task.kind && trigger?.kind === kind && isNewTrigger(task, trigger) && !needsNoLabel(task);
+  const isWaitChanged =
+    kind === 'other' &&
+    trigger !== undefined &&
+    trigger.waiting !== (isBlocked(task) ? task.notStarted : undefined);
   const isUnchanged =
     !isTriggeredAgain &&
+    !isWaitChanged &&
     content.contentRevision === task.contentRevision &&
     content.repository === task.repository &&
     kind === task.kind &&
@@ -83,24 +104,32 @@ function again(task: Task, { content, trigger, formerUpdatedAt, by, at }: Seen):
     const same = content.kind === task.kind ? { ...moved, kind: task.kind } : moved;
     return change(same, tasks.taskChanged, 'the issue can be read again');
   }
+  if (task.issueState === 'closed' && isOpenForWork(task) && (trigger?.kind ?? 'other') === 'other')
+    return change(moved, tasks.taskChanged, 'the issue was opened again');
   if (task.issueState === 'closed' || task.removedAt !== null) {
     return change(newAttempt(moved, trigger), tasks.taskReopened, 'the issue was opened again');
   }
   if (isTriggeredAgain)
     return change(newAttempt(moved, trigger), tasks.taskOpened, 'the label was set again');
+  if (kind === 'other' && trigger?.waiting !== undefined)
+    return change(
+      { ...nextAttempt(task, undefined), ...content, kind },
+      tasks.taskChanged,
+      changedParts(task, content),
+    );
   if (kind === task.kind) return change(moved, tasks.taskChanged, changedParts(task, content));
   if (kind === 'other') {
     const status = task.status === 'completed' ? 'completed' : 'cancelled';
     return change({ ...moved, status }, tasks.taskChanged, reasonToStop(task, content));
   }
-  // The text of an attempt belongs to its first trigger.
-  const isFirstTrigger =
-    task.kind === 'other' &&
-    task.status === 'open' &&
-    task.councilId === null &&
-    task.assignedTeamId === null;
-  const triggered = isFirstTrigger ? { ...moved, ...startedBy(trigger) } : newAttempt(moved, trigger);
-  return change(triggered, tasks.taskOpened, `became ${kind}`);
+  return change({ ...nextAttempt(task, trigger), ...content, kind }, tasks.taskOpened, `became ${kind}`);
+}
+
+/** The text of an attempt belongs to its first trigger, so only an attempt without one can take it. */
+export function nextAttempt(task: Task, trigger: Trigger | undefined): Task {
+  const { kind, status, councilId, assignedTeamId } = task;
+  const isUnused = kind === 'other' && status === 'open' && councilId === null && assignedTeamId === null;
+  return isUnused ? { ...task, ...startedBy(trigger) } : newAttempt(task, trigger);
 }
 
 /** The work that the task does after this reading. Without a checked trigger, nothing new starts. */
@@ -110,6 +139,8 @@ function kindAfter(task: Task, content: Content, trigger: Trigger | undefined): 
     task.kind === 'brief' && (['in_progress', 'completed'].includes(task.status) || task.stuck !== null);
   // A new title does not stop an active council. Only a removed label or a closed issue does.
   if (isOpen && isCouncilActive && tasks.hasLabel(content.labels, BRIEF_LABEL)) return 'brief';
+  const goesOn = task.removedAt === null && (isOpenForWork(task) || content.issueState === 'closed');
+  if (needsNoLabel(task) && goesOn && trigger?.kind !== 'brief') return 'work';
   if (trigger !== undefined) return trigger.kind;
   if (content.kind === 'other') return 'other';
   if (content.issueState === 'closed') return task.kind;
@@ -153,7 +184,7 @@ function withWork(step: TaskStep | undefined, trigger: Trigger | undefined): Tas
   if (task.kind !== 'work' || task.work !== null || task.issueState === 'closed') return step;
   return {
     ...step,
-    task: { ...task, work: newWork(task, task.attempt, trigger?.text?.files ?? []) ?? null },
+    task: { ...task, work: newWork(task, task.attempt, trigger) ?? null },
   };
 }
 
@@ -166,11 +197,16 @@ function withReason(
   if (step === undefined) return undefined;
   const { task } = step;
   const known = trigger === undefined && hasSameTrigger(before, task) ? before.notStarted : null;
-  const notStarted = labelComment(before, task, trigger)?.body ?? known;
+  const waiting = task.kind === 'other' ? trigger?.waiting : undefined;
+  const notStarted = waiting ?? labelComment(before, task, trigger)?.body ?? known;
   const isNew = notStarted !== null && notStarted !== before?.notStarted && task.status === 'open';
-  // The history is plain text.
-  const change = isNew ? { ...step.change, reason: notStarted.replace(/^\*\*(.+?)\*\*/, '$1') } : step.change;
+  const change = isNew ? { ...step.change, reason: plainReason(notStarted) } : step.change;
   return { ...step, change, task: { ...task, notStarted } };
+}
+
+/** The history is plain text. */
+export function plainReason(markdown: string): string {
+  return markdown.replace(/^\*\*(.+?)\*\*/, '$1');
 }
 
 function hasSameTrigger(before: Task | undefined, { kind, issueState, labels, title }: Task): before is Task {

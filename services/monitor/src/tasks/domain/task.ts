@@ -1,4 +1,4 @@
-import { type Change, type EventContract, type tasks } from '@whoosh/contracts';
+import { type Change, type EventContract, tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Content } from './content.ts';
@@ -16,7 +16,7 @@ export interface Task extends Content {
   readonly branchPrefix?: string | undefined;
   readonly councilId: string | null;
   readonly assignedTeamId: string | null;
-  /** Why its label starts no work, as Markdown. The comment on the issue has the same text. */
+  /** Why its work does not start, as Markdown. The comment on the issue has the same text. */
   readonly notStarted: string | null;
   /** Why its pull request or the steps of its plan cannot go on. Null while they can, and after the work has ended. */
   readonly stuck: string | null;
@@ -91,7 +91,23 @@ export type TaskInput =
       readonly reason: string;
       readonly at: Instant;
     }
+  | GestureInput
   | WorkInput;
+
+export type GestureAction =
+  | { readonly action: 'start'; readonly trigger: Trigger }
+  /** The reason is Markdown. Null ends the wait. */
+  | { readonly action: 'wait'; readonly reason: string | null }
+  | { readonly action: 'stop'; readonly reason: string };
+
+/** The monitor has checked the gesture, and has decided on the present revision of the task. */
+export type GestureInput = GestureAction & {
+  readonly type: 'gesture';
+  readonly content: Content;
+  readonly newId: string;
+  readonly by: string;
+  readonly at: Instant;
+};
 
 /** Results of agents, and what the monitor reads from the pull request. */
 export type WorkInput = { readonly attempt: number; readonly by: string; readonly at: Instant } & (
@@ -116,8 +132,25 @@ export interface TaskStep {
 }
 
 /** Whether nobody waits for the work any more. The council of a brief can be completed before that. */
-export function hasEnded({ status, issueState, work }: Task): boolean {
-  return status === 'cancelled' || issueState === 'closed' || work?.pullRequest?.state === 'merged';
+export function hasEnded(task: Task): boolean {
+  return task.status === 'cancelled' || !isOpenForWork(task) || task.work?.pullRequest?.state === 'merged';
+}
+
+export function isOpenForWork({
+  issueState,
+  status,
+  work,
+}: Pick<Task, 'issueState' | 'status' | 'work'>): boolean {
+  return tasks.isOpenForWork({ issue_state: issueState, status, goal: work?.request?.goal });
+}
+
+/** Whether its work has begun by another gesture than the label of an issue. */
+export function needsNoLabel(task: Pick<Task, 'kind' | 'work'> | undefined): boolean {
+  return task?.kind === 'work' && isWithoutLabel(task.work?.request);
+}
+
+export function isWithoutLabel(request: tasks.TaskRequest | undefined): boolean {
+  return request !== undefined && (request.gesture !== 'label' || request.pull !== undefined);
 }
 
 export function changeTask(

@@ -1,5 +1,6 @@
 /** The work of agents in one attempt of a task: where they push, what they submitted, and the pull request for it. */
 import { type tasks, type work } from '@whoosh/contracts';
+import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Content } from './content.ts';
 
 export interface Work {
@@ -61,9 +62,10 @@ function slugOf(title: string): string {
 export function newWork(
   { number, title, baseBranch, branchPrefix }: Content & { readonly branchPrefix?: string | undefined },
   attempt: number,
-  files: Work['files'],
+  { text, request, branch: given }: Pick<Trigger, 'text' | 'request' | 'branch'> = {},
 ): Work | undefined {
   if (number === null || baseBranch === null) return undefined;
-  const branch = branchName(number, title, attempt, branchPrefix);
-  return { branch, baseBranch, files, head: null, pullRequest: null, feedback: 0, result: null };
+  const branch = given ?? branchName(number, title, attempt, branchPrefix);
+  const nothing = { head: null, pullRequest: null, feedback: 0, result: null };
+  return { ...(request && { request }), branch, baseBranch, files: text?.files ?? [], ...nothing };
 }

@@ -2,7 +2,7 @@ import type { Council, Deployment, LiveData, ScalingOperation, Task, Team } from
 import { waitText } from '../waits-for.ts';
 import type { AttentionItem } from './attention.ts';
 
-const RESTART = 'To start again, remove the label of the issue and set it again.';
+const RESTART = 'To start again, remove the label of the issue and set it again, or mention @whoosh.';
 
 /** The services end such a reason with a sentence that says what to do. */
 function reasonAndAdvice(text: string): Pick<AttentionItem, 'reason' | 'advice'> {
@@ -56,6 +56,8 @@ function stuckItem(task: Task, why: string): AttentionItem {
 function notStarted(task: Task): AttentionItem[] {
   const { kind, not_started: why, updated_at: since } = task;
   if (kind !== 'other' || !why) return [];
+  if (task.is_blocked)
+    return [{ ...ofTask(task), ...reasonAndAdvice(why), urgency: 'late', kind: 'blocked issue', since }];
   return [{ ...ofTask(task), ...reasonAndAdvice(why), urgency: 'stopped', kind: 'issue not started', since }];
 }
 

@@ -10,26 +10,25 @@ import { type RefusedTrigger, type Trigger } from './trigger.ts';
 const AFTER_REPAIR =
   'After that, the work starts when WHOOSH next reads this issue, unless you remove the label. To start it at once, remove the label and set it again.';
 
+export const UNKNOWN_ACCESS =
+  'Only users with write access can start agents, and Gitea does not tell WHOOSH whether this user has it. Add the user of WHOOSH to each team with write access, and give its token the scope `read:organization`.';
+
 /** Why an issue with a CHORUS label starts no work, or why its work has stopped. Undefined when neither is the case. */
 export function labelComment(
   before: Task | undefined,
   task: Task,
   trigger: Trigger | undefined,
 ): StatusComment | undefined {
-  if (task.issueState === 'closed' || task.kind !== 'other') return undefined;
+  if (task.issueState === 'closed' || task.kind !== 'other' || trigger?.waiting !== undefined)
+    return undefined;
   if (trigger?.refused) return { topic: 'order_refused', body: refusal(trigger.refused) };
   if (trigger?.otherPullRequest !== undefined) {
     const body = `**Not started**: #${trigger.otherPullRequest} already closes this issue. WHOOSH starts when you close that one without a merge.`;
     return { topic: 'order_refused', body };
   }
-  if (trigger?.protectedBranches !== undefined) {
-    const body = `**Not started**: Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code(trigger.branchPrefix ?? BRANCH_PREFIX_DEFAULT)}. Or choose another ${code('branch_prefix')} in ${code('.whoosh.yaml')}. ${AFTER_REPAIR}`;
-    return { topic: 'order_refused', body };
-  }
-  if (trigger?.obstacle !== undefined) {
-    const body = `**Not started**: ${trigger.obstacle} ${AFTER_REPAIR}`;
-    return { topic: 'order_refused', body };
-  }
+  const obstacle = trigger && describeObstacle(trigger);
+  if (obstacle !== undefined)
+    return { topic: 'order_refused', body: `**Not started**: ${obstacle} ${AFTER_REPAIR}` };
   const hasStopped = before !== undefined && before.kind !== 'other';
   if (hasStopped && (before.status === 'completed' || before.status === 'cancelled')) return undefined;
   if (hasStopped) {
@@ -46,6 +45,12 @@ export function labelComment(
   return undefined;
 }
 
+/** Why the repository can get no pull request, and what to do. */
+export function describeObstacle(trigger: Trigger): string | undefined {
+  if (trigger.protectedBranches === undefined) return trigger.obstacle;
+  return `Gitea would reject the result, because the protected branches ${code(trigger.protectedBranches)} do not let WHOOSH push. Allow its user to push there, or to branches that begin with ${code(trigger.branchPrefix ?? BRANCH_PREFIX_DEFAULT)}. Or choose another ${code('branch_prefix')} in ${code('.whoosh.yaml')}.`;
+}
+
 export function warningComment(task: Task, trigger: Trigger | undefined): StatusComment | undefined {
   const body = trigger?.warning;
   return body === undefined || task.kind !== 'work' ? undefined : { topic: 'warning', body };
@@ -58,8 +63,7 @@ function refusal({ label, user, reason, isReopening }: RefusedTrigger): string {
   const what = isReopening ? `${who} reopened this issue` : `${who} set the label ${code(label)}`;
   const why = {
     no_write_access: 'Only users with write access to this repository can start agents.',
-    unknown_access:
-      'Only users with write access can start agents, and Gitea does not tell WHOOSH whether this user has it. Add the user of WHOOSH to each team with write access, and give its token the scope `read:organization`.',
+    unknown_access: UNKNOWN_ACCESS,
     own_user:
       'WHOOSH uses the token of this user, so it cannot tell these labels from its own. Give WHOOSH its own user in Gitea, or set `WHOOSH_GITEA_ACCEPT_OWN_LABELS=true`.',
     bot: 'Labels that a bot sets do not start agents.',

@@ -48,6 +48,12 @@ export interface Trigger {
   readonly warning?: string;
   /** What triggers the work: the entry for the label, or for reopening the issue with it. */
   readonly given?: { readonly label: string; readonly entry: number; readonly at: Instant };
+  /** Which open issues block the work, as Markdown. */
+  readonly waiting?: string;
+  /** Who asks for what. Missing in old histories. */
+  readonly request?: tasks.TaskRequest;
+  /** The branch of a person's pull request, which gets the commits. */
+  readonly branch?: string;
   /** The text that belongs to the trigger. */
   readonly text?: IssueText;
 }
@@ -70,12 +76,14 @@ export function asksForWork({ kind, labels }: Content): boolean {
 }
 
 /** What the monitor knows of a task when it reads the issue again. */
-export type TriggeredTask = Pick<Task, 'kind' | 'issueState' | 'removedAt' | 'triggerEntry'>;
+export type TriggeredTask = Pick<Task, 'kind' | 'issueState' | 'removedAt' | 'triggerEntry'> & {
+  readonly needsNoLabel?: boolean;
+};
 
 /** Whether the timeline must be read: for an issue that asks for new work, and for running work, whose label somebody may have set again. */
 export function needsTriggerCheck(task: TriggeredTask | undefined, content: Content): boolean {
   if (content.issueState === 'closed' || content.kind === 'other') return false;
-  return !isRunning(task, content) || task.triggerEntry !== null;
+  return !isRunning(task, content) || (task.triggerEntry !== null && task.needsNoLabel !== true);
 }
 
 /** Whether the task already does what the issue asks for. */

@@ -1,0 +1,44 @@
+/** Tells people what became of their gestures. Each step can be repeated after a crash without a second effect. */
+import { type DB } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { marker } from '../../comments/domain/status-comment.ts';
+import { type Sentence } from './domain/gesture-text.ts';
+import { type Discussion } from './read-discussion.ts';
+import { type GestureStore } from './store.ts';
+
+export interface AnswerDeps {
+  readonly db: Kysely<DB>;
+  readonly gestures: GestureStore;
+  /** The id of this installation. */
+  readonly installation: string;
+  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
+  readonly isCommenting: boolean;
+}
+
+export interface Refused extends Sentence {
+  readonly entry: number;
+}
+
+export async function answerGestures(
+  { db, gestures, installation, isCommenting }: AnswerDeps,
+  { key, remote: { issues }, timeline, own }: Discussion,
+  refused: readonly Refused[],
+): Promise<void> {
+  for (const { entry, reaction } of await gestures.list(db, key)) {
+    if (reaction === undefined) continue;
+    await issues.react(reaction, 'eyes');
+    await gestures.reacted(db, key, entry);
+  }
+  // Everybody can write a marker, so the author must match too.
+  const written = timeline.activity.flatMap((each) =>
+    each.type === 'comment' && (own === undefined || each.user?.id === own.id) ? each.body : [],
+  );
+  for (const { entry, topic, body } of refused) {
+    const mark = marker(installation, 0, topic);
+    if (isCommenting && !written.some((text) => text.includes(mark))) {
+      await issues.createComment(key.number, `${body}\n\n${mark}`);
+      written.push(mark);
+    }
+    await gestures.save(db, key, { entry, state: 'done' });
+  }
+}

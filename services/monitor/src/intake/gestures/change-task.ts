@@ -1,0 +1,104 @@
+/** Changes the task of an issue or pull request because of a gesture. */
+import { type tasks } from '@whoosh/contracts';
+import { type EntityWriter } from '@whoosh/entities';
+import { type Clock } from '@whoosh/stdx';
+import { type StatusComments } from '../../comments/status-comments.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { type GestureAction, type Task } from '../../tasks/domain/task.ts';
+import { type TaskType } from '../../tasks/entity.ts';
+import { toReading } from '../issue-content.ts';
+import { checkRepository, type ReaderDeps, readOnce } from '../triggers/check-repository.ts';
+import { waitingComment } from '../triggers/domain/blockers.ts';
+import { warningComment } from '../triggers/domain/trigger-text.ts';
+import { type Trigger } from '../triggers/domain/trigger.ts';
+import { stoppedText } from './domain/gesture-text.ts';
+import { requestComment } from './domain/wish.ts';
+import { type Discussion } from './read-discussion.ts';
+import { type GestureScreen, type ScreenedWish } from './screen-gesture.ts';
+import { type GestureStore, type JudgedGesture } from './store.ts';
+
+export interface ChangeTaskDeps extends ReaderDeps {
+  readonly writer: EntityWriter;
+  readonly taskType: TaskType;
+  readonly gestures: GestureStore;
+  readonly comments: StatusComments;
+  readonly clock: Clock;
+  readonly newId: () => string;
+}
+
+/** Somebody else has changed the task since it was read, so the gestures must be judged again. */
+export class TaskChanged extends Error {
+  override readonly name = 'TaskChanged';
+}
+
+interface Change {
+  readonly content: Content;
+  readonly action: GestureAction;
+  /** Is stored in the same transaction, so that it never starts a second attempt. */
+  readonly gesture?: JudgedGesture;
+}
+
+/** @param before the task on which the decision rests */
+export async function changeTask(
+  { writer, taskType, gestures, comments, clock, newId }: ChangeTaskDeps,
+  { key }: Discussion,
+  before: Task | undefined,
+  { content, action, gesture }: Change,
+): Promise<Task> {
+  const by = 'monitor';
+  const input = { type: 'gesture', content, ...action, newId: newId(), by, at: clock.now() } as const;
+  const decide = ({ revision }: Task): typeof input => {
+    if (revision !== before?.revision) throw new TaskChanged('the task has changed');
+    return input;
+  };
+  return writer.transaction(async (unit) => {
+    const task =
+      before === undefined
+        ? await unit.create(taskType, input, { by })
+        : await unit.change(taskType, { id: before.id }, decide, { by });
+    if (task === undefined) throw new TaskChanged('the task exists');
+    if (gesture !== undefined) await gestures.save(unit.trx, key, gesture);
+    const attempt = { taskId: task.id, attempt: task.attempt };
+    await comments.ensureIn(unit, attempt, waitingComment(before, task));
+    if (action.action === 'start')
+      await comments.ensureIn(unit, attempt, warningComment(task, action.trigger));
+    if (action.action === 'stop')
+      await comments.ensureIn(unit, attempt, { topic: 'work_stopped', body: stoppedText(action.reason) });
+    return task;
+  });
+}
+
+/** The trigger has the kind `other` when the repository can get no pull request. */
+export async function prepareStart(
+  deps: ReaderDeps,
+  { issue, repository, timeline }: Discussion,
+  screen: GestureScreen,
+  wish: ScreenedWish,
+): Promise<{ readonly content: Content; readonly trigger: Trigger }> {
+  const { goal, kind: gesture, user: by, pull, head, entry, at } = wish;
+  const thread = [];
+  for (const remark of wish.thread ?? []) if (await screen.isTrusted(remark.author)) thread.push(remark);
+  const comment = requestComment(wish, wish.mention, thread);
+  const request: tasks.TaskRequest = {
+    goal,
+    gesture,
+    by,
+    ...(comment && { comment }),
+    ...(pull && head !== undefined && { pull: { head_commit: head, is_trusted: pull.isTrusted } }),
+  };
+  const { content, text } = toReading(issue, repository);
+  const trigger: Trigger = {
+    kind: 'work',
+    refused: null,
+    given: { label: '', entry, at },
+    text,
+    request,
+    ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
+  };
+  if (goal !== 'change')
+    return { content: { ...content, ...(pull && { baseBranch: pull.baseBranch }) }, trigger };
+  return {
+    content,
+    trigger: await checkRepository(readOnce(deps, repository.giteaId), trigger, content, timeline.closedBy),
+  };
+}

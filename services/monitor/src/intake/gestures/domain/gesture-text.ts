@@ -1,0 +1,70 @@
+/** The sentences that say why a gesture starts nothing. */
+import { code } from '../../../comments/domain/status-comment.ts';
+import { WORK_LABEL } from '../../../repositories/domain/labels.ts';
+import { describeObstacle, UNKNOWN_ACCESS } from '../../triggers/domain/trigger-text.ts';
+import { type RefusalReason, type Trigger } from '../../triggers/domain/trigger.ts';
+import { type Gesture } from './gesture.ts';
+
+export type GestureRefusal =
+  | Exclude<RefusalReason, 'bot' | 'unknown_user'>
+  | 'edited'
+  | 'closed'
+  | 'brief'
+  | 'own_pull_request'
+  | 'head_unknown';
+
+export interface Sentence {
+  /** An issue gets one comment per topic. */
+  readonly topic: string;
+  readonly body: string;
+}
+
+const AGAIN: Readonly<Record<Gesture['kind'], string>> = {
+  label: `remove the label ${code(WORK_LABEL)} and set it again`,
+  assignment: 'unassign WHOOSH and assign it again',
+  mention: 'mention WHOOSH in a new comment',
+  review_request: 'remove the review request and make it again',
+};
+
+/** All gestures of users without write access share a topic, so that they cannot make WHOOSH write many comments. */
+export function refusalSentence(
+  reason: GestureRefusal,
+  { kind, entry, user }: Gesture,
+  isPull: boolean,
+): Sentence {
+  const noun = isPull ? 'pull request' : 'issue';
+  const who = code(user ?? '');
+  const text = {
+    no_write_access: `${who} has no write access to this repository, which is needed to start agents.`,
+    unknown_access: `${who} has asked for work. ${UNKNOWN_ACCESS}`,
+    own_user: `WHOOSH uses the token of ${who}, so this user starts agents only with \`WHOOSH_GITEA_ACCEPT_OWN_LABELS=true\`.`,
+    text_changed: `the author of this ${noun} has no write access and may have edited it after the request, so read it again and ${AGAIN[kind]}.`,
+    edited: `the text that mentions WHOOSH was edited, and Gitea does not tell by whom, so ${AGAIN.mention}.`,
+    closed: `this ${noun} is closed, and WHOOSH only answers questions there, so ${isPull ? 'ask on an open one' : `reopen it and ${AGAIN[kind]}`}.`,
+    brief:
+      'this issue is a Design Brief, which belongs to a council, so open another issue for a task or a question.',
+    own_pull_request:
+      "WHOOSH's own pull requests are no new tasks, so mention WHOOSH in a comment on the issue, or open a new issue.",
+    head_unknown: `WHOOSH cannot tell which commit you meant, because Gitea shows no clear order of the request and the last push, so look at the commits and ${AGAIN[kind]}.`,
+  }[reason];
+  const isShared = reason === 'no_write_access' || reason === 'unknown_access';
+  return { topic: `gesture_${isShared ? reason : entry}`, body: `**Not started**: ${text}` };
+}
+
+export function obstacleSentence(trigger: Trigger, { kind, entry }: Gesture): Sentence {
+  const reason =
+    trigger.otherPullRequest === undefined
+      ? `${describeObstacle(trigger)} After that, ${AGAIN[kind]}.`
+      : `#${trigger.otherPullRequest} already closes this issue, so mention WHOOSH there, or close that pull request and ${AGAIN[kind]}.`;
+  return { topic: `gesture_${entry}`, body: `**Not started**: ${reason}` };
+}
+
+export const WITHDRAWN: Readonly<Record<Exclude<Gesture['kind'], 'mention'>, string>> = {
+  label: `the label ${WORK_LABEL} was removed`,
+  assignment: 'WHOOSH was unassigned',
+  review_request: 'the review request was removed',
+};
+
+export function stoppedText(reason: string): string {
+  return `**Work stopped**: ${reason}. To start a new attempt, ask WHOOSH again.`;
+}

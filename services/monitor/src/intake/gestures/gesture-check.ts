@@ -1,0 +1,269 @@
+/** One check of an issue or pull request: judges its new and waiting gestures, changes its task, and answers. */
+import { type Bus } from '@whoosh/bus';
+import { tasks as contract, teams } from '@whoosh/contracts';
+import { type Blocker } from '@whoosh/forge';
+import { WORK_LABEL } from '../../repositories/domain/labels.ts';
+import { OPEN_INTERVAL_MS } from '../../shared/domain/planned-time.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { type GestureAction, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
+import { type TaskStore } from '../../tasks/store.ts';
+import { toContent, toReadTexts } from '../issue-content.ts';
+import { type IssueRecorder } from '../issue-recorder.ts';
+import { isBlocked, waitingText } from '../triggers/domain/blockers.ts';
+import { type AnswerDeps, answerGestures, type Refused } from './answer-gestures.ts';
+import { changeTask, type ChangeTaskDeps, prepareStart } from './change-task.ts';
+import { type NextCheck } from './check-store.ts';
+import { type GestureRefusal, obstacleSentence, refusalSentence, WITHDRAWN } from './domain/gesture-text.ts';
+import { findGestures, type Gesture, lastWithdrawal } from './domain/gesture.ts';
+import { hasPushBetween } from './domain/head.ts';
+import { type Attempt, inOrder, phaseOf, placeWish, type Relation } from './domain/placement.ts';
+import { reactionTarget } from './domain/wish.ts';
+import { type Discussion } from './read-discussion.ts';
+import { GestureScreen, type ScreenDeps, type ScreenedWish } from './screen-gesture.ts';
+import { type JudgedGesture } from './store.ts';
+
+export interface GestureCheckDeps extends ScreenDeps, ChangeTaskDeps, AnswerDeps {
+  readonly bus: Bus;
+  readonly tasks: TaskStore;
+  readonly recorder: IssueRecorder;
+}
+
+/** Gitea's `updated_at` has whole seconds, so a further change in the same second gives no hint. */
+const SETTLED_MS = 2_000;
+
+export class GestureCheck {
+  readonly #deps: GestureCheckDeps;
+  readonly #discussion: Discussion;
+  readonly #content: Content;
+  readonly #all: readonly Gesture[];
+  readonly #screen: GestureScreen;
+  readonly #refused: Refused[] = [];
+  /** The first gesture that was refused for each reason. */
+  readonly #reasons = new Map<string, Refused>();
+  #known: readonly JudgedGesture[] = [];
+  #task: Task | undefined;
+  #blockers: readonly Blocker[] = [];
+  readonly #waitsFor = new Set<'blockers' | 'attempt' | 'push'>();
+
+  constructor(deps: GestureCheckDeps, discussion: Discussion) {
+    this.#deps = deps;
+    this.#discussion = discussion;
+    this.#content = toContent(discussion.issue, discussion.repository);
+    this.#all = findGestures(discussion);
+    this.#screen = new GestureScreen(deps, discussion);
+  }
+
+  /** Returns when to check again. Undefined waits for a hint. */
+  async run(): Promise<NextCheck | undefined> {
+    const { db, gestures, tasks, issueTexts } = this.#deps;
+    const { key, issue, timeline, remote } = this.#discussion;
+    await issueTexts.save(db, key.repositoryId, toReadTexts([issue]));
+    this.#known = await gestures.list(db, key);
+    this.#task = await tasks.findBySource(db, this.#content);
+    const open = this.#all.filter((gesture) => this.#isOpen(gesture));
+    // Before the label is checked, so that the end of a blocker is never missed by both.
+    if (open.length > 0 && timeline.hasDependencies && issue.pullRequest === null)
+      this.#blockers = await remote.issues.listBlockers(key.number);
+    await this.#record(open);
+    await this.#stopWithdrawn();
+    const labels = open.filter((gesture) => this.#isRecorded(gesture));
+    for (const label of labels) await this.#acknowledge(label);
+    await this.#judge(open.filter((gesture) => !labels.includes(gesture)));
+    await this.#showWait();
+    await answerGestures(this.#deps, this.#discussion, this.#refused);
+    return this.#next();
+  }
+
+  #isOpen({ kind, entry, at }: Gesture): boolean {
+    const { gesturesSince: since = Number.POSITIVE_INFINITY } = this.#discussion.repository;
+    // A label counts however old it is.
+    if (kind === 'label' && isBlocked(this.#task)) return true;
+    const known = this.#find(entry);
+    if (known !== undefined) return known.state === 'waiting';
+    return at >= since && !this.#known.some((old) => old.state === 'old' && entry <= old.entry);
+  }
+
+  #find(entry: number): JudgedGesture | undefined {
+    return this.#known.find((each) => each.entry === entry);
+  }
+
+  /** Whether the recorder decides about this gesture. It does for the labels of an open issue, unless its work began without one. */
+  #isRecorded({ kind }: Gesture): boolean {
+    const { pullRequest, state } = this.#discussion.issue;
+    if (kind !== 'label' || pullRequest !== null || state === 'closed') return false;
+    return !needsNoLabel(this.#task) || this.#content.kind !== 'work';
+  }
+
+  #follows({ entry }: Gesture): boolean {
+    const { kind = 'other', triggerEntry } = this.#task ?? {};
+    return kind === 'brief' || (kind === 'work' && (triggerEntry ?? entry) >= entry);
+  }
+
+  /** Brings the task up to date with the issue, its labels and its blockers. */
+  async #record(open: readonly Gesture[]): Promise<void> {
+    const { db, tasks, recorder } = this.#deps;
+    const { repository, key } = this.#discussion;
+    const isOutdated =
+      this.#task !== undefined && this.#task.contentRevision !== this.#content.contentRevision;
+    if (!isOutdated && !open.some((gesture) => this.#isRecorded(gesture) && !this.#follows(gesture))) return;
+    await recorder.recordNumber(repository, key.number, 'poll');
+    this.#task = await tasks.findBySource(db, this.#content);
+  }
+
+  /** The recorder has written the comment for a label that starts nothing. */
+  async #acknowledge(label: Gesture): Promise<void> {
+    const { key, own } = this.#discussion;
+    const isWaiting = isBlocked(this.#task) && this.#content.kind !== 'other';
+    if (isWaiting) this.#waitsFor.add('blockers');
+    const isAccepted =
+      (isWaiting || this.#follows(label)) &&
+      (label.user !== own?.login || this.#task?.work?.request?.by !== null);
+    const reaction = isAccepted ? { issue: key.number } : undefined;
+    await this.#deps.gestures.save(this.#deps.db, key, {
+      entry: label.entry,
+      state: isWaiting ? 'waiting' : 'done',
+      reaction,
+    });
+  }
+
+  /** The label keeps the work on an issue going, also without the assignment. */
+  async #stopWithdrawn(): Promise<void> {
+    const { status, work, triggerEntry } = this.#task ?? {};
+    const kind = work?.request?.gesture ?? 'mention';
+    if (!needsNoLabel(this.#task) || kind === 'mention' || status === 'completed' || status === 'cancelled')
+      return;
+    const { pullRequest, labels } = this.#discussion.issue;
+    if (pullRequest === null && contract.hasLabel(labels, WORK_LABEL)) return;
+    const isStanding = this.#all.some(
+      (gesture) => gesture.kind === kind && gesture.entry >= (triggerEntry ?? 0),
+    );
+    if (!isStanding) await this.#change({ action: 'stop', reason: WITHDRAWN[kind] });
+  }
+
+  async #judge(gestures: readonly Gesture[]): Promise<void> {
+    if (gestures.length === 0) return;
+    const { db, gestures: store } = this.#deps;
+    let attempt = await this.#readAttempt();
+    const wishes: ScreenedWish[] = [];
+    for (const gesture of gestures) {
+      const screened = await this.#screen.screen(gesture, this.#find(gesture.entry), {
+        task: this.#task,
+        attempt,
+      });
+      if (screened === 'pending') this.#waitsFor.add('push');
+      else if (screened === 'ignored')
+        await store.save(db, this.#discussion.key, { entry: gesture.entry, state: 'done' });
+      else if (typeof screened === 'string') this.#refuse(screened, gesture);
+      else wishes.push(screened);
+    }
+    for (const wish of inOrder(wishes)) {
+      const placement = placeWish(wish, attempt, await this.#relate(wish, attempt));
+      if (placement === 'start') {
+        await this.#start(wish);
+        attempt = await this.#readAttempt();
+        continue;
+      }
+      if (placement === 'wait') this.#waitsFor.add('attempt');
+      const judged = this.#judged(wish, placement === 'wait' ? 'waiting' : 'done');
+      await store.save(db, this.#discussion.key, { ...judged, behindAttempt: this.#task?.attempt });
+    }
+  }
+
+  async #readAttempt(): Promise<Attempt | undefined> {
+    const task = this.#task;
+    if (task?.work == null) return undefined;
+    const { status, assignedTeamId: id, work, triggerEntry } = task;
+    // A task also waits while its team is queued.
+    const team =
+      status === 'waiting' && id !== null ? await this.#deps.bus.call(teams.getTeam, { id }) : undefined;
+    const { goal = 'change', gesture = 'label' } = work.request ?? {};
+    return {
+      goal,
+      gesture,
+      entry: triggerEntry ?? 0,
+      at: this.#all.find(({ entry }) => entry === triggerEntry)?.at,
+      phase: phaseOf(task, team?.status === 'failed'),
+      hasPullRequest: goal === 'change' && work.pullRequest !== null,
+    };
+  }
+
+  async #relate({ kind, entry, remarks }: ScreenedWish, attempt: Attempt | undefined): Promise<Relation> {
+    const { db, gestures } = this.#deps;
+    const [task, discussion, began] = [this.#task, this.#discussion, attempt?.entry ?? 0];
+    const feedback =
+      task && remarks.length > 0 ? await gestures.listFeedback(db, task.id, task.attempt) : new Set();
+    const stoppedAt = task?.kind === 'other' && attempt ? lastWithdrawal(discussion, attempt.gesture) : 0;
+    const pushes = { activity: discussion.timeline.activity, openedAt: discussion.issue.createdAt };
+    return {
+      isFeedback: remarks.some((remark) => feedback.has(`${remark.kind}:${remark.sourceId}`)),
+      isFromItsTime:
+        entry < stoppedAt || (task !== undefined && this.#find(entry)?.behindAttempt === task.attempt),
+      isRepeated: lastWithdrawal(discussion, kind) > began,
+      hasPushBetween: hasPushBetween(pushes, began, entry),
+    };
+  }
+
+  async #start(wish: ScreenedWish): Promise<void> {
+    if (!(await this.#screen.isTextSafe(wish))) return this.#refuse('text_changed', wish);
+    if (wish.goal === 'change' && this.#blockers.length > 0) {
+      this.#waitsFor.add('blockers');
+      return this.#deps.gestures.save(this.#deps.db, this.#discussion.key, this.#judged(wish, 'waiting'));
+    }
+    const { content, trigger } = await prepareStart(this.#deps, this.#discussion, this.#screen, wish);
+    if (trigger.kind === 'other')
+      return this.#addRefusal('obstacle', { ...obstacleSentence(trigger, wish), entry: wish.entry });
+    const change = {
+      content,
+      action: { action: 'start', trigger },
+      gesture: this.#judged(wish, 'done'),
+    } as const;
+    this.#task = await changeTask(this.#deps, this.#discussion, this.#task, change);
+  }
+
+  #judged({ entry, head, mention }: ScreenedWish, state: JudgedGesture['state']): JudgedGesture {
+    return { entry, state, head, reaction: reactionTarget(mention, this.#discussion.key.number) };
+  }
+
+  #refuse(reason: GestureRefusal, gesture: Gesture): void {
+    const sentence = refusalSentence(reason, gesture, this.#discussion.issue.pullRequest !== null);
+    this.#addRefusal(reason, { ...sentence, entry: gesture.entry });
+  }
+
+  /** Gestures that are seen together and refused for one reason share a sentence. */
+  #addRefusal(reason: string, refused: Refused): void {
+    this.#refused.push({ ...this.#reasons.getOrInsert(reason, refused), entry: refused.entry });
+  }
+
+  /** While a question is answered, the task shows that work. */
+  async #showWait(): Promise<void> {
+    const { status, work } = this.#task ?? {};
+    if (work?.request?.goal === 'answer' && status !== 'completed' && status !== 'cancelled') {
+      if (this.#waitsFor.has('blockers')) this.#waitsFor.add('attempt');
+      return;
+    }
+    const isWaiting = this.#waitsFor.has('blockers') && this.#blockers.length > 0;
+    const reason = isWaiting ? waitingText(this.#blockers, this.#discussion.repository.giteaId) : null;
+    const isOutdated = isWaiting
+      ? reason !== this.#task?.notStarted
+      : isBlocked(this.#task) && !this.#waitsFor.has('blockers');
+    if (isOutdated) await this.#change({ action: 'wait', reason });
+  }
+
+  async #change(action: GestureAction): Promise<void> {
+    this.#task = await changeTask(this.#deps, this.#discussion, this.#task, {
+      content: this.#content,
+      action,
+    });
+  }
+
+  #next(): NextCheck | undefined {
+    const { issue, timeline } = this.#discussion;
+    const age = Math.abs((timeline.serverTime ?? Number.POSITIVE_INFINITY) - (issue.updatedAt ?? 0));
+    const isSoon = age < SETTLED_MS || this.#waitsFor.has('push');
+    if (!isSoon && this.#waitsFor.size === 0) return undefined;
+    const blockers = this.#blockers.flatMap((each) =>
+      each === 'hidden' ? [] : `${each.repositoryId}#${each.number}`,
+    );
+    return { at: this.#deps.clock.now() + (isSoon ? SETTLED_MS : OPEN_INTERVAL_MS), blockers };
+  }
+}

@@ -1,0 +1,125 @@
+import { type DB } from '@whoosh/db';
+import { type Forge, type Issue, isUnavailableAfter } from '@whoosh/forge';
+import { type Clock, type Instant } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type Repository } from '../../repositories/domain/repository.ts';
+import { isAheadOfClock, sinceOf } from '../domain/cursor.ts';
+import { toReadTexts } from '../issue-content.ts';
+import { type IssueTextStore } from '../triggers/issue-text-store.ts';
+import { type GestureCheckStore } from './check-store.ts';
+import { mayHaveGestures } from './domain/gesture.ts';
+import { type GestureStore } from './store.ts';
+
+const REMEMBERED_MAX = 10_000;
+/** A repository that the poll has read within this time has no changes that only a scan would see. */
+const POLLED_MS = 60_000;
+
+export interface GestureHintsDeps {
+  readonly db: Kysely<DB>;
+  readonly forge: Forge;
+  readonly clock: Clock;
+  readonly gestures: GestureStore;
+  readonly checks: GestureCheckStore;
+  readonly issueTexts: IssueTextStore;
+  readonly checkNow: () => void;
+}
+
+/** Plans a check for each issue or pull request whose change can be a gesture. An idle repository costs no request and no query. */
+export class GestureHints {
+  readonly #deps: GestureHintsDeps;
+  /** The last change of each issue for which a check was planned. The check itself notices a further change in the same second. */
+  readonly #planned = new Map<string, Instant | null>();
+  readonly #polledAt = new Map<string, Instant>();
+  readonly #beginning = new Map<string, Promise<void>>();
+
+  constructor(deps: GestureHintsDeps) {
+    this.#deps = deps;
+  }
+
+  async polled(
+    repository: Repository,
+    changes: readonly Issue[],
+    serverTime: Instant | undefined,
+  ): Promise<void> {
+    const { gesturesSince: since, syncStatus } = repository;
+    const isOutdated = since === undefined || (serverTime !== undefined && isAheadOfClock(since, serverTime));
+    // The first scan begins a new repository.
+    if (isOutdated && syncStatus === 'active') await this.#begin(repository);
+    await this.#plan(repository, changes);
+    this.#polledAt.set(repository.id, this.#deps.clock.now());
+  }
+
+  /** A scan moves the cursor of the poll. So it must first find the changes that the poll has not seen. */
+  async scanning(repository: Repository, isSweep: boolean): Promise<void> {
+    const { forge, clock } = this.#deps;
+    const { id, giteaId, gesturesSince, lastIssueSync } = repository;
+    if (gesturesSince === undefined) return this.#begin(repository);
+    if (isSweep && clock.now() - (this.#polledAt.get(id) ?? 0) < POLLED_MS) return;
+    const since = sinceOf(lastIssueSync ?? gesturesSince);
+    for await (const { issues, pulls } of forge.repository(giteaId).issues.list({ since, withPulls: true }))
+      await this.#plan(repository, [...issues, ...pulls]);
+  }
+
+  /** A webhook has named this issue or pull request. */
+  async delivered({ id, giteaId }: Repository, number: number): Promise<void> {
+    const { db, checks, clock, checkNow } = this.#deps;
+    await checks.add(db, id, [number], clock.now());
+    await checks.wakeBlocked(db, [`${giteaId}#${number}`], clock.now());
+    checkNow();
+  }
+
+  /** Closing an issue does not change those that it blocks. It can be in any repository. */
+  async searched(changes: readonly Issue[]): Promise<void> {
+    const { db, checks, clock, checkNow } = this.#deps;
+    const closed = changes
+      .filter(({ state }) => state === 'closed')
+      .map(({ repository, number }) => `${repository.id}#${number}`);
+    if (closed.length > 0 && (await checks.wakeBlocked(db, closed, clock.now()))) checkNow();
+  }
+
+  async #plan({ id, gesturesSince = 0 }: Repository, changes: readonly Issue[]): Promise<void> {
+    const { db, checks, issueTexts, clock, checkNow } = this.#deps;
+    const news = changes
+      .filter((issue) => (issue.updatedAt ?? gesturesSince) >= gesturesSince && mayHaveGestures(issue))
+      .filter(({ number, updatedAt }) => this.#planned.get(`${id}#${number}`) !== updatedAt);
+    if (news.length === 0) return;
+    const pulls = news.filter(({ pullRequest }) => pullRequest !== null);
+    await issueTexts.save(db, id, toReadTexts(pulls), { isReadAgain: true });
+    const numbers = news.map(({ number }) => number);
+    await checks.add(db, id, numbers, clock.now());
+    if (this.#planned.size >= REMEMBERED_MAX) this.#planned.clear();
+    for (const { number, updatedAt } of news) this.#planned.set(`${id}#${number}`, updatedAt);
+    checkNow();
+  }
+
+  #begin(repository: Repository): Promise<void> {
+    const { id } = repository;
+    return this.#beginning.getOrInsertComputed(id, () =>
+      beginGestures(this.#deps, repository).finally(() => this.#beginning.delete(id)),
+    );
+  }
+}
+
+/** From now on, the gestures in this repository count. Gitea's times have whole seconds, so within this second the entries decide. */
+async function beginGestures(
+  { db, forge, clock, gestures, issueTexts }: GestureHintsDeps,
+  repository: Repository,
+): Promise<void> {
+  const { issues } = forge.repository(repository.giteaId);
+  // A gesture counts only for a text that the monitor has read before.
+  for await (const { pulls } of issues.list({ onlyOpen: true, withPulls: 'only' }))
+    await issueTexts.save(db, repository.id, toReadTexts(pulls));
+  const since = Math.floor((forge.time ?? clock.now()) / 1_000) * 1_000;
+  const old = new Map<number, number>();
+  for await (const page of issues.list({ since, withPulls: true })) {
+    for (const { number } of [...page.issues, ...page.pulls].filter(mayHaveGestures)) {
+      // One unreadable timeline must not stop the repository. Only the gestures of this second are uncertain then.
+      const timeline = await issues.getTimeline(number).catch(async (error: unknown) => {
+        if (await isUnavailableAfter(forge, error)) throw error;
+        return undefined;
+      });
+      old.set(number, timeline?.newestEntry ?? 0);
+    }
+  }
+  await gestures.begin(db, repository, since, old);
+}

@@ -1,0 +1,131 @@
+import { type DB } from '@whoosh/db';
+import { type ReactionTarget } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
+import { type Kysely, type Transaction } from 'kysely';
+
+type Connection = Kysely<DB> | Transaction<DB>;
+
+export interface IssueKey {
+  readonly repositoryId: string;
+  readonly number: number;
+}
+
+export interface JudgedGesture {
+  readonly entry: number;
+  /** `old`: this entry and all before it are from before WHOOSH followed the gestures of the repository. */
+  readonly state: 'waiting' | 'done' | 'old';
+  /** The attempt that ran when the gesture began to wait. */
+  readonly behindAttempt?: number | undefined;
+  /** The head commit at the time of the gesture. */
+  readonly head?: string | undefined;
+  /** Where a reaction is still to be set. */
+  readonly reaction?: ReactionTarget | undefined;
+}
+
+/** The gestures that the monitor has judged. The monitor is the only writer of `gestures`. */
+export class GestureStore {
+  async list(db: Connection, { repositoryId, number }: IssueKey): Promise<JudgedGesture[]> {
+    const rows = await db
+      .selectFrom('gestures')
+      .selectAll()
+      .where('repository_id', '=', repositoryId)
+      .where('number', '=', number)
+      .execute();
+    return rows.map((row) => ({
+      entry: Number(row.entry),
+      // The table's CHECK constraint guarantees the type, and only `save` writes a reaction.
+      state: row.state as JudgedGesture['state'],
+      behindAttempt: row.behind_attempt ?? undefined,
+      head: row.head ?? undefined,
+      reaction: (row.reaction as ReactionTarget | null) ?? undefined,
+    }));
+  }
+
+  /** A known gesture changes only its state, so it gets no second reaction. */
+  async save(db: Connection, { repositoryId, number }: IssueKey, gesture: JudgedGesture): Promise<void> {
+    const { entry, state, behindAttempt = null, head = null, reaction } = gesture;
+    await db
+      .insertInto('gestures')
+      .values({
+        repository_id: repositoryId,
+        number,
+        entry,
+        state,
+        head,
+        behind_attempt: behindAttempt,
+        reaction: reaction === undefined ? null : JSON.stringify(reaction),
+      })
+      .onConflict((conflict) => conflict.columns(['repository_id', 'number', 'entry']).doUpdateSet({ state }))
+      .execute();
+  }
+
+  async reacted(db: Connection, { repositoryId, number }: IssueKey, entry: number): Promise<void> {
+    await db
+      .updateTable('gestures')
+      .set({ reaction: null })
+      .where('repository_id', '=', repositoryId)
+      .where('number', '=', number)
+      .where('entry', '=', String(entry))
+      .execute();
+  }
+
+  /**
+   * Stores from when the gestures of a repository count. Changes nothing when another replica was faster.
+   *
+   * @param old the newest entry of each issue that has changed since that time
+   */
+  async begin(
+    db: Kysely<DB>,
+    repository: { readonly id: string; readonly gesturesSince?: Instant | undefined },
+    since: Instant,
+    old: ReadonlyMap<number, number>,
+  ): Promise<void> {
+    const { id: repositoryId, gesturesSince: former } = repository;
+    await db.transaction().execute(async (trx) => {
+      const { numUpdatedRows } = await trx
+        .updateTable('repositories')
+        .set({ gestures_since: new Date(since) })
+        .where('id', '=', repositoryId)
+        .where('gestures_since', 'is not distinct from', former === undefined ? null : new Date(former))
+        .executeTakeFirstOrThrow();
+      if (numUpdatedRows === 0n) return;
+      if (former === undefined)
+        await trx
+          .updateTable('gestures')
+          .set({ state: 'done' })
+          .where('repository_id', '=', repositoryId)
+          .execute();
+      for (const [number, entry] of old)
+        await this.save(trx, { repositoryId, number }, { entry, state: 'old' });
+    });
+  }
+
+  /** Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt reads its comments. */
+  async findOwnPull(
+    db: Connection,
+    { repositoryId, number }: IssueKey,
+  ): Promise<'followed' | 'left' | undefined> {
+    const row = await db
+      .selectFrom('task_attempts as work')
+      .innerJoin('tasks as task', 'task.id', 'work.task_id')
+      .select(['work.attempt', 'task.attempt as current', 'task.kind', 'task.status'])
+      .where('task.repository_id', '=', repositoryId)
+      .where('task.number', '<>', number)
+      .where('work.pull_request', '=', number)
+      .executeTakeFirst();
+    if (row === undefined) return undefined;
+    const hasEnded = row.status === 'completed' || row.status === 'cancelled';
+    return row.kind === 'work' && row.attempt === row.current && !hasEnded ? 'followed' : 'left';
+  }
+
+  /** The comments and reviews that the agents of an attempt have got, as `kind:id`. */
+  async listFeedback(db: Connection, taskId: string, attempt: number): Promise<ReadonlySet<string>> {
+    const rows = await db
+      .selectFrom('task_feedback')
+      .select(['kind', 'source_id'])
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .execute();
+    return new Set(rows.map(({ kind, source_id: id }) => `${kind}:${Number.parseInt(id)}`));
+  }
+}
