@@ -131,7 +131,14 @@ export async function wireSubjects(
     attachScreenshot({ db, forge, installation, mayComment: settings.commenting }),
   );
   const reconcileNow = (): void => pullRequests.reconcileNow();
-  const mergeQueue = wireMergeQueue(service, { forge, reviewer, access, comments, reconcileNow });
+  const mergeQueue = wireMergeQueue(service, {
+    forge,
+    reviewer,
+    access,
+    comments,
+    ciStartMs: settings.ciLimits.startMs,
+    reconcileNow,
+  });
   const pullRequests = wirePullRequests(service, {
     forge,
     reviewer,

@@ -21,6 +21,7 @@ import { QueueStore } from './store.ts';
 export interface MergeQueueDeps extends StoreFeedbackDeps {
   readonly db: Kysely<DB>;
   readonly admit: AdmissionRule;
+  readonly ciStartMs: number;
   readonly comments: StatusComments;
   readonly metrics: Pick<MonitorMetrics, 'mergeQueue'>;
   readonly reconcileNow: () => void;
@@ -40,7 +41,7 @@ export class MergeQueue {
 
   /** Returns when the queue needs the next look at this pull request. */
   async follow(context: AttemptContext, judged: Judged): Promise<Instant | undefined> {
-    const { db, work, admit, clock, reconcileNow } = this.#deps;
+    const { db, work, admit, ciStartMs, clock, reconcileNow } = this.#deps;
     const look = lookOf(judged);
     const { pull } = look;
     const stored = await this.#store.find(db, context.due);
@@ -55,7 +56,9 @@ export class MergeQueue {
     for (;;) {
       const line = await this.#store.line(db, entry);
       const base = hasTurn(entry) ? await readBase(context, pull) : undefined;
-      const step = stepEntry(entry, { ...look, admission, feedback, line, base, now: clock.now() });
+      const admittedCi = await readAdmittedCi(context, entry);
+      const read = { admission, feedback, line, base, admittedCi, ciStartMs };
+      const step = stepEntry(entry, { ...look, ...read, now: clock.now() });
       const saved: Entry | undefined = await this.#apply(context, look, step, entry);
       if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
       if (saved?.state === entry.state) return hasTurn(saved) ? clock.now() + TURN_INTERVAL_MS : undefined;
@@ -179,6 +182,11 @@ export class MergeQueue {
 async function readBase({ remote: { merging } }: AttemptContext, pull: PullRequest): Promise<Facts['base']> {
   const commit = await merging.getTip(pull.baseBranch);
   return { commit, isInHead: (await merging.listCommits(commit, pull.headCommit, 1)).length === 0 };
+}
+
+async function readAdmittedCi({ remote }: AttemptContext, { commits }: Entry): Promise<Facts['admittedCi']> {
+  const [admitted, ...merges] = commits;
+  return admitted === undefined || merges.length === 0 ? [] : (await remote.ci.listChecks(admitted)).checks;
 }
 
 /** An unsigned merge commit would keep everybody from merging the pull request. */

@@ -11,6 +11,7 @@ import { MergeQueue } from './merge-queue.ts';
 import { QueueStore } from './store.ts';
 
 interface Needs extends ApprovalDeps {
+  readonly ciStartMs: number;
   readonly reconcileNow: () => void;
 }
 

@@ -52,6 +52,8 @@ const FACTS: Facts = {
   checks: [check('passed')],
   mergedInto: ['approved'],
   ci: GREEN,
+  admittedCi: [],
+  ciStartMs: 60_000,
   line: [ENTRY],
   base: { commit: 'base', isInHead: true },
   now: 1_000,
@@ -93,6 +95,20 @@ test.each<[string, Partial<Facts>]>([
 test('running checks and pending CI make it wait', () => {
   for (const facts of [{ checks: undefined }, ci({ state: 'pending' })])
     expect(step({ ...facts, notReady: 'its checks run' })).toEqual({ entry: ENTRY });
+});
+
+test('CI that has reported on the approved commit must report on the merge too, within the limit', () => {
+  const [other, workflow] = [
+    { name: 'jenkins', event: null },
+    { name: 'test (push)', event: 'push' } as const,
+  ];
+  const state = (facts: Partial<Facts>) => step(facts).entry.state;
+  expect(state({ admittedCi: [other], ...ci({ reported: ['lint'] }) })).toBe('checking');
+  expect(state({ admittedCi: [workflow], ...ci({ state: 'none' }) })).toBe('checking');
+  expect(state({ admittedCi: [other, workflow], ...ci({ reported: ['jenkins'] }) })).toBe('merging');
+  expect(step({ admittedCi: [other], now: FACTS.ciStartMs }).entry.reason).toContain(
+    'no result for `jenkins`',
+  );
 });
 
 test('a failed check goes to the agent, with an output that fits into a feedback', () => {

@@ -3,7 +3,7 @@
  * stored before its action, and each step begins with a new look, so a crash at any point repeats nothing that has taken effect.
  */
 import { mergeQueue, type work } from '@whoosh/contracts';
-import { type MergeOutcome, type PullRequest } from '@whoosh/forge';
+import { type Check, type MergeOutcome, type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { codeSpan, sanitizeLine } from '../../comments/domain/sanitize.ts';
 import { type CiState } from '../../pull-requests/domain/pull-request-state.ts';
@@ -33,6 +33,10 @@ export interface Facts {
   /** The earlier heads that the head only merges the base into. It is proven when `checks` is defined. */
   readonly mergedInto: readonly string[];
   readonly ci: CiState;
+  /** The checks of CI on the admitted commit, when the head is a merge into it. */
+  readonly admittedCi: readonly Pick<Check, 'name' | 'event'>[];
+  /** How long CI may take until its first report. */
+  readonly ciStartMs: number;
   /** The entries of its base branch that have a position. */
   readonly line: readonly Pick<Entry, 'taskId'>[];
   /** Undefined unless the entry has the turn. */
@@ -109,9 +113,11 @@ function stepTurn(before: Entry, facts: Facts): Step {
   if (before.baseCommit !== null && before.baseCommit !== base.commit)
     return remove('its base branch was reset to an earlier commit');
   const entry = { ...before, baseCommit: base.commit };
-  const silent = [...ci.missing, ...ci.notStarted, ...(ci.unfinished ?? [])];
-  if (silent.length > 0) return remove(`CI has no result for ${listOf(silent)}`);
-  if (checks === undefined || ci.state === 'pending') {
+  const awaited = findAwaited(facts);
+  const isLate = now - entry.changedAt >= facts.ciStartMs;
+  const silent = [...(isLate ? awaited : []), ...ci.missing, ...ci.notStarted, ...(ci.unfinished ?? [])];
+  if (silent.length > 0) return remove(`CI has no result for ${listOf([...new Set(silent)])}`);
+  if (checks === undefined || ci.state === 'pending' || awaited.length > 0) {
     if (entry.state === 'checking' && now - entry.changedAt >= CHECKING_MS_MAX)
       return remove(`its checks have not ended within ${CHECKING_MS_MAX / HOUR_MS} hours`);
     return { entry: enter(entry, 'checking', now) };
@@ -121,6 +127,13 @@ function stepTurn(before: Entry, facts: Facts): Step {
     return remove(`it has failures that the base has too: ${listOf(red)}. Repair the base, or merge by hand`);
   if (notReady !== undefined) return remove(`it is not ready: ${notReady}`);
   return { entry: enter(entry, 'merging', now), action: 'merge' };
+}
+
+/** Without a protection, nothing else knows of a slow CI system. The workflows of the forge can change with the base, so one of them is enough. */
+function findAwaited({ admittedCi, ci: { reported } }: Facts): string[] {
+  return admittedCi
+    .filter(({ name, event }) => !reported.includes(name) && (event === null || reported.length === 0))
+    .map(({ name }) => name);
 }
 
 /** What the result of an action means. After an update, only the next look tells the new head. */
