@@ -1,6 +1,10 @@
 /** The merge queue in a whole WHOOSH: real checks, real runs without a model, and a script as the agent. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { type mergeQueue, type repositories } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { repositoryRoot } from '@whoosh/devkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
@@ -53,6 +57,16 @@ test('five approved pull requests, two of which fail together, are all merged af
   const [, , , broken] = await untilEnded('merged merged merged removed merged');
   expect(broken?.reason).toContain('`sh check.sh` failed together with the base');
   const { pull_request: number, commit: failed } = broken!;
+  const { gateway, tokens } = whoosh.run.file();
+  const env = {
+    ...INHERITED_VARIABLES,
+    HOME: whoosh.directory,
+    WHOOSH_URL: gateway,
+    WHOOSH_TOKEN: tokens.admin,
+  };
+  const command = [join(repositoryRoot, 'packages/cli/src/main.ts'), 'repos', 'queue', repository.fullName];
+  const { stdout } = await promisify(execFile)(process.execPath, command, { cwd: whoosh.directory, env });
+  expect(stdout).toMatch(new RegExp(`main +- +#${number} +removed +dev +.sh check`));
   await until(async () => {
     const { draft, head } = await repository.api<Pull>('GET', `/pulls/${number}`);
     return !draft && head.sha !== failed;

@@ -62,6 +62,7 @@ test('without the setting on the base branch, an approval merges nothing, and ge
     [],
   ]);
   await on.dev.editIssue(REPO, pull.number, { state: 'closed' });
+  await on.dev.send('POST', `/repos/${REPO}/branches`, { new_branch_name: 'without-queue' });
   await queue.pushToBase(RULES('\ufeffmerge: approved\r\n'));
 });
 
@@ -83,6 +84,16 @@ test('only a maintainer’s approval of the head counts, each other one gets a s
   const said = await queue.untilSaid(pull, '**Merge queue** of `main`: merged.');
   expect([said.length, queue.checked]).toEqual([5, []]);
   await until(async () => (await on.bus.call(tasks.getTask, { id: pull.task.id })).status === 'completed');
+});
+
+test('an approval for another base does not count', async () => {
+  const pull = await queue.open();
+  const retarget = (base: string) => on.dev.send('PATCH', `/repos/${REPO}/pulls/${pull.number}`, { base });
+  await retarget('without-queue');
+  await queue.approve(pull);
+  await retarget('main');
+  await queue.untilSaid(pull, 'the base branch was changed since');
+  expect(merges(pull)).toBe(0);
 });
 
 test('a base that moves during the checks is merged in again, and the next pull request waits', async () => {
