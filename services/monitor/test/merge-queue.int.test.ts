@@ -120,10 +120,11 @@ test('pending and red CI are not merged, although no protection would stop Gitea
   const commit = await run.begun;
   await on.dev.setStatus(REPO, commit, 'ci', 'pending');
   run.release();
+  // This status shows that the run has ended.
   const path = `/repos/${REPO}/commits/${commit}/statuses`;
   await until(async () =>
     (await on.dev.list<{ context: string; status: string }>(path)).some(
-      ({ context, status }) => context === 'whoosh/checks' && status === 'success',
+      ({ context, status }) => context === 'whoosh/proof' && status === 'success',
     ),
   );
   await on.dev.setStatus(REPO, commit, 'ci', 'failure');
