@@ -183,10 +183,17 @@ test('tells that the language model does not answer', async () => {
   });
 });
 
-test('stops the work, and finds no problem', async () => {
+test('sends a message to the agent, stops the work, and finds no problem', async () => {
   const number = JSON.parse((await whoosh(['task', '--json'])).out)[0].number as number;
+  const reply = ['task', 'reply', `#${number}`];
+  expect(await whoosh(reply)).toMatchObject({ code: 2 });
+  expect(await whoosh([...reply, '--body-file', '-'], 'Greet twice.\n')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('Stored for the agent'),
+  });
   expect(await whoosh(['task', 'stop', `#${number}`])).toMatchObject({ code: 0 });
   expect((await whoosh(['task', 'follow', String(number)])).code).toBe(1);
+  expect((await whoosh([...reply, 'Hello?'])).errors).toContain('The task is cancelled');
   const { code, out } = await whoosh(['doctor']);
   expect([code, out]).toEqual([0, expect.stringMatching(/^ok +coding agent +builtin$/m)]);
 });

@@ -132,6 +132,8 @@ export interface Issues {
   addLabel(number: number, name: string): Promise<string[]>;
   getTimeline(number: number): Promise<Timeline>;
   listComments(number: number): Promise<Comment[]>;
+  /** Of a comment of any kind, also one on a line. Empty when it is gone. */
+  listAttachments(commentId: number): Promise<Attachment[]>;
   /** Returns the id. */
   createComment(number: number, body: string): Promise<number>;
   /** Returns false when somebody has deleted the comment. */

@@ -182,6 +182,7 @@ export interface Comment {
   readonly author: User | null;
   readonly body: string;
   readonly createdAt: Instant;
+  readonly updatedAt: Instant;
   readonly attachments: readonly Attachment[];
 }
 
@@ -243,7 +244,10 @@ export interface Review {
   readonly commit: string;
   /** The forge has found that a later push has changed the diff. */
   readonly isStale: boolean;
-  readonly hasLineComments: boolean;
+  /** How many, with the replies of all users. */
+  readonly lineComments: number;
+  /** Its entry in the timeline, which takes reactions and attachments as a comment does. 0 when the forge does not tell it. */
+  readonly entry: number;
   readonly submittedAt: Instant;
 }
 

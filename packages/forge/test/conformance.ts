@@ -137,6 +137,8 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await bot.issues.listComments(1)).toMatchObject([
       { attachments: [{ id, name: 'größe.png', bytes: 3 }] },
     ]);
+    expect(await bot.issues.listAttachments(comment)).toMatchObject([{ id, name: 'größe.png', bytes: 3 }]);
+    expect(await bot.issues.listAttachments(comment + 1_000)).toEqual([]);
     expect(await bot.issues.find(1)).toMatchObject({ attachments: [] });
   });
 
@@ -277,7 +279,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
         body: 'A note',
         author: { login: 'bot' },
         isDismissed: false,
-        hasLineComments: false,
+        lineComments: 0,
       },
       { verdict: 'changes_requested', isDismissed: true },
       { verdict: 'changes_requested', isDismissed: true },

@@ -125,18 +125,36 @@ test('an answer that was written while the repository was disabled is feedback a
   await until(async () => (await on.task()).feedback === 1, { describe: 'the answer' });
 });
 
-test('a mention below a long log is feedback, and a mention beyond what is read gets a notice', async () => {
+test('a mention below a long log is feedback, and a notice says when the log is too long', async () => {
   const { number } = await on.newPullRequest();
-  for (const lines of [70_000, 10_000])
-    await on.as('dev', 'POST', `/issues/${number}/comments`, {
-      body: `${'log\n'.repeat(lines)}\n@whoosh fix it`,
-    });
-  const notices = async () => (await on.comments(number)).filter((body) => body.startsWith('**'));
-  await untilInGitea(async () => (await notices()).length === 2, { describe: 'both notices' });
-  expect((await notices()).toSorted()).toEqual([
-    expect.stringMatching(/^\*\*Not read\*\*: the comment of `dev` .* has 280,015 characters/),
-    expect.stringMatching(/^\*\*Shortened\*\*: the comment of `dev` .* has 40,015 characters/),
-  ]);
+  await on.as('dev', 'POST', `/issues/${number}/comments`, {
+    body: `${'log\n'.repeat(400_000)}\n@whoosh fix it`,
+  });
+  const notice = await untilInGitea(async () =>
+    (await on.comments(number)).find((body) => body.startsWith('**')),
+  );
+  expect(notice).toMatch(/^\*\*Truncated\*\*: a comment of `dev` is longer than 1.5 MiB/);
   await until(async () => (await on.task()).feedback === 1, { describe: 'the feedback' });
-  expect(await feedback()).toMatchObject([{ body: expect.stringMatching(/@whoosh fix it$/) as string }]);
+  const { items } = await on.environment.bus.call(work.listFeedback, { id: (await on.task()).id, after: 0 });
+  expect(
+    [...items, ...(await feedback())].map(({ body }) => [body.length > 1_000_000, body.slice(-6)]),
+  ).toEqual([
+    [true, 'fix it'],
+    [false, 'fix it'],
+  ]);
+});
+
+test('a comment on a line from before an upgrade starts no round', async () => {
+  const { number } = await on.newPullRequest();
+  await on.environment.sql.query(
+    "update task_attempts set upgraded_at = now() + interval '1 hour', created_at = now() - interval '1 hour'",
+  );
+  await on.as('dev', 'POST', `/pulls/${number}/reviews`, {
+    event: 'COMMENT',
+    body: 'Some notes.',
+    comments: [{ path: 'retry.txt', body: 'Rename this.', new_position: 1 }],
+  });
+  await on.as('dev', 'POST', `/issues/${number}/comments`, { body: '@whoosh document it' });
+  await until(async () => (await on.task()).feedback !== 0, { describe: 'the feedback' });
+  expect(await feedback()).toMatchObject([{ body: '@whoosh document it' }]);
 });

@@ -7,6 +7,7 @@ export const RECORD_TABLES: ReadonlySet<string> = new Set([
   'task_attempts',
   'task_results',
   'task_feedback',
+  'task_remarks',
   'teams',
   'team_roles',
   'team_assignments',

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { ForgeError } from '../errors.ts';
 import { type Issues } from '../forge.ts';
 import {
+  type Attachment,
   type Blocker,
   type Comment,
   type Emoji,
@@ -96,6 +97,7 @@ export const CommentDocument = z
     user: Author,
     original_author: Text,
     created_at: Time,
+    updated_at: OptionalTime,
     assets: Attachments,
   })
   .transform(({ id, body, user, ...document }): Comment => ({
@@ -104,6 +106,7 @@ export const CommentDocument = z
     author: document.original_author === '' ? user : null,
     body,
     createdAt: document.created_at,
+    updatedAt: document.updated_at ?? document.created_at,
     attachments: document.assets,
   }));
 
@@ -185,6 +188,12 @@ export class GiteaIssues implements Issues {
     return api.listUnpaged(await this.#scope.path(`issues/${number}/comments`), CommentDocument);
   }
 
+  async listAttachments(commentId: number): Promise<Attachment[]> {
+    return (
+      (await this.#api.find(await this.#scope.path(`issues/comments/${commentId}/assets`), Attachments)) ?? []
+    );
+  }
+
   async createComment(number: number, body: string): Promise<number> {
     const path = await this.#scope.path(`issues/${number}/comments`);
     const { id, author } = parse(CommentDocument, await this.#api.send('POST', path, { body }));
@@ -193,10 +202,17 @@ export class GiteaIssues implements Issues {
     return id;
   }
 
-  async attachToComment(id: number, { name, content }: { name: string; content: Uint8Array }): Promise<string> {
+  async attachToComment(
+    id: number,
+    { name, content }: { name: string; content: Uint8Array },
+  ): Promise<string> {
     const form = new FormData();
     form.set('attachment', new Blob([new Uint8Array(content)]), name);
-    const response = await this.#api.send('POST', await this.#scope.path(`issues/comments/${id}/assets`), form);
+    const response = await this.#api.send(
+      'POST',
+      await this.#scope.path(`issues/comments/${id}/assets`),
+      form,
+    );
     return parse(z.object({ uuid: z.string() }), response).uuid;
   }
 

@@ -80,6 +80,7 @@ const ReviewDocument = z.object({
   commit_id: Text,
   comments_count: orElse(z.number(), 0),
   submitted_at: Time,
+  html_url: Text,
 });
 
 const LineCommentDocument = z
@@ -189,7 +190,6 @@ export class GiteaPullRequests implements PullRequests {
         const verdict = VERDICTS.get(state);
         // The list also has requests for a review, and reviews that are not submitted yet.
         if (verdict === undefined) return [];
-        const hasLineComments = document.comments_count > 0;
         // An approval with comments on lines replaces its author's request for changes too, but Gitea does not mark that as dismissed.
         const isApprovedSince =
           verdict === 'changes_requested' &&
@@ -204,7 +204,8 @@ export class GiteaPullRequests implements PullRequests {
             verdict,
             body,
             isDismissed: isDismissed || isApprovedSince,
-            hasLineComments,
+            lineComments: document.comments_count,
+            entry: Number(/#issuecomment-(\d+)$/.exec(document.html_url)?.[1] ?? 0),
             submittedAt: document.submitted_at,
             commit: document.commit_id,
             isStale: document.stale,

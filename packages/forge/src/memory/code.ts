@@ -199,7 +199,8 @@ export function memoryPulls(context: Context): PullRequests {
         ...review,
         ...head,
         isDismissed: false,
-        hasLineComments: comments.length > 0,
+        lineComments: comments.length,
+        entry: context.nextId(),
         comments,
       });
     },

@@ -84,6 +84,10 @@ function timelineView(repository: StoredRepository, number: number, serverTime: 
   };
 }
 
+function findComment({ issues }: StoredRepository, id: number) {
+  return issues.flatMap(({ comments }) => comments).find((each) => each.id === id);
+}
+
 export function memoryIssues(context: Context): Issues {
   const { user } = context;
   const methods = remote<Omit<Issues, 'list'>>({
@@ -125,27 +129,35 @@ export function memoryIssues(context: Context): Issues {
     },
     getTimeline: (number) => timelineView(context.open(), number, context.now()),
     listComments: (number) => storedIssue(context.open(), number).comments,
+    listAttachments: (id) => [...(findComment(context.open(), id)?.attachments ?? [])],
     createComment(number, body) {
       const { issue, comments } = storedIssue(context.open('comment'), number);
       const id = context.nextId();
       issue.updatedAt = context.now();
-      comments.push({ id, author: user, body, createdAt: context.now(), attachments: [] });
+      comments.push({
+        id,
+        author: user,
+        body,
+        createdAt: context.now(),
+        updatedAt: context.now(),
+        attachments: [],
+      });
       return id;
     },
     attachToComment(id, { name, content }) {
-      const all = context.open('comment').issues.flatMap(({ comments }) => comments);
-      const comment = all.find((each) => each.id === id) ?? refuse('not_found', 'There is no such comment.');
+      const comment =
+        findComment(context.open('comment'), id) ?? refuse('not_found', 'There is no such comment.');
       if (comment.author?.id !== user.id) context.open('write');
       const file = { id: crypto.randomUUID(), name, bytes: content.length, createdAt: context.now() };
       comment.attachments = [...comment.attachments, file];
       return file.id;
     },
     updateComment(id, body) {
-      const all = context.open('comment').issues.flatMap(({ comments }) => comments);
-      const comment = all.find((each) => each.id === id);
+      const comment = findComment(context.open('comment'), id);
       if (comment === undefined) return false;
       if (comment.author?.id !== user.id) context.open('admin');
       comment.body = body;
+      comment.updatedAt = context.now();
       return true;
     },
     react(target) {

@@ -57,6 +57,13 @@ export function laterPointsPrompt(points: readonly work.Feedback[]): string {
   return followUp(feedbackPrompt(points));
 }
 
+/** The same for an agent that answers a question, and changes nothing. */
+export function laterQuestionsPrompt(points: readonly work.Feedback[]): string {
+  return followUp(
+    `Nobody has seen your answer yet. Give it again, so that it also covers these comments:\n\n${points.map(pointOf).join('\n\n')}`,
+  );
+}
+
 function pointsPrompt(points: readonly work.Feedback[]): string {
   return `These points are part of your order.\n\n${points.map(pointOf).join('\n\n')}\n\n${answersRule(points)}`;
 }

@@ -1,4 +1,5 @@
 import { type ExecutorResult } from '../domain/fit-submission.ts';
+import { laterQuestionsPrompt } from '../domain/follow-ups.ts';
 import { answerPrompt } from '../domain/request-prompts.ts';
 import { Conversation } from './conversation.ts';
 import { Points } from './points.ts';
@@ -21,7 +22,10 @@ export async function answerRound(round: Round): Promise<ExecutorResult> {
   const conversation = new Conversation(turns, { points, log });
   const feedback = await points.forPrompt();
   const prompt = answerPrompt(task, { files, feedback, change, onlyReads, missing });
-  const { outcome, summary } = await conversation.ask(prompt, []);
+  let answer = await conversation.ask(prompt, []);
+  for (let later = await points.forPrompt(); later.length > 0; later = await points.forPrompt())
+    answer = await conversation.ask(laterQuestionsPrompt(later), []);
+  const { outcome, summary } = answer;
   const hasChanges =
     (await checkout.snapshot()).tree !== (await round.git.repository.treeOf(branch.baseline));
   return {

@@ -56,10 +56,8 @@ export async function attachment(
   { bus, content, credentials }: GitUpstreamOptions & { readonly bus: Bus },
   { request, response, signal, taskId: id, hasIssue }: GitRequest,
 ): Promise<void> {
-  const { attachments = [] } = id === null || !hasIssue ? {} : await bus.call(work.getWork, { id });
   const isWanted = (each: work.Attachment) => each.id === request.params['id'];
-  const wanted =
-    attachments.find(isWanted) ?? (id === null ? undefined : await findInFeedback(bus, id, isWanted));
+  const wanted = id === null || !hasIssue ? undefined : await findAttachment(bus, id, isWanted);
   if (wanted === undefined) {
     throw new CallError('permission_denied', 'The issue of this agent has no such attachment.');
   }
@@ -67,11 +65,14 @@ export async function attachment(
   response.type('application/octet-stream').send(file);
 }
 
-async function findInFeedback(
+/** Searches the files of the issue, and then those of later comments. */
+async function findAttachment(
   bus: Bus,
   id: string,
   isWanted: (attachment: work.Attachment) => boolean,
 ): Promise<work.Attachment | undefined> {
+  const ofIssue = (await bus.call(work.getWork, { id })).attachments?.find(isWanted);
+  if (ofIssue !== undefined) return ofIssue;
   for (let after = 0; ;) {
     const { items } = await bus.call(work.listFeedback, { id, after });
     const found = items.flatMap(({ attachments = [] }) => attachments).find(isWanted);

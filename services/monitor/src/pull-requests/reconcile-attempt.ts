@@ -7,6 +7,7 @@ import { closedComment } from '../comments/domain/work-comment.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { opensNoPullRequest } from '../requests/domain/request.ts';
 import { reconcileRequest } from '../requests/reconcile-request.ts';
+import { type FeedbackReader } from '../feedback/feedback-reader.ts';
 import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { presentTeamState, type TeamState } from '../tasks/domain/team-state.ts';
@@ -27,7 +28,6 @@ import {
   type PullContext,
   findPull,
 } from './publish-results.ts';
-import { type FeedbackReader } from './read-feedback.ts';
 import { type RequestDeps } from './request-review.ts';
 import { AttemptEnded } from './require-wanted.ts';
 import { showReadiness } from './show-readiness.ts';
@@ -75,14 +75,17 @@ async function reconcileCurrent(
   task: AttemptContext['task'],
   storedTeam: TeamState | undefined,
 ): Promise<Instant | null | 'blocked'> {
-  const { db, forge, work, clock } = deps;
+  const { db, forge, work } = deps;
   const results = await work.results(db, due);
-  // Nothing to show and nothing to read: the agents have only begun.
-  if (results.length === 0) return null;
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
   const team = presentTeamState(storedTeam, task, results);
   const shown = await ShownRecord.read(db, due);
   const context: PullContext = { due, task, results, team, shown, remote: forge.repository(due.giteaId) };
+  // Before the first result, there is nothing to show.
+  if (results.length === 0) {
+    if (!hasEnded) await deps.feedbackReader.collect(context, { pull: undefined, team });
+    return null;
+  }
   const pull = hasEnded ? await findPull(deps, context) : await publishNewResults(deps, context);
   if (pull?.state === 'open' && !hasEnded) {
     return reconcileOpen(deps, context, pull).catch(async (error: unknown) => {
@@ -103,7 +106,7 @@ async function reconcileCurrent(
     if (!pull.isMerged) await answerWhileClosed(deps, context, pull);
     return null;
   }
-  await storeFeedback(deps, task, await deps.feedbackReader.read(context, undefined, clock.now()));
+  await deps.feedbackReader.collect(context, { pull: undefined, team });
   return results.some(({ outcome, isPublished }) => outcome === 'done' && !isPublished) ? 'blocked' : null;
 }
 
@@ -114,8 +117,12 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const later = await readLaterHead(deps, context, pull);
   const checks = await readCi(deps, remote, pull, due);
   const ci = await deps.ciFeedback.read(context, { pull, checks }, await work.feedback(db, due), clock.now());
-  const remarks = await deps.feedbackReader.read(context, pull, clock.now());
-  await storeFeedback(deps, task, [...remarks, ...ci.found]);
+  await deps.feedbackReader.collect(context, {
+    pull: pull.number,
+    team: context.team,
+    ready: context.shown.value.ready,
+  });
+  await storeFeedback(deps, task, ci.found);
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
   const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });

@@ -61,6 +61,9 @@ export async function showReadiness(
   const parts = { issue: task, results, evidence, readiness, warnings: [...problems, ...warnings], cost };
   const pull = await writeText(deps, context, open.pull, { ...pullRequestText(parts), draft });
   const isReady = readiness.state === 'ready';
+  const round = results.at(-1)?.round ?? 0;
+  if (isReady && shown.value.ready?.round !== round)
+    await shown.save({ ready: { round, at: deps.clock.now() } });
   if (isReady && shown.value.reviewRequest?.occasion !== request.occasion)
     await shown.save({
       reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },

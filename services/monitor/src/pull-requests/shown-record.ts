@@ -1,6 +1,7 @@
 /** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
+import { type ReadySince } from '../feedback/domain/situation.ts';
 import { type AttemptKey } from '../tasks/work-store.ts';
 import { type CheckedDiff } from './domain/diff-check.ts';
 import { type DraftMark } from './domain/draft.ts';
@@ -15,6 +16,8 @@ export interface Shown {
   readonly statuses?: Readonly<Record<string, string | undefined>>;
   /** The digests of the comments, by topic. */
   readonly comments?: Readonly<Record<string, string>>;
+  /** From then on, a comment needs a mention. */
+  readonly ready?: ReadySince;
   /** `note` says why nobody could be asked. */
   readonly reviewRequest?: { readonly occasion: string; readonly note?: string | undefined };
   readonly diff?: Omit<CheckedDiff, 'secrets'> & { readonly occasion: string };

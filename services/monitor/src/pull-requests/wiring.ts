@@ -3,6 +3,7 @@ import { WakeSignal } from '@whoosh/lifecycle';
 import { traceOf } from '@whoosh/outbox';
 import { linkToTrace } from '@whoosh/telemetry';
 import { type StatusComments } from '../comments/status-comments.ts';
+import { FeedbackReader } from '../feedback/feedback-reader.ts';
 import { type ChangeListener } from '../intake/change-hints.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
@@ -17,7 +18,6 @@ import { CiFeedback } from './ci/ci-feedback.ts';
 import { CiReader } from './ci/ci-reader.ts';
 import { ConflictReader } from './ci/conflict-reader.ts';
 import { type CiLimits } from './ci/domain/judge-ci.ts';
-import { FeedbackReader } from './read-feedback.ts';
 import { readPullRequest, reconcileAttempt } from './reconcile-attempt.ts';
 
 interface Needs {
@@ -44,13 +44,13 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   const { bus, db, writer, clock, log, lockFor, every } = service;
   const tasks = new TaskStore();
   const work = new WorkStore();
-  const feedbackReader = new FeedbackReader(needs);
   const readers = {
     ci: new CiReader({ ...needs, log }),
     conflicts: new ConflictReader({ ...needs, clock, log }),
   };
   const ciFeedback = new CiFeedback({ ...needs, ...readers });
   const writing = { writer, clock, taskType: taskType(tasks) };
+  const feedbackReader = new FeedbackReader({ ...needs, ...writing, db, work, log });
   const setStuck = stuckSetter(writing);
   const deps = {
     ...needs,

@@ -6,6 +6,7 @@ import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { hasMarker } from '../comments/domain/status-comment.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
+import { type Border } from '../tasks/domain/issue-context.ts';
 import { type AttemptKey } from '../tasks/work-store.ts';
 
 /** The newest results, and the newest reviews. */
@@ -17,6 +18,12 @@ interface Dependencies {
   readonly access: WriteAccess;
 }
 
+interface PersonsPull {
+  readonly giteaId: number;
+  readonly number: number;
+  readonly border: Border;
+}
+
 /**
  * Returns all entries with the comments, oldest first.
  *
@@ -25,13 +32,10 @@ interface Dependencies {
 export async function withConversation(
   deps: Dependencies,
   key: AttemptKey,
-  pull: { readonly giteaId: number; readonly number: number } | undefined,
+  pull: PersonsPull | undefined,
   comments: readonly work.IssueComment[],
 ): Promise<work.IssueComment[]> {
-  const added = [
-    ...(await readResults(deps.db, key)),
-    ...(pull ? await readReviews(deps, pull.giteaId, pull.number) : []),
-  ];
+  const added = [...(await readResults(deps.db, key)), ...(pull ? await readReviews(deps, pull) : [])];
   return [...comments, ...added].toSorted(
     (one, other) => Date.parse(one.created_at) - Date.parse(other.created_at),
   );
@@ -61,22 +65,23 @@ async function readResults(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Pro
 
 async function readReviews(
   { forge, access }: Dependencies,
-  giteaId: number,
-  number: number,
+  { giteaId, number, border }: PersonsPull,
 ): Promise<work.IssueComment[]> {
   const { pulls } = forge.repository(giteaId);
   const canWrite = async (login: string | undefined) =>
     login !== undefined && (await access.refusalOf(giteaId, login)) === undefined;
+  // The gesture itself is the request, and what follows it is feedback.
+  const end = border.entry ?? Infinity;
   const reviews = (await pulls.listReviews(number))
-    .filter(({ body }) => !hasMarker(body))
+    .filter(({ body, entry }) => !hasMarker(body) && entry < end)
     .slice(-ENTRIES_MAX);
   const entries: work.IssueComment[] = [];
-  for (const { id, author, body, hasLineComments, submittedAt } of reviews) {
+  for (const { id, author, body, lineComments, submittedAt } of reviews) {
     if (author === null || !(await canWrite(author.login))) continue;
     const notes = [];
     // Readers can reply in the threads of a review.
-    for (const comment of hasLineComments ? await pulls.listLineComments(number, id) : [])
-      if (!hasMarker(comment.body) && (await canWrite(comment.author?.login)))
+    for (const comment of lineComments > 0 ? await pulls.listLineComments(number, id) : [])
+      if (comment.id < end && !hasMarker(comment.body) && (await canWrite(comment.author?.login)))
         notes.push({ ...comment, text: comment.body });
     if (body !== '' || notes.length > 0) entries.push(entryOf(author.login, body, notes, submittedAt));
   }

@@ -4,7 +4,6 @@ import { type ReconcileDeps } from '../pull-requests/reconcile-attempt.ts';
 import { publishReviews } from '../pull-requests/reviews/publish-reviews.ts';
 import { hasEnded, type Task } from '../tasks/domain/task.ts';
 import { presentTeamState } from '../tasks/domain/team-state.ts';
-import { storeFeedback } from '../tasks/store-feedback.ts';
 import { readTeamState } from '../tasks/team-state-store.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
 import { endOfRequest, goalOf } from './domain/request.ts';
@@ -21,8 +20,9 @@ export async function reconcileRequest(
   const results = await work.results(db, due);
   const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
   if (task.work.request?.pull !== undefined) await publishReviews(deps, context, task, { asComment: true });
-  if (goalOf(task.work) !== 'review')
-    await storeFeedback(deps, task, await deps.feedbackReader.read(context, undefined, clock.now()));
+  const pull = task.work.request?.pull && task.number;
+  const team = presentTeamState(stored, task, results);
+  if (goalOf(task.work) !== 'review') await deps.feedbackReader.collect(context, { pull, team });
   if (task.stuck !== null) await deps.setStuck(due, null);
   const by = 'monitor';
   await writer.transaction(async (unit) => {

@@ -40,10 +40,10 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.getTask, getTask(reading));
   bus.serve(contract.cancelTask, cancelTask(reading));
   bus.serve(contract.ingestTask, ingestTask(writing));
-  bus.serve(workContract.getWork, getWork({ ...reading, forge, access, filesMax: needs.filesMax }));
+  bus.serve(workContract.getWork, getWork({ ...reading, forge, access, comments, filesMax: needs.filesMax }));
   bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
   bus.serve(workContract.listFeedback, listFeedback(reading));
-  bus.serve(workContract.replyToTask, replyToTask({ ...reading, ...writing, comments, reconcileNow }));
+  bus.serve(workContract.replyToTask, replyToTask({ ...writing, work, comments, reconcileNow }));
   bus.serve(git.getPushRefusal, getPushRefusal({ ...reading, forge }));
   bus.serve(workContract.getBaseResult, getBaseResult({ ...reading, clock }));
   bus.serve(workContract.storeBaseResult, storeBaseResult({ ...reading, clock }));

@@ -27,6 +27,7 @@ export type CommentTopic =
   | `provider_wait_${number}`
   | `long_${string}`
   | `reply_${string}`
+  | `refused_${string}`
   | `checks_${number}`
   | `conflict_${string}`
   | `result_${number}`

@@ -1,19 +1,13 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
+import { type CallContext } from '@whoosh/bus';
 import { CallError, type ReplyOf, type RequestOf, work as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { idempotentCall } from '@whoosh/outbox';
 import { cleanText, isoTime, withoutControls } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { type StatusComments } from '../../comments/status-comments.ts';
 import { addFeedbackIn, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
-import { type TaskStore } from '../../tasks/store.ts';
+import { readTeamState } from '../../tasks/team-state-store.ts';
 import { replyComment, whyNoAgent } from '../domain/reply.ts';
-import { statusOfWaitingTeam } from '../waiting-team.ts';
 
 interface Dependencies extends StoreFeedbackDeps {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly tasks: TaskStore;
   readonly comments: StatusComments;
   readonly newId: () => string;
   readonly reconcileNow: () => void;
@@ -21,7 +15,7 @@ interface Dependencies extends StoreFeedbackDeps {
 
 /** Stores the message as feedback, together with its comment on the issue. */
 export function replyToTask(deps: Dependencies) {
-  const { bus, db, writer, taskType, tasks, work, comments, clock, newId, reconcileNow } = deps;
+  const { writer, taskType, work, comments, clock, newId, reconcileNow } = deps;
   return async (
     request: RequestOf<typeof contract.replyToTask>,
     ctx: CallContext,
@@ -29,15 +23,15 @@ export function replyToTask(deps: Dependencies) {
     const { id: taskId } = request;
     const body = withoutControls(cleanText(request.body));
     const author = ctx.principal?.id ?? 'unknown';
-    const team = await statusOfWaitingTeam(bus, await tasks.get(db, taskId));
     return writer.transaction(
       async (unit) => {
         const task = await taskType.lock(unit.trx, { id: taskId });
         if (task === undefined) throw new CallError('not_found', `There is no task ${taskId}.`);
-        const reason = whyNoAgent(task, team);
+        const key = { taskId, attempt: task.attempt };
+        const reason = whyNoAgent(task, await readTeamState(unit.trx, key));
         if (reason !== undefined)
           throw new CallError('failed_precondition', `No agent would get this message. ${reason}`);
-        const [id, at, key] = [newId(), clock.now(), { taskId, attempt: task.attempt }];
+        const [id, at] = [newId(), clock.now()];
         const message = { kind: 'comment', sourceId: `reply-${id}`, author, body } as const;
         const feedback = await addFeedbackIn(unit, deps, task, [
           { ...message, path: null, line: null, createdAt: isoTime(at) },

@@ -1,19 +1,15 @@
 /** Messages to the agent that come through the REST API instead of Gitea. */
-import { type teams } from '@whoosh/contracts';
 import { sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { code, type StatusComment } from '../../comments/domain/status-comment.ts';
 import { isOpenForWork, type Task } from '../../tasks/domain/task.ts';
+import { type TeamState } from '../../tasks/domain/team-state.ts';
 
-const RESTART = 'To start a new attempt, set the label of its issue again.';
+const RESTART = 'To start a new attempt, mention WHOOSH on its issue, or set the label again.';
 
-/**
- * Why no agent would get a message. Undefined when one does, now or in a further round.
- *
- * @param team the status of its team, when the task alone does not tell
- */
+/** Why no agent would get a message. Undefined when one does, now or in a further round. */
 export function whyNoAgent(
   { kind, work, status, issueState }: Pick<Task, 'kind' | 'work' | 'status' | 'issueState'>,
-  team: teams.TeamView['status'] | undefined,
+  team: Pick<TeamState, 'feedback'> | undefined,
 ): string | undefined {
   const pull = work?.pullRequest;
   if (kind === 'brief') return 'A council plans this task, and takes no messages.';
@@ -23,7 +19,9 @@ export function whyNoAgent(
   if (status === 'completed' || status === 'cancelled') return `The task is ${status}. ${RESTART}`;
   if (work === null || kind !== 'work') return 'No work has been started on an issue for it.';
   if (pull?.state === 'closed') return `Its pull request #${pull.number} is closed. Reopen it first.`;
-  return team === 'failed' ? `Its team has failed. ${RESTART}` : undefined;
+  if (work.request?.goal === 'review')
+    return 'A review takes no messages. Mention WHOOSH on the pull request.';
+  return team?.feedback === null ? `Its team has ended. ${RESTART}` : undefined;
 }
 
 /** Shows the message to the people at the issue. */

@@ -92,8 +92,8 @@ async function readReviews(
 ): Promise<Discussion['reviews']> {
   const reviews = new Map<number, readonly LineComment[]>();
   if (!activity.some(({ type }) => type === 'review')) return reviews;
-  for (const { id, hasLineComments } of (await pulls.listReviews(number)).slice(-REVIEWS_MAX))
-    reviews.set(id, hasLineComments ? await pulls.listLineComments(number, id) : []);
+  for (const { id, lineComments } of (await pulls.listReviews(number)).slice(-REVIEWS_MAX))
+    reviews.set(id, lineComments ? await pulls.listLineComments(number, id) : []);
   return reviews;
 }
 

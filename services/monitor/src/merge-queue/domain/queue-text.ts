@@ -1,15 +1,15 @@
 /** What people and agents read about the queue. */
-import { type mergeQueue, type work } from '@whoosh/contracts';
+import { type mergeQueue, work } from '@whoosh/contracts';
 import { type Instant, isoTime, unreachable } from '@whoosh/stdx';
 import { codeBlock } from '../../comments/domain/sanitize.ts';
 import { code } from '../../comments/domain/status-comment.ts';
 import { type PlacedComment } from '../../comments/domain/work-comment.ts';
-import { FEEDBACK_CHARACTERS_MAX, type NewFeedback } from '../../pull-requests/domain/feedback.ts';
+import { type NewFeedback } from '../../pull-requests/domain/feedback.ts';
 import { type Entry, headOf } from './entry.ts';
 
 const OUTPUTS_MAX = 5;
 /** The rest of a feedback is for its sentences and the names of the checks. */
-const OUTPUT_CHARACTERS_MAX = FEEDBACK_CHARACTERS_MAX * 0.75;
+const OUTPUT_CHARACTERS_MAX = work.FEEDBACK_CHARACTERS_MAX * 0.75;
 const NAMES_CHARACTERS_MAX = 1_000;
 
 /** @param line the entries of its base branch that have a position */

@@ -1,6 +1,5 @@
-import { mergeQueue, type work } from '@whoosh/contracts';
+import { mergeQueue, work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { FEEDBACK_CHARACTERS_MAX } from '../../pull-requests/domain/feedback.ts';
 import { type CiState } from '../../pull-requests/domain/pull-request-state.ts';
 import { type Entry, lineOf, spentBy } from './entry.ts';
 import { feedbackOfFailure } from './queue-text.ts';
@@ -118,7 +117,7 @@ test('a failed check goes to the agent, with an output that fits into a feedback
   }));
   expect(step({ checks })).toMatchObject({ entry: { state: 'removed' }, repair: 'checks' });
   const { body, sourceId } = feedbackOfFailure(ENTRY, checks, 0);
-  expect([sourceId, body.length <= FEEDBACK_CHARACTERS_MAX, body.endsWith('END\n```')]).toEqual([
+  expect([sourceId, body.length <= work.FEEDBACK_CHARACTERS_MAX, body.endsWith('END\n```')]).toEqual([
     'merge',
     true,
     true,

@@ -61,18 +61,30 @@ export function answerList(answers: readonly work.Answer[], feedback: readonly w
       const place = about?.path
         ? ` ${code(about.path)}${about.line === null ? '' : `, line ${about.line}`}`
         : '';
-      const quote = about === undefined || place !== '' ? '' : ` “${sanitizeLine(about.body, 80)}”`;
+      const quote =
+        about === undefined || place !== '' ? '' : ` “${sanitizeLine(withoutContext(about.body), 80)}”`;
       return `- **${ANSWER_WORDS[answer]}**${place}${quote}: ${sanitizeLine(text, 2_000)}`;
     });
   return rows.join('\n');
 }
 
-/** Folds what follows the first paragraphs. Code blocks stay whole. */
+/** The author's own text, without quotes and without the notes that WHOOSH has added for the agent. */
+function withoutContext(body: string): string {
+  return body.replaceAll(/^(?:>.*|\[.*\])$/gm, '');
+}
+
+/** Folds what follows the first paragraphs. Code blocks stay whole, and so do items of a list: without its item, an indented text has other code. */
 export function folded(text: string): string {
   const lines = text.split('\n');
   const { isCode } = findCode(lines);
   for (const [index, line] of lines.entries()) {
-    if (isCode[index] || index < SUMMARY_LINES_MAX || line.trim() !== '') continue;
+    if (
+      isCode[index] ||
+      index < SUMMARY_LINES_MAX ||
+      line.trim() !== '' ||
+      !/^\S/.test(lines[index + 1] ?? '')
+    )
+      continue;
     const [shown, rest] = [lines.slice(0, index).join('\n'), lines.slice(index + 1).join('\n')];
     return rest.trim() === ''
       ? shown

@@ -57,8 +57,8 @@ export async function writeReplies(
   const reviews = await pulls.listReviews(number);
   if (await isWritten(forge, reviews, mark())) return;
   const known = [];
-  for (const { id, hasLineComments } of reviews)
-    if (hasLineComments) known.push(...(await pulls.listLineComments(number, id)));
+  for (const { id, lineComments } of reviews)
+    if (lineComments > 0) known.push(...(await pulls.listLineComments(number, id)));
   await pulls.createReview(number, {
     verdict: 'commented',
     ...withMarkers(replyTexts(answered, known, result), mark),

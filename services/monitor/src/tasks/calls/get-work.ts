@@ -4,10 +4,13 @@ import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { type StatusComments } from '../../comments/status-comments.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { withConversation } from '../../requests/read-conversation.ts';
+import { isTruncatedBody } from '../domain/content.ts';
 import { shortenEarlier } from '../domain/earlier-rounds.ts';
+import { leftOutComment } from '../domain/issue-context.ts';
 import { type IssueContextDeps, readIssueContext } from '../read-issue-context.ts';
 import { type TaskStore } from '../store.ts';
 import { type WorkStore } from '../work-store.ts';
@@ -18,11 +21,13 @@ interface Dependencies extends IssueContextDeps {
   readonly repositories: RepositoryStore;
   readonly tasks: TaskStore;
   readonly work: WorkStore;
+  readonly comments: StatusComments;
   readonly filesMax: number;
 }
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt needs Gitea. */
-export function getWork({ bus, db, forge, access, repositories, tasks, work, filesMax }: Dependencies) {
+export function getWork(deps: Dependencies) {
+  const { bus, db, forge, access, repositories, tasks, work, comments: statusComments, filesMax } = deps;
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
     if (principal?.kind === 'agent' && (await taskOf(bus, principal)) !== id)
       throw new CallError('permission_denied', 'This agent works on another task.');
@@ -45,9 +50,12 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
     const readGit = () => readGitFacts(forge.within(signal), home, number);
     let { context } = stored;
     if (context === null) {
-      const issue = { giteaId: home.giteaId, number, files: current.files, beganAt: stored.beganAt };
+      // A review takes no feedback, so its context has all comments until now.
+      const entry = current.request?.goal === 'review' ? Number.MAX_SAFE_INTEGER : task.triggerEntry;
+      const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
+      const issue = { giteaId: home.giteaId, number, files: current.files, border };
       const reading = readIssueContext({ forge: forge.within(signal), access }, issue);
-      const [read, git] = await Promise.all([reading, readGit()]);
+      const [{ context: read, leftOut }, git] = await Promise.all([reading, readGit()]);
       const pull = current.request?.pull && issue;
       const comments = await withConversation(
         { db, forge: forge.within(signal), access },
@@ -55,6 +63,8 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
         pull,
         read.comments,
       );
+      const notice = leftOutComment(isTruncatedBody(instructions.body), leftOut);
+      if (notice !== undefined) await statusComments.ensure(key, notice);
       context = { ...read, comments, git };
       await work.saveContext(db, key, context);
     } else if (context.git?.author === undefined && forge.state === 'ok') {
@@ -72,6 +82,7 @@ export function getWork({ bus, db, forge, access, repositories, tasks, work, fil
       labels: [...task.labels],
       ...(current.request && { request: current.request }),
       comments: [...context.comments],
+      ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
       base_branch: current.baseBranch,
       branch: current.branch,
