@@ -135,7 +135,7 @@ test('the second user completes an interrupted review, and its approval ends its
   const findings = [finding('retry.txt', 1, 'First.'), finding('retry.txt', 2, 'Second.')];
   await on.review({ round: 2, outcome: 'changes_requested', head, findings });
   const [blocking] = await writtenReviews();
-  expect(blocking).toMatchObject({ state: 'REQUEST_CHANGES', user: { login: 'checker' } });
+  expect(blocking).toMatchObject({ state: 'REQUEST_CHANGES', official: true, user: { login: 'checker' } });
   expect(await linesOf(blocking!)).toEqual([
     'retry.txt:1 **Blocking**\n\nFirst.',
     'retry.txt:2 **Blocking**\n\nSecond.',

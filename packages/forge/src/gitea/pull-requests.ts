@@ -241,7 +241,9 @@ export class GiteaPullRequests implements PullRequests {
   async #listPendingComments(number: number, path: string): Promise<LineComment[]> {
     const own = await this.#getOwnUser();
     const reviews = await this.#api.list(path, ReviewDocument);
-    const pending = reviews.find(({ state, user }) => state === 'PENDING' && user?.id === own?.id);
+    const pending = reviews.find(
+      ({ state, user }) => state === 'PENDING' && (own === undefined || user?.id === own.id),
+    );
     return pending === undefined ? [] : this.listLineComments(number, pending.id);
   }
 
