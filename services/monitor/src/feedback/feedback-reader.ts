@@ -1,6 +1,6 @@
 /** Gives the agents of an attempt what people say on its issue and pull request, and shows each author that it has arrived. */
 import { type DB } from '@whoosh/db';
-import { type Emoji, type Forge, isUnavailableAfter, type PullRequest } from '@whoosh/forge';
+import { type Emoji, type Forge, isUnavailableAfter, type PullRequest, type Review } from '@whoosh/forge';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type StatusComments } from '../comments/status-comments.ts';
@@ -44,6 +44,8 @@ export interface WorkState {
   readonly pull: number | undefined;
   readonly team: TeamState;
   readonly ready?: ReadySince | undefined;
+  /** Of the pull request, when the caller has read them already. */
+  readonly reviews?: readonly Review[];
 }
 
 /** One reading of an attempt's issue and pull request. */
@@ -71,7 +73,7 @@ export class FeedbackReader {
   }
 
   /** Stores the new feedback of people. Each step can be repeated after a crash without a second effect. */
-  async collect(context: AttemptContext, { pull, team, ready }: WorkState): Promise<void> {
+  async collect(context: AttemptContext, { pull, team, ready, reviews: given }: WorkState): Promise<void> {
     // No agent would get it. A mention then starts a new attempt.
     if (team.feedback === null) return;
     const { db, forge, access, clock } = this.#deps;
@@ -85,7 +87,7 @@ export class FeedbackReader {
       await access.account.names(),
       offsetMs,
     );
-    const reviews = pull === undefined ? [] : await remote.pulls.listReviews(pull);
+    const reviews = given ?? (pull === undefined ? [] : await remote.pulls.listReviews(pull));
     const key = `${due.taskId} ${due.attempt}`;
     const counts = reviews.map(({ id, lineComments }) => `${id}:${lineComments}`).join();
     if (pull !== undefined) {

@@ -1,6 +1,6 @@
 /** Moves the pull request of an attempt through the merge queue. The reconciliation of the attempt calls it, after it has read the feedback. */
 import { type DB } from '@whoosh/db';
-import { type MergeOutcome, type PullRequest } from '@whoosh/forge';
+import { type MergeOutcome, type PullRequest, type Review } from '@whoosh/forge';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type StatusComments } from '../comments/status-comments.ts';
@@ -40,7 +40,11 @@ export class MergeQueue {
   }
 
   /** Returns when the queue needs the next look at this pull request. */
-  async follow(context: AttemptContext, judged: Judged): Promise<Instant | undefined> {
+  async follow(
+    context: AttemptContext,
+    judged: Judged,
+    reviews: readonly Review[],
+  ): Promise<Instant | undefined> {
     const { db, work, admit, ciStartMs, clock, reconcileNow } = this.#deps;
     const look = lookOf(judged);
     const { pull } = look;
@@ -48,8 +52,8 @@ export class MergeQueue {
     let entry = stored === undefined || hasEnded(stored) ? undefined : stored;
     const readFeedback = () => work.feedback(db, context.due);
     const commits = [...new Set([...(entry?.commits ?? []), pull.headCommit])];
-    const isQueued = entry !== undefined;
-    const admission = await admit({ context, pull, commits, spent: spentBy(stored), isQueued, readFeedback });
+    const [isQueued, spent] = [entry !== undefined, spentBy(stored)];
+    const admission = await admit({ context, pull, reviews, commits, spent, isQueued, readFeedback });
     if (entry === undefined)
       return 'refusal' in admission ? undefined : this.#add(context, look, admission, stored);
     const feedback = (await readFeedback()).at(-1);

@@ -117,8 +117,10 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const later = await readLaterHead(deps, context, pull);
   const checks = await readCi(deps, remote, pull, due);
   const ci = await deps.ciFeedback.read(context, { pull, checks }, await work.feedback(db, due), clock.now());
+  const reviews = await remote.pulls.listReviews(pull.number);
   await deps.feedbackReader.collect(context, {
     pull: pull.number,
+    reviews,
     team: context.team,
     ready: context.shown.value.ready,
   });
@@ -128,7 +130,7 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });
   await storePullRequest(deps, task, judged);
   const nextAt = clock.now() + ci.waitMs;
-  return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged)) ?? nextAt);
+  return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged, reviews)) ?? nextAt);
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */

@@ -20,7 +20,7 @@ export function admitApproved(deps: ApprovalDeps): AdmissionRule {
   return async (candidate) => {
     const { context, pull, commits, spent, isQueued } = candidate;
     const { pulls, branches, merging } = context.remote;
-    const listed = await pulls.listReviews(pull.number);
+    const listed = isQueued ? await pulls.listReviews(pull.number) : candidate.reviews;
     // A review with the marker is that of an agent. It neither counts nor needs an answer.
     const reviews = listed.filter(({ verdict, body }) => verdict !== 'commented' && !hasMarker(body));
     const isNew = (review: Review): boolean =>

@@ -1,11 +1,13 @@
 import { type work } from '@whoosh/contracts';
-import { type PullRequest } from '@whoosh/forge';
+import { type PullRequest, type Review } from '@whoosh/forge';
 import { type AttemptContext } from '../../pull-requests/publish-results.ts';
 import { type Admission, type Refusal } from '../domain/entry.ts';
 
 export interface Candidate {
   readonly context: AttemptContext;
   readonly pull: PullRequest;
+  /** As the reconciliation has read them, so that an idle pull request costs no further request. */
+  readonly reviews: readonly Review[];
   /** The commits that an admission may be about: the head, or in the queue the admitted commit and the merges of the base into it. */
   readonly commits: readonly string[];
   /** The ids of admissions that no longer count. */
