@@ -102,21 +102,6 @@ test('for an administrator of WHOOSH, the rights of its user count', async () =>
   await expect(ask('tools/vault')).rejects.toMatchObject(refusal('dev, who started this task'));
 });
 
-test('the work has the facts for git also after a restart during an outage, which is no refusal', async () => {
-  const { bus, gitea, proxy } = on.environment;
-  const { git } = await bus.call(work.getWork, { id: task.id });
-  expect(git).toMatchObject({
-    repository_id: task.repository_id,
-    default_branch: 'main',
-    author: { name: 'whoosh', email: 'whoosh@example.com' },
-  });
-  expect(git?.server_urls.slice(0, 2)).toEqual([`${gitea.url}/`, `${proxy.url}/`]);
-  proxy.setFaults({ disconnects: true });
-  await on.restart({ filesMax: 500 });
-  expect(await bus.call(work.getWork, { id: task.id })).toMatchObject({ git, files_max: 500 });
-  await expect(ask('tools/lib')).rejects.toMatchObject({ code: 'unavailable' });
-});
-
 test('the code of a fork reads only public submodules, whoever has started the task', async () => {
   const request = {
     goal: 'suggestion',
@@ -134,4 +119,20 @@ test('the code of a fork reads only public submodules, whoever has started the t
   ]);
   await expect(ask('tools/lib')).rejects.toMatchObject(refusal('is not trusted'));
   expect(await ask('acme/open')).toBe('acme/renamed');
+  await sql.query('update task_attempts set request = null where task_id = $1', [task.id]);
+});
+
+test('the work has the facts for git also after a restart during an outage, which is no refusal', async () => {
+  const { bus, gitea, proxy } = on.environment;
+  const { git } = await bus.call(work.getWork, { id: task.id });
+  expect(git).toMatchObject({
+    repository_id: task.repository_id,
+    default_branch: 'main',
+    author: { name: 'whoosh', email: 'whoosh@example.com' },
+  });
+  expect(git?.server_urls.slice(0, 2)).toEqual([`${gitea.url}/`, `${proxy.url}/`]);
+  proxy.setFaults({ disconnects: true });
+  await on.restart({ filesMax: 500 });
+  expect(await bus.call(work.getWork, { id: task.id })).toMatchObject({ git, files_max: 500 });
+  await expect(ask('tools/lib')).rejects.toMatchObject({ code: 'unavailable' });
 });
