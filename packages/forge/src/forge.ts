@@ -185,6 +185,8 @@ export interface PullRequests {
    * is not repeated. The user's earlier verdict stops counting for a branch protection, also an approval.
    */
   requestReview(number: number, login: string): Promise<boolean>;
+  /** Only a verdict ends a request for a review, and a comment does not. Without such a request, nothing changes. */
+  removeReviewRequest(number: number, login: string): Promise<void>;
   listFiles(number: number): Promise<ChangedFile[]>;
   listSignatures(number: number): Promise<CommitSignature[]>;
   /** Undefined when the diff is too large to read. */

@@ -311,6 +311,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     await expectKind(reader.statuses.create(pull.headCommit, { ...status, state: 'failure' }), 'forbidden');
     for (const _ of ['once', 'again']) expect(await bot.pulls.requestReview(pull.number, 'dev')).toBe(true);
     expect(await bot.pulls.requestReview(pull.number, 'bot')).toBe(false);
+    for (const login of ['dev', 'dev', 'bot']) await bot.pulls.removeReviewRequest(pull.number, login);
     expect(await bot.pulls.listReviews(pull.number)).toEqual([]);
   });
 

@@ -30,6 +30,7 @@ const DETAILS_OF_GITEA = [
     'ready-details',
     'repositories',
     'requested-issues',
+    'requests',
     'server-settings',
     'stuck',
   ]),

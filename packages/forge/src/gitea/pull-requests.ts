@@ -166,6 +166,13 @@ export class GiteaPullRequests implements PullRequests {
       .then(() => true, recover(false, 'rejected', 'not_found'));
   }
 
+  async removeReviewRequest(number: number, login: string): Promise<void> {
+    const path = await this.#scope.path(`pulls/${number}/requested_reviewers`);
+    await this.#api
+      .send('DELETE', path, { reviewers: [login] })
+      .catch(recover(undefined, 'rejected', 'not_found'));
+  }
+
   async listFiles(number: number): Promise<ChangedFile[]> {
     return this.#api.list(await this.#scope.path(`pulls/${number}/files`), FileDocument);
   }

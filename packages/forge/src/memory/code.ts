@@ -165,6 +165,7 @@ export function memoryPulls(context: Context): PullRequests {
       change(number, { title, ...(body !== undefined && { body }) }, isDraft),
     close: (number) => change(number, { state: 'closed' }),
     requestReview: (number, login) => context.open('write') && get(number).issue.author?.login !== login,
+    removeReviewRequest: () => void context.open('write'),
     listFiles: (number) => added(number).map(([path]) => ({ path, previousPath: null })),
     listSignatures: (number) => [
       { commit: pullView(context.open(), get(number)).headCommit, state: 'unsigned' },

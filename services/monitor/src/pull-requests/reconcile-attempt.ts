@@ -5,6 +5,7 @@ import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { closedComment } from '../comments/domain/work-comment.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
+import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { opensNoPullRequest } from '../requests/domain/request.ts';
 import { reconcileRequest } from '../requests/reconcile-request.ts';
 import { type FeedbackReader } from '../feedback/feedback-reader.ts';
@@ -37,6 +38,7 @@ export interface ReconcileDeps extends PublishDeps, RequestDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;
+  readonly access: WriteAccess;
   readonly feedbackReader: FeedbackReader;
   readonly ci: CiReader;
   readonly ciFeedback: CiFeedback;

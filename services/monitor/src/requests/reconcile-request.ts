@@ -20,10 +20,12 @@ export async function reconcileRequest(
   const results = await work.results(db, due);
   const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
   if (task.work.request?.pull !== undefined) await publishReviews(deps, context, task, { asComment: true });
+  if (task.stuck !== null) await deps.setStuck(due, null);
   const pull = task.work.request?.pull && task.number;
   const team = presentTeamState(stored, task, results);
   if (goalOf(task.work) !== 'review') await deps.feedbackReader.collect(context, { pull, team });
-  if (task.stuck !== null) await deps.setStuck(due, null);
+  else if (endOfRequest(task.work, team, results) === undefined) return null;
+  else await removeReviewRequests(deps, context);
   const by = 'monitor';
   await writer.transaction(async (unit) => {
     const present: Task | undefined = await taskType.lock(unit.trx, { id: task.id });
@@ -35,4 +37,18 @@ export async function reconcileRequest(
     await unit.change(taskType, { id: task.id }, () => input, { by });
   });
   return null;
+}
+
+/** A pending request can block the merge, and keeps the person from asking again. */
+async function removeReviewRequests(
+  { forge, reviewer, access }: ReconcileDeps,
+  { due, task }: AttemptContext,
+): Promise<void> {
+  // With a person's own token, the request is meant for that person.
+  if ((await access.account.findBot()) === undefined) return;
+  for (const each of reviewer === undefined ? [forge] : [forge, reviewer]) {
+    const own = await each.getOwnUser();
+    if (own !== undefined)
+      await each.repository(due.giteaId).pulls.removeReviewRequest(task.number, own.login);
+  }
 }

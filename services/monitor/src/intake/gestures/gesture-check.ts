@@ -132,6 +132,8 @@ export class GestureCheck {
     const kind = work?.request?.gesture ?? 'mention';
     if (!needsNoLabel(this.#task) || kind === 'mention' || status === 'completed' || status === 'cancelled')
       return;
+    // WHOOSH itself removes the request for a review when it has reviewed.
+    if (kind === 'review_request' && status === 'in_review') return;
     const { pullRequest, labels } = this.#discussion.issue;
     if (pullRequest === null && contract.hasLabel(labels, WORK_LABEL)) return;
     const isStanding = this.#all.some(
