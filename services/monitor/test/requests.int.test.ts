@@ -11,7 +11,9 @@ async function mention(on: WorkEnvironment, body: string, attempt = 1): Promise<
     const task = await on.task();
     return task?.kind === 'work' && task.attempt === attempt && task;
   };
-  return until(find, { describe: `attempt ${attempt}` });
+  return until(find, { describe: `attempt ${attempt}` }).catch(async (cause: unknown) => {
+    throw new Error(`No attempt has begun. The comments: ${String(await on.comments(1))}`, { cause });
+  });
 }
 
 const untilStatus = (on: WorkEnvironment, status: string) =>
@@ -58,6 +60,7 @@ test("an agent on a fork reads the writers' reviews, and shares neither installs
   await stranger.send('POST', `/repos/${REPO}/forks`, {});
   const commit = await stranger.commit('stranger/orders', { branch: 'theirs', files: { 'a.txt': 'a' } });
   await stranger.createPull(REPO, { head: 'stranger:theirs', title: 'Theirs' });
+  await on.environment.untilTextIsKnown(1);
   await dev.review(REPO, 1, {
     event: 'COMMENT',
     comments: [{ path: 'a.txt', new_position: 1, body: 'Too short.' }],
