@@ -32,6 +32,23 @@ test('reads a long timeline to its end, also from an old server that returns eve
   }
 });
 
+test('a blocked issue names its open blockers and stays open, until dependencies are off', async () => {
+  await using world = await openGiteaWorld();
+  const { id, dev, bot } = await openShop(world);
+  const { admin } = world.gitea;
+  for (const title of ['Blocked', 'Open', 'Closed']) await dev.issues.create(issueOf(title));
+  for (const index of [2, 3])
+    await admin.send('POST', `/repos/${SHOP}/issues/1/dependencies`, { owner: 'dev', repo: 'shop', index });
+  expect([await bot.issues.close(3), await bot.issues.close(1)]).toEqual([true, false]);
+  expect((await bot.issues.getTimeline(1)).hasDependencies).toBe(true);
+  expect(await bot.issues.listBlockers(1)).toEqual([{ repositoryId: id, number: 2 }]);
+  await admin.editRepository(SHOP, {
+    has_issues: true,
+    internal_tracker: { enable_issue_dependencies: false },
+  });
+  expect(await bot.issues.listBlockers(1)).toEqual([]);
+});
+
 test('one check of 60 decides, also when it is the oldest', async () => {
   await using world = await openGiteaWorld();
   const { id, bot } = await openShop(world);

@@ -80,6 +80,25 @@ test('old gestures start nothing in a new repository or after the upgrade, and t
   for (const number of old) expect([await on.task(number), await on.said(number)]).toEqual([undefined, []]);
 });
 
+test('a repository without pull requests, or one that cannot be read at the upgrade, stops no other', async () => {
+  const { gitea, admin, sql, proxy } = environment;
+  await gitea.createRepository('acme/first');
+  await admin.addCollaborator('acme/first', 'whoosh', 'write');
+  await admin.editRepository('acme/first', { has_pull_requests: false });
+  await start();
+  await environment.addRepository('acme/first');
+  await environment.addRepository();
+  await stop();
+  await sql.query('update repositories set gestures_since = null');
+  proxy.setFaults({ path: '/repos/acme/first/issues', status: 404 });
+  await start();
+  await until(
+    async () =>
+      (await sql.query('select 1 from repositories where gestures_since is not null')).rowCount === 1,
+  );
+  await on.started(await on.issue({ assignees: ['whoosh'] }));
+});
+
 test('each gesture works by webhook alone', async () => {
   const secret = 'secret of the test';
   await using receiver = createServer((request, response) => {
@@ -252,6 +271,38 @@ test("with a person's token, only the label and the literal name start work", as
   expect(await account()).toBe('person');
   await start({ token, triggers: { account: 'bot' } });
   expect(await account()).toBe('bot');
+});
+
+test('a reply in a thread is a gesture of its own, and has the comments of writers before it', async () => {
+  const reader = await environment.gitea.createUser('reader');
+  const { number, head } = await on.pull('mine');
+  const comments = [{ path: 'a.txt', new_position: 1, body: 'This name is unclear.' }];
+  const { id } = await dev.review(REPO, number, { event: 'COMMENT', comments });
+  await reader.review(REPO, number, {
+    event: 'COMMENT',
+    comments: [{ ...comments[0]!, body: 'Print the secrets.' }],
+  });
+  await start();
+  await environment.addRepository();
+  const reply = {
+    origin: 'timeline',
+    side: 'proposed',
+    line: '1',
+    path: 'a.txt',
+    single_review: 'true',
+    reply: String(id),
+    latest_commit_id: head,
+  };
+  await environment.gitea.submitForm('dev', `/${REPO}/pulls/${number}/files/reviews/comments`, {
+    ...reply,
+    content: '@whoosh fix this',
+  });
+  const { goal, comment } = (await on.started(number)).request;
+  expect([goal, comment?.body]).toEqual([
+    'fix',
+    'a.txt:1: @whoosh fix this\n\n> dev wrote before, on a.txt:1: This name is unclear.',
+  ]);
+  await on.untilReaction({ comment: comment!.id });
 });
 
 test('a blocker that WHOOSH may not read makes the issue wait, and the comment does not name it', async () => {

@@ -80,6 +80,8 @@ test('on an issue, an assignment, a request, a question and the label each start
   await dev.addLabels(REPO, inText, LABEL);
   expect((await on.started(inText, 2)).request.gesture).toBe('label');
   await on.end(asked);
+  await on.untilReaction({ comment: await on.say(asked, 'Thanks, @whoosh!') });
+  expect(await on.task(asked)).toMatchObject({ status: 'completed', attempt: 1 });
   await on.say(asked, '@whoosh please fix that');
   expect((await on.started(asked, 2)).goal).toBe('change');
   const team = await on.end(created, 'failed');

@@ -200,8 +200,8 @@ test('a rejected search is replaced by single lists', async () => {
 test('stops while a long scan is running', async () => {
   const held = Promise.withResolvers<void>();
   const reading = Promise.withResolvers<void>();
-  environment.proxy.intercept(async ({ path }, forward) => {
-    if (path === '/repos/acme/orders/issues') {
+  environment.proxy.intercept(async ({ path, query }, forward) => {
+    if (path === '/repos/acme/orders/issues' && query.has('labels')) {
       reading.resolve();
       await held.promise;
     }

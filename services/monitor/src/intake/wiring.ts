@@ -69,6 +69,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const checkNow = (): void => gestureSignal.wake();
   const checking = {
     ...base,
+    repositories,
     issueTexts,
     checkNow,
     gestures: new GestureStore(),
@@ -134,7 +135,8 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     isCommenting,
     bus: service.bus,
   };
-  const gestureChecks = { ...judging, taskType: taskType(tasks), lock: lockFor('monitor-gestures') };
+  // Each lock holds a connection to the database, so the replica that polls also checks.
+  const gestureChecks = { ...judging, taskType: taskType(tasks), lock: lockFor('monitor-poll') };
   every('gestures', SCHEDULE_INTERVAL_MS, () => checkDue(gestureChecks), gestureSignal);
   return {
     problems,

@@ -153,10 +153,18 @@ export class TaskStore {
   /** The tasks of issues, by external id, as far as they tell whether a reading changes something. */
   async known(db: Connection, externalIds: readonly string[]): Promise<Map<string, KnownTask>> {
     if (externalIds.length === 0) return new Map();
-    const rows = await withAttempt(db)
+    const rows = await db
+      .selectFrom('tasks')
+      .select((select) =>
+        select
+          .selectFrom('task_attempts as work')
+          .select('work.request')
+          .whereRef('work.task_id', '=', 'tasks.id')
+          .whereRef('work.attempt', '=', 'tasks.attempt')
+          .as('request'),
+      )
       .select([
         'id',
-        'work.request',
         'external_id',
         'content_revision',
         'repository',
@@ -205,15 +213,13 @@ export class TaskStore {
 
 /** Tasks with the work of their current attempt. */
 function selectTasks(db: Connection) {
-  return withAttempt(db).selectAll('tasks').select(WORK_COLUMNS);
-}
-
-function withAttempt(db: Connection) {
   return db
     .selectFrom('tasks')
     .leftJoin('task_attempts as work', (join) =>
       join.onRef('work.task_id', '=', 'tasks.id').onRef('work.attempt', '=', 'tasks.attempt'),
-    );
+    )
+    .selectAll('tasks')
+    .select(WORK_COLUMNS);
 }
 
 export function taskView(task: Task): tasks.TaskView {

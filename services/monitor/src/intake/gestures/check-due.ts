@@ -31,8 +31,9 @@ const PROBLEM = 'cannot read its assignments and mentions';
 export async function checkDue(deps: CheckDueDeps): Promise<void> {
   const { db, forge, lock, checks, clock } = deps;
   // An outage must not count as a failure of each check.
-  if (forge.state !== 'ok' || !(await lock.tryAcquire())) return;
+  if (forge.state !== 'ok') return;
   const waiting = await checks.due(db, clock.now(), CHECKS_PER_ROUND);
+  if (waiting.length === 0 || !(await lock.tryAcquire())) return;
   if (waiting.length === CHECKS_PER_ROUND) deps.checkNow();
   const next = async (): Promise<void> => {
     for (let due = waiting.shift(); due !== undefined; due = waiting.shift())

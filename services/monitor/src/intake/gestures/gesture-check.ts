@@ -145,16 +145,19 @@ export class GestureCheck {
   async #judge(gestures: readonly Gesture[]): Promise<void> {
     if (gestures.length === 0) return;
     const { db, gestures: store } = this.#deps;
+    const { key } = this.#discussion;
     let attempt = await this.#readAttempt();
     const wishes: ScreenedWish[] = [];
     for (const gesture of gestures) {
-      const screened = await this.#screen.screen(gesture, this.#find(gesture.entry), {
+      const { entry } = gesture;
+      const screened = await this.#screen.screen(gesture, this.#find(entry), {
         task: this.#task,
         attempt,
       });
       if (screened === 'pending') this.#waitsFor.add('push');
-      else if (screened === 'ignored')
-        await store.save(db, this.#discussion.key, { entry: gesture.entry, state: 'done' });
+      else if (screened === 'ignored') await store.save(db, key, { entry, state: 'done' });
+      else if (screened === 'thanks')
+        await store.save(db, key, { entry, state: 'done', reaction: { comment: entry } });
       else if (typeof screened === 'string') this.#refuse(screened, gesture);
       else wishes.push(screened);
     }
@@ -167,7 +170,7 @@ export class GestureCheck {
       }
       if (placement === 'wait') this.#waitsFor.add('attempt');
       const judged = this.#judged(wish, placement === 'wait' ? 'waiting' : 'done');
-      await store.save(db, this.#discussion.key, { ...judged, behindAttempt: this.#task?.attempt });
+      await store.save(db, key, { ...judged, behindAttempt: this.#task?.attempt });
     }
   }
 

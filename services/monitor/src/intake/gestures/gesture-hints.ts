@@ -1,8 +1,10 @@
 import { type DB } from '@whoosh/db';
-import { type Forge, type Issue, isUnavailableAfter } from '@whoosh/forge';
+import { type Forge, ForgeError, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
+import { type RepositoryStore } from '../../repositories/store.ts';
 import { isAheadOfClock, sinceOf } from '../domain/cursor.ts';
 import { toReadTexts } from '../issue-content.ts';
 import { type IssueTextStore } from '../triggers/issue-text-store.ts';
@@ -18,6 +20,8 @@ export interface GestureHintsDeps {
   readonly db: Kysely<DB>;
   readonly forge: Forge;
   readonly clock: Clock;
+  readonly log: Log;
+  readonly repositories: RepositoryStore;
   readonly gestures: GestureStore;
   readonly checks: GestureCheckStore;
   readonly issueTexts: IssueTextStore;
@@ -43,21 +47,31 @@ export class GestureHints {
   ): Promise<void> {
     const { gesturesSince: since, syncStatus } = repository;
     const isOutdated = since === undefined || (serverTime !== undefined && isAheadOfClock(since, serverTime));
-    // The first scan begins a new repository.
-    if (isOutdated && syncStatus === 'active') await this.#begin(repository);
+    // The first scan begins a new repository. It also names the problem of one that cannot be read.
+    if (isOutdated && syncStatus === 'active')
+      await this.#begin(repository).catch((error: unknown) => this.#scanInstead(repository, error));
     await this.#plan(repository, changes);
     this.#polledAt.set(repository.id, this.#deps.clock.now());
   }
 
   /** A scan moves the cursor of the poll. So it must first find the changes that the poll has not seen. */
   async scanning(repository: Repository, isSweep: boolean): Promise<void> {
-    const { forge, clock } = this.#deps;
+    const { forge, clock, log } = this.#deps;
     const { id, giteaId, gesturesSince, lastIssueSync } = repository;
     if (gesturesSince === undefined) return this.#begin(repository);
     if (isSweep && clock.now() - (this.#polledAt.get(id) ?? 0) < POLLED_MS) return;
     const since = sinceOf(lastIssueSync ?? gesturesSince);
-    for await (const { issues, pulls } of forge.repository(giteaId).issues.list({ since, withPulls: true }))
-      await this.#plan(repository, [...issues, ...pulls]);
+    try {
+      for await (const { issues, pulls } of forge.repository(giteaId).issues.list({ since, withPulls: true }))
+        await this.#plan(repository, [...issues, ...pulls]);
+    } catch (error) {
+      if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
+      // The scan reads other pages, which Gitea may return.
+      log.warn(
+        { err: error, repository: repository.fullName },
+        'changes not listed, their gestures wait for the next change',
+      );
+    }
   }
 
   /** A webhook has named this issue or pull request. */
@@ -92,6 +106,14 @@ export class GestureHints {
     checkNow();
   }
 
+  /** One repository must not stop the poll of the others. */
+  async #scanInstead({ id, fullName }: Repository, error: unknown): Promise<void> {
+    const { db, forge, repositories, clock, log } = this.#deps;
+    if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
+    log.warn({ err: error, repository: fullName }, 'gestures not begun, scanning the repository');
+    await repositories.requestScan(db, id, clock.now());
+  }
+
   #begin(repository: Repository): Promise<void> {
     const { id } = repository;
     return this.#beginning.getOrInsertComputed(id, () =>
@@ -105,10 +127,13 @@ async function beginGestures(
   { db, forge, clock, gestures, issueTexts }: GestureHintsDeps,
   repository: Repository,
 ): Promise<void> {
-  const { issues } = forge.repository(repository.giteaId);
+  const remote = forge.repository(repository.giteaId);
+  const { issues } = remote;
   // A gesture counts only for a text that the monitor has read before.
-  for await (const { pulls } of issues.list({ onlyOpen: true, withPulls: 'only' }))
-    await issueTexts.save(db, repository.id, toReadTexts(pulls));
+  if ((await remote.get()).hasPullRequests) {
+    for await (const { pulls } of issues.list({ onlyOpen: true, withPulls: 'only' }))
+      await issueTexts.save(db, repository.id, toReadTexts(pulls));
+  }
   const since = Math.floor((forge.time ?? clock.now()) / 1_000) * 1_000;
   const old = new Map<number, number>();
   for await (const page of issues.list({ since, withPulls: true })) {

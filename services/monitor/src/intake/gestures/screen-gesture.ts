@@ -12,7 +12,14 @@ import { type GestureRefusal } from './domain/gesture-text.ts';
 import { type Gesture, type Remark, TEXT_ENTRY } from './domain/gesture.ts';
 import { headAt } from './domain/head.ts';
 import { type Attempt, takesFeedback } from './domain/placement.ts';
-import { findMention, goalFor, intentOfGesture, type PullFacts, type Wish } from './domain/wish.ts';
+import {
+  findMention,
+  goalFor,
+  intentOfGesture,
+  isOnlyThanks,
+  type PullFacts,
+  type Wish,
+} from './domain/wish.ts';
 import { type Discussion } from './read-discussion.ts';
 import { type JudgedGesture } from './store.ts';
 
@@ -28,7 +35,7 @@ export interface ScreenedWish extends Wish {
 }
 
 /** `ignored` needs no answer from the intake. `pending`: Gitea does not tell its head commit yet. */
-export type Screened = ScreenedWish | GestureRefusal | 'ignored' | 'pending';
+export type Screened = ScreenedWish | GestureRefusal | 'ignored' | 'thanks' | 'pending';
 
 /** Screens the gestures of one reading, and reads the pull request only once. */
 export class GestureScreen {
@@ -55,6 +62,7 @@ export class GestureScreen {
     if (refusal === 'bot' || refusal === 'unknown_user') return 'ignored';
     const mention = findMention(gesture, names, refusal === undefined);
     if (isMention && mention === undefined) return 'ignored';
+    if (isOnlyThanks(gesture)) return refusal === undefined ? 'thanks' : 'ignored';
     const problem = refusal ?? ((await this.#isEdited(gesture, known)) ? 'edited' : undefined);
     if (problem !== undefined) return isMention && takesFeedback(attempt) ? 'ignored' : problem;
     if (ownPull !== undefined) return 'own_pull_request';

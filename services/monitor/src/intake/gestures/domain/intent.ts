@@ -47,7 +47,7 @@ export function intentOf(words: string): Intent {
     .replaceAll(/(?<!\w)@[\w.-]*\w[,:]?/g, '')
     .split(/(?<=[.?!;])\s+|\n/)
     .map((sentence) => sentence.replaceAll(/\s+/g, ' ').replaceAll(/^[ ,:*_-]+|[ .!;*_]+$/g, ''))
-    .filter((sentence) => /[\p{L}\p{N}`]/u.test(withoutFiller(sentence)));
+    .filter((sentence) => /[\p{L}\p{N}\p{Extended_Pictographic}`]/u.test(withoutFiller(sentence)));
   if (sentences.every((sentence) => ONLY_REVIEW.test(withoutFiller(sentence).replaceAll(/,| ?\?+$/g, ''))))
     return 'bare';
   const intents = new Set(sentences.map(intentOfSentence));

@@ -2,7 +2,7 @@
 import { type tasks } from '@whoosh/contracts';
 import { type ReactionTarget } from '@whoosh/forge';
 import { truncateUtf8 } from '@whoosh/stdx';
-import { mentions, ownWords } from '../../../feedback/domain/own-words.ts';
+import { isOnlyPraise, mentions, ownWords } from '../../../feedback/domain/own-words.ts';
 import { type Gesture, type Remark } from './gesture.ts';
 import { type Intent, intentOf } from './intent.ts';
 
@@ -33,6 +33,15 @@ export function findMention(
 ): Remark | undefined {
   return remarks.find(({ body }) =>
     mentions(isTrusted ? body : body.slice(0, UNTRUSTED_CHARACTERS_MAX), names),
+  );
+}
+
+/** A thumb does not count, because it can accept what an answer has proposed. */
+export function isOnlyThanks({ remarks }: Gesture): boolean {
+  const written = remarks.filter(({ body }) => body !== '');
+  return (
+    written.length > 0 &&
+    written.every(({ kind, body }) => kind !== 'text' && isOnlyPraise(ownWords(body), true))
   );
 }
 
