@@ -57,7 +57,10 @@ test.for<{ name: string; task: Partial<tasks.TaskView>; team?: Partial<Team>; en
   {
     name: 'is cancelled when the label is removed, even while it works',
     task: { kind: 'other', labels: [] },
-    end: { status: 'cancelled', reason: 'the label bzzz-task was removed. To start again, set it again' },
+    end: {
+      status: 'cancelled',
+      reason: 'the label bzzz-task was removed, or WHOOSH was unassigned. To start again, set the label',
+    },
   },
   {
     name: 'is cancelled when the label comes from a person without write access',

@@ -62,7 +62,7 @@ export class GestureScreen {
     if (refusal === 'bot' || refusal === 'unknown_user') return 'ignored';
     const mention = findMention(gesture, names, refusal === undefined);
     if (isMention && mention === undefined) return 'ignored';
-    if (isOnlyThanks(gesture)) return refusal === undefined ? 'thanks' : 'ignored';
+    if (isOnlyThanks(gesture)) return refusal === undefined && !takesFeedback(attempt) ? 'thanks' : 'ignored';
     const problem = refusal ?? ((await this.#isEdited(gesture, known)) ? 'edited' : undefined);
     if (problem !== undefined) return isMention && takesFeedback(attempt) ? 'ignored' : problem;
     if (ownPull !== undefined) return 'own_pull_request';
