@@ -1,10 +1,10 @@
 #!/bin/sh
-# script-agent.sh PROMPT_FILE: a coding agent without a model. In each turn, it runs the first block `sh` of its order.
+# script-agent.sh PROMPT_FILE: a coding agent without a model. In each turn, it runs the first block `sh` of its order, with the prompt's file as $1.
 if grep -q 'You are a reviewer' "$1"; then
   outcome=approved
 else
   outcome=done
   awk '/^```sh/ { inside = 1; next } inside && /^```/ { exit } inside' "$1" > "$HOME/order.sh"
-  sh -e "$HOME/order.sh" >&2 || exit
+  sh -e "$HOME/order.sh" "$1" >&2 || exit
 fi
 printf '```json\n{"outcome": "%s", "summary": "The script has run."}\n```\n' "$outcome"

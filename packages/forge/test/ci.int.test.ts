@@ -46,11 +46,14 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
   const idle = Array.from({ length: 70 }, (_, index) => workflow(`w${index}`, { a: job(), b: job() }));
   await gitea.admin.commit('dev/other', { branch: 'main', files: Object.assign({}, ...idle) });
   const runner = await registerRunner({ url: gitea.url, owner: gitea.admin }, REPO);
-  await until(
-    async () =>
-      (await gitea.admin.send<{ total_count: number }>('GET', '/repos/dev/other/actions/jobs'))
-        .total_count === 140,
-  );
+  const countJobs = async () =>
+    (await gitea.admin.send<{ total_count: number }>('GET', '/repos/dev/other/actions/jobs?limit=1&page=1'))
+      .total_count;
+  let jobs = 0;
+  await until(async () => (jobs = await countJobs()) === 140, {
+    everyMs: 300,
+    describe: () => `140 jobs, not ${jobs}`,
+  });
   const first = await commit({
     ...workflow('one', { idle: job({ 'runs-on': 'none' }), test: job(), after: job({ needs: 'test' }) }),
     ...workflow('two', {

@@ -342,6 +342,30 @@ export function testConformance(openWorld: () => Promise<World>): void {
     });
   });
 
+  test('a draft tells its base, the events of its workflows and its conflicts, and another CI has no log', async () => {
+    await using world = await openWorld();
+    const { id, bot } = await openShop(world);
+    const workflow = { path: '.gitea/workflows/ci.yaml', content: 'on: {pull_request: {branches: [other]}}' };
+    await bot.branches.create('other', 'main', commitOf('a', 'theirs\n'));
+    await bot.branches.create('topic', 'main', { message: 'Add', files: [workflow, ...commitOf('a').files] });
+    const pull = await bot.pulls.create({
+      base: 'other',
+      head: 'topic',
+      title: 'Add',
+      body: '',
+      isDraft: true,
+    });
+    const { baseCommit: base, headCommit: head } = pull;
+    expect(await bot.branches.findCommit('other')).toBe(base);
+    expect(await bot.conflicts.findMergeBase(base, head)).toBe(await bot.branches.findCommit('main'));
+    expect(await bot.conflicts.list(base, head)).toEqual(['a']);
+    expect(await bot.ci.listEvents(pull)).toEqual(['pull_request']);
+    await world.setCheck(id, base, 'ci/push/test', 'failure');
+    const { checks } = await bot.ci.listChecks(base);
+    expect(checks).toMatchObject([{ job: 'ci/test', state: 'failed', event: null }]);
+    expect(await bot.ci.readLog(base, checks[0]!, Array.fromAsync)).toBeUndefined();
+  });
+
   test('only an administrator reads whether a branch requires signatures, and others see that it is protected', async () => {
     await using world = await openWorld();
     const { id, dev, bot } = await openShop(world);
