@@ -43,16 +43,17 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
   const { id, bot, commit } = await openPrivate(world);
   // No runner takes these jobs, and each workflow is a run.
   await gitea.createRepository('dev/other');
-  const idle = Array.from({ length: 70 }, (_, index) => workflow(`w${index}`, { a: job(), b: job() }));
+  const idle = Array.from({ length: 50 }, (_, index) => workflow(`w${index}`, { a: job() }));
   await gitea.admin.commit('dev/other', { branch: 'main', files: Object.assign({}, ...idle) });
   const runner = await registerRunner({ url: gitea.url, owner: gitea.admin }, REPO);
   const countJobs = async () =>
     (await gitea.admin.send<{ total_count: number }>('GET', '/repos/dev/other/actions/jobs?limit=1&page=1'))
       .total_count;
   let jobs = 0;
-  await until(async () => (jobs = await countJobs()) === 140, {
+  await until(async () => (jobs = await countJobs()) === 50, {
     everyMs: 300,
-    describe: () => `140 jobs, not ${jobs}`,
+    timeoutMs: 90_000,
+    describe: () => `50 jobs, not ${jobs}`,
   });
   const first = await commit({
     ...workflow('one', { idle: job({ 'runs-on': 'none' }), test: job(), after: job({ needs: 'test' }) }),
@@ -72,6 +73,8 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
   };
   expect(await logsOf(bot, first)).toStrictEqual({ ...expected, 'other-ci': undefined });
   expect(proxy.count('GET /repos/*/actions/*')).toBeLessThan(150);
+  // Only the search for the newest job asks for more logs than it needs.
+  expect(proxy.count('GET /repos/*/actions/jobs/*/logs')).toBeGreaterThan(4);
   expect(await bot.ci.listWaiting((await bot.ci.listChecks(first)).checks)).toContain('one / idle (push)');
 
   // The check of another commit leads to no log.

@@ -1,7 +1,9 @@
+import { randomUUID } from 'node:crypto';
+import { INBOX_PREFIX } from '@whoosh/contracts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type ActionsRunner, registerRunner, until } from '@whoosh/testkit';
 import { REPO, untilInGitea } from './running-monitor.ts';
-import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
+import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
 beforeEach(async () => {
@@ -145,4 +147,39 @@ test('a direct push to the base gives a draft one comment and one feedback, and 
   await pushToBase({ 'retry.txt': 'third' });
   await until(async () => (await feedback()).length === 2, { describe: 'the second conflict' });
   await untilInGitea(async () => (await conflictComments()).length === 2);
+});
+
+test("without a poll, webhooks report a check on a person's commit and a push to the base", async () => {
+  const { bus, dev, giteaId, sql } = on.environment;
+  const deliver = (event: string, body: object) => {
+    const id = randomUUID();
+    const headers = { 'X-Gitea-Event': event, 'X-Gitea-Delivery': id };
+    return bus.publishToStream(
+      `${INBOX_PREFIX}.${id}`,
+      { repository: { id: giteaId }, ...body },
+      { id, headers },
+    );
+  };
+  await on.newPullRequest();
+  await on.restart({ pollIntervalMs: 3_600_000 });
+  const sha = await dev.commit(REPO, { branch: BRANCH, files: { 'retry.txt': 'by a person' } });
+  const onlyHints = async () => {
+    await reconcile();
+    await sql.query('update task_attempts set due_at = null');
+  };
+  await onlyHints();
+  await dev.setStatus(REPO, sha, 'ci', 'success');
+  await deliver('status', { sha });
+  await untilChecks('success');
+
+  await onlyHints();
+  const after = await pushToBase({ 'retry.txt': 'theirs' });
+  await deliver('push', {
+    ref: 'refs/heads/main',
+    before: '',
+    after,
+    total_commits: 1,
+    pusher: { login: 'dev' },
+  });
+  await until(async () => (await feedback())[0]?.kind === 'conflict', { describe: 'the conflict' });
 });

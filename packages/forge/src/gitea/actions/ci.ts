@@ -49,7 +49,10 @@ export class GiteaCi implements Ci {
     read: (lines: AsyncIterable<string>) => Promise<T>,
   ): Promise<T | undefined> {
     if (!(await isOfActions(this.#scope, check))) return undefined;
-    const id = await findFailedJob(this.#scope, commit, check);
+    // A team can have write access to the code without access to Actions, and other servers have other routes.
+    const id = await findFailedJob(this.#scope, commit, check).catch(
+      recover(undefined, 'forbidden', 'not_found', 'unexpected_response'),
+    );
     if (id === undefined) return undefined;
     let result: T | undefined;
     const api = this.#scope.api.with({

@@ -12,8 +12,8 @@ import { type ConflictReader } from './conflict-reader.ts';
 import { feedbackOfConflict, planConflictRepair } from './domain/conflicts.ts';
 import { type FailedCheck, feedbackOfChecks, LOGS_MAX, repairState } from './domain/failed-checks.ts';
 
-/** No hint says when Gitea's search for conflicts ends. */
-const SEARCH_INTERVAL_MS = 3_000;
+/** No hint says when Gitea's search for conflicts ends. Its result is urgent only when a conflict is likely. */
+const SEARCH_INTERVAL_MS = { likely: 2_000, unlikely: 15_000 };
 
 interface CiFeedbackDeps {
   readonly comments: StatusComments;
@@ -51,10 +51,14 @@ export class CiFeedback {
         ? await this.#ofConflict(context, { ...head, files }, known, isoTime(now))
         : undefined,
     ];
+    const searchMs = SEARCH_INTERVAL_MS[files.length > 0 ? 'likely' : 'unlikely'];
     return {
       found: found.filter((one) => one !== undefined),
       hasConflict: state === 'conflict',
-      waitMs: state === 'checking' ? SEARCH_INTERVAL_MS : (head.checks.recheckMs ?? OPEN_INTERVAL_MS),
+      waitMs: Math.min(
+        state === 'checking' ? searchMs : OPEN_INTERVAL_MS,
+        head.checks.recheckMs ?? OPEN_INTERVAL_MS,
+      ),
     };
   }
 

@@ -14,7 +14,7 @@ export const ROUNDS_PER_HEAD_MAX = 3;
 export interface MergeState {
   /** `checking`: Gitea still searches for conflicts. */
   readonly state: 'clean' | 'checking' | 'conflict';
-  /** Can be empty for a conflict that only Gitea has found. */
+  /** The conflicts of our own merge. Empty for a conflict that only Gitea has found. */
   readonly files: readonly string[];
 }
 
@@ -34,7 +34,8 @@ export function judgeMerge(
   const hasFound = found !== undefined && found.length > 0;
   if (hasFound && isMergeable !== true) return { state: 'conflict', files: found };
   if (!hasFound && isMergeable !== false) return { state: 'clean', files: [] };
-  if (forMs < (found?.length === 0 ? SLOW_SEARCH_MS : SEARCH_MS)) return { state: 'checking', files: [] };
+  if (forMs < (found?.length === 0 ? SLOW_SEARCH_MS : SEARCH_MS))
+    return { state: 'checking', files: found ?? [] };
   return { state: isMergeable === true ? 'clean' : 'conflict', files: [] };
 }
 
