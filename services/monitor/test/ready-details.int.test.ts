@@ -145,7 +145,7 @@ test('the task names its pull request while statuses are refused, and an old eve
 
   // The task has not changed with revision 2, so only the stored state knows that revision 1 is old.
   await sql.query('update teams set revision = 0');
-  const read = async () => (await sql.query('select * from monitor_processed')).rowCount ?? 0;
+  const read = async () => (await sql.query('select * from monitor_inbox')).rowCount ?? 0;
   const before = await read();
   await on.team({ round: 2 });
   await until(async () => (await read()) > before, { describe: 'the event is read' });
