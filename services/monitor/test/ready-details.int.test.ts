@@ -3,7 +3,17 @@ import { sha256Hex } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 import { REPO, untilInGitea } from './running-monitor.ts';
-import { asked, GOOD, PROVEN, reconcile, RED, startedBy, statuses, untilSaid } from './watch-pull-request.ts';
+import {
+  asked,
+  GOOD,
+  merge,
+  PROVEN,
+  reconcile,
+  RED,
+  startedBy,
+  statuses,
+  untilSaid,
+} from './watch-pull-request.ts';
 
 const REQUEST = `/repos/${REPO}/pulls/2/requested_reviewers`;
 
@@ -34,6 +44,44 @@ test('a comment that only the last look finds keeps the draft, and a failed revi
   await on.review({ round: 4, outcome: 'failed', feedback: 1 });
   expect(await untilSaid(on, 'is a draft, because the reviewer has failed.')).toMatchObject({ draft: true });
   expect(await asked(on)).toEqual([]);
+});
+
+test('a protection that requires the three statuses allows the merge exactly when they pass', async () => {
+  const required = ['whoosh/checks', 'whoosh/proof', 'whoosh/review'];
+  await on.environment.admin.protect(REPO, 'main', {
+    enable_status_check: true,
+    status_check_contexts: required,
+  });
+  const REFUSED = 'Not all required status checks successful';
+  const unproven = await on.commit('a');
+  await on.submit({ ...GOOD, head: unproven, proof: { ...PROVEN, verdict: 'passes_without' } });
+  expect((await untilSaid(on, 'is ready for review.')).body).toContain(
+    'the tests also pass without the change',
+  );
+  expect(await merge(on)).toContain(REFUSED);
+
+  // A person's choice stays, and the statuses stay true.
+  await on.submit({ ...RED, round: 2, head: await on.commit('b') });
+  await untilSaid(on, 'is a draft, because `test` failed.');
+  await on.as('dev', 'PATCH', '/pulls/2', { title: 'Add retry' });
+  expect(await untilSaid(on, 'is marked as ready, although `test` failed')).toMatchObject({
+    draft: false,
+  });
+  expect(await merge(on)).toContain(REFUSED);
+
+  const reviewing = { status: 'working', role: 'reviewer', round: 4 } as const;
+  await on.submit({ ...GOOD, round: 3, head: await on.commit('c') }, reviewing);
+  await untilSaid(on, 'is a draft while it waits for the reviewer');
+  await on.as('dev', 'PATCH', '/pulls/2', { title: 'Add retry' });
+  await untilSaid(on, 'is marked as ready, although it waits for the reviewer');
+  expect(await merge(on)).toContain(REFUSED);
+
+  const review = { state: 'none', reason: 'the repository has `review: never`' } as const;
+  await on.submit({ ...GOOD, round: 5, head: await on.commit('d') }, { review });
+  expect((await untilSaid(on, 'is ready for review.')).body).toContain(
+    '**No review:** the repository has `review: never`',
+  );
+  expect(await merge(on)).toBe('merged');
 });
 
 test('an edited title stays while the table changes, and with an edited text the table is one comment', async () => {
@@ -145,7 +193,8 @@ test('the task names its pull request while statuses are refused, and an old eve
 
   // The task has not changed with revision 2, so only the stored state knows that revision 1 is old.
   await sql.query('update teams set revision = 0');
-  const read = async () => (await sql.query('select * from monitor_inbox')).rowCount ?? 0;
+  const read = async () =>
+    (await sql.query('select 1 from monitor_inbox where done_at is not null')).rowCount ?? 0;
   const before = await read();
   await on.team({ round: 2 });
   await until(async () => (await read()) > before, { describe: 'the event is read' });

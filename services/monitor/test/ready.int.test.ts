@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { usage } from '@whoosh/contracts';
 import { REPO } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
-import { asked, GOOD, merge, PROVEN, reconcile, RED, statuses, untilSaid } from './watch-pull-request.ts';
+import { asked, GOOD, reconcile, statuses, untilSaid } from './watch-pull-request.ts';
 
 let on: WorkEnvironment;
 beforeEach(async () => {
@@ -62,42 +62,4 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   await on.team({ round: 5, hasReviewer: true, feedback: 1 });
   expect(await untilSaid(on, 'is ready for review.')).toMatchObject({ draft: false });
   expect(await asked(on)).toEqual(['dev', 'dev']);
-});
-
-test('a protection that requires the three statuses allows the merge exactly when they pass', async () => {
-  const required = ['whoosh/checks', 'whoosh/proof', 'whoosh/review'];
-  await on.environment.admin.protect(REPO, 'main', {
-    enable_status_check: true,
-    status_check_contexts: required,
-  });
-  const REFUSED = 'Not all required status checks successful';
-  const unproven = await on.commit('a');
-  await on.submit({ ...GOOD, head: unproven, proof: { ...PROVEN, verdict: 'passes_without' } });
-  expect((await untilSaid(on, 'is ready for review.')).body).toContain(
-    'the tests also pass without the change',
-  );
-  expect(await merge(on)).toContain(REFUSED);
-
-  // A person's choice stays, and the statuses stay true.
-  await on.submit({ ...RED, round: 2, head: await on.commit('b') });
-  await untilSaid(on, 'is a draft, because `test` failed.');
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'Add retry' });
-  expect(await untilSaid(on, 'is marked as ready, although `test` failed')).toMatchObject({
-    draft: false,
-  });
-  expect(await merge(on)).toContain(REFUSED);
-
-  const reviewing = { status: 'working', role: 'reviewer', round: 4 } as const;
-  await on.submit({ ...GOOD, round: 3, head: await on.commit('c') }, reviewing);
-  await untilSaid(on, 'is a draft while it waits for the reviewer');
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'Add retry' });
-  await untilSaid(on, 'is marked as ready, although it waits for the reviewer');
-  expect(await merge(on)).toContain(REFUSED);
-
-  const review = { state: 'none', reason: 'the repository has `review: never`' } as const;
-  await on.submit({ ...GOOD, round: 5, head: await on.commit('d') }, { review });
-  expect((await untilSaid(on, 'is ready for review.')).body).toContain(
-    '**No review:** the repository has `review: never`',
-  );
-  expect(await merge(on)).toBe('merged');
 });
