@@ -1,5 +1,5 @@
 ALTER TABLE task_attempts
-  -- The head of the pull request, whoever has pushed it. The time limits for CI count from the moment when the monitor first saw it.
+  -- The head of the pull request, also one that no agent has pushed. The time limits for CI count from the moment when the monitor first saw it.
   ADD COLUMN seen_head text,
   ADD COLUMN seen_head_at timestamptz,
   -- The checks of the head before it tell which ones to expect.

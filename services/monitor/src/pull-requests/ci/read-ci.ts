@@ -14,7 +14,7 @@ export interface ReadCiDeps {
   readonly ci: CiReader;
 }
 
-/** What CI says about the head of an open pull request, whoever has pushed it. The first call for a head starts its time limits. */
+/** What CI says about the head of an open pull request, also one that no agent has pushed. The first call for a head starts its time limits. */
 export async function readCi(
   { db, clock, ci }: ReadCiDeps,
   remote: ForgeRepository,
