@@ -1,6 +1,6 @@
 /** The merge queue against a real Gitea, with two monitors and without webhooks. The tests share one repository, and run in their order. */
 import { environments, tasks } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { registerRunner, until } from '@whoosh/testkit';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
 import { PASSED, type QueuedPull, RunningQueue } from './running-queue.ts';
@@ -120,13 +120,7 @@ test('pending and red CI are not merged, although no protection would stop Gitea
   const commit = await run.begun;
   await on.dev.setStatus(REPO, commit, 'ci', 'pending');
   run.release();
-  // This status shows that the run has ended.
-  const path = `/repos/${REPO}/commits/${commit}/statuses`;
-  await until(async () =>
-    (await on.dev.list<{ context: string; status: string }>(path)).some(
-      ({ context, status }) => context === 'whoosh/proof' && status === 'success',
-    ),
-  );
+  await queue.untilChecked(commit);
   await on.dev.setStatus(REPO, commit, 'ci', 'failure');
   await queue.until(red, 'removed');
   await queue.until(next, 'merged');
@@ -250,4 +244,24 @@ test('where signatures are required and Gitea has no key, the branch gets no uns
   await queue.approve(pull);
   expect((await queue.until(pull, 'removed')).reason).toContain('no signing key');
   expect((await queue.pull(pull)).head.sha).toBe(pull.head);
+});
+
+test('a workflow that the base brings runs on the merge commit, and the merge waits for it', async () => {
+  await on.admin.protect(REPO, 'main', {
+    enable_push: true,
+    require_signed_commits: false,
+    enable_status_check: false,
+  });
+  await on.admin.editRepository(REPO, { has_actions: true });
+  const runner = await registerRunner({ url: on.gitea.url, owner: on.admin }, REPO);
+  const pull = await queue.open();
+  const workflow =
+    'name: ci\non: pull_request\njobs:\n  test:\n    runs-on: test\n    steps: [{run: make}]\n';
+  await queue.pushToBase({ '.gitea/workflows/ci.yaml': workflow });
+  await queue.approve(pull);
+  const job = await runner.take();
+  await queue.untilChecked(job.commit);
+  expect([(await queue.until(pull, 'checking')).commit, merges(pull)]).toEqual([job.commit, 0]);
+  await job.end('success', ['ok']);
+  await queue.until(pull, 'merged');
 });

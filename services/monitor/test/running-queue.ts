@@ -111,6 +111,12 @@ export class RunningQueue {
     return untilInGitea(read, { ...WAIT, describe: `"${text}" on #${number}` });
   }
 
+  /** Until the monitor has the result of the run on a merge commit. */
+  async untilChecked(commit: string): Promise<void> {
+    const query = 'select 1 from later_heads where commit = $1 and checks is not null';
+    await until(async () => (await this.#environment.sql.query(query, [commit])).rowCount === 1, WAIT);
+  }
+
   pull({ number }: QueuedPull): Promise<GiteaPull & { readonly merged: boolean }> {
     return this.#environment.dev.send('GET', `/repos/${REPO}/pulls/${number}`);
   }
