@@ -75,6 +75,10 @@ test('five approved pull requests, two of which fail together, are all merged af
   await approve(number);
   await untilEnded('merged merged merged merged merged');
 
+  const metrics = await (await fetch(`${whoosh.run.file().admin['monitor']}/metrics`)).text();
+  expect(metrics).toMatch(/^whoosh_monitor_merge_queue_steps_total\{.*state="merged".*\} 5$/m);
+  expect(metrics).toMatch(/^whoosh_monitor_deliveries_total\{.*event="pull_request_approved"/m);
+
   await repository.sh('git fetch -q origin');
   const history = await repository.sh('git log --first-parent --reverse --format="%H %s" origin/main');
   const commits = history.split('\n');
