@@ -36,7 +36,10 @@ export function fitResult({
     ...(fittingDescription && { description: fittingDescription }),
     ...(proof && { proof: fitProof(proof) }),
     ...(result.screenshots && {
-      screenshots: result.screenshots.map(({ id, name }) => ({ id, name: beginningOf(name, proofs.PROOF_ITEM_CHARACTERS_MAX) || 'screenshot' })),
+      screenshots: result.screenshots.map(({ id, name }) => ({
+        id,
+        name: beginningOf(name, proofs.PROOF_ITEM_CHARACTERS_MAX) || 'screenshot',
+      })),
     }),
     notices: fitList(notices, work.WORK_ITEMS_MAX, work.NOTICE_CHARACTERS_MAX),
     checks: fitChecks(checks),

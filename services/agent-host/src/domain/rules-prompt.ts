@@ -31,7 +31,9 @@ export function rulesPrompt(
     'Commit your work on this branch, with messages and sign-offs as the repository wants them. You may amend your own commits. WHOOSH commits what you leave, with your title as the subject.',
     ...(screenshots === undefined
       ? []
-      : [`If your change can be seen, save screenshots in the folder \`${screenshots}\`, which is not committed. The pull request shows up to ${proof.SCREENSHOTS_MAX}: PNG, JPEG, GIF or WebP, each of at most ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB.`]),
+      : [
+          `If your change can be seen, save screenshots in the folder \`${screenshots}\`, which is not committed. The pull request shows up to ${proof.SCREENSHOTS_MAX}: PNG, JPEG, GIF or WebP, each of at most ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB.`,
+        ]),
     ...preparationOf(plan),
     ...problems,
     ...(pushWarning === undefined

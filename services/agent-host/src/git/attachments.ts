@@ -17,12 +17,24 @@ export function readAttachment(access: RemoteAccess, id: string, options: Option
 }
 
 /** Returns the id of the attachment. The same content again gets the same id. */
-export async function uploadScreenshot(access: RemoteAccess, name: string, content: Uint8Array, options: Options): Promise<string> {
+export async function uploadScreenshot(
+  access: RemoteAccess,
+  name: string,
+  content: Uint8Array,
+  options: Options,
+): Promise<string> {
   const request = { method: 'PUT', body: new Uint8Array(content) };
-  return new TextDecoder().decode(await transfer(access, `screenshots/${encodeURIComponent(name)}`, request, options));
+  return new TextDecoder().decode(
+    await transfer(access, `screenshots/${encodeURIComponent(name)}`, request, options),
+  );
 }
 
-function transfer({ endpoint, repository, token }: RemoteAccess, path: string, request: RequestInit, { signal, log }: Options): Promise<Uint8Array> {
+function transfer(
+  { endpoint, repository, token }: RemoteAccess,
+  path: string,
+  request: RequestInit,
+  { signal, log }: Options,
+): Promise<Uint8Array> {
   const send = async (): Promise<Uint8Array> => {
     const address = `${relayUrl(endpoint, await repository())}/${path}`;
     // Read last: the request for the address renews an expired token.

@@ -22,22 +22,34 @@ export async function clearScreenshots({ folder }: Pick<Needs, 'folder'>): Promi
 }
 
 /** Uploads them in the order of their names. The notices name each file that is left out. */
-export async function uploadScreenshots(round: Needs): Promise<{ screenshots: proof.Screenshot[]; notices: string[] }> {
+export async function uploadScreenshots(
+  round: Needs,
+): Promise<{ screenshots: proof.Screenshot[]; notices: string[] }> {
   const { home, screenshots: folder } = round.folder;
   const real = await realpath(folder).catch(() => undefined);
   if (real === undefined) return { screenshots: [], notices: [] };
   if (real !== folder.replace(home, await realpath(home)))
-    return { screenshots: [], notices: ['The screenshots are left out, because their folder is a symbolic link.'] };
+    return {
+      screenshots: [],
+      notices: ['The screenshots are left out, because their folder is a symbolic link.'],
+    };
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const screenshots: proof.Screenshot[] = [];
   const leftOut = new Map<string, string[]>();
-  for (const [index, entry] of entries.toSorted((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })).entries()) {
+  for (const [index, entry] of entries
+    .toSorted((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }))
+    .entries()) {
     const isFull = screenshots.length >= proof.SCREENSHOTS_MAX || index >= TRIED_FILES_MAX;
-    const result = isFull ? `A pull request shows at most ${proof.SCREENSHOTS_MAX}.` : await upload(round, entry);
+    const result = isFull
+      ? `A pull request shows at most ${proof.SCREENSHOTS_MAX}.`
+      : await upload(round, entry);
     if (typeof result === 'string') leftOut.getOrInsert(result, []).push(entry.name);
     else if (!screenshots.some(({ id }) => id === result.id)) screenshots.push(result);
   }
-  return { screenshots, notices: [...leftOut].map(([why, names]) => `Left out of the screenshots: ${pathList(names)}. ${why}`) };
+  return {
+    screenshots,
+    notices: [...leftOut].map(([why, names]) => `Left out of the screenshots: ${pathList(names)}. ${why}`),
+  };
 }
 
 /** Returns why the file is left out. */
@@ -49,9 +61,11 @@ async function upload(round: Needs, entry: Dirent): Promise<proof.Screenshot | s
   await using file = await open(join(entry.parentPath, name), flags).catch(() => undefined);
   const stats = await file?.stat();
   if (file === undefined || !stats?.isFile()) return 'It cannot be read.';
-  if (stats.size > proof.SCREENSHOT_BYTES_MAX) return `It is larger than ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB.`;
+  if (stats.size > proof.SCREENSHOT_BYTES_MAX)
+    return `It is larger than ${proof.SCREENSHOT_BYTES_MAX / 1024 / 1024} MiB.`;
   const { buffer: content } = await file.read(Buffer.alloc(stats.size));
-  if (round.secrets().some((secret) => content.includes(secret) || name.includes(secret))) return 'It contains a token of WHOOSH.';
+  if (round.secrets().some((secret) => content.includes(secret) || name.includes(secret)))
+    return 'It contains a token of WHOOSH.';
   try {
     return { name, id: await round.uploadScreenshot(name, content) };
   } catch (cause) {

@@ -14,6 +14,10 @@ export async function uploadScreenshot({ bus }: { readonly bus: Bus }, git: GitR
   if (id === null) throw new CallError('permission_denied', 'This agent has no task.');
   const content = (await readBody(request, proof.SCREENSHOT_BYTES_MAX)).toString('base64');
   const options = { requestId: stateOf(request).requestId, timeoutMs: UPLOAD_TIMEOUT_MS };
-  const attached = await bus.call(proof.attachScreenshot, { id, name: String(request.params['name']), content }, options);
+  const attached = await bus.call(
+    proof.attachScreenshot,
+    { id, name: String(request.params['name']), content },
+    options,
+  );
   response.type('text/plain').send(attached.id);
 }

@@ -27,11 +27,13 @@ export function attachScreenshot({ db, forge, installation, mayComment }: Screen
   // A repeated request must see what the first one has stored.
   const oneAtATime = new Semaphore(1);
   return async (request: RequestOf<Call>, { principal, signal }: CallContext): Promise<ReplyOf<Call>> => {
-    if (principal?.kind === 'agent') throw new CallError('permission_denied', 'Agents upload screenshots through the git relay.');
+    if (principal?.kind === 'agent')
+      throw new CallError('permission_denied', 'Agents upload screenshots through the git relay.');
     const content = Buffer.from(request.content, 'base64');
     const file = screenshotName(request.name, content);
     if (file === undefined) throw new CallError('invalid_argument', 'It is no PNG, JPEG, GIF or WebP image.');
-    if (!mayComment) throw new CallError('failed_precondition', 'It needs a comment, and WHOOSH_GITEA_COMMENTS is false.');
+    if (!mayComment)
+      throw new CallError('failed_precondition', 'It needs a comment, and WHOOSH_GITEA_COMMENTS is false.');
     const { attempt, work, repositoryId, number } = await new TaskStore().get(db, request.id);
     if (work === null || repositoryId === null || number === null)
       throw new CallError('failed_precondition', 'No agent works on this task.');
@@ -41,13 +43,17 @@ export function attachScreenshot({ db, forge, installation, mayComment }: Screen
     return await oneAtATime.run(async () => {
       // Everybody can write the marker, so the author must match too.
       const own = await forge.getOwnUser();
-      const comment = (await issues.listComments(number)).find(({ body, author }) => own !== undefined && author?.id === own.id && body.includes(mark));
+      const comment = (await issues.listComments(number)).find(
+        ({ body, author }) => own !== undefined && author?.id === own.id && body.includes(mark),
+      );
       const attached = comment?.attachments ?? [];
       const known = attached.find(({ name }) => name.endsWith(file.suffix));
       if (known !== undefined) return { id: known.id };
       if (attached.length >= proof.SCREENSHOTS_PER_ATTEMPT_MAX)
         throw new CallError('failed_precondition', `This work has ${attached.length} screenshots already.`);
-      const id = comment?.id ?? (await issues.createComment(number, `The agent has saved these screenshots.\n\n${mark}`));
+      const id =
+        comment?.id ??
+        (await issues.createComment(number, `The agent has saved these screenshots.\n\n${mark}`));
       return { id: await issues.attachToComment(id, { name: file.name, content }) };
     });
   };

@@ -15,7 +15,10 @@ const SIGNATURES: Readonly<Record<string, RegExp>> = {
  * The name of an image in Gitea. It ends with `suffix`, which depends only on the content, so a second upload finds the first. Returns
  * undefined when the content is no image.
  */
-export function screenshotName(given: string, content: Uint8Array): { name: string; suffix: string } | undefined {
+export function screenshotName(
+  given: string,
+  content: Uint8Array,
+): { name: string; suffix: string } | undefined {
   const hex = content.toHex();
   const extension = Object.keys(SIGNATURES).find((type) => SIGNATURES[type]?.test(hex));
   if (extension === undefined) return undefined;

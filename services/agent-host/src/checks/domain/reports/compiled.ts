@@ -95,7 +95,7 @@ export const readGradle: Reader = (lines) => {
 export const readCtest: Reader = (lines) => {
   if (!hasLine(lines, /^Test project /)) return undefined;
   const RESULT =
-    /^ *\d+\/\d+ Test +#\d+: (.+?) \.*(?: +|\*{3})(Passed|Failed|Skipped|Not Run|Exception|Timeout)(.*)/;
+    /^ *\d+\/\d+ Test +#\d+: (.+?) \.*(?: +|(?:\w+ aborted)?\*{3})(Passed|Failed|Skipped|Not Run|Exception|Timeout)(.*)/;
   const failures: Failure[] = [];
   const names: string[] = [];
   for (const [index, line] of lines.entries()) {

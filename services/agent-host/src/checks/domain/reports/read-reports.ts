@@ -2,7 +2,7 @@ import { readCargo, readCtest, readGo, readGoogleTest, readGradle, readSurefire 
 import { readAva, readJest, readMocha, readNodeSpec, readVitest } from './javascript.ts';
 import { readJunit } from './junit.ts';
 import { combine, type Reader, splitLines, type TestReport } from './report.ts';
-import { readPytest, readRspec, readUnittest } from './scripting.ts';
+import { readMinitest, readPytest, readRspec, readUnittest } from './scripting.ts';
 import { readTap } from './tap.ts';
 
 const READERS: readonly Reader[] = [
@@ -15,6 +15,7 @@ const READERS: readonly Reader[] = [
   readPytest,
   readUnittest,
   readRspec,
+  readMinitest,
   readGo,
   readCargo,
   readSurefire,

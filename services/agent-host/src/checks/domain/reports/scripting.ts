@@ -1,4 +1,4 @@
-/** The default output of pytest, unittest and RSpec. */
+/** The default output of pytest, unittest, RSpec and Minitest. */
 import { blockAfter, type Failure, findAll, hasLine, type Reader, sumOf } from './report.ts';
 
 export const readPytest: Reader = (lines) => {
@@ -69,5 +69,22 @@ export const readRspec: Reader = (lines) => {
     failures,
     isComplete: failures.length === failed,
     isStopped: hasLine(summaries, /outside of examples/),
+  };
+};
+
+export const readMinitest: Reader = (lines) => {
+  const summaries = findAll(lines, /^\d+ runs, \d+ assertions, .*/);
+  if (summaries.length === 0) return undefined;
+  const failures = lines.flatMap((line, index) =>
+    /^(?: +\d+\) )?(?:Failure|Error):$/.test(line)
+      ? findAll(lines.slice(index + 1, index + 2), /^(.+#.+?)(?: \[.*\])?:$/).map((name) => ({ name }))
+      : [],
+  );
+  const failed = sumOf(summaries, /(\d+) failures/) + sumOf(summaries, /(\d+) errors/);
+  return {
+    passed: sumOf(summaries, /(\d+) runs/) - failed - sumOf(summaries, /(\d+) skips/),
+    failures,
+    isComplete: failures.length === failed,
+    isStopped: hasLine(lines, /^Interrupted\. Exiting/),
   };
 };

@@ -157,7 +157,10 @@ function compareTests(files: readonly (ChangedFile & { readonly role: FileRole }
             ? hasNewExpectations(rest)
             : subtract(rest.after.tokens, rest.before.tokens).length > 0);
     const movedTo = [...origins].find(([, gone]) => gone === entry)?.[0].file.path;
-    return { ...file, movedTo, rest, hasNews };
+    // `test_utils.py` can be either.
+    const role =
+      file.role === 'helper' && entry.before.cases.length + after.cases.length > 0 ? 'test' : file.role;
+    return { ...file, role, movedTo, rest, hasNews };
   });
   return { testFiles, pairs };
 }

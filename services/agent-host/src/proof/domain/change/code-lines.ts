@@ -43,15 +43,19 @@ export function endOfBlock(lines: readonly string[], start: number): number {
       (indentOf(line) === indent && /^\s*(?:[{})\]]|(?:end|rescue|ensure)\b)/.test(line)) ||
       /^#\s*(?:if|else|elif|endif)/.test(line);
     if (index > start && !isInText && !continues) return index;
-    const quotes = line.match(/"""|'''/g) ?? line.replaceAll(STRING, '').match(/(?<!\\)`/g) ?? [];
+    const quotes = line.match(/"""|'''/g) ?? withoutStrings(line).match(/(?<!\\)`/g) ?? [];
     if (quotes.length % 2 === 1) isInText = !isInText;
   }
   return lines.length;
 }
 
+export function withoutStrings(line: string): string {
+  return line.replaceAll(STRING, '""');
+}
+
 /** How many brackets a line leaves open. */
 export function openBrackets(line: string): number {
-  const code = line.replaceAll(STRING, '');
+  const code = withoutStrings(line);
   return (code.match(/[([{]/g)?.length ?? 0) - (code.match(/[)\]}]/g)?.length ?? 0);
 }
 

@@ -11,14 +11,14 @@ const HELPER_FOLDER =
 const TEST_NAMES = [
   /[._-](?:tests?|spec|e2e|cy)(?:-d)?\.\w+$/,
   /^tests?(?:[_-].*)?\.\w+$/,
-  /(?:(?<=[a-z\d])(?:Tests?|IT|Spec|TestCase)|^Test[A-Z]\w*)\.(?:java|kt|scala|groovy|cs|swift|php)$/,
+  /(?:\w(?:Tests?|Spec|TestCase)|[a-z\d]IT|^Test[A-Z]\w*)\.(?:java|kt|scala|groovy|cs|swift|php)$/,
   /^(?!(?:la|con|at|pro|fas|shor|grea)test\.)\w*[tT]ests?\.(?:c|cc|cpp|cxx|sh)$/,
   /\.(?:bats|t|feature)$/,
 ];
 const HELPER_NAME =
   /^(?:conftest\.py|(?:jest|vitest)[.-]setup\.\w+|setup-?[tT]ests?\.\w+|mock_\w+\.go)$|(?:^|[._-])(?:[tT]est|spec)[_-]?(?:[uU]til|[hH]elper|[sS]etup|[sS]upport|[fF]ixture)|[._](?:mocks?|fixtures?)\.\w+$/;
 const HELPER_IN_TESTS =
-  /(?:^|\/)(?:_\w+|\w*[hH]elpers?|\w*[uU]til(?:s|ities)?|support|common|setup|fixtures?|mocks?)(?:\/|\.\w+$)/;
+  /(?:^|\/)(?:(?!__tests?__)_\w+|\w*[hH]elpers?|\w*[uU]til(?:s|ities)?|support|common|setup|fixtures?|mocks?)(?:\/|\.\w+$)/;
 const SNAPSHOT = /\.(?:snap|golden|ambr|approved\.\w+)$/;
 const CODE =
   /(?:\.(?:[cm]?[jt]sx?|py|go|rs|java|kts?|scala|groovy|rb|c|cc|cpp|cxx|h|hpp|cs|swift|php|sh|bash|zsh|bats|t|pl|lua|exs?|dart|zig|feature)|^[^.]+)$/;

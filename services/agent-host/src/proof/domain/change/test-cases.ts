@@ -1,5 +1,5 @@
 /** Finds the single tests in a file, for the usual frameworks. The rest of the file is compared as a whole. */
-import { codeLines, endOfBlock, openBrackets, tokensOf } from './code-lines.ts';
+import { codeLines, endOfBlock, openBrackets, tokensOf, withoutStrings } from './code-lines.ts';
 
 const STATEMENT_LINES_MAX = 100;
 
@@ -43,13 +43,13 @@ const FOCUS =
   /\b(?:it|test|describe|context|suite|t)(?:\.\w+)*\.only\b|^\s*f(?:it|describe|context)[ (]+['"`]|, *(?:(?:focus|\{ *only): *true|:focus\b)/;
 const EARLY_END = /^\s*(?:return|exit 0|process\.exit\(0?\)|sys\.exit\(0?\));?$/;
 const ASSERTION =
-  /(?<![\w'"])(?:(?:debug_|mu_|ck_|g_)?assert\w*(?:[.!( ]|$)|Assert\w*[.(]|refute\w*[ (]|expect\w*(?:\.\w+)? ?[({]|is_expected\b|verify\w*\(|(?:[A-Z_]*(?:ASSERT|EXPECT|CHECK|REQUIRE)[A-Z_\d]*|RUN_TEST|check\w*)\(|require\.[A-Z]|pytest\.(?:raises|warns)|t\.(?:ok|notOk|is|not|true|false|\w*[eE]qual|\w*[sS]ame|match\w*|throws\w*|rejects)\()|\.(?:should|must_|wont_)/;
+  /(?<![\w'"])(?:(?:debug_|mu_|ck_|g_)?assert\w*(?:[.!( ]|$)|Assert\w*[.(]|refute\w*[ (]|expect\w*(?:\.\w+)? ?[({]|is_expected\b|verify\w*\(|(?:[A-Z_]*(?:ASSERT|EXPECT|CHECK|REQUIRE)[A-Z_\d]*|RUN_TEST|check\w*)\(|[A-Z]\w*Test\( ?"|require\.[A-Z]|pytest\.(?:raises|warns)|t\.(?:ok|notOk|is|not|true|false|\w*[eE]qual|\w*[sS]ame|match\w*|throws\w*|rejects)\()|\.(?:should|must_|wont_)/;
 const SHELL_ASSERTION = /^\s*(?:(?:if |! )*(?:\[\[? |test |grep -\w*q|diff |cmp )|(?:check|expect)\w* )/;
 const FAILURE =
   /\b[tb]\.(?:Error|Fatal|Fail)\w*\(|\bfail\w*[( ]|\bthrow new \w*Error|\braise AssertionError|\bexit[ (]1\b|\breturn 1;/;
 const ROW =
-  /^\s*(?:[[{(].*[\d"'].*[\]})],|(?:(?:const|let|var|final) )?(?:\w+ )?_?(?:want|expect)\w* *(?::=|=|:) .*)$/i;
-const IMPORT = /^\s*(?:import|from|use|using|#include|require)\b|\brequire\(/;
+  /^\s*(?:[[{(].*[\d"'].*[\]})],|(?:(?:const|let|var|final) )?(?:\w+ )?_?(?:(?:want|expect)\w* *(?::=|=|:)|out(?:put)?:)(?: .*)?)$/i;
+const IMPORT = /^\s*(?:import|from|use|using|#include|require(?:_relative)?) |= require\(/;
 
 /** The single tests, and last the code outside of them. */
 export function readTests(path: string, text: string | undefined): { cases: TestCode[]; rest: TestCode } {
@@ -105,25 +105,37 @@ function describe(path: string, name: string, lines: readonly string[]): TestCod
     // Only an exit of the test itself counts, so the next line must be on its level.
     hasEnded ||= EARLY_END.test(line) && !isBranch && lines[index + 1]?.search(/\S/) === line.search(/\S/);
     if (IMPORT.test(line)) continue;
-    const count = assertions.length;
-    if (ROW.test(line)) rows.push(line);
-    else if (ASSERTION.test(line) || (isShell && SHELL_ASSERTION.test(line))) {
+    const known = assertions.length;
+    const isRow = ROW.test(line);
+    if (
+      isRow ||
+      ASSERTION.test(isShell ? line : withoutStrings(line)) ||
+      (isShell && SHELL_ASSERTION.test(line))
+    ) {
       const end = isShell ? index + 1 : endOfStatement(lines, index);
-      assertions.push(lines.slice(index, end).join('\n'));
+      (isRow ? rows : assertions).push(lines.slice(index, end).join('\n'));
       index = end - 1;
-    } else if (FAILURE.test(line) && !(isShell && isBranch && SHELL_ASSERTION.test(previous)))
+    } else if (
+      FAILURE.test(isShell ? line : withoutStrings(line)) &&
+      !(isShell && isBranch && SHELL_ASSERTION.test(previous))
+    )
       assertions.push(isBranch ? previous : line);
-    endsEarly ||= hasEnded && assertions.length > count;
+    endsEarly ||= hasEnded && assertions.length > known;
   }
-  const normalise = (code: string) => tokensOf(code).join('\0');
+  // A test in one line has its name in the line of its assertion.
+  const normalise = (code: string) =>
+    tokensOf(code)
+      .filter((token) => name === '' || (token !== name && token !== `"${name}"`))
+      .join('\0');
+  const count = (mark: RegExp) => lines.filter((line) => mark.test(withoutStrings(line))).length;
   return {
     path,
     name,
     tokens: tokensOf(lines.join('\n')),
     assertions: assertions.map(normalise),
     rows: rows.map(normalise),
-    skips: lines.filter((line) => SKIP.test(line)).length + Number(endsEarly),
-    focuses: lines.filter((line) => FOCUS.test(line)).length,
+    skips: count(SKIP) + Number(endsEarly),
+    focuses: count(FOCUS),
   };
 }
 
@@ -137,7 +149,8 @@ function endOfStatement(lines: readonly string[], start: number): number {
   let open = 0;
   for (let index = start; index < Math.min(lines.length, start + STATEMENT_LINES_MAX); index += 1) {
     open += openBrackets(lines[index] ?? '');
-    if (open <= 0 && !/^\s*\./.test(lines[index + 1] ?? '')) return index + 1;
+    if (open <= 0 && !/^\s*[.+]/.test(lines[index + 1] ?? '') && !/[=+\\]$/.test(lines[index] ?? ''))
+      return index + 1;
   }
   return start + 1;
 }

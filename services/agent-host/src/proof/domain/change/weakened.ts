@@ -9,6 +9,7 @@ export interface Weakening {
   readonly text: string;
   /** The tests that no longer run because of it. */
   readonly stopped: readonly TestCode[];
+  readonly loosened?: TestCode;
   /** Whether it can stop further tests, which the files do not show. */
   readonly isBroad?: boolean;
 }
@@ -47,7 +48,9 @@ export function findWeakened(change: Change): Weakening[] {
       if (after === undefined) return [];
       if (role !== 'data')
         return compare(rest.before.tokens.length === 0 ? undefined : rest.before, rest.after);
-      const isChanged = isExpectedOutput(path) && linesOnlyIn(before, after).length > 0;
+      // The first line of a snapshot is a comment with the version of its format.
+      const lost = linesOnlyIn(before, after).filter((line) => !/^\/\/ \w+ Snapshot v/.test(line));
+      const isChanged = isExpectedOutput(path) && lost.length > 0;
       return isChanged ? [{ text: `The expected output in ${path} was changed.`, stopped: [] }] : [];
     }),
     ...findExclusions(change).map((text) => ({ text, stopped: [], isBroad: true })),
@@ -67,8 +70,12 @@ function subject({ path, name }: TestCode): string {
 function comparer(change: Change): (before: TestCode | undefined, after: TestCode) => Weakening[] {
   const isLost = lostExpectations(change);
   return (before, after) => {
+    const isReplaced = before !== undefined && before.name !== after.name;
+    const beginning = isReplaced
+      ? `${subject(before)} was replaced by "${after.name}", which`
+      : subject(after);
     const found = (text: string, rest: Partial<Weakening> = {}) => [
-      { text: `${subject(after)} ${text}.`, stopped: [], ...rest },
+      { text: `${beginning} ${text}.`, stopped: [], ...(before && { loosened: before }), ...rest },
     ];
     if (after.focuses > (before?.focuses ?? 0))
       return found('is marked with "only" or "focus", so other tests do not run', { isBroad: true });

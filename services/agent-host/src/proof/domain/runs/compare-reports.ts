@@ -22,8 +22,10 @@ export function describeWeakened(
     ...namedFailures(base.inOutput),
   ]);
   return [
-    ...found.map(({ text, stopped }) =>
-      stopped.some((test) => failing.some((name) => isNameOf(name, test)))
+    ...found.map(({ text, stopped, loosened }) =>
+      [...stopped, ...(loosened ? [loosened] : [])].some((test) =>
+        failing.some((name) => isNameOf(name, test)),
+      )
         ? `${text} It fails on the base.`
         : text,
     ),

@@ -4,6 +4,7 @@ import { type Outcome } from '../../../checks/domain/outcome.ts';
 import { type Change, changedTests, hasNewExpectations } from '../change/change.ts';
 import { baseName, mentions } from '../change/changed-file.ts';
 import { isNewOrChanged } from '../change/match-tests.ts';
+import { findWeakened } from '../change/weakened.ts';
 import { cannotLoad, findMissingDependency, hasStaticFinding, isOnlyTimeout } from './failure-causes.ts';
 import {
   countRun,
@@ -274,19 +275,19 @@ function showsTests(run: Outcome, base: Outcome | undefined, change: Change): bo
     before?.failures.every(({ cause }) => cause === undefined) !== false
   )
     return true;
-  const isOnlyAdded = change.pairs.every(
-    (pair) => pair.after !== undefined && (pair.before === undefined || !isNewOrChanged(pair)),
-  );
-  const hasOtherNews = change.testFiles.some(
-    ({ hasNews, role, rest }) => hasNews && (role === 'data' || hasNewExpectations(rest)),
-  );
   // A runner can count a whole file as one test.
   const countsFiles = report.names?.some((name) => tests.some(({ path }) => name.endsWith(baseName(path))));
-  return tests.length > 0 &&
-    isOnlyAdded &&
-    !hasOtherNews &&
-    !countsFiles &&
-    countRun(report) === countRun(before)
-    ? false
-    : undefined;
+  return onlyAddsTests(change) && !countsFiles && countRun(report) === countRun(before) ? false : undefined;
+}
+
+/** Then a runner that runs them counts more tests than on the base. */
+function onlyAddsTests(change: Change): boolean {
+  const { pairs, testFiles, changedCommands } = change;
+  return (
+    changedCommands.length === 0 &&
+    pairs.some(({ before }) => before === undefined) &&
+    pairs.every((pair) => pair.before === undefined || !isNewOrChanged(pair)) &&
+    !testFiles.some(({ hasNews, role, rest }) => hasNews && (role === 'data' || hasNewExpectations(rest))) &&
+    findWeakened(change).length === 0
+  );
 }

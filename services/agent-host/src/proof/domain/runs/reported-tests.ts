@@ -31,6 +31,13 @@ export function listsAllPassed(tests: Tests | undefined): boolean {
 
 /** Whether a name in a report is that of this test, or of one of its cases. A title can have placeholders. */
 export function isNameOf(reported: string, { name }: Pick<TestCode, 'name'>): boolean {
+  if (name === '') return false;
+  // Minitest makes a method of a title.
+  if (
+    reported.endsWith(`#test_${name.replaceAll(/\s+/g, '_')}`) ||
+    reported.replace(/#test_\d{4}_/, ' ').endsWith(` ${name}`)
+  )
+    return true;
   const parts = name.split(/\$\{[^}]*\}|#\{[^}]*\}|%[a-z#]|\$\w+/).map((part) => part.trim());
   if (parts.length > 1) return parts.join('') !== '' && parts.every((part) => reported.includes(part));
   const at = reported.lastIndexOf(name);
