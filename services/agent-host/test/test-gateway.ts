@@ -52,6 +52,8 @@ export class TestGateway implements AsyncDisposable {
   #earlierWorkMs = 0;
   #workedMs = 0;
   readonly #root: string;
+  /** Their ids by their content. */
+  readonly #screenshots = new Map<string, string>();
   readonly #baseResults = new Map<string, string>();
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch((cause: unknown) => {
@@ -338,6 +340,12 @@ export class TestGateway implements AsyncDisposable {
     }
     if (pathname.endsWith('.git/sign')) {
       response.writeHead(204).end();
+      return;
+    }
+    if (request.method === 'PUT' && pathname.includes('.git/screenshots/')) {
+      const content = (await buffer(request)).toString();
+      if (content.includes('PNG')) response.end(this.#screenshots.getOrInsert(content, randomUUID()));
+      else response.writeHead(400).end('It is no PNG, JPEG, GIF or WebP image.\n');
       return;
     }
     const attachment = /\.git\/attachments\/(.+)$/.exec(pathname)?.[1];

@@ -23,6 +23,8 @@ export interface TestGitea extends AsyncDisposable {
     fullName: string,
     options?: { readonly private?: boolean; readonly empty?: boolean },
   ): Promise<{ readonly id: number }>;
+  /** Signs in on the web page. The result gets a page or posts a form, and rejects when Gitea refuses. */
+  signIn(login: string): Promise<Browser>;
   /** Signs in on the web page and submits one of its forms, for what the API cannot do. */
   submitForm(login: string, path: string, fields: Readonly<Record<string, string>>): Promise<void>;
 }
@@ -44,6 +46,14 @@ export async function openTestGitea(settings?: GiteaSettings): Promise<TestGitea
   const authorization = `token ${await createToken(server.admin.login)}`;
   const admin = new GiteaPerson(url, { authorization });
   const as = (login: string) => new GiteaPerson(url, { authorization, sudo: login });
+  const signIn = async (login: string) => {
+    const password = login === server.admin.login ? server.admin.password : PASSWORD;
+    const visit = browserOf(url);
+    await visit('/user/login', { user_name: login, password });
+    // The first page after the sign-in sets the cookie against forged requests.
+    await visit('/user/settings');
+    return visit;
+  };
   const resources = new AsyncDisposableStack();
   resources.defer(() => (settings === undefined ? returnServer(shared) : server[Symbol.asyncDispose]()));
   return {
@@ -66,19 +76,18 @@ export async function openTestGitea(settings?: GiteaSettings): Promise<TestGitea
       else await adoptRepository(shared, fullName);
       return admin.editRepository(fullName, { private: isPrivate });
     },
+    signIn,
     async submitForm(login, path, fields) {
-      const password = login === server.admin.login ? server.admin.password : PASSWORD;
-      const visit = browserOf(url);
-      await visit('/user/login', { user_name: login, password });
-      // The first page after the sign-in sets the cookie against forged requests.
-      await visit('/user/settings');
+      const visit = await signIn(login);
       await visit(path, fields);
     },
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };
 }
 
-function browserOf(url: string): (path: string, form?: Readonly<Record<string, string>>) => Promise<void> {
+type Browser = (path: string, form?: Readonly<Record<string, string>>) => Promise<Buffer>;
+
+function browserOf(url: string): Browser {
   const cookies = new Map<string, string>();
   return async (path, form) => {
     const response = await fetch(`${url}${path}`, {
@@ -89,11 +98,12 @@ function browserOf(url: string): (path: string, form?: Readonly<Record<string, s
         body: new URLSearchParams({ ...form, _csrf: cookies.get('_csrf') ?? '' }),
       }),
     });
-    const text = await response.text();
-    if (response.status >= 400) throw new GiteaRefusal(path, response.status, text);
+    const content = Buffer.from(await response.arrayBuffer());
+    if (response.status >= 400) throw new GiteaRefusal(path, response.status, content.toString());
     for (const cookie of response.headers.getSetCookie()) {
       const [, name = '', value = ''] = /^([^=]*)=([^;]*)/.exec(cookie) ?? [];
       cookies.set(name, value);
     }
+    return content;
   };
 }

@@ -13,6 +13,8 @@ import { type Commits, readChange } from './read-change.ts';
 export class Prover {
   /** Whether a run had to end the servers in the workspace of the agent. */
   hasStoppedBackground = false;
+  /** For the pull request. */
+  readonly notices: string[] = [];
   readonly #round: Round;
   readonly #prepared: Prepared;
   readonly #verifier: Verifier;
@@ -34,7 +36,7 @@ export class Prover {
   async run(task: work.TaskWork): Promise<string | undefined> {
     const { head } = this.#prepared.branch;
     const after = this.#verifier.present;
-    const earlier = task.rounds.findLast(({ proof }) => proof !== undefined);
+    const earlier = task.rounds.findLast(({ outcome }) => outcome === 'done');
     if (after !== undefined && this.#last?.after !== after) {
       const commits = await this.#commits(head);
       const change = await this.#read(commits);
@@ -46,8 +48,7 @@ export class Prover {
       this.#last = { after, change, findings };
     }
     const proof = await this.proofOf(head, task);
-    const wasAsked =
-      earlier?.outcome === 'done' && earlier.proof?.kind === 'fix' && earlier.proof.verdict !== 'proven';
+    const wasAsked = earlier?.proof?.kind === 'fix' && earlier.proof.verdict !== 'proven';
     // A request on the pull request of a person is no bug report.
     const isOwn = (task.request?.goal ?? 'change') === 'change';
     return proof.kind === 'fix' && isOwn && !wasAsked ? proofPrompt(proof) : undefined;

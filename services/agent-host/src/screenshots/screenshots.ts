@@ -55,7 +55,7 @@ export async function uploadScreenshots(
 /** Returns why the file is left out. */
 async function upload(round: Needs, entry: Dirent): Promise<proof.Screenshot | string> {
   const { name } = entry;
-  if (!entry.isFile()) return 'It is a folder or a link.';
+  if (!entry.isFile()) return 'It is no regular file.';
   // A process of the agent can still replace the file.
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
   await using file = await open(join(entry.parentPath, name), flags).catch(() => undefined);

@@ -32,7 +32,7 @@ import { Points } from './points.ts';
 import { prepare, type Prepared } from './prepare.ts';
 import { handOver, readPullChange } from './pull-request.ts';
 import { reasonOf } from './reason-of.ts';
-import { type Round, RoundFailure } from './round.ts';
+import { endOfWork, type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
 
@@ -222,7 +222,11 @@ class Executor {
     const request = await this.#prover.run(this.#task);
     this.#needsSetup ||= this.#prover.hasStoppedBackground;
     if (request === undefined || !this.#isDone || !this.#mayTurn('proof')) return false;
-    await this.#take(followUp(request));
+    // The fix is finished, so a limit that ends this turn must not make the round fail.
+    await this.#take(followUp(request)).catch((cause: unknown) => {
+      if (!(cause instanceof RoundFailure) || endOfWork(this.#round).aborted) throw cause;
+      this.#prover.notices.push(`The agent was asked for a test, and its turn has failed: ${cause.message}`);
+    });
     return true;
   }
 
@@ -345,6 +349,7 @@ class Executor {
     const notices = [
       ...(await branch.notices()),
       ...(present?.notices ?? []),
+      ...this.#prover.notices,
       ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),
       ...(this.#conversation?.unanswered ?? []).map(unansweredNotice),
       ...missingFileNotices(this.#prepared.files),

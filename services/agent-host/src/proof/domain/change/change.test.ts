@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changedTests, divideChange, WHOLE } from './change.ts';
+import { divideChange, WHOLE } from './change.ts';
 import { type ChangedFile } from './changed-file.ts';
 import { roleOf } from './file-roles.ts';
 
@@ -48,7 +48,7 @@ test.each([
   ['a_test.cc', 'TEST_F(Math, Adds) {\n}\nstatic void test_b(void)\n{\n}', ['Adds', 'test_b']],
   ['a.bats', '@test "adds" {\n  run a\n}', ['adds']],
 ])('the single tests of %s are found', (path, text, names) => {
-  expect(changedTests(divide(added(path, text))).map(({ name }) => name)).toEqual(names);
+  expect(divide(added(path, text)).tests.map(({ name }) => name)).toEqual(names);
 });
 
 test('the base gets the tests of a Rust file, and keeps its code', () => {

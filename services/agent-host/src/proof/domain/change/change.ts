@@ -23,6 +23,8 @@ export interface Change {
   readonly testFiles: readonly TestFile[];
   /** The single tests of these files. */
   readonly pairs: readonly TestPair[];
+  /** The new and changed ones among them. */
+  readonly tests: readonly TestCode[];
   /** What is neither a test nor documentation. For a source file with tests, the texts are the code without them. */
   readonly product: readonly ChangedFile[];
   readonly names: Names;
@@ -85,12 +87,8 @@ export function divideChange(files: readonly ChangedFile[], checks: CheckFacts):
     ...sources.map(({ code }) => code).filter(({ before, after }) => before?.trim() !== after?.trim()),
     ...having('build').filter(({ path }) => edits.get(path) !== WHOLE),
   ];
-  return { files, testFiles, pairs, product, names, edits, changedCommands };
-}
-
-/** The new and changed single tests. */
-export function changedTests({ pairs }: Change): TestCode[] {
-  return pairs.filter(isNewOrChanged).flatMap(({ after }) => after ?? []);
+  const tests = pairs.filter(isNewOrChanged).flatMap(({ after }) => after ?? []);
+  return { files, testFiles, pairs, tests, product, names, edits, changedCommands };
 }
 
 function rolesOf(files: readonly ChangedFile[], commands: string): Map<ChangedFile, FileRole> {

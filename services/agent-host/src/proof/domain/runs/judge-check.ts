@@ -1,7 +1,7 @@
 /** Compares three runs of one check: on the base, on the base with the tests of the change, and with the whole change. */
 import { type Check } from '@whoosh/repository-rules';
 import { type Outcome } from '../../../checks/domain/outcome.ts';
-import { type Change, changedTests, hasNewExpectations } from '../change/change.ts';
+import { type Change, hasNewExpectations } from '../change/change.ts';
 import { baseName, mentions } from '../change/changed-file.ts';
 import { isNewOrChanged } from '../change/match-tests.ts';
 import { findWeakened } from '../change/weakened.ts';
@@ -39,6 +39,7 @@ export type Judgement =
   /** With `isUnrelated`, the tests of the change make no difference to the check. */
   | { readonly is: 'unknown'; readonly note: string; readonly isUnrelated?: boolean };
 
+const COMPARED_FAILURES_MAX = 500;
 const LINTER_AS_TEST = /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i;
 const CANNOT_LOAD = 'Without the change, these tests do not compile or cannot import what they need.';
 
@@ -77,7 +78,7 @@ type Unknown = (text: string, isUnrelated?: boolean) => Judgement;
 
 /** No test fails only without the change. */
 function judgePassing({ base, tested, head }: CheckRuns, change: Change, unknown: Unknown): Judgement {
-  const tests = changedTests(change);
+  const { tests } = change;
   const failures = SOURCES.flatMap((source) =>
     (head[source]?.failures ?? []).map(({ name }) => ({ name, source })),
   );
@@ -114,7 +115,8 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
         isNameOf(name, after) &&
         namedFailures(base?.[source]).some((old) => isNameOf(old, before)),
     );
-  const fresh = only.filter(({ name }) => !failedBefore(name));
+  const allFresh = only.filter(({ name }) => !failedBefore(name));
+  const fresh = allFresh.slice(0, COMPARED_FAILURES_MAX);
   const own = fresh.filter(
     ({ name, cause }) =>
       (cause !== undefined && failing.isCoarse) || belongsToChange(name, base?.[source]?.names, change),
@@ -124,15 +126,13 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
     .map(({ name }) => name);
   // Go reports a test together with its failed subtests.
   const tests = named.filter((name) => !named.some((other) => other.startsWith(`${name}/`)));
-  const importNote = cannotLoad(tested.text) && !cannotLoad(head.text);
-  if (tests.length > 0)
-    return {
-      is: 'proven',
-      tests,
-      ...(importNote && {
-        note: 'Without the change, some tests do not compile or cannot import what they need.',
-      }),
-    };
+  const notes = [
+    cannotLoad(tested.text) &&
+      !cannotLoad(head.text) &&
+      'Without the change, some tests do not compile or cannot import what they need.',
+    allFresh.length > fresh.length && `Only ${fresh.length} of ${allFresh.length} failures were compared.`,
+  ].filter((note) => note !== false);
+  if (tests.length > 0) return { is: 'proven', tests, ...(notes.length > 0 && { note: notes.join(' ') }) };
   const whole = own.filter(({ cause }) => cause !== undefined).map(({ name }) => name);
   if (whole.length > 0) return judgeFiles(runs, change, unknown, whole);
   if (own.length > 0)
@@ -142,7 +142,7 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
       `fails without the change in a test that the change does not touch. It may fail at random: ${fresh[0]?.name}`,
     );
   const changed = only.find(
-    ({ name, cause }) => cause !== undefined || changedTests(change).some((test) => isNameOf(name, test)),
+    ({ name, cause }) => cause !== undefined || change.tests.some((test) => isNameOf(name, test)),
   );
   if (changed !== undefined || tested.gap !== undefined)
     return unknown(`already fails on the base, without the changed tests: ${(changed ?? only[0])?.name}`);
@@ -199,7 +199,7 @@ function judgeFiles(
       all.filter(({ role }) => role === 'test' || role === 'source'),
       all,
     ].find((each) => each.length > 0) ?? [];
-  const tests = changedTests(change).filter(({ path }) =>
+  const tests = change.tests.filter(({ path }) =>
     files.some((file) => file.path === path || file.role === 'helper'),
   );
   const failures = SOURCES.flatMap((source) => head[source]?.failures ?? []);
@@ -239,7 +239,7 @@ function judgeFiles(
 function belongsToChange(name: string, passedOnBase: readonly string[] | undefined, change: Change): boolean {
   const files = change.testFiles.filter(({ hasNews }) => hasNews);
   return (
-    changedTests(change).some((test) => isNameOf(name, test)) ||
+    change.tests.some((test) => isNameOf(name, test)) ||
     (passedOnBase !== undefined && passedOnBase.length > 0 && !passedOnBase.includes(name)) ||
     files.some(
       ({ path, role, rest }) =>
@@ -258,7 +258,7 @@ function showsTests(run: Outcome, base: Outcome | undefined, change: Change): bo
   const source = sourceOf(run);
   const report = source && run[source];
   if (source === undefined || report === undefined) return sourceOf(base) === undefined ? undefined : false;
-  const tests = changedTests(change);
+  const { tests } = change;
   const old = new Set(base?.[source]?.names);
   const isNew = (test: (typeof tests)[number]) =>
     change.pairs.some(({ before, after }) => after === test && before === undefined);

@@ -7,6 +7,9 @@ import { type TestCode } from '../change/test-cases.ts';
 export const SOURCES = ['inFiles', 'inOutput'] as const;
 export type Source = (typeof SOURCES)[number];
 
+/** A table of cases can give a report many thousands of failures. */
+const FAILED = new WeakMap<Tests, ReadonlySet<string>>();
+
 /** The report in which a check has run single tests. */
 export function sourceOf(outcome: Outcome | undefined): Source | undefined {
   return SOURCES.find((source) => countRun(outcome?.[source]) > 0);
@@ -22,7 +25,10 @@ export function namedFailures(tests: Tests | undefined): string[] {
 }
 
 export function hasFailure(tests: Tests | undefined, name: string): boolean {
-  return tests?.failures.some((failure) => failure.name === name) === true;
+  if (tests === undefined) return false;
+  return FAILED.getOrInsertComputed(tests, () => new Set(tests.failures.map((failure) => failure.name))).has(
+    name,
+  );
 }
 
 export function listsAllPassed(tests: Tests | undefined): boolean {

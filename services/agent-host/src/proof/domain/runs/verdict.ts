@@ -1,5 +1,5 @@
 import { type proof as proofs } from '@whoosh/contracts';
-import { type Change, changedTests } from '../change/change.ts';
+import { type Change } from '../change/change.ts';
 import { linesOnlyIn } from '../change/changed-file.ts';
 import { type Judgement } from './judge-check.ts';
 
@@ -42,7 +42,7 @@ export function verdictOf(judgements: readonly Judgement[], change: Change): Ver
   if (related.length > 0) return unknown(...related.map(({ note }) => note));
   const passing = judgements.filter((each) => each.is === 'passing');
   if (passing.some(({ hasRun }) => hasRun)) return { verdict: 'passes_without', tests: [], notes: [] };
-  const tests = changedTests(change);
+  const { tests } = change;
   if (tests.length > 0 && tests.every(({ skips }) => skips > 0))
     return unknown('The new and changed tests are skipped.');
   if (passing.length > 0) return undefined;
