@@ -3,7 +3,7 @@ import { Secret } from '@whoosh/config';
 import { gitea, type Principal } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/forge';
 
-const GATEWAY: Principal = { kind: 'service', id: 'gateway', role: 'service' };
+export const GATEWAY: Principal = { kind: 'service', id: 'gateway', role: 'service' };
 
 /**
  * Address and token of the forge for the git relay: those of the gateway's environment, or else those of the monitor. Nothing is cached, so a

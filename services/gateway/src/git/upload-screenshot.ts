@@ -1,6 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { CallError, proof } from '@whoosh/contracts';
 import { stateOf } from '../http/request-state.ts';
+import { GATEWAY } from './forge-credentials.ts';
 import { type GitRequest, requireBranch } from './git-access.ts';
 import { readBody } from './read-push.ts';
 
@@ -13,7 +14,7 @@ export async function uploadScreenshot({ bus }: { readonly bus: Bus }, git: GitR
   requireBranch(git);
   if (id === null) throw new CallError('permission_denied', 'This agent has no task.');
   const content = (await readBody(request, proof.SCREENSHOT_BYTES_MAX)).toString('base64');
-  const options = { requestId: stateOf(request).requestId, timeoutMs: UPLOAD_TIMEOUT_MS };
+  const options = { principal: GATEWAY, requestId: stateOf(request).requestId, timeoutMs: UPLOAD_TIMEOUT_MS };
   const attached = await bus.call(
     proof.attachScreenshot,
     { id, name: String(request.params['name']), content },

@@ -27,7 +27,7 @@ export function attachScreenshot({ db, forge, installation, mayComment }: Screen
   // A repeated request must see what the first one has stored.
   const oneAtATime = new Semaphore(1);
   return async (request: RequestOf<Call>, { principal, signal }: CallContext): Promise<ReplyOf<Call>> => {
-    if (principal?.kind === 'agent')
+    if (principal?.kind !== 'service')
       throw new CallError('permission_denied', 'Agents upload screenshots through the git relay.');
     const content = Buffer.from(request.content, 'base64');
     const file = screenshotName(request.name, content);
