@@ -18,7 +18,7 @@ export function fitResult({
   ...result
 }: ExecutorResult): ExecutorResult {
   const fittingDescription = truncateText(description ?? '', work.SUMMARY_CHARACTERS_MAX);
-  const fittingTitle = beginningOf(title ?? '', work.TITLE_CHARACTERS_MAX);
+  const fittingTitle = truncateLine(title ?? '', work.TITLE_CHARACTERS_MAX);
   const checks = result.checks ?? [];
   const leftOut = checks.length - work.WORK_ITEMS_MAX;
   const unshown = (result.answers?.length ?? 0) - work.WORK_ITEMS_MAX;
@@ -101,7 +101,7 @@ function fitCheck(check: work.CheckResult, share: number): work.CheckResult {
     }),
     ...(added !== undefined && { new_failures: tests(added) }),
     ...(known !== undefined && { known_failures: tests(known) }),
-    ...(note !== undefined && { note: beginningOf(note, work.NOTICE_CHARACTERS_MAX) }),
+    ...(note !== undefined && { note: truncateLine(note, work.NOTICE_CHARACTERS_MAX) }),
   };
 }
 
@@ -111,7 +111,7 @@ export function fitList(items: readonly string[], itemsMax: number, charactersMa
     items.length <= itemsMax
       ? items
       : [...items.slice(0, itemsMax - 1), `… and ${items.length - itemsMax + 1} more`];
-  return kept.map((item) => beginningOf(item, charactersMax));
+  return kept.map((item) => truncateLine(item, charactersMax));
 }
 
 /** As {@link fitResult}, for a review. */
@@ -153,6 +153,11 @@ export function truncateText(text: string, max: number): string {
   if (beginningOf(whole, max).length >= whole.length) return whole;
   const notice = `…\n\n[Truncated: the text has ${whole.length.toLocaleString('en')} characters, and WHOOSH shows ${max.toLocaleString('en')}.]`;
   return beginningOf(whole, max - notice.length) + notice;
+}
+
+function truncateLine(text: string, max: number): string {
+  const line = beginningOf(text, max);
+  return line === publishable(text) ? line : `${beginningOf(line, max - 1)}…`;
 }
 
 export function endOf(text: string, max: number): string {

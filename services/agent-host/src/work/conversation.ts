@@ -87,7 +87,7 @@ export class Conversation {
       ...answer,
       summary: explain(answer.summary),
       title: answer.title ?? this.#last?.title,
-      description: answer.description ?? this.#last?.description,
+      description: answer.description === undefined ? this.#last?.description : explain(answer.description),
     };
     return this.#last;
   }
