@@ -177,7 +177,7 @@ test('a result counts although the budget ended before all points were answered'
   await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
   expect(gateway.results[0]).toMatchObject({
     ...DONE,
-    notices: [expect.stringContaining('gave no answer to point 1')],
+    notices: [expect.stringContaining('gave no answer to “Greet twice.”')],
   });
   expect(host.prompts()).toHaveLength(1);
 });
