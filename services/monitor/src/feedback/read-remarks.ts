@@ -26,7 +26,7 @@ export function reviewRemarks(reviews: readonly Review[], number: number, own: O
   );
 }
 
-/** A reply is listed under the review that began its thread, whoever has written it. */
+/** A reply is listed under the review that began its thread, also when another user has written it. */
 export async function readLineComments(
   { pulls }: ForgeRepository,
   reviews: readonly Review[],
