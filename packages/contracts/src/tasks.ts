@@ -53,6 +53,12 @@ export const PullRequestView = z.object({
   url: z.string(),
   state: z.enum(PULL_REQUEST_STATES),
   checks: z.enum(COMMIT_CHECKS).describe('The commit statuses of its newest commit, combined'),
+  draft_reason: z
+    .string()
+    .optional()
+    .describe(
+      'Why it stays a draft until a person acts, as Markdown. Missing while it can become ready by itself',
+    ),
 });
 export type PullRequestView = z.infer<typeof PullRequestView>;
 

@@ -817,6 +817,7 @@ export interface TaskAttempts {
   last_error: string | null;
   pull_request: number | null;
   pull_request_checks: string | null;
+  pull_request_draft_reason: string | null;
   pull_request_next_sha256: string | null;
   pull_request_sha256: string | null;
   pull_request_shown: Json | null;

@@ -213,7 +213,7 @@ export interface Branches {
   findFile(path: string, ref: string): Promise<string | undefined>;
   /** The commit that a submodule at this path points to. */
   findSubmodule(path: string, ref: string): Promise<string | undefined>;
-  /** Whether a protection rule covers this existing branch, whoever may push to it. */
+  /** Whether a protection rule covers this existing branch, also when the token may push to it. */
   isProtected(name: string): Promise<boolean>;
   getSignatureRule(name: string): Promise<SignatureRule>;
   /** The protection rule that would reject the token's push to this branch. Undefined also when the token may not read the rules. */

@@ -22,19 +22,19 @@ async function attach(name: string, content: Buffer): Promise<string> {
   return (await on.environment.bus.call(proof.attachScreenshot, request, { principal })).id;
 }
 
-test('a reader of a private repository sees a screenshot in the pull request, and a stranger does not', async () => {
+test('a reader of a private repository sees a screenshot in the pull request, and an outsider does not', async () => {
   const { gitea, admin } = on.environment;
   const id = await attach('cart.png', PNG);
   await on.submit({ head: await on.commit('retry'), screenshots: [{ name: 'cart.png', id }] });
   const { number } = await untilInGitea(async () => (await on.pulls())[0]);
-  await Promise.all([gitea.createUser('reader'), gitea.createUser('stranger')]);
+  await Promise.all([gitea.createUser('reader'), gitea.createUser('outsider')]);
   await admin.addCollaborator(REPO, 'reader', 'read');
-  const [reader, stranger] = await Promise.all([gitea.signIn('reader'), gitea.signIn('stranger')]);
+  const [reader, outsider] = await Promise.all([gitea.signIn('reader'), gitea.signIn('outsider')]);
   const page = (await reader(`/${REPO}/pulls/${number}`)).toString();
   const source = new RegExp(`<img[^>]* src="([^"]*${id})"`).exec(page)?.[1] ?? '';
   const { pathname } = new URL(source, gitea.url);
   expect(await reader(pathname)).toEqual(PNG);
-  await expect(stranger(pathname)).rejects.toMatchObject({ status: 404 });
+  await expect(outsider(pathname)).rejects.toMatchObject({ status: 404 });
 });
 
 test('the same image is stored once, and is neither a file of the issue nor feedback', async () => {

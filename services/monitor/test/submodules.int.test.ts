@@ -102,7 +102,7 @@ test('for an administrator of WHOOSH, the rights of its user count', async () =>
   await expect(ask('tools/vault')).rejects.toMatchObject(refusal('dev, who started this task'));
 });
 
-test('the code of a fork reads only public submodules, whoever has started the task', async () => {
+test('the code of a fork reads only public submodules, also when a maintainer has started the task', async () => {
   const request = {
     goal: 'suggestion',
     gesture: 'mention',

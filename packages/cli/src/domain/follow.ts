@@ -43,13 +43,13 @@ export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefine
   if (status !== 'in_review' || deliveredText(task) !== undefined) return undefined;
   if (pull?.state === 'open')
     return { isSuccess: true, text: `The pull request waits for your review: ${pull.url}` };
-  // While CI runs, it can still become ready. When CI fails, the agent continues.
-  if (
-    pull?.state === 'draft' &&
-    result?.outcome !== 'question' &&
-    (pull.checks === 'none' || pull.checks === 'success')
-  )
-    return { isSuccess: false, text: `The pull request stays a draft, and says why: ${pull.url}` };
+  if (pull?.draft_reason !== undefined && result?.outcome !== 'question')
+    return {
+      isSuccess: false,
+      text: `The pull request stays a draft, because ${pull.draft_reason}: ${pull.url}`,
+    };
+  // After an answer without a change, a draft becomes ready again.
+  if (pull?.state === 'draft' && result?.outcome !== 'question') return undefined;
   if (result?.outcome !== 'question' && result?.outcome !== 'no_change') return undefined;
   return {
     isSuccess: true,

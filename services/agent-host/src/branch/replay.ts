@@ -42,7 +42,7 @@ export async function replay(
   }: {
     readonly head: string;
     readonly base: string;
-    /** The commit of a person's pull request. It stays in the history, whoever has written its commits. */
+    /** The commit of a person's pull request. It stays in the history, also when its commits are by WHOOSH. */
     readonly theirs?: string | undefined;
     readonly known: readonly string[];
     readonly overlay: readonly FileChange[];

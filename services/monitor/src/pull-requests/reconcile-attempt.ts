@@ -21,6 +21,7 @@ import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
 import { readCi } from './ci/read-ci.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
+import { draftReasonOf } from './domain/readiness.ts';
 import { readLaterHead } from './later-heads/read-later-head.ts';
 import {
   publishResults,
@@ -130,7 +131,7 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
   const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });
-  await storePullRequest(deps, task, judged);
+  await storePullRequest(deps, task, { ...judged, draftReason: draftReasonOf(judged.readiness) });
   const nextAt = clock.now() + ci.waitMs;
   return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged, reviews)) ?? nextAt);
 }

@@ -18,6 +18,7 @@ export const WORK_COLUMNS = [
   'work.pull_request_url as work_pull_request_url',
   'work.pull_request_state as work_pull_request_state',
   'work.pull_request_checks as work_pull_request_checks',
+  'work.pull_request_draft_reason as work_pull_request_draft_reason',
 ] as const;
 
 type AttemptRow = Selectable<TaskAttempts>;
@@ -32,7 +33,8 @@ type WorkColumn =
   | 'pull_request'
   | 'pull_request_url'
   | 'pull_request_state'
-  | 'pull_request_checks';
+  | 'pull_request_checks'
+  | 'pull_request_draft_reason';
 export type WorkColumns = { readonly [Column in WorkColumn as `work_${Column}`]: AttemptRow[Column] | null };
 
 export function workOf(row: WorkColumns): Work | null {
@@ -65,6 +67,7 @@ function pullRequestOf(row: WorkColumns): tasks.PullRequestView | null {
     // The table's CHECK constraints guarantee the types of these casts.
     state: row.work_pull_request_state as tasks.PullRequestView['state'],
     checks: row.work_pull_request_checks as tasks.PullRequestView['checks'],
+    ...(row.work_pull_request_draft_reason !== null && { draft_reason: row.work_pull_request_draft_reason }),
   };
 }
 
@@ -89,6 +92,7 @@ export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
     pull_request_url: pull?.url ?? null,
     pull_request_state: pull?.state ?? null,
     pull_request_checks: pull?.checks ?? null,
+    pull_request_draft_reason: pull?.draft_reason ?? null,
     created_at: new Date(task.updatedAt),
   };
 }
@@ -98,7 +102,7 @@ export async function saveAttempt(trx: Transaction<DB>, task: Task): Promise<voi
   const row = attemptRow(task);
   if (row === undefined) return;
   const { base_branch, head, result, feedback, pull_request, pull_request_url } = row;
-  const { pull_request_state, pull_request_checks } = row;
+  const { pull_request_state, pull_request_checks, pull_request_draft_reason } = row;
   const changes = { base_branch, head, result, feedback, pull_request, pull_request_url };
   await trx
     .insertInto('task_attempts')
@@ -106,7 +110,7 @@ export async function saveAttempt(trx: Transaction<DB>, task: Task): Promise<voi
     .onConflict((conflict) =>
       conflict
         .columns(['task_id', 'attempt'])
-        .doUpdateSet({ ...changes, pull_request_state, pull_request_checks }),
+        .doUpdateSet({ ...changes, pull_request_state, pull_request_checks, pull_request_draft_reason }),
     )
     .execute();
 }

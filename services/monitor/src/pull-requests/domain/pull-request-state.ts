@@ -21,11 +21,14 @@ export interface CiState extends Checks {
 export interface PullState {
   readonly pull: PullRequest;
   readonly checks: Checks;
+  /** Why it needs a person. */
+  readonly draftReason?: string | undefined;
 }
 
 /** The pull request as tasks and events show it. */
-export function pullRequestView({ pull, checks }: PullState): tasks.PullRequestView {
+export function pullRequestView({ pull, checks, draftReason }: PullState): tasks.PullRequestView {
   const open = pull.isDraft ? 'draft' : 'open';
   const state = pull.isMerged ? 'merged' : pull.state === 'closed' ? 'closed' : open;
-  return { number: pull.number, url: pull.url, state, checks: checks.state };
+  const reason = state === 'draft' && draftReason !== undefined && { draft_reason: draftReason };
+  return { number: pull.number, url: pull.url, state, checks: checks.state, ...reason };
 }

@@ -46,6 +46,12 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
   return isChecking ? { state: 'waiting', on: 'checks', reason: 'its checks run' } : { state: 'ready' };
 }
 
+/** Why a pull request that Gitea shows as a draft stays one. Undefined while it goes on by itself. */
+export function draftReasonOf(readiness: Readiness): string | undefined {
+  if (readiness.state === 'waiting') return undefined;
+  return readiness.state === 'blocked' ? readiness.reason : 'its title marks it as one';
+}
+
 function waitForAgents({ evidence: { team }, results, feedback }: ReadinessFacts): string | undefined {
   const hasResult = (results.at(-1)?.round ?? 0) >= team.round;
   if (!team.isAtRest && !hasResult)

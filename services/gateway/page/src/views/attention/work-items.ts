@@ -123,10 +123,16 @@ function teamOf(team: Team | undefined, task: Task): AttentionItem[] {
         },
       ];
     case 'in_review':
-      return [{ ...common, ...reviewOf(team, task), urgency: 'decision' }];
+      return isOnItsWay(task) ? [] : [{ ...common, ...reviewOf(team, task), urgency: 'decision' }];
     default:
       return [];
   }
+}
+
+/** Whether its pull request is a draft that can become ready without a person. */
+function isOnItsWay({ pull_request: pull, result }: Task): boolean {
+  const hasStopped = result?.outcome === 'question' || result?.outcome === 'failed';
+  return pull?.state === 'draft' && pull.draft_reason === undefined && !hasStopped;
 }
 
 /** What a person has to decide after a round of work. */
@@ -143,7 +149,15 @@ function reviewOf({ reason }: Team, { result, pull_request: pull }: Task) {
     default: {
       const advice = 'Merge the pull request, or request a change.';
       const link = pull ? { text: `Review pull request #${pull.number}`, href: pull.url } : undefined;
-      return { kind: 'your review', reason: why, advice, ...(link && { link }) };
+      if (pull?.draft_reason === undefined)
+        return { kind: 'your review', reason: why, advice, ...(link && { link }) };
+      const draft = `It is a draft, because ${pull.draft_reason}.`;
+      return {
+        kind: 'not ready',
+        reason: draft,
+        advice: 'Its table has the details.',
+        ...(link && { link }),
+      };
     }
   }
 }

@@ -73,6 +73,20 @@ function Next({ task, text, hasCodingAgent }: { task: Task; text: string | null;
         Waits for <ProviderWait wait={task.provider_wait} />
       </p>
     );
+  if (status === 'in_review' && pull?.state === 'draft') {
+    return (
+      <p>
+        <a href={pull.url} target="_blank" rel="noreferrer noopener">
+          Pull request #{pull.number}
+        </a>{' '}
+        is a draft
+        {pull.draft_reason === undefined
+          ? ' while WHOOSH checks it'
+          : inline(`, because ${pull.draft_reason}`)}
+        .
+      </p>
+    );
+  }
   if (status === 'in_review' && pull) {
     return (
       <p>

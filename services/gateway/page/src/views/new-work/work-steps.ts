@@ -40,7 +40,7 @@ function positionOf(
     case 'in_progress':
       return 2;
     case 'in_review':
-      return pull ? 4 : 3;
+      return pull && (pull.state !== 'draft' || pull.draft_reason !== undefined) ? 4 : 3;
     case 'completed':
       // A council has ended before its plan is merged, and before the pull request with the plan is open.
       return kind === 'brief' && (pull ? pull.state === 'open' : hasCodingAgent)
