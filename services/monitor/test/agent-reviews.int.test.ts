@@ -116,6 +116,24 @@ test('findings are comments on their lines, and the answers go into their thread
   // Neither the findings nor the replies are feedback. The next reviewer gets the answers to the findings.
   const { feedback, rounds } = await bus.call(work.getWork, { id });
   expect([feedback.length, rounds.at(-1)?.answers]).toEqual([1, answers.slice(1)]);
+
+  // A reply on the web page needs no mention, and names the place of its thread.
+  const place = { path: 'retry.txt', line: '2', side: 'proposed', latest_commit_id: second };
+  const form = {
+    ...place,
+    origin: 'timeline',
+    reply: String(review?.id),
+    single_review: 'true',
+    content: 'Stop after five.',
+  };
+  await on.environment.gitea.submitForm('dev', `/${REPO}/pulls/${PULL}/files/reviews/comments`, form);
+  await until(async () => (await on.task()).feedback === 2, { describe: 'the reply' });
+  expect((await bus.call(work.getWork, { id })).feedback[1]).toMatchObject({
+    kind: 'line_comment',
+    path: 'retry.txt',
+    line: 2,
+    body: expect.stringMatching(/never stops.*Stop after five/s),
+  });
 });
 
 test('the second user completes an interrupted review, and its approval ends its block', async () => {
