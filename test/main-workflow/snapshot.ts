@@ -45,6 +45,7 @@ const VOLATILE = new Set([
   'opened_at_beat',
   'closed_at_beat',
   'removed_at',
+  'gestures_since',
   // The number of changes depends on the order of events. The histories below show that each change happened once.
   'revision',
   // A killed orchestrator may count another try of a deployment, and observes a process under another reference.
@@ -78,6 +79,8 @@ const VOLATILE = new Set([
   'pull_request_sha256',
   'pull_request_shown',
   'team_state',
+  'seen_head_at',
+  'seen_base',
   'due_at',
   'submitted_at',
   'published_at',
