@@ -168,7 +168,9 @@ describe('a team', () => {
     running.tasks.set(relabelled.id, { ...relabelled, ...change });
     await running.publishTaskEvent(tasks.taskChanged, relabelled, change);
     const team = await running.until(relabelled.id, ({ status }) => status === 'cancelled');
-    expect(team.reason).toBe('the label bzzz-task was removed. To start again, set it again');
+    expect(team.reason).toBe(
+      'the label bzzz-task was removed, or WHOOSH was unassigned. To start again, set the label',
+    );
   });
 
   test('is cancelled when its issue becomes a Design Brief', async () => {

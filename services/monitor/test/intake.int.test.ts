@@ -247,6 +247,7 @@ test('a repeated call with an idempotency key gets the first reply, and another 
     'issue.create',
     'repository.add',
     'task.ingest',
+    'task.reply',
   ]);
   await monitor();
   const idempotencyKey = 'once';
