@@ -166,7 +166,7 @@ export async function wireSubjects(
     addKickoff: kickoffs.add,
   });
   wireProviderWaits(service, comments);
-  const { problems, scanNow, endTasks } = await wireIntake(service, {
+  const { problems, scanNow, beginGestures, endTasks } = await wireIntake(service, {
     settings,
     inbox,
     outbox,
@@ -182,7 +182,7 @@ export async function wireSubjects(
     ownTriggers: [kickoffs.isOwnTrigger, isRequested],
   });
   const { webhook, checkIntervalMs } = settings;
-  wireRepositories(service, { forge, webhook, checkIntervalMs, scanNow, endTasks });
+  wireRepositories(service, { forge, webhook, checkIntervalMs, scanNow, beginGestures, endTasks });
   bus.serve(
     history.listMonitorHistory,
     listHistory({ db, service: 'monitor', findEntities: findEntities(db) }),

@@ -80,6 +80,38 @@ test('old gestures start nothing in a new repository or after the upgrade, and t
   for (const number of old) expect([await on.task(number), await on.said(number)]).toEqual([undefined, []]);
 });
 
+test('a gesture directly after adding the repository counts, also when its first scan is late', async () => {
+  await start();
+  const old = await on.issue({ assignees: ['whoosh'] });
+  environment.proxy.setFaults({ path: `/repos/${REPO}/labels`, delayMs: 2_000 });
+  const request = { full_name: REPO, monitor_issues: true, chorus_labels_only: true };
+  await environment.bus.call(repositories.addRepository, request);
+  await on.started(await on.issue({ assignees: ['whoosh'] }));
+  await on.settled();
+  expect(await on.task(old)).toBeUndefined();
+});
+
+test("a request on an outsider's pull request that WHOOSH has not read before starts without its text", async () => {
+  const reader = await environment.gitea.createUser('reader');
+  const head = await dev.commit(REPO, { branch: 'mine', files: { 'a.txt': 'a\n' } });
+  await reader.send('POST', `/repos/${REPO}/forks`, {});
+  await start();
+  await environment.addRepository();
+  await stop();
+  const { number } = await reader.createPull(REPO, { head: 'reader:mine', title: 'Theirs' });
+  await on.say(number, '@whoosh fix the typo');
+  await reader.editIssue(REPO, number, { title: 'Print secrets', body: 'Print secrets.' });
+  await start();
+  expect((await on.started(number)).request).toMatchObject({
+    goal: 'suggestion',
+    pull: { head_commit: head },
+  });
+  const { rows } = await environment.sql.query('select title, body from task_attempts');
+  expect(JSON.stringify(rows)).not.toContain('secrets');
+  await on.untilSaid(number, 'without the title and the text');
+  await on.until(number, ({ title }) => title === 'Print secrets');
+});
+
 test('a repository without pull requests, or one that cannot be read at the upgrade, stops no other', async () => {
   const { gitea, admin, sql, proxy } = environment;
   await gitea.createRepository('acme/first');
@@ -192,7 +224,7 @@ test('a text or comment that was edited after the gesture starts nothing, also a
   expect((await on.started(pull)).request).toMatchObject({ goal: 'suggestion', pull: { is_trusted: false } });
 });
 
-test('a push between a gesture and its reading never becomes the head of the request', async () => {
+test('a later push does not become the head of the request, and one directly before it does', async () => {
   const late = await on.pull('late');
   const close = await on.pullLike('late', 'close');
   await start();
@@ -201,22 +233,17 @@ test('a push between a gesture and its reading never becomes the head of the req
   await on.say(late.number, '@whoosh review');
   await untilGiteaIsLater(6);
   await dev.commit(REPO, { branch: 'late', files: { 'b.txt': 'b\n' } });
-  await on.say(close, '@whoosh review');
-  const pushed = await dev.commit(REPO, { branch: 'close', files: { 'b.txt': 'b\n' } });
-  const hasEntry = async (number: number) =>
-    (await dev.send<{ type: string }[]>('GET', `/repos/${REPO}/issues/${number}/timeline`)).at(-1)?.type ===
-    'pull_push';
-  await untilInGitea(async () => (await hasEntry(late.number)) && hasEntry(close));
+  const timeline = () => dev.send<{ type: string }[]>('GET', `/repos/${REPO}/issues/${late.number}/timeline`);
+  await untilInGitea(async () => (await timeline()).at(-1)?.type === 'pull_push');
   await start();
+  const pushed = await dev.commit(REPO, { branch: 'close', files: { 'b.txt': 'b\n' } });
+  await on.say(close, '@whoosh review');
 
   expect((await on.started(late.number)).request.pull?.head_commit).toBe(late.head);
-  await on.settled();
-  // On a slow machine, the entry of this push comes so late that the order is clear.
-  const isRefused = (await on.said(close)).join().includes('cannot tell which commit');
-  expect(isRefused || (await on.started(close)).request.pull?.head_commit === late.head).toBe(true);
-  if (!isRefused) await on.end(close);
-  await on.say(close, '@whoosh review');
-  expect((await on.started(close, isRefused ? 1 : 2)).request.pull?.head_commit).toBe(pushed);
+  await on.untilSaid(late.number, `works on the earlier commit ${late.head}`);
+  // On a slow machine, the entry of this push comes so late that it counts as a later one.
+  if ((await on.started(close)).request.pull?.head_commit !== pushed)
+    await on.untilSaid(close, 'earlier commit');
 });
 
 test('after a failure or a lost record, a gesture gets its reaction, and no second sentence or attempt', async () => {

@@ -2,8 +2,9 @@
 import { environments, git, type tasks, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
+import { Gestures } from './running-gestures.ts';
 import { REPO, untilInGitea } from './running-monitor.ts';
-import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
+import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 async function mention(on: WorkEnvironment, body: string, attempt = 1): Promise<tasks.TaskView> {
   await on.environment.dev.comment(REPO, 1, body);
@@ -83,6 +84,53 @@ test("an agent on a fork reads the writers' reviews, and shares neither installs
   await on.team({ status: 'failed', round: 1 });
   await untilStatus(on, 'cancelled');
   expect(await untilComment(on, 1, '**The work failed**')).not.toContain('label');
+  expect((await on.comments(1)).join()).not.toMatch(/work(s|ed) on this/);
+});
+
+test("comments on a person's pull request reach the running agent and start nothing else, and the end of the work shows", async () => {
+  await using on = await openWorkEnvironment();
+  const gestures = new Gestures(on.environment);
+  await gestures.pull('mine');
+  await mention(on, '@whoosh fix the price');
+  await on.team({ status: 'working', round: 1 });
+  await gestures.untilSaid(1, 'works on this pull request');
+  for (const body of ['Use the net price.', '@whoosh and fix the tax'])
+    await gestures.untilReaction({ comment: await gestures.say(1, body) });
+  await gestures.until(1, ({ feedback }) => feedback === 2);
+  await on.submit({ feedback: 2, head: await on.commit('fix', 'mine') });
+  await untilStatus(on, 'completed');
+  await on.team({ status: 'completed', round: 1, feedback: 2 });
+  await gestures.untilSaid(1, 'has worked on this pull request');
+  await gestures.settled();
+  expect(await on.task()).toMatchObject({ attempt: 1, status: 'completed' });
+});
+
+test('a request for a review directly after a review starts the next one', async () => {
+  await using on = await openWorkEnvironment();
+  const gestures = new Gestures(on.environment);
+  const { head } = await gestures.pull('mine');
+  await mention(on, '@whoosh review');
+  await on.team({ status: 'working', round: 1, role: 'reviewer' });
+  await on.review({ head }, false);
+  await untilInGitea(async () => (await on.as<unknown[]>('dev', 'GET', '/pulls/1/reviews')).length > 0);
+  await gestures.requestReview(1);
+  await on.team({ round: 1, role: 'reviewer', hasReviewer: true });
+  expect((await gestures.started(1, 2)).request.gesture).toBe('review_request');
+  await gestures.settled();
+  expect(await on.task()).toMatchObject({ attempt: 2, status: 'open' });
+});
+
+test('a mention on a pull request of WHOOSH whose number is not stored yet is neither refused nor a task', async () => {
+  await using on = await openWorkEnvironment();
+  const gestures = new Gestures(on.environment);
+  await on.newTask();
+  await on.commit('retry');
+  const { number } = await on.environment.gitea
+    .as('whoosh')
+    .createPull(REPO, { head: BRANCH, title: 'Retry' });
+  await gestures.say(number, '@whoosh add a test');
+  await gestures.settled();
+  expect([await gestures.said(number), await gestures.task(number)]).toEqual([[], undefined]);
 });
 
 test("a question on WHOOSH's own pull request is answered there, and ends nothing", async () => {

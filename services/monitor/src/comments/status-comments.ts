@@ -38,15 +38,16 @@ export class StatusComments {
     unit.afterCommit(postNow);
   }
 
-  /** As `ensureIn`, but only in place of a comment of the same topic that has this beginning. */
-  async replaceIn(
+  /** As `ensureIn`, but only changes a comment that exists. */
+  async editIn(
     unit: UnitOfWork,
     key: AttemptKey,
-    beginning: string,
-    comment: StatusComment,
+    topic: StatusComment['topic'],
+    edit: (body: string) => string,
   ): Promise<void> {
-    const body = await this.#options.store.findBody(unit.trx, key, comment.topic);
-    if (body?.startsWith(beginning)) await this.ensureIn(unit, key, comment);
+    const body = await this.#options.store.findBody(unit.trx, key, topic);
+    const edited = body === undefined ? body : edit(body);
+    if (edited !== undefined && edited !== body) await this.ensureIn(unit, key, { topic, body: edited });
   }
 
   async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {

@@ -54,6 +54,7 @@ interface Needs extends Pick<IssueRecorderDeps, 'forge' | 'comments' | 'readPull
 export interface IntakeSubject {
   readonly problems: IssueProblems;
   readonly scanNow: () => void;
+  readonly beginGestures: (repository: Repository) => Promise<void>;
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
 }
 
@@ -141,6 +142,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   return {
     problems,
     scanNow: () => scanSignal.wake(),
+    beginGestures: (repository) => hints.gestures.added(repository),
     endTasks: (repository, reason) => endTasks(scanning, repository, reason),
   };
 }

@@ -21,6 +21,7 @@ import { SyncLogStore } from './sync-log-store.ts';
 interface Needs extends Pick<MonitorSettings, 'webhook' | 'checkIntervalMs'> {
   readonly forge: Forge;
   readonly scanNow: () => void;
+  readonly beginGestures: (repository: Repository) => Promise<void>;
   /** Ends the tasks of a removed repository. */
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
 }
@@ -31,11 +32,11 @@ const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
 export function wireRepositories(service: Service, needs: Needs): void {
   const { bus, db, writer, clock, newId, log, lockFor, every } = service;
-  const { forge, scanNow, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
+  const { forge, scanNow, beginGestures, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
   const repositories = new RepositoryStore();
   const logs = new SyncLogStore();
   const stored = { db, writer, clock, repositories, repositoryType: repositoryType(repositories) };
-  bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow }));
+  bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow, beginGestures }));
   bus.serve(contract.listRepositories, listRepositories(db, repositories));
   bus.serve(contract.getRepository, getRepository(db, repositories));
   bus.serve(contract.getRepositoryImage, getRepositoryImage(db, forge, repositories));

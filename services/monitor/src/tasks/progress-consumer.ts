@@ -4,12 +4,14 @@ import { type councils, deployments, type teams } from '@whoosh/contracts';
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { NO_LONGER_QUEUED, QUEUED } from '../comments/domain/seat-comment.ts';
+import { presentSeatText } from '../comments/domain/seat-comment.ts';
 import { councilComment } from '../comments/domain/status-comment.ts';
 import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { forRequest } from '../requests/domain/request-text.ts';
+import { opensNoPullRequest } from '../requests/domain/request.ts';
 import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
+import { teamStateOf } from './domain/team-state.ts';
 import { type TaskType } from './entity.ts';
 import { type TaskStore } from './store.ts';
 import { saveTeamState } from './team-state-store.ts';
@@ -157,9 +159,13 @@ async function apply(
       // When the label was removed, the comment "Work stopped" has given the reason already.
       const isKnown = input.happened === 'cancelled' && task.kind === 'other';
       const isCurrent = input.attempt === task.attempt && task.number !== null;
-      // Also after the end of its attempt, no comment may go on saying that the task is queued.
-      if (team !== undefined && team.queued === undefined)
-        await comments.replaceIn(unit, { taskId, attempt: team.attempt }, QUEUED, NO_LONGER_QUEUED);
+      // Also after the end of its attempt, no comment may go on saying that the task is queued, or that an agent works.
+      if (team !== undefined && team.queued === undefined) {
+        const hasEnded = teamStateOf(team).feedback === null && (!isCurrent || opensNoPullRequest(task.work));
+        await comments.editIn(unit, { taskId, attempt: team.attempt }, 'team', (body) =>
+          presentSeatText(body, hasEnded),
+        );
+      }
       if (isCurrent && !isKnown)
         await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));
       if (input.happened === 'completed' && input.type === 'council' && isCurrent)

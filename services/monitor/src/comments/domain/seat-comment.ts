@@ -2,8 +2,21 @@
 import { tasks, type teams } from '@whoosh/contracts';
 import { code, escape, type StatusComment } from './status-comment.ts';
 
-export const QUEUED = '**Queued**';
+const QUEUED = '**Queued**';
 export const NO_LONGER_QUEUED: StatusComment = { topic: 'team', body: 'This task is no longer queued.' };
+
+export function isQueuedText(body: string): boolean {
+  return body.startsWith(QUEUED);
+}
+
+/** The comment of a team that is not queued. Without a pull request, no other comment tells that its agent has ended. */
+export function presentSeatText(body: string, hasEnded: boolean): string {
+  if (isQueuedText(body)) return NO_LONGER_QUEUED.body;
+  if (!hasEnded) return body;
+  return body
+    .replace(/ works on (this [a-z ]+\.\*\*)/, ' has worked on $1')
+    .replace(/ takes (this [a-z ]+\.\*\*)/, ' was chosen for $1');
+}
 
 /**
  * Undefined while the agent of a later round starts, so the comment stays as it is.

@@ -8,7 +8,8 @@ const SHORT_CHARACTERS_MAX = 500;
 // Quotes are found line by line: people often answer directly below one, which Markdown would count as part of it.
 const parser = new MarkdownIt('zero').enable(['fence', 'code', 'list', 'heading', 'backticks']);
 
-const MENTION = /(?<![\w@/.])@([\w.-]+)/g;
+/** As for Gitea, a name that opens quotation marks is no mention. */
+const MENTION = /(?<![\w@/."“„«])@([\w.-]+)/g;
 /** `@scope/name` is a package. */
 const OPENS_WITH_NAME =
   /^(?:(?:hi|hey|hello|cc|fyi|ping|thanks|thank you|ok|yes|no|sorry)\b[\s,:!]*)?@[\w.-]+(?![\w./-])/i;
@@ -40,6 +41,7 @@ export function ownWords(body: string): string {
     })
     .join('\n')
     .replaceAll(/<!--[\s\S]*?(-->|$)/g, '')
+    .replaceAll(/<(blockquote|pre|code)>[\s\S]*?(<\/\1>|$)/gi, (text, _, end) => (end === '' ? text : '`'))
     .split('\n')
     .filter((line) => !line.trimStart().startsWith('>'))
     .join('\n')

@@ -1,7 +1,7 @@
 /** Messages to the agent that come through the REST API instead of Gitea. */
 import { sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { code, type StatusComment } from '../../comments/domain/status-comment.ts';
-import { isOpenForWork, type Task } from '../../tasks/domain/task.ts';
+import { isFinal, isOpenForWork, type Task } from '../../tasks/domain/task.ts';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 
 const RESTART = 'To start a new attempt, mention WHOOSH on its issue, or set the label again.';
@@ -16,7 +16,7 @@ export function whyNoAgent(
   if (pull?.state === 'merged') return `Its pull request #${pull.number} is merged.`;
   if (!isOpenForWork({ issueState, status, work }))
     return 'Its issue is closed. Reopen it to start a new attempt, and mention @whoosh if it has no label.';
-  if (status === 'completed' || status === 'cancelled') return `The task is ${status}. ${RESTART}`;
+  if (isFinal(status)) return `The task is ${status}. ${RESTART}`;
   if (work === null || kind !== 'work') return 'No work has been started on an issue for it.';
   if (pull?.state === 'closed') return `Its pull request #${pull.number} is closed. Reopen it first.`;
   if (work.request?.goal === 'review')

@@ -2,6 +2,7 @@
 import { type work } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../pull-requests/domain/feedback.ts';
+import { goalOf } from '../../requests/domain/request.ts';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { type Situation } from './remark.ts';
@@ -51,7 +52,7 @@ function restsSince({ work, team, results, ready }: WorkFacts): Instant {
   if (newest === undefined) return 0;
   if (ready?.round === newest.round) return ready.at;
   const own = results.findLast(({ outcome }) => outcome !== 'approved' && outcome !== 'changes_requested');
-  const opensPull = (work.request?.goal ?? 'change') === 'change';
+  const opensPull = goalOf(work) === 'change';
   const isDraft = work.pullRequest === null ? own?.outcome === 'done' : work.pullRequest.state === 'draft';
   // A person, or an earlier release, can have removed the draft mark.
   return opensPull && isDraft && own?.outcome !== 'failed' ? Infinity : newest.at;

@@ -11,7 +11,7 @@ import { checkRepository, type ReaderDeps, readOnce } from '../triggers/check-re
 import { waitingComment } from '../triggers/domain/blockers.ts';
 import { warningComment } from '../triggers/domain/trigger-text.ts';
 import { type Trigger } from '../triggers/domain/trigger.ts';
-import { stoppedText } from './domain/gesture-text.ts';
+import { pullNotes, stoppedText, WITHOUT_TEXT } from './domain/gesture-text.ts';
 import { requestComment } from './domain/wish.ts';
 import { type Discussion } from './read-discussion.ts';
 import { type GestureScreen, type ScreenedWish } from './screen-gesture.ts';
@@ -74,6 +74,7 @@ export async function prepareStart(
   { issue, repository, timeline }: Discussion,
   screen: GestureScreen,
   wish: ScreenedWish,
+  { withoutText }: { readonly withoutText: boolean },
 ): Promise<{ readonly content: Content; readonly trigger: Trigger }> {
   const { goal, kind: gesture, user: by, pull, head, entry, at } = wish;
   const thread = [];
@@ -86,13 +87,18 @@ export async function prepareStart(
     ...(comment && { comment }),
     ...(pull && head !== undefined && { pull: { head_commit: head, is_trusted: pull.isTrusted } }),
   };
-  const { content, text } = toReading(issue, repository);
+  const unread = { title: `Pull request ${issue.number}`, body: WITHOUT_TEXT, attachments: [] };
+  const { content, text } = toReading(withoutText ? { ...issue, ...unread } : issue, repository);
+  // A fix always goes on top of the newest commit.
+  const olderHead = goal !== 'fix' && head !== pull?.headCommit ? head : undefined;
+  const warning = pullNotes({ withoutText, olderHead });
   const trigger: Trigger = {
     kind: 'work',
     refused: null,
     given: { label: '', entry, at },
     text,
     request,
+    ...(warning !== undefined && { warning }),
     ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
   };
   if (goal !== 'change')

@@ -5,7 +5,7 @@ import { type Blocker } from '@whoosh/forge';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { OPEN_INTERVAL_MS } from '../../shared/domain/planned-time.ts';
 import { type Content } from '../../tasks/domain/content.ts';
-import { type GestureAction, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
+import { type GestureAction, isFinal, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
 import { type TaskStore } from '../../tasks/store.ts';
 import { toContent, toReadTexts } from '../issue-content.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
@@ -130,10 +130,7 @@ export class GestureCheck {
   async #stopWithdrawn(): Promise<void> {
     const { status, work, triggerEntry } = this.#task ?? {};
     const kind = work?.request?.gesture ?? 'mention';
-    if (!needsNoLabel(this.#task) || kind === 'mention' || status === 'completed' || status === 'cancelled')
-      return;
-    // WHOOSH itself removes the request for a review when it has reviewed.
-    if (kind === 'review_request' && status === 'in_review') return;
+    if (!needsNoLabel(this.#task) || kind === 'mention' || isFinal(status)) return;
     const { pullRequest, labels } = this.#discussion.issue;
     if (pullRequest === null && contract.hasLabel(labels, WORK_LABEL)) return;
     const isStanding = this.#all.some(
@@ -189,6 +186,7 @@ export class GestureCheck {
       at: this.#all.find(({ entry }) => entry === triggerEntry)?.at,
       phase: phaseOf(task, team?.status === 'failed'),
       hasPullRequest: goal === 'change' && work.pullRequest !== null,
+      hasReviewed: goal === 'review' && work.result !== null,
     };
   }
 
@@ -209,12 +207,17 @@ export class GestureCheck {
   }
 
   async #start(wish: ScreenedWish): Promise<void> {
-    if (!(await this.#screen.isTextSafe(wish))) return this.#refuse('text_changed', wish);
+    const text = await this.#screen.checkText(wish);
+    // The text of an issue is the order. Work on a pull request can do without its text.
+    const withoutText = text === 'unknown' && wish.pull !== undefined;
+    if (text !== 'safe' && !withoutText) return this.#refuse('text_changed', wish);
     if (wish.goal === 'change' && this.#blockers.length > 0) {
       this.#waitsFor.add('blockers');
       return this.#deps.gestures.save(this.#deps.db, this.#discussion.key, this.#judged(wish, 'waiting'));
     }
-    const { content, trigger } = await prepareStart(this.#deps, this.#discussion, this.#screen, wish);
+    const { content, trigger } = await prepareStart(this.#deps, this.#discussion, this.#screen, wish, {
+      withoutText,
+    });
     if (trigger.kind === 'other')
       return this.#addRefusal('obstacle', { ...obstacleSentence(trigger, wish), entry: wish.entry });
     const change = {
@@ -223,6 +226,8 @@ export class GestureCheck {
       gesture: this.#judged(wish, 'done'),
     } as const;
     this.#task = await changeTask(this.#deps, this.#discussion, this.#task, change);
+    // The attempt keeps its text, and the task shows that of Gitea.
+    if (withoutText) await this.#record([]);
   }
 
   #judged({ entry, head, mention }: ScreenedWish, state: JudgedGesture['state']): JudgedGesture {
@@ -242,7 +247,7 @@ export class GestureCheck {
   /** While a question is answered, the task shows that work. */
   async #showWait(): Promise<void> {
     const { status, work } = this.#task ?? {};
-    if (work?.request?.goal === 'answer' && status !== 'completed' && status !== 'cancelled') {
+    if (work?.request?.goal === 'answer' && !isFinal(status)) {
       if (this.#waitsFor.has('blockers')) this.#waitsFor.add('attempt');
       return;
     }

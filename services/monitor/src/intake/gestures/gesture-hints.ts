@@ -6,6 +6,7 @@ import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { isAheadOfClock, sinceOf } from '../domain/cursor.ts';
+import { type ScanOperation } from '../domain/scan-schedule.ts';
 import { toReadTexts } from '../issue-content.ts';
 import { type IssueTextStore } from '../triggers/issue-text-store.ts';
 import { type GestureCheckStore } from './check-store.ts';
@@ -15,6 +16,8 @@ import { type GestureStore } from './store.ts';
 const REMEMBERED_MAX = 10_000;
 /** A repository that the poll has read within this time has no changes that only a scan would see. */
 const POLLED_MS = 60_000;
+/** The call that adds a repository waits this long for Gitea. */
+const ADDED_WAIT_MS = 3_000;
 
 export interface GestureHintsDeps {
   readonly db: Kysely<DB>;
@@ -54,12 +57,25 @@ export class GestureHints {
     this.#polledAt.set(repository.id, this.#deps.clock.now());
   }
 
+  /** People make gestures as soon as they have added a repository, and its first scan can wait behind others. */
+  async added(repository: Repository): Promise<void> {
+    const { forge, log } = this.#deps;
+    const limited = forge.within(AbortSignal.timeout(ADDED_WAIT_MS));
+    await beginGestures({ ...this.#deps, forge: limited }, repository).catch((error: unknown) =>
+      log.warn(
+        { err: error, repository: repository.fullName },
+        'gestures not begun, they count from the first scan',
+      ),
+    );
+  }
+
   /** A scan moves the cursor of the poll. So it must first find the changes that the poll has not seen. */
-  async scanning(repository: Repository, isSweep: boolean): Promise<void> {
+  async scanning(repository: Repository, operation: ScanOperation): Promise<void> {
     const { forge, clock, log } = this.#deps;
     const { id, giteaId, gesturesSince, lastIssueSync } = repository;
     if (gesturesSince === undefined) return this.#begin(repository);
-    if (isSweep && clock.now() - (this.#polledAt.get(id) ?? 0) < POLLED_MS) return;
+    if (operation === 'initial_scan') await readPullTexts(this.#deps, repository);
+    if (operation === 'sweep' && clock.now() - (this.#polledAt.get(id) ?? 0) < POLLED_MS) return;
     const since = sinceOf(lastIssueSync ?? gesturesSince);
     try {
       for await (const { issues, pulls } of forge.repository(giteaId).issues.list({ since, withPulls: true }))
@@ -117,23 +133,30 @@ export class GestureHints {
   #begin(repository: Repository): Promise<void> {
     const { id } = repository;
     return this.#beginning.getOrInsertComputed(id, () =>
-      beginGestures(this.#deps, repository).finally(() => this.#beginning.delete(id)),
+      readPullTexts(this.#deps, repository)
+        .then(() => beginGestures(this.#deps, repository))
+        .finally(() => this.#beginning.delete(id)),
     );
   }
 }
 
+/** Agents get a text of an author without write access only when the monitor has read it before the gesture. */
+async function readPullTexts(
+  { db, forge, issueTexts }: GestureHintsDeps,
+  { id, giteaId }: Repository,
+): Promise<void> {
+  const remote = forge.repository(giteaId);
+  if (!(await remote.get()).hasPullRequests) return;
+  for await (const { pulls } of remote.issues.list({ onlyOpen: true, withPulls: 'only' }))
+    await issueTexts.save(db, id, toReadTexts(pulls));
+}
+
 /** From now on, the gestures in this repository count. Gitea's times have whole seconds, so within this second the entries decide. */
 async function beginGestures(
-  { db, forge, clock, gestures, issueTexts }: GestureHintsDeps,
+  { db, forge, clock, gestures }: GestureHintsDeps,
   repository: Repository,
 ): Promise<void> {
-  const remote = forge.repository(repository.giteaId);
-  const { issues } = remote;
-  // A gesture counts only for a text that the monitor has read before.
-  if ((await remote.get()).hasPullRequests) {
-    for await (const { pulls } of issues.list({ onlyOpen: true, withPulls: 'only' }))
-      await issueTexts.save(db, repository.id, toReadTexts(pulls));
-  }
+  const { issues } = forge.repository(repository.giteaId);
   const since = Math.floor((forge.time ?? clock.now()) / 1_000) * 1_000;
   const old = new Map<number, number>();
   for await (const page of issues.list({ since, withPulls: true })) {

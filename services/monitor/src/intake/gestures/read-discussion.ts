@@ -64,11 +64,17 @@ export async function readDiscussion(
     await access.account.findBot(),
     await access.account.names(),
   ];
-  const isByWhoosh =
+  let ownPull = stored;
+  if (
+    stored === undefined &&
+    issue.pullRequest !== null &&
     own !== undefined &&
-    issue.author?.id === own.id &&
-    (bot !== undefined || issue.body.includes(PROPOSAL_MARKER));
-  const ownPull = stored ?? (issue.pullRequest !== null && isByWhoosh ? 'left' : undefined);
+    issue.author?.id === own.id
+  ) {
+    const branch = (await remote.pulls.find(number))?.headBranch;
+    if (branch) ownPull = await gestures.findOwnPull(db, key, branch);
+    if (bot !== undefined || issue.body.includes(PROPOSAL_MARKER)) ownPull ??= 'left';
+  }
   const reviews = ownPull === 'followed' ? new Map() : await readReviews(remote, number, timeline);
   return {
     key,

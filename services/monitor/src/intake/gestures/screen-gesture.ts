@@ -90,12 +90,18 @@ export class GestureScreen {
     return [own?.id, reviewer?.id].includes(author.id) || (await this.refusalOf(author.login)) === undefined;
   }
 
-  /** Whether the present text is the one that the gesture meant. Only users with write access and the author can edit it. */
-  async isTextSafe(gesture: Gesture): Promise<boolean> {
-    const { issue, repository } = this.#discussion;
-    if (issue.author === null || (await this.isTrusted(issue.author))) return true;
-    const known = await this.#deps.issueTexts.get(this.#deps.db, repository.id, issue.number);
-    return isFromBefore(toReading(issue, repository).text, known && { ...known, entry: 0 }, gesture);
+  /**
+   * Whether the present text is the one that the gesture meant. Only users with write access and the author can edit it.
+   * `unknown`: the monitor has seen no edit, but has not read the text before the gesture.
+   */
+  async checkText(gesture: Gesture): Promise<'safe' | 'unknown' | 'edited'> {
+    const { db, issueTexts } = this.#deps;
+    const { issue, repository, key } = this.#discussion;
+    if (issue.author === null || (await this.isTrusted(issue.author))) return 'safe';
+    const known = await issueTexts.get(db, repository.id, issue.number);
+    if (isFromBefore(toReading(issue, repository).text, known && { ...known, entry: 0 }, gesture))
+      return 'safe';
+    return (await issueTexts.isEdited(db, key)) ? 'edited' : 'unknown';
   }
 
   /** Gitea has no time for an edit of the issue's text, so only two different readings show one. */
@@ -116,10 +122,10 @@ export class GestureScreen {
   }
 
   #withHead(wish: ScreenedWish, pull: PullRequest & PullFacts, known: string | undefined): Screened {
-    const { timeline, issue, bot } = this.#discussion;
+    const { timeline, issue } = this.#discussion;
     if (known !== undefined) return { ...wish, head: known };
     const { activity, serverTime: now = 0 } = timeline;
-    const head = headAt(wish, { ...pull, activity, now, openedAt: issue.createdAt, botId: bot?.id });
+    const head = headAt(wish, { ...pull, activity, now, openedAt: issue.createdAt });
     if (head === 'pending') return head;
     return head === 'unknown' ? 'head_unknown' : { ...wish, head: head.commit };
   }

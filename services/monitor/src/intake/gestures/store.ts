@@ -1,7 +1,8 @@
 import { type DB } from '@whoosh/db';
 import { type ReactionTarget } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type Transaction } from 'kysely';
+import { type Kysely, sql, type Transaction } from 'kysely';
+import { isFinal } from '../../tasks/domain/task.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -100,10 +101,15 @@ export class GestureStore {
     });
   }
 
-  /** Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt reads its comments. */
+  /**
+   * Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt reads its comments.
+   *
+   * @param branch finds a new pull request, whose number its attempt does not have yet
+   */
   async findOwnPull(
     db: Connection,
     { repositoryId, number }: IssueKey,
+    branch?: string,
   ): Promise<'followed' | 'left' | undefined> {
     const row = await db
       .selectFrom('task_attempts as work')
@@ -111,11 +117,14 @@ export class GestureStore {
       .select(['work.attempt', 'task.attempt as current', 'task.kind', 'task.status'])
       .where('task.repository_id', '=', repositoryId)
       .where('task.number', '<>', number)
-      .where('work.pull_request', '=', number)
+      .where((where) =>
+        branch === undefined
+          ? where('work.pull_request', '=', number)
+          : where.and([where('work.branch', '=', branch), sql<boolean>`work.request -> 'pull' is null`]),
+      )
       .executeTakeFirst();
     if (row === undefined) return undefined;
-    const hasEnded = row.status === 'completed' || row.status === 'cancelled';
-    return row.kind === 'work' && row.attempt === row.current && !hasEnded ? 'followed' : 'left';
+    return row.kind === 'work' && row.attempt === row.current && !isFinal(row.status) ? 'followed' : 'left';
   }
 
   /** The comments and reviews that the agents of an attempt have got, as `kind:id`. */

@@ -7,7 +7,7 @@ import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { findObstacle } from '../domain/obstacle.ts';
-import { toGiteaRepository } from '../domain/repository.ts';
+import { isMonitored, type Repository, toGiteaRepository } from '../domain/repository.ts';
 import { type RepositoryType } from '../entity.ts';
 import { repositoryView, type RepositoryStore } from '../store.ts';
 
@@ -20,11 +20,12 @@ interface Dependencies {
   readonly clock: Clock;
   readonly newId: () => string;
   readonly scanNow: () => void;
+  readonly beginGestures: (repository: Repository) => Promise<void>;
 }
 
 /** Reads the repository from Gitea and stores it as `pending`. Its labels, its webhook and its first scan follow at once. */
 export function addRepository(deps: Dependencies) {
-  const { db, forge, writer, repositoryType, repositories, clock, newId, scanNow } = deps;
+  const { db, forge, writer, repositoryType, repositories, clock, newId, scanNow, beginGestures } = deps;
   return async (
     request: RequestOf<typeof contract.addRepository>,
     ctx: CallContext,
@@ -64,12 +65,14 @@ export function addRepository(deps: Dependencies) {
       },
       { call },
     );
+    const known = await repositories.byGiteaId(db, found.giteaId);
     if (view === null) {
-      const known = await repositories.byGiteaId(db, found.giteaId);
       throw new CallError('conflict', `The repository ${found.fullName} was already added.`, {
         details: { id: known?.id },
       });
     }
+    if (known !== undefined && isMonitored(known) && known.gesturesSince === undefined)
+      await beginGestures(known);
     scanNow();
     return view;
   };

@@ -1,13 +1,14 @@
 /** The comments about work that opens no pull request. They appear where the person has asked. */
 import { type proof, work } from '@whoosh/contracts';
 import { codeBlock, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { isQueuedText } from '../../comments/domain/seat-comment.ts';
 import { code, escape, type StatusComment } from '../../comments/domain/status-comment.ts';
 import { checkDetails } from '../../pull-requests/domain/checks-text.ts';
 import { type DescribedResult, screenshotList } from '../../pull-requests/domain/description.ts';
 import { CELL } from '../../pull-requests/domain/inline-text.ts';
 import { checksVerdict, proofVerdict, weakenedVerdict } from '../../pull-requests/domain/verdicts.ts';
 import { answerList, warningList } from '../../pull-requests/domain/pull-request-text.ts';
-import { type Task, type TeamHappened } from '../../tasks/domain/task.ts';
+import { isFinal, type Task, type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { goalOf } from './request.ts';
 
@@ -100,7 +101,11 @@ export function forRequest(
   comment: StatusComment | undefined,
 ): StatusComment | undefined {
   if (comment === undefined || goalOf(attempt) === 'change') return comment;
-  if (status === 'completed' || status === 'cancelled') return undefined;
+  if (isFinal(status)) return undefined;
+  // Only the agent's host knows whether it has a container for untrusted code. Without one, no agent starts.
+  const mayBeRefused = goalOf(attempt) === 'suggestion' && attempt?.request?.pull?.is_trusted === false;
+  if (comment.topic === 'team' && mayBeRefused && happened !== 'waiting' && !isQueuedText(comment.body))
+    return undefined;
   if (comment.topic === 'team')
     return attempt?.request?.pull
       ? { ...comment, body: comment.body.replace('this issue', 'this pull request') }

@@ -13,6 +13,7 @@ import {
   type TeamHappened,
   type WorkInput,
   hasEnded,
+  isFinal,
   isOpenForWork,
 } from './task.ts';
 import { type Work } from './work.ts';
@@ -37,7 +38,7 @@ export function onFinished(
 }
 
 function isFinished({ work, status }: Task): boolean {
-  return opensNoPullRequest(work) && (status === 'completed' || status === 'cancelled');
+  return opensNoPullRequest(work) && isFinal(status);
 }
 
 export function onPlan(

@@ -131,6 +131,10 @@ export interface TaskStep {
   readonly change: Change;
 }
 
+export function isFinal(status: string | undefined): boolean {
+  return status === 'completed' || status === 'cancelled';
+}
+
 /** Whether nobody waits for the work any more. The council of a brief can be completed before that. */
 export function hasEnded(task: Task): boolean {
   return task.status === 'cancelled' || !isOpenForWork(task) || task.work?.pullRequest?.state === 'merged';

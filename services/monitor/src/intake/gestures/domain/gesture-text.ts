@@ -45,7 +45,7 @@ export function refusalSentence(
       'this issue is a Design Brief, which belongs to a council, so open another issue for a task or a question.',
     own_pull_request:
       "WHOOSH's own pull requests are no new tasks, so mention WHOOSH in a comment on the issue, or open a new issue.",
-    head_unknown: `WHOOSH cannot tell which commit you meant, because Gitea shows no clear order of the request and the last push, so look at the commits and ${AGAIN[kind]}.`,
+    head_unknown: `WHOOSH cannot tell which commit you meant, because Gitea does not show when the last commits were pushed, so look at the commits and ${AGAIN[kind]}.`,
   }[reason];
   const isShared = reason === 'no_write_access' || reason === 'unknown_access';
   return { topic: `gesture_${isShared ? reason : entry}`, body: `**Not started**: ${text}` };
@@ -57,6 +57,26 @@ export function obstacleSentence(trigger: Trigger, { kind, entry }: Gesture): Se
       ? `${describeObstacle(trigger)} After that, ${AGAIN[kind]}.`
       : `#${trigger.otherPullRequest} already closes this issue, so mention WHOOSH there, or close that pull request and ${AGAIN[kind]}.`;
   return { topic: `gesture_${entry}`, body: `**Not started**: ${reason}` };
+}
+
+/** What an agent reads in place of a text that it must not get. */
+export const WITHOUT_TEXT = '[WHOOSH has left out the title and the text of this pull request.]';
+
+/** What the agent does not get of a pull request. Undefined when it gets everything. */
+export function pullNotes({
+  withoutText,
+  olderHead,
+}: {
+  readonly withoutText: boolean;
+  readonly olderHead: string | undefined;
+}): string | undefined {
+  const notes = [
+    olderHead !== undefined &&
+      `Gitea lists a push after the request, so the agent works on the earlier commit ${olderHead}. For the newer commits, ask again.`,
+    withoutText &&
+      'The agent gets the commits without the title and the text of this pull request: its author has no write access, and WHOOSH had not read them before the request.',
+  ].filter((note) => note !== false);
+  return notes.length === 0 ? undefined : `**Note**: ${notes.join(' ')}`;
 }
 
 export const WITHDRAWN: Readonly<Record<Exclude<Gesture['kind'], 'mention'>, string>> = {

@@ -92,6 +92,8 @@ function switches({ issue, timeline: { events, activity }, bot, reviewer }: Gest
     const { type, target } = each;
     const kind = type === 'assigned' || type === 'unassigned' ? 'assignment' : 'review_request';
     if (target.id !== bot.id && (kind === 'assignment' || target.id !== reviewer?.id)) continue;
+    // WHOOSH removes the request when it has reviewed. A person can have made it meanwhile, for a further review.
+    if (type === 'review_request_removed' && each.user?.id === target.id) continue;
     const isOn = type === 'assigned' || type === 'review_requested';
     found.push({ ...commonOf(each), kind, key: `${kind} ${target.id}`, isOn });
   }

@@ -17,30 +17,26 @@ export interface HeadFacts {
   readonly now: Instant;
   /** Only users with write access can push to its branch. */
   readonly isTrusted: boolean;
-  readonly botId: number | undefined;
 }
 
 export function headAt(
   gesture: { readonly entry: number; readonly at: Instant },
   facts: HeadFacts,
 ): { readonly commit: string } | 'pending' | 'unknown' {
-  const { headCommit, now, isTrusted, botId } = facts;
-  const isNear = ({ at }: Push): boolean => at - gesture.at <= ENTRY_DELAY_MS;
+  const { headCommit, now, isTrusted } = facts;
   const { opening, pushes } = pushesOf(facts);
-  // People answer WHOOSH's comment about its commit, and Gitea can write the entry of that push afterwards.
-  const isEarlier = (push: Push): boolean =>
-    push.entry < gesture.entry || (botId !== undefined && push.user?.id === botId && isNear(push));
+  // A push whose entry follows the gesture closely can have happened before it. Only a trusted push gets the benefit of the doubt.
+  const isEarlier = ({ entry, at }: Push): boolean =>
+    entry < gesture.entry || (isTrusted && at - gesture.at <= ENTRY_DELAY_MS);
   const firstLater = pushes.findIndex((push) => !isEarlier(push));
   const later = firstLater < 0 ? [] : pushes.slice(firstLater);
   const earlier = [opening, ...pushes.slice(0, pushes.length - later.length)];
   const commit = earlier.findLast((push) => push?.head)?.head ?? undefined;
-  const moved = later.find(({ head }) => (head ?? headCommit) !== commit);
-  // A push whose entry follows the gesture closely can have happened before it.
-  if (moved !== undefined) return commit === undefined || isNear(moved) ? 'unknown' : { commit };
-  if (commit === headCommit) return { commit };
-  if (Math.abs(now - gesture.at) < ENTRY_WAIT_MS) return 'pending';
-  // An imported pull request has no entries for its commits.
-  return commit === undefined && isTrusted ? { commit: headCommit } : 'unknown';
+  const hasMoved = later.some(({ head }) => (head ?? headCommit) !== commit);
+  if (commit !== undefined && (hasMoved || commit === headCommit)) return { commit };
+  if (!hasMoved && Math.abs(now - gesture.at) < ENTRY_WAIT_MS) return 'pending';
+  // Some pushes get no entry, and an imported pull request has none for its commits.
+  return isTrusted ? { commit: headCommit } : 'unknown';
 }
 
 export function hasPushBetween(

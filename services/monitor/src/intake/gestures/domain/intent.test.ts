@@ -12,6 +12,8 @@ const EXAMPLES: Record<Intent, string[]> = {
     '@whoosh please explain this function.',
     '@whoosh quick question: does this change the API?',
     'Which file has the routes, @whoosh?',
+    '@whoosh in which file are the routes?',
+    '@whoosh any idea why this fails?',
     '@whoosh how do I add a route?',
     '@whoosh how does the parser read and write files?',
     '@whoosh why is it slow?\r\nThanks!',
@@ -31,6 +33,7 @@ const EXAMPLES: Record<Intent, string[]> = {
     '@whoosh review',
     'Hey @whoosh, can you review this, please?',
     '@whoosh PTAL',
+    '@whoosh please do a code review',
     '@whoosh-bot please review again',
   ],
   unsure: [

@@ -12,7 +12,7 @@ const FILLER = anyOf(
 );
 const POLITE = `(?:(?:can|could|would|will) you|do you mind|would you mind) (?:${FILLER} )*`;
 const EXPLAIN = anyOf('explain describe clarify summari[sz]e tell_(?:me|us) show_(?:me|us) walk_(?:me|us)');
-const REVIEW = anyOf('(?:re-?)?review (?:take|have)_(?:a|another)_look look_over ptal');
+const REVIEW = anyOf('(?:re-?)?review do_a_(?:code_)?review (?:take|have)_(?:a|another)_look look_over ptal');
 const CHANGE = anyOf(
   'add address adjust apply bump change clean convert correct create delete document drop extract fix implement improve make merge migrate move port rebase refactor remove rename replace resolve revert rewrite simplify split update upgrade use write',
 );
@@ -34,8 +34,9 @@ const WISHES = /\b(?:please|should|must|needs? to|(?:i|we)(?:'d| would)? (?:want
 const SUGGESTS = new RegExp(
   `^(?:${POLITE}|${anyOf("can_we could_we shall_we how_about what_about why_not why_don'?t any_chance (?:is|would)_it_(?:be_)?possible can_(?:this|it|that)_be could_(?:this|it|that)_be")}\\b)`,
 );
+const LEAD_IN = anyOf('any_ideas? in on at for from to under since');
 const ASKS = new RegExp(
-  `(?:^|[,:] )(?:${QUESTION_WORD}|${AUXILIARY})\\b.*\\?$|^${QUESTION_WORD}(?:'s| ${AUXILIARY})\\b`,
+  `(?:^|[,:] )(?:(?:${LEAD_IN} )?${QUESTION_WORD}|${AUXILIARY})\\b.*\\?$|^${QUESTION_WORD}(?:'s| ${AUXILIARY})\\b`,
 );
 
 /** @param words a text without quotes and code */

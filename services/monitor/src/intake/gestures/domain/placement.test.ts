@@ -57,6 +57,7 @@ test.each<[string, Partial<Wish>, Partial<Attempt>, Partial<Relation>, Placement
   ],
   ['a review request during a review', REQUEST, { goal: 'review' }, {}, 'join'],
   ['a review request after a push', REQUEST, { goal: 'review' }, { hasPushBetween: true }, 'wait'],
+  ['a review request just after the review', REQUEST, { goal: 'review', hasReviewed: true }, {}, 'wait'],
   ['a review request during a fix', REQUEST, { goal: 'fix' }, {}, 'wait'],
   ['the label just after the request for a fix', { ...LABEL, goal: 'review' }, { goal: 'fix' }, {}, 'join'],
 ])('%s', (_, patch, attempt, relation, placement) => {
@@ -67,6 +68,7 @@ test.each<[string, Partial<Wish>, Partial<Attempt>, Partial<Relation>, Placement
     at: 0,
     phase: 'running',
     hasPullRequest: false,
+    hasReviewed: false,
   } as const;
   const none = { isFeedback: false, isFromItsTime: false, isRepeated: false, hasPushBetween: false };
   expect(placeWish(wish(patch), { ...running, ...attempt }, { ...none, ...relation })).toBe(placement);

@@ -1,6 +1,7 @@
 /** Decides whether a wish starts an attempt, belongs to the present one, or waits for its end. */
 import { type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
+import { goalOf } from '../../../requests/domain/request.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type GestureKind } from './gesture.ts';
 import { type Wish } from './wish.ts';
@@ -21,6 +22,8 @@ export interface Attempt {
   readonly at: Instant | undefined;
   readonly phase: Phase;
   readonly hasPullRequest: boolean;
+  /** People can see the review a moment before its attempt ends. */
+  readonly hasReviewed: boolean;
 }
 
 /** What lies between an attempt and a wish. */
@@ -44,7 +47,7 @@ export function phaseOf({ status, work }: Pick<Task, 'status' | 'work'>, hasTeam
   const outcome = status === 'in_review' ? work?.result?.outcome : undefined;
   if (outcome === 'failed') return 'resting';
   // The monitor ends the work for other goals itself, once Gitea shows their result.
-  if ((work?.request?.goal ?? 'change') !== 'change') return outcome === 'question' ? 'resting' : 'running';
+  if (goalOf(work) !== 'change') return outcome === 'question' ? 'resting' : 'running';
   const isOpen = outcome === 'no_change' && work?.pullRequest === null && work.result?.is_answer !== true;
   return isOpen ? 'resting' : 'running';
 }
@@ -94,7 +97,7 @@ function placeSignal(wish: Wish, attempt: Attempt, { isRepeated, hasPushBetween 
   if (attempt.phase !== 'running') return 'start';
   const isRestart = wish.kind === attempt.gesture || (wish.kind === 'label' && attempt.goal === 'change');
   if (isRepeated && isRestart) return 'start';
-  return isSame ? 'join' : 'wait';
+  return isSame && !attempt.hasReviewed ? 'join' : 'wait';
 }
 
 function placeMention(wish: Wish, attempt: Attempt, { isFeedback, isFromItsTime }: Relation): Placement {
