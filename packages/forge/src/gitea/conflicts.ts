@@ -2,11 +2,12 @@
  * Finds the conflicts of two commits without a clone. Gitea's `mergeable` is false for every draft and during Gitea's own search, so it
  * cannot tell. Like that search, this one merges file by file and knows no renames.
  */
-import * as z from 'zod';
 import { type Conflicts } from '../forge.ts';
+import { type CommitNode } from '../model.ts';
 import { listOf } from './documents.ts';
 import { hasConflict } from './domain/merge-texts.ts';
 import { parse } from './http/api.ts';
+import { CommitDocument } from './merging.ts';
 import { type RepositoryScope } from './scope.ts';
 import { readBlob, readTree, type TreeEntry } from './trees.ts';
 
@@ -14,9 +15,6 @@ const COMMITS_MAX = 300;
 /** Folders and files that both sides have changed. Each costs three requests. */
 const MERGES_MAX = 60;
 const SYMBOLIC_LINK = '120000';
-
-const CommitDocument = z.object({ sha: z.string(), parents: listOf(z.object({ sha: z.string() })) });
-type CommitDocument = z.infer<typeof CommitDocument>;
 
 export class GiteaConflicts implements Conflicts {
   readonly #scope: RepositoryScope;
@@ -30,8 +28,8 @@ export class GiteaConflicts implements Conflicts {
     const own = await this.#listCommits(head, base, COMMITS_MAX + 1);
     if (own.length === 0) return head;
     if (own.length > COMMITS_MAX) return undefined;
-    const parents = new Set(own.flatMap((commit) => commit.parents.map(({ sha }) => sha)));
-    const shared = parents.difference(new Set(own.map(({ sha }) => sha)));
+    const parents = new Set(own.flatMap((commit) => commit.parents));
+    const shared = parents.difference(new Set(own.map(({ id }) => id)));
     if (shared.has(base)) return base;
     let newest: string | undefined;
     for (const commit of shared)
@@ -84,9 +82,9 @@ export class GiteaConflicts implements Conflicts {
   }
 
   /** The commits that `tip` contains and `without` does not. It stops at the first page that reaches `limit`. */
-  async #listCommits(tip: string, without: string, limit: number): Promise<CommitDocument[]> {
+  async #listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]> {
     const query = { sha: tip, not: without, stat: 'false', files: 'false', verification: 'false' };
-    const commits: CommitDocument[] = [];
+    const commits: CommitNode[] = [];
     const { api } = this.#scope;
     for await (const { response } of api.pages(await this.#scope.path('commits'), query)) {
       commits.push(...parse(listOf(CommitDocument), response));

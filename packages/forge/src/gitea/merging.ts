@@ -15,7 +15,7 @@ const MERGE_TIMEOUT_MS = 120_000;
 /** Gitea looks for conflicts, or a branch has moved during the merge. */
 const PASSING = /try again later|out of date/i;
 
-const CommitDocument = z
+export const CommitDocument = z
   .object({ sha: z.string(), parents: listOf(z.object({ sha: z.string() })) })
   .transform(({ sha, parents }): CommitNode => ({ id: sha, parents: parents.map((parent) => parent.sha) }));
 

@@ -1,5 +1,5 @@
 import { type Repository, type User } from '../model.ts';
-import { type Run } from './actions/search-run.ts';
+import { RunSearch } from './actions/search-run.ts';
 import { encodePath } from './domain/address.ts';
 import { RepositoryDocument } from './documents.ts';
 import { DraftPrefixes } from './domain/drafts.ts';
@@ -10,8 +10,7 @@ export class Session {
   /** The last known name of each repository. */
   readonly names = new Map<number, string>();
   readonly drafts = new DraftPrefixes();
-  /** The run of Actions that was found last, by repository. */
-  readonly runs = new Map<number, Run>();
+  readonly runs = new RunSearch();
   /** How far the id of the last job was ahead of its task's id. */
   jobsAhead = 0;
   ownUser: User | undefined;

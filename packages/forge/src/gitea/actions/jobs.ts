@@ -7,7 +7,7 @@ import { Entries, pagePath } from '../http/api.ts';
 import { recover } from '../http/errors.ts';
 import { type RepositoryScope } from '../scope.ts';
 import { readServer } from '../server.ts';
-import { type Probes, type Run, searchRun } from './search-run.ts';
+import { type Probes, type Run } from './search-run.ts';
 
 /** These lists have the newest entries first, or belong to one commit. */
 const PAGES_MAX = 6;
@@ -83,8 +83,7 @@ async function findRun(
   const taskId = (await listTasks(scope))?.findLast(({ url }) => url.run === number)?.id;
   const { runs, jobsAhead } = scope.session;
   const nearJob = taskId === undefined ? undefined : taskId + jobsAhead;
-  const run = await searchRun(probesOf(scope), number, { known: runs.get(scope.id), nearJob });
-  if (run !== undefined) runs.set(scope.id, run);
+  const run = await runs.find(probesOf(scope), scope.id, number, nearJob);
   return { runId: run?.id, taskId };
 }
 

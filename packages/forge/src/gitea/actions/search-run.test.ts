@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Clues, PROBES_MAX, type Run, searchRun } from './search-run.ts';
+import { type Clues, PROBES_MAX, type Run, RunSearch, searchRun } from './search-run.ts';
 
 const JOBS_PER_RUN = 3;
 
@@ -21,7 +21,7 @@ function server(runs: number, own: readonly number[]) {
   };
   const search = (number: number, clues: Partial<Clues>) =>
     searchRun(probes, number, { known: undefined, nearJob: undefined, ...clues });
-  return { requests, search };
+  return { requests, search, probes };
 }
 
 test.each([
@@ -52,4 +52,14 @@ test('the search for a run that is too far from every clue ends', async () => {
   const { search, requests } = server(50_000, [20_000]);
   expect(await search(1, { nearJob: 100 })).toBeUndefined();
   expect(requests.all).toBeLessThan(PROBES_MAX + 70);
+});
+
+test('the other jobs of a run cost no further search, whether it was found or not', async () => {
+  const { probes, requests } = server(50_000, [20_000, 49_990]);
+  const runs = new RunSearch();
+  const findBoth = async () => [await runs.find(probes, 1, 1, 100), await runs.find(probes, 1, 2, 100)];
+  const first = await findBoth();
+  expect(first).toEqual([undefined, { id: 49_990, number: 2 }]);
+  const before = requests.all;
+  expect([await findBoth(), requests.all]).toEqual([first, before]);
 });

@@ -34,6 +34,30 @@ const DOUBLINGS_MAX = 30;
 /** Comes before the first run of every repository. */
 const ORIGIN: Run = { id: 0, number: 0 };
 
+const UNFOUND_KEPT = 1_000;
+
+/** Remembers its searches. Each failed job of a run asks for the same run, and a search in vain takes the most requests. */
+export class RunSearch {
+  /** The run that was found last, by repository. */
+  readonly #known = new Map<number, Run>();
+  readonly #unfound = new Set<string>();
+
+  async find(
+    probes: Probes,
+    repository: number,
+    number: number,
+    nearJob: Clues['nearJob'],
+  ): Promise<Run | undefined> {
+    const key = `${repository} ${number}`;
+    if (this.#unfound.has(key)) return undefined;
+    const run = await searchRun(probes, number, { known: this.#known.get(repository), nearJob });
+    if (this.#unfound.size >= UNFOUND_KEPT) this.#unfound.clear();
+    if (run === undefined) this.#unfound.add(key);
+    else this.#known.set(repository, run);
+    return run;
+  }
+}
+
 export async function searchRun(probes: Probes, number: number, clues: Clues): Promise<Run | undefined> {
   let nearest = clues.known ?? ORIGIN;
   let runIds = runsToward(nearest, number);
