@@ -12,6 +12,8 @@ const FILES = {
 test.each<[keyof typeof FILES, string, string[], Claim[], string]>([
   ['readme', 'Fix a typo', ['bug'], [{ kind: 'fix' }], 'documentation'],
   ['comment', 'Fix a typo', [], [], 'documentation'],
+  ['comment', 'Totals are wrong', ['bug'], [{ kind: 'documentation' }], 'fix'],
+  ['comment', 'Explain the totals', [], [], 'documentation'],
   ['tests', 'Cover the parser', [], [{ kind: 'feature' }], 'tests'],
   ['tests', 'Fix the flaky test', ['bug'], [], 'tests'],
   ['tests', 'Totals are wrong', ['bug'], [], 'fix'],

@@ -6,6 +6,8 @@ const BUG_LABEL =
   /^(?:.*[/:] ?|\W+|[a-z]-|(?:type|kind)[ -])?(?:bugs?|bug ?fix|fix|hotfix|defect|regression|crash)\W*$/i;
 const BUG_TITLE =
   /^\W*(?:fix(?:e[sd])?|bug(?: ?fix)?|hotfix|regression|repair)\b(?!-| report| track)|\bcrashes\b/i;
+const ABOUT_TEXT =
+  /\b(?:typos?|spelling|wording|grammar|comments?|docs?|documentation|docstrings?|\w+doc|links?|licen[sc]e|format\w*)\b/i;
 const ABOUT_TESTS = /\b(?:tests?|specs?|flaky|coverage|CI)\b/i;
 
 export type Kind = Pick<proofs.Proof, 'kind' | 'is_kind_claimed'>;
@@ -31,7 +33,9 @@ export function kindOf(
       codeLines(path, before).join('\n') !== codeLines(path, after).join('\n'),
   );
   if (!hasCode && change.files.length > 0) {
-    if (change.edits.size === 0) return known('documentation');
+    // A comment in the code repairs no bug of the product.
+    const isExcuse = isBug && change.product.length > 0 && !ABOUT_TEXT.test(title);
+    if (change.edits.size === 0) return known(isExcuse ? 'fix' : 'documentation');
     // Tests alone repair no bug of the product.
     if (!isBug || ABOUT_TESTS.test(title)) return known('tests');
   }
