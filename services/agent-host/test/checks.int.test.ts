@@ -100,6 +100,7 @@ test('a formatter cannot make a later check pass, and every check sees what the 
   );
   const { results, notices } = await check({ app: 'bad\n' });
   expect(results.map(({ status }) => status)).toEqual(['passed', 'failed', 'passed']);
+  expect(results[2]?.note).toBe(notices[0]);
   expect(notices).toEqual([
     expect.stringContaining('`setup` has changed `config`.'),
     expect.stringContaining('`format` has changed `app`.'),

@@ -47,7 +47,7 @@ class RepositoryChecks implements Checks {
     const blocking = findBlockingStep(head.failedSteps);
     const results = [...head.outcomes].map(([check, outcome]) =>
       outcome.exitCode === 0
-        ? passedResult(check, outcome)
+        ? passedResult(check, outcome, preparedNotice(head))
         : failedResult(check.name, outcome, head.missing, {
             outcome: base.outcomes.get(check),
             missing: base.missing,
@@ -117,14 +117,15 @@ class RepositoryChecks implements Checks {
   }
 }
 
-function changeNotices({ prepared, changed }: CommitRun): string[] {
-  const notices = [...changed].map(
+function changeNotices(run: CommitRun): string[] {
+  const notices = [...run.changed].map(
     ([{ name }, paths]) =>
       `The check \`${name}\` has changed ${pathList(paths)}. These changes were undone, and are not in the commit.`,
   );
-  if (prepared.length === 0) return notices;
-  return [
-    `\`install\` or \`setup\` has changed ${pathList(prepared)}. The checks ran with these changes, which are not in the commit.`,
-    ...notices,
-  ];
+  return [preparedNotice(run), ...notices].filter((notice) => notice !== undefined);
+}
+
+function preparedNotice({ prepared }: CommitRun): string | undefined {
+  if (prepared.length === 0) return undefined;
+  return `\`install\` or \`setup\` has changed ${pathList(prepared)}. The checks ran with these changes, which are not in the commit.`;
 }

@@ -24,12 +24,18 @@ const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, string>> = {
     'It is a chain of commands that also fails on the base commit, so its later commands may not have run. List them as separate checks in `.whoosh.yaml`.',
 };
 
-export function passedResult({ name, isGuessed }: Check, { output, gap }: Outcome): work.CheckResult {
+/** @param note why the pass may not hold for the commit itself */
+export function passedResult(
+  { name, isGuessed }: Check,
+  { output, gap }: Outcome,
+  note?: string,
+): work.CheckResult {
   return {
     name,
     status: 'passed',
     exit_code: 0,
     output,
+    ...(note !== undefined && { note }),
     ...(isGuessed && gap === 'tests' && { has_no_tests: true }),
   };
 }

@@ -23,6 +23,13 @@ test.each<[Partial<work.CheckResult>, string[]]>([
   expect(text(check)).not.toMatch(/Passed|Failed/);
 });
 
+test('a pass on other files than those of the commit says so, once', () => {
+  const passed = { status: 'passed', note: '`setup` has changed `a.js`.' } as const;
+  expect(text(passed, { ...passed, name: 'lint' }).trim()).toBe(
+    '**Passed:** `test`, `lint`\n\n**But:** `setup` has changed `a.js`',
+  );
+});
+
 test('an output stays in its block, and mentions and closes nothing', () => {
   const output = 'a\r```\r</details>\n`````\n~~~\n@dev closes #3 <!-- checks -->\n\nlast';
   const lines = text({ output, new_failures: ['```', 'fixes #4'], note: '@dev [a](b)' }).split('\n');

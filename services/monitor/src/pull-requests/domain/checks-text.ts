@@ -19,10 +19,16 @@ const LABELS: readonly (readonly [Kind, string])[] = [
 
 /** One line for each kind of result, the worst first. */
 export function checkGroups(checks: readonly work.CheckResult[], style: Style): string[] {
-  return LABELS.flatMap(([kind, label]) => {
+  // The pass of a check has a note when it ran on other files than those of the commit.
+  const limits = new Set(checks.flatMap(({ status, note }) => (status === 'passed' && note) || []));
+  const groups = LABELS.flatMap(([kind, label]) => {
     const members = checks.filter((check) => kindOf(check) === kind).map(({ name }) => name);
     return members.length === 0 ? [] : [`${style.strong(`${label}:`)} ${names(members, style)}`];
   });
+  return [
+    ...groups,
+    ...[...limits].map((note) => `${style.strong('But:')} ${style.text(note.replace(/\.$/, ''))}`),
+  ];
 }
 
 /** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */

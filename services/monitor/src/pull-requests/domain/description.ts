@@ -80,8 +80,9 @@ function summary({ evidence, readiness, warnings, cost }: DescriptionParts): str
     '|:--|:--|',
     ...rows.map(([name, lines]) => `| ${name} | ${lines.join('<br>')} |`),
   ];
-  const weakened = evidence.proof?.weakened ?? [];
-  const notices = evidence.notices.filter((notice) => !weakened.includes(notice));
+  const passed = evidence.checks?.filter(({ status }) => status === 'passed') ?? [];
+  const inTable = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
+  const notices = evidence.notices.filter((notice) => !inTable.includes(notice));
   return [table.join('\n'), warningList([...warnings, ...notices])];
 }
 
