@@ -30,6 +30,12 @@ test.each<[string, Partial<tasks.TaskView>, typeof failed, [boolean, string] | u
     [],
     undefined,
   ],
+  [
+    'ends at a closed pull request',
+    { status: 'in_review', pull_request: { ...pull, state: 'closed' } },
+    [],
+    [false, 'closed without a merge'],
+  ],
   ['waits for the end after an answer', { status: 'in_review', result: answer }, [], undefined],
   ['ends at an answer', { status: 'completed', result: answer }, [], [true, 'answered']],
   [

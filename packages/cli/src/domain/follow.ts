@@ -43,6 +43,8 @@ export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefine
   if (status !== 'in_review' || deliveredText(task) !== undefined) return undefined;
   if (pull?.state === 'open')
     return { isSuccess: true, text: `The pull request waits for your review: ${pull.url}` };
+  if (pull?.state === 'closed')
+    return { isSuccess: false, text: `The pull request was closed without a merge: ${pull.url}` };
   if (pull?.draft_reason !== undefined && result?.outcome !== 'question')
     return {
       isSuccess: false,
