@@ -101,6 +101,25 @@ test('for another CI, a failure of the base starts no repair, a new head waits f
   await untilChecks('success');
 });
 
+test('a repair stays a draft while the CI that has failed before is silent', async () => {
+  await on.newTask();
+  await on.environment.dev.setStatus(REPO, await submit('1'), 'ci/test', 'failure');
+  // Without a hint: a head that has no report is read again by itself.
+  await until(async () => (await feedback()).length === 1, { describe: 'the failure', timeoutMs: 30_000 });
+  const head = await on.commit('2');
+  await on.submit({ round: 2, head, feedback: 1 });
+  await reconcile();
+  await on.environment.sql.query("update task_attempts set seen_head_at = now() - interval '1 hour'");
+  await reconcile();
+  expect((await on.task()).pull_request).toMatchObject({
+    state: 'draft',
+    draft_reason: 'no runner has started `ci/test`',
+  });
+  await on.environment.dev.setStatus(REPO, head, 'ci/test', 'success');
+  await reconcile();
+  expect((await on.task()).pull_request?.state).toBe('open');
+});
+
 test('a job without a runner is reported after the limit', async () => {
   await on.restart({ ciLimits: { startMs: 1, runMs: 3_600_000 } });
   await addWorkflow(['a']);

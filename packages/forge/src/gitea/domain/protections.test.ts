@@ -47,5 +47,8 @@ test.each([
 
 test('a pattern for any check asks for CI, and one for the statuses of WHOOSH does not', () => {
   expect(missingChecks(['*'], [])).toEqual({ patterns: [], mayNeedCi: true });
-  expect(missingChecks(['whoosh/*'], [])).toEqual({ patterns: [], mayNeedCi: false });
+  expect(missingChecks(['whoosh/*', '{whoosh/checks,whoosh/proof}', 'whoosh*'], [])).toEqual({
+    patterns: [],
+    mayNeedCi: false,
+  });
 });

@@ -72,7 +72,9 @@ export function isOwnCheck(name: string): boolean {
 export function missingChecks(required: readonly string[], reported: readonly string[]): MissingChecks {
   const isMatched = (pattern: string, names: readonly string[]) =>
     names.some((name) => matchesCheck(pattern, name));
-  const open = required.filter((pattern) => !isOwnCheck(pattern) && !isMatched(pattern, reported));
+  const isOwn = (pattern: string) =>
+    isOwnCheck(pattern) || (pattern.includes('whoosh') && isMatched(pattern, OWN_CHECKS));
+  const open = required.filter((pattern) => !isOwn(pattern) && !isMatched(pattern, reported));
   const patterns = open.filter((pattern) => !isMatched(pattern, OWN_CHECKS));
   return { patterns, mayNeedCi: open.length > 0 };
 }

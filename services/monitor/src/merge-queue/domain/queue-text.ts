@@ -5,6 +5,7 @@ import { codeBlock } from '../../comments/domain/sanitize.ts';
 import { code } from '../../comments/domain/status-comment.ts';
 import { type PlacedComment } from '../../comments/domain/work-comment.ts';
 import { type NewFeedback } from '../../pull-requests/domain/feedback.ts';
+import { shortCommit } from '../../pull-requests/domain/inline-text.ts';
 import { type Entry, headOf } from './entry.ts';
 
 const OUTPUTS_MAX = 5;
@@ -22,7 +23,7 @@ function stateText(entry: Entry, line: readonly Entry[]): string {
   const { state, reason } = entry;
   const approved = `approved by ${code(entry.admission.by)}`;
   const place = `position ${positionOf(entry, line)}, ${approved}.`;
-  const head = headOf(entry).slice(0, 10);
+  const head = shortCommit(headOf(entry));
   switch (state) {
     case 'admitted':
       return `${approved}. It gets its position when it is ready.${reason === null ? '' : ` It is not yet, because ${reason}.`}`;

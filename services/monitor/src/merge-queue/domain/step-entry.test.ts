@@ -176,3 +176,12 @@ test('a busy forge gets several tries and some time, and a refusal ends the entr
   expect([entry.reason, spentBy(entry)]).toEqual(['Gitea refuses the merge: No approvals', ['review:1']]);
   expect(stepAfter({ ...ENTRY, state: 'updating' }, { state: 'conflict' }, 0).repair).toBe('conflict');
 });
+
+test('an approved commit gets no position while the CI of its base may still report on it', () => {
+  expect(early('admitted', ci({ state: 'none', mayStillReport: true })).entry).toMatchObject({
+    state: 'admitted',
+    reason: 'CI has reported on its base, but not on its newest commit',
+  });
+  expect(early('admitted', ci({ state: 'none' })).entry.state).toBe('waiting');
+  expect(step(ci({ state: 'none', mayStillReport: true })).action).toBe('merge');
+});

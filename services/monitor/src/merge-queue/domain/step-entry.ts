@@ -6,6 +6,7 @@ import { mergeQueue, type work } from '@whoosh/contracts';
 import { type Check, type MergeOutcome, type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { codeSpan, sanitizeLine } from '../../comments/domain/sanitize.ts';
+import { someOf } from '../../pull-requests/domain/inline-text.ts';
 import { type CiState } from '../../pull-requests/domain/pull-request-state.ts';
 import { type Admission, type Entry, hasTurn, headOf, type Refusal } from './entry.ts';
 
@@ -18,7 +19,6 @@ export const CHECKING_MS_MAX = 6 * HOUR_MS;
 export const UPDATES_MAX = 5;
 /** A busy forge gets both this many tries and this much time. */
 export const BUSY_LIMIT = { tries: 5, ms: 120_000 } as const;
-const NAMES_MAX = 5;
 const TEXT_CHARACTERS_MAX = 300;
 
 export interface Facts {
@@ -55,6 +55,7 @@ const FEEDBACK_REASONS: Partial<Record<work.Feedback['kind'], string>> = {
   checks: 'a check or CI fails. The agent repairs it',
   conflict: 'it has conflicts with its base. The agent resolves them',
 };
+const NO_REPORT_YET = 'CI has reported on its base, but not on its newest commit';
 const PUSHED = 'its branch has a commit that was not approved';
 
 export function stepEntry(before: Entry, facts: Facts): Step {
@@ -73,10 +74,11 @@ export function stepEntry(before: Entry, facts: Facts): Step {
     return { entry: { ...enter(entry, 'checking', now), commits, tries: 0 } };
   }
   // While the checks run on a merge of the base, the pull request need not be ready.
-  if (notReady !== undefined && entry.commits.length === 1) {
+  const obstacle = notReady ?? (facts.ci.mayStillReport === true ? NO_REPORT_YET : undefined);
+  if (obstacle !== undefined && entry.commits.length === 1) {
     if (entry.state === 'admitted' && now - entry.changedAt >= READY_WAIT_MS)
-      return remove(`it was not ready within ${READY_WAIT_MS / HOUR_MS} hours: ${notReady}`);
-    return { entry: { ...enter(entry, 'admitted', now), reason: notReady, baseCommit: null } };
+      return remove(`it was not ready within ${READY_WAIT_MS / HOUR_MS} hours: ${obstacle}`);
+    return { entry: { ...enter(entry, 'admitted', now), reason: obstacle, baseCommit: null } };
   }
   if (hasTurn(entry)) return stepTurn(entry, facts);
   if (entry.state === 'waiting')
@@ -164,6 +166,5 @@ export function enter(entry: Entry, state: Entry['state'], now: Instant): Entry 
 }
 
 function listOf(names: readonly string[]): string {
-  const shown = names.slice(0, NAMES_MAX).map((name) => codeSpan(name, TEXT_CHARACTERS_MAX));
-  return `${shown.join(', ')}${names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''}`;
+  return someOf(names, (name) => codeSpan(name, TEXT_CHARACTERS_MAX), ', ');
 }

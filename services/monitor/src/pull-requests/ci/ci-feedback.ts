@@ -63,13 +63,14 @@ export class CiFeedback {
   }
 
   async #ofChecks(
-    { due, task, remote }: AttemptContext,
+    { due, task, remote, results }: AttemptContext,
     { pull, checks: { toRepair = [], failingOnBase } }: Head,
     known: readonly work.Feedback[],
     at: string,
   ): Promise<NewFeedback | undefined> {
     const { comments, ci } = this.#deps;
-    const state = repairState(pull.headCommit, known);
+    const isOfAgent = results.some(({ head }) => head === pull.headCommit);
+    const state = repairState(pull.headCommit, known, isOfAgent);
     if (task.status !== 'in_review' || toRepair.length === 0 || state === 'given') return undefined;
     if (state === 'exhausted') {
       const comment = failedRepairsComment(

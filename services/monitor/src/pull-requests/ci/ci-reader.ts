@@ -3,6 +3,7 @@ import {
   type Forge,
   ForgeError,
   type ForgeRepository,
+  isForgeError,
   isUnavailableAfter,
   type PullRequest,
 } from '@whoosh/forge';
@@ -42,19 +43,26 @@ export class CiReader {
     return this.#deps.forge.time;
   }
 
-  /** The workflows tell what the forge's own CI will do. Other systems are known only from their earlier reports. */
-  expect({ ci }: ForgeRepository, pull: PullRequest, earlierHead: string | null): Promise<Expected> {
-    const others = async (commit: string | null): Promise<string[]> => {
-      const checks = commit ? (await ci.listChecks(commit)).checks : [];
-      return checks.filter(({ event }) => event === null).map(({ name }) => name);
+  /** The workflows tell what the forge's own CI will do with a new head. Other systems are known only from their earlier reports. */
+  expect(
+    { ci }: ForgeRepository,
+    pull: PullRequest,
+    earlierHead: string | null,
+    isNew: boolean,
+  ): Promise<Expected> {
+    const others = async (commit: string | null): Promise<Check[]> => {
+      // Gitea can have lost a commit that a push has replaced.
+      const list = commit ? await ci.listChecks(commit).catch(unlessGone) : undefined;
+      return list?.checks.filter(({ event }) => event === null) ?? [];
     };
     return this.#expected.get([pull.url, pull.headCommit], async () => {
-      const [events, names, onBase] = await Promise.all([
-        ci.listEvents(pull),
+      const [events, before, onBase] = await Promise.all([
+        isNew ? ci.listEvents(pull) : [],
         others(earlierHead),
         others(pull.baseCommit),
       ]);
-      return { events, names, isAny: onBase.length > 0 };
+      const failed = before.filter(({ state }) => state === 'failed').map(({ name }) => name);
+      return { events, names: before.map(({ name }) => name), failed, isAny: onBase.length > 0 };
     });
   }
 
@@ -113,4 +121,9 @@ export class CiReader {
       }
     });
   }
+}
+
+function unlessGone(error: unknown): undefined {
+  if (!isForgeError(error, 'not_found')) throw error;
+  return undefined;
 }

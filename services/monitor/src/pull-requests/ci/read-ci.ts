@@ -25,7 +25,7 @@ export async function readCi(
   const ageMs = clock.now() - seen.at;
   const [{ checks, isComplete }, expected] = await Promise.all([
     remote.ci.listChecks(pull.headCommit),
-    ageMs < FIRST_REPORT_MS ? ci.expect(remote, pull, seen.earlierHead) : undefined,
+    ci.expect(remote, pull, seen.earlierHead, ageMs < FIRST_REPORT_MS),
   ]);
   const times = { checks, ageMs, forgeTime: ci.forgeTime ?? clock.now() };
   const failed = checks.filter(({ state }) => state === 'failed');

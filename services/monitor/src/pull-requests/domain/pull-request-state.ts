@@ -13,6 +13,8 @@ export interface CiState extends Checks {
   readonly unfinished?: readonly string[];
   /** The failed checks, once the others have ended or have had their time. */
   readonly toRepair?: readonly Check[];
+  /** Another system has reported on the base, but nothing has on the head. It may be slow, or run only there. */
+  readonly mayStillReport?: boolean;
   /** When to read CI again, if its state can still change. */
   readonly recheckMs?: number;
 }

@@ -8,6 +8,7 @@ import { assert, type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { RunStore } from '../../environments/run-store.ts';
 import { type AttemptKey } from '../../tasks/work-store.ts';
+import { isDone } from '../domain/evidence.ts';
 import {
   guessMergedInto,
   isPlainPush,
@@ -37,8 +38,8 @@ export async function readLaterHead(
   pull: PullRequest,
 ): Promise<LaterHead | undefined> {
   const { task, due, results } = context;
-  const submitted = results.findLast(({ outcome, head }) => outcome === 'done' && head !== null)?.head;
-  if (submitted == null || submitted === pull.headCommit) return undefined;
+  const submitted = results.findLast(isDone)?.head;
+  if (submitted === undefined || submitted === pull.headCommit) return undefined;
   if (pull.state === 'closed' || AT_WORK.has(task.status)) return undefined;
   const stored = await heads.find(deps.db, due);
   const isKnown = stored?.commit === pull.headCommit && stored.baseBranch === pull.baseBranch;

@@ -17,9 +17,14 @@ const OTHER_NAMES_CHARACTERS_MAX = 600;
 type Known = readonly Pick<work.Feedback, 'kind' | 'body'>[];
 export type FailedCheck = Checks['failed'][number] & { readonly log?: JobLog | undefined };
 
-/** `given`: the agent knows of a failure on this commit. `exhausted`: a person has to look. */
-export function repairState(head: string, known: Known): 'due' | 'given' | 'exhausted' {
+/**
+ * `given`: the agent knows of a failure on this commit. `exhausted`: a person has to look.
+ *
+ * @param isOfAgent false for a commit of a person or of the merge queue. Its failure is no failed repair
+ */
+export function repairState(head: string, known: Known, isOfAgent: boolean): 'due' | 'given' | 'exhausted' {
   if (known.some(({ kind, body }) => kind === 'checks' && body.includes(head))) return 'given';
+  if (!isOfAgent) return 'due';
   return known.length - 1 - known.findLastIndex(({ kind }) => kind !== 'checks') < REPAIRS_MAX
     ? 'due'
     : 'exhausted';

@@ -1,9 +1,16 @@
 import { type Check } from '@whoosh/forge';
 import { expect, test } from 'vitest';
-import { type CiFacts, findOnBase, judgeCi, OTHER_CHECKS_MS, PICK_UP_MS } from './judge-ci.ts';
+import {
+  type CiFacts,
+  findOnBase,
+  FIRST_REPORT_MS,
+  judgeCi,
+  OTHER_CHECKS_MS,
+  PICK_UP_MS,
+} from './judge-ci.ts';
 
 const LIMITS = { startMs: 900_000, runMs: 10_800_000 };
-const NOTHING = { events: [], names: [], isAny: false };
+const NOTHING = { events: [], names: [], failed: [], isAny: false };
 const REQUIRED = { patterns: ['ci/*'], mayNeedCi: true };
 
 /** It has reported at the time of the push. */
@@ -13,13 +20,50 @@ function check(name: string, state: Check['state'], fields: Partial<Check> = {})
 
 function judge(checks: readonly Check[], { ageMs = 0, ...facts }: Partial<CiFacts> = {}) {
   const required = { patterns: [], mayNeedCi: false };
-  const plain = { isComplete: true, expected: undefined, required, waiting: [], onBase: new Map() };
+  const plain = { isComplete: true, expected: NOTHING, required, waiting: [], onBase: new Map() };
   return judgeCi({ ...plain, checks, ageMs, forgeTime: ageMs, ...facts }, LIMITS);
 }
 
-test('a repository without CI does not wait, and is not read again', () => {
-  expect(judge([], { expected: NOTHING })).toMatchObject({ state: 'none' });
-  expect(judge([], { expected: NOTHING }).recheckMs).toBeUndefined();
+test('a repository without CI does not wait, and is read again only at first', () => {
+  expect(judge([])).toMatchObject({ state: 'none' });
+  const intervals = [0, 40_000, 80_000].map((ageMs) => judge([], { ageMs }).recheckMs);
+  expect(intervals).toEqual([10_000, 40_000, undefined]);
+});
+
+test.each<{ name: string; checks: Check[]; facts: Partial<CiFacts>; named: object }>([
+  {
+    name: 'only the head before has a report',
+    checks: [],
+    facts: { expected: { ...NOTHING, names: ['a'] } },
+    named: { notStarted: ['a'] },
+  },
+  {
+    name: 'a check that has failed before is silent',
+    checks: [check('a', 'passed')],
+    facts: { expected: { ...NOTHING, names: ['a', 'b', 'c'], failed: ['b'] } },
+    named: { notStarted: ['b'] },
+  },
+  {
+    name: 'any check is required, and the base has CI',
+    checks: [],
+    facts: { expected: { ...NOTHING, isAny: true }, required: { patterns: [], mayNeedCi: true } },
+    named: { missing: ['*'] },
+  },
+])('when $name, the head waits until the limit, and then says why', ({ checks, facts, named }) => {
+  const at = (ageMs: number) => judge(checks, { ...facts, ageMs });
+  expect(at(LIMITS.startMs - 1)).toMatchObject({
+    state: 'pending',
+    notStarted: [],
+    missing: [],
+    recheckMs: 60_000,
+  });
+  expect(at(LIMITS.startMs)).toMatchObject({ state: 'pending', ...named });
+});
+
+test('CI of the base may still report on a head, until the limit', () => {
+  const at = (ageMs: number) => judge([], { expected: { ...NOTHING, isAny: true }, ageMs });
+  expect(at(100_000)).toMatchObject({ state: 'none', mayStillReport: true, recheckMs: 100_000 });
+  expect(at(LIMITS.startMs).mayStillReport).toBeUndefined();
 });
 
 test.each<{ name: string; checks: Check[]; facts: Partial<CiFacts>; later: string }>([
@@ -52,7 +96,7 @@ test.each<{ name: string; checks: Check[]; facts: Partial<CiFacts>; later: strin
     state: 'pending',
     recheckMs: 5_000,
   });
-  expect(judge(checks, { ...facts, expected: undefined }).state).toBe(later);
+  expect(judge(checks, { ...facts, ageMs: FIRST_REPORT_MS }).state).toBe(later);
 });
 
 test('what never starts or ends is named after its limit, and never passes', () => {

@@ -6,6 +6,8 @@ import { type CiState } from '../../domain/pull-request-state.ts';
 
 /** CI that is to be expected has this long after a push for its first report. */
 export const FIRST_REPORT_MS = 30_000;
+/** Nothing announces CI that is new to a repository, so a head without any report is read a few more times until this age. */
+const UNANNOUNCED_MS = 60_000;
 /** A failure waits this long for the other checks and for those of the base, so that one round repairs all. */
 export const OTHER_CHECKS_MS = 10 * 60_000;
 /** A runner that is free takes a waiting job within this time. */
@@ -21,7 +23,9 @@ export interface CiLimits {
 /** What should report after a push. */
 export interface Expected {
   readonly events: readonly CiEvent[];
+  /** The checks of other systems on the head before, and those of them that have failed. */
   readonly names: readonly string[];
+  readonly failed: readonly string[];
   /** At least one check, of any name. */
   readonly isAny: boolean;
 }
@@ -34,8 +38,7 @@ export interface CiFacts extends CheckList {
   readonly ageMs: number;
   /** By the forge's clock, as the times of the checks. */
   readonly forgeTime: Instant;
-  /** Undefined after {@link FIRST_REPORT_MS}. */
-  readonly expected: Expected | undefined;
+  readonly expected: Expected;
   readonly required: MissingChecks;
   /** The names of the pending checks on which no runner works. */
   readonly waiting: readonly string[];
@@ -46,7 +49,7 @@ export interface CiFacts extends CheckList {
 type Times = Pick<CiFacts, 'checks' | 'ageMs' | 'forgeTime'>;
 
 export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
-  const { checks, required, waiting, onBase } = facts;
+  const { checks, waiting, onBase, ageMs } = facts;
   const quietMs = quietTime(facts);
   const allFailed = checks.filter(({ state }) => state === 'failed');
   const mayWait = Math.max(...allFailed.map((check) => ageOf(check, facts))) < OTHER_CHECKS_MS;
@@ -64,23 +67,30 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
   );
   const running = open.filter((check) => !notStarted.includes(check) && !unfinished.includes(check));
   // A required check can be the last step of a long pipeline.
-  const missing = quietMs < limits.startMs || running.length > 0 ? [] : required.patterns;
+  const isOverdue = quietMs >= limits.startMs && running.length === 0;
+  const [required, repeated] = [requiredPatterns(facts), mustReportAgain(facts)];
+  const isOwed = required.length + repeated.length > 0;
 
   const isExpecting = awaited.length > 0 || lacksReport(facts);
   const isBusy = running.some(({ name }) => quietMs < PICK_UP_MS || !waiting.includes(name));
-  const isPending = isExpecting || open.length > 0 || required.patterns.length > 0 || !facts.isComplete;
-  const isRunning = isExpecting || running.length > 0 || missing.length < required.patterns.length;
+  const isPending = isExpecting || open.length > 0 || isOwed || !facts.isComplete;
+  const isRunning = isExpecting || running.length > 0 || (isOwed && !isOverdue);
   const ended = checks.length > inherited.length ? 'success' : 'none';
   const intervalMs = Math.max(INTERVAL.msMin, quietMs * INTERVAL.share);
+  const mayStillReport = checks.length === 0 && facts.expected.isAny && ageMs < limits.startMs;
   return {
     state: failed.length > 0 ? 'failure' : isPending ? 'pending' : ended,
     failed,
     reported: names(checks),
-    missing,
+    missing: isOverdue ? required : [],
     failingOnBase: names(inherited),
-    notStarted: names(notStarted),
+    notStarted: [...names(notStarted), ...(isOverdue ? repeated : [])],
     unfinished: names(unfinished),
     toRepair: mayWait && (isExpecting || isBusy) ? [] : failed,
+    ...(mayStillReport && { mayStillReport }),
+    ...((mayStillReport || (checks.length === 0 && ageMs < UNANNOUNCED_MS)) && {
+      recheckMs: Math.max(2 * INTERVAL.msMin, ageMs),
+    }),
     // A re-run can turn a failure green.
     ...((isPending || allFailed.length > 0) && {
       recheckMs: Math.min(intervalMs, isRunning ? INTERVAL.msMaxWhileRunning : OPEN_INTERVAL_MS),
@@ -114,8 +124,20 @@ export function findOnBase<Commit extends { readonly checks: readonly Check[] }>
   return { failed, isRunning };
 }
 
-function lacksReport({ expected, required, checks }: CiFacts): boolean {
-  if (expected === undefined) return false;
+/** The statuses of WHOOSH satisfy the pattern `*` too. Where the base shows CI, the protection means that. */
+function requiredPatterns({ required, expected, checks }: CiFacts): readonly string[] {
+  const needsAny = required.mayNeedCi && expected.isAny && checks.length === 0;
+  return needsAny && required.patterns.length === 0 ? ['*'] : required.patterns;
+}
+
+/** Some systems report only at their end. A check that has passed can depend on the changed files, so any other report excuses it. */
+function mustReportAgain({ expected, checks }: CiFacts): readonly string[] {
+  if (checks.length === 0) return expected.names;
+  return expected.failed.filter((name) => !checks.some((check) => check.name === name));
+}
+
+function lacksReport({ expected, required, checks, ageMs }: CiFacts): boolean {
+  if (ageMs >= FIRST_REPORT_MS) return false;
   return (
     ((expected.isAny || required.mayNeedCi) && checks.length === 0) ||
     expected.events.some((event) => !checks.some((check) => check.event === event)) ||
