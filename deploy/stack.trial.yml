@@ -107,6 +107,7 @@ services:
   monitor:
     environment:
       <<: *connection
+      WHOOSH_GITEA_ACCOUNT: ${WHOOSH_GITEA_ACCOUNT:-bot}
       WHOOSH_GITEA_WEBHOOK_URL: http://gateway:8080${WHOOSH_GITEA_WEBHOOK_PATH:-/webhooks/gitea}
     secrets: [gitea_token]
 

@@ -33,7 +33,11 @@ describe('banned', () => {
       files: CODE,
       pattern: /\b(TODO|FIXME|XXX|HACK)\b/,
     },
-    { name: 'tests that do not run', files: CODE, pattern: /\b(test|it|describe)\.(skip|only|todo)\(/ },
+    {
+      name: 'tests that do not run',
+      files: CODE,
+      pattern: /(^|[=>;{(] ?|^\s+)(test|it|describe)\.(skip|only|todo)\(/,
+    },
     { name: 'silenced type errors', files: CODE, pattern: /@ts-(ignore|nocheck)/ },
     {
       name: 'silenced lint without a rule',

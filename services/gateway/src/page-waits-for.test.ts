@@ -77,7 +77,7 @@ test.each<[string, Task, Partial<TaskContext>, string | RegExp | null]>([
     { team: { ...team('in_review'), reason: 'the agent asks a question: which format?' } },
     /^you: the agent asks a question: which format\? Look at the issue/,
   ],
-  ['a failed team', task({ status: 'waiting' }), { team: team('failed') }, /^you: .*open it again/],
+  ['a failed team', task({ status: 'waiting' }), { team: team('failed') }, /^you: .*Mention `@whoosh`/],
 ])('the page says what %s waits for', (_name, given, context, expected) => {
   const text = waitsFor(given, { ...none, ...context });
   if (expected instanceof RegExp) expect(text).toMatch(expected);

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { usage } from '@whoosh/contracts';
-import { REPO } from './running-monitor.ts';
+import { until } from '@whoosh/testkit';
+import { REPO, untilInGitea } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 import { asked, GOOD, reconcile, statuses, untilSaid } from './watch-pull-request.ts';
 
@@ -62,4 +63,18 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   await on.team({ round: 5, hasReviewer: true, feedback: 1 });
   expect(await untilSaid(on, 'is ready for review.')).toMatchObject({ draft: false });
   expect(await asked(on)).toEqual(['dev', 'dev']);
+});
+
+test('says that a ready bug fix has no proof, and shows the answers to wishes of the first round', async () => {
+  await on.environment.dev.comment(REPO, 1, '@whoosh also log each retry');
+  await until(async () => (await on.task()).feedback === 1);
+  const answers = [{ feedback: 1, answer: 'declined' as const, text: 'The log would be too long.' }];
+  const proof = { ...GOOD.proof, verdict: 'no_test' as const, kind: 'fix' as const, tests: [] };
+  await on.submit({ ...GOOD, head: await on.commit('a'), proof, answers, feedback: 1 });
+  const ready = await untilSaid(on, 'is ready for review, but the bug fix has no proof.');
+  expect(ready.body).toMatch(/^\| Commit \w+ \| Ready for review, but the bug fix has no proof \|/);
+  await untilInGitea(async () => (await on.comments(2)).length > 0);
+  expect(await on.comments(2)).toEqual([
+    expect.stringMatching(/^- \*\*Not changed\*\* .*log each retry.*too long/),
+  ]);
 });

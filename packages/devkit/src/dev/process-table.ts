@@ -81,6 +81,7 @@ export function serviceStages(
           WHOOSH_GITEA_WEBHOOK_URL: `${gateway}${webhookPath(settings)}`,
           // On the user's own Gitea, one token serves both the monitor and the user who opens the brief.
           WHOOSH_GITEA_ACCEPT_OWN_LABELS: String(!settings.hasSample),
+          ...(settings.hasSample && { WHOOSH_GITEA_ACCOUNT: 'bot' }),
         },
         secrets: { ...webhook, ...gitea.secrets, WHOOSH_SECRET_KEY: secrets.secret_key.file },
       }),

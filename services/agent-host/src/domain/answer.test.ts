@@ -33,3 +33,12 @@ test('a review needs a verdict', () => {
   const verdict = { outcome: 'approved', summary: 'Good.' };
   expect(readReviewerAnswer(block(verdict))).toEqual({ ...verdict, findings: [] });
 });
+
+test.each([
+  ['done', 'answered', 'declined'],
+  ['answer', 'question', 'declined'],
+  ['done', 'question', 'question'],
+])('with the outcome %s, a point that is %s counts as %s', (outcome, answer, expected) => {
+  const message = block({ ...DONE, outcome, answers: [{ feedback: 1, answer, text: 'Because.' }] });
+  expect(readExecutorAnswer(message)?.answers).toEqual([{ feedback: 1, answer: expected, text: 'Because.' }]);
+});

@@ -13,7 +13,10 @@ const ExecutorAnswer = z.object({
     .array(
       z.object({
         feedback: z.int().min(1),
-        answer: z.enum(['fixed', 'declined', 'question']),
+        // People read `declined` as "Not changed", which also fits the answer to a question.
+        answer: z
+          .enum(['fixed', 'declined', 'question', 'answered'])
+          .transform((word) => (word === 'answered' ? 'declined' : word)),
         text: z.string(),
       }),
     )
@@ -43,7 +46,13 @@ export type ReviewerAnswer = z.infer<typeof ReviewerAnswer>;
 
 /** Undefined when the executor gave no valid answer. It may have stopped in the middle of its work, for example after an error of the model. */
 export function readExecutorAnswer(message: string): ExecutorAnswer | undefined {
-  return lastObject(message, ExecutorAnswer);
+  const read = lastObject(message, ExecutorAnswer);
+  if (read?.outcome !== 'answer') return read;
+  // An agent that answers asks nothing. Its word `question` then describes the point.
+  const answers = read.answers.map((one) =>
+    one.answer === 'question' ? { ...one, answer: 'declined' as const } : one,
+  );
+  return { ...read, answers };
 }
 
 /** Undefined when the reviewer gave no valid answer. A review without a verdict must not count as one. */

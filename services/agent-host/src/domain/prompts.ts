@@ -178,7 +178,7 @@ ${feedback.length === 0 ? '4. Say in the summary what you did about each finding
 }
 
 export function answersRule(feedback: readonly work.Feedback[]): string {
-  return `Add \`"answers"\` to the result, a list with one object for each point: \`{"feedback": ${feedback[0]?.number ?? 1}, "answer": "fixed", "text": "One or two sentences."}\`. Other answers are "declined", with the reason, and "question". People do not see these numbers, so name a point by its subject in your texts.`;
+  return `Add \`"answers"\` to the result, a list with one object for each point: \`{"feedback": ${feedback[0]?.number ?? 1}, "answer": "fixed", "text": "One or two sentences."}\`. Other answers are "declined", with the reason; "answered", when the point is a question; and "question", when you must ask back. People do not see these numbers, so name a point by its subject in your texts.`;
 }
 
 /** The feedback that the result must answer. After a question or a failure, feedback is a part of the order. */

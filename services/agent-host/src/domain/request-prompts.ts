@@ -88,7 +88,7 @@ export function fixPrompt(
     : 'WHOOSH pushes nothing: it shows your change to the author as a diff in a comment.';
   const place = `It is a clone with the pull request, which goes into ${task.base_branch}. ${delivery} Do not merge origin/${task.base_branch}, unless the order asks for it. \`git fetch\` works, and \`git push\` does not.`;
   return [
-    `You are a software engineer. You help with a person's pull request of the repository ${task.repository}. The current folder is its checkout. Change only what the order asks for.`,
+    `You are a software engineer. You help with a person's pull request of the repository ${task.repository}. The current folder is its checkout. Change only what the order asks for. A request that says no more than "fix" means the open findings of the reviews among the comments, first the blocking ones.`,
     orderOf(task, files),
     ...earlierPointsPrompt(task.feedback, feedback),
     changePrompt(change),

@@ -1,7 +1,7 @@
 import { type proof, work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
-import { earlierPointsPrompt } from './points.ts';
+import { earlierPointsPrompt, quoteOf } from './points.ts';
 import { findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { onlyReadingPrompt } from './request-prompts.ts';
@@ -61,6 +61,7 @@ export function reviewPrompt({
     `You are a reviewer of the repository ${task.repository}. ${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
     ...earlierPointsPrompt(wishes, []),
+    ...declinedWishes(wishes, task.rounds),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     ...(notices.length === 0
@@ -90,6 +91,18 @@ function introduction({ request, base_branch: base }: work.TaskWork, foreign: st
   return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`;
 }
 
+function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.RoundRecord[]): string[] {
+  const answers = rounds.flatMap((round) => round.answers ?? []);
+  const rows = wishes.flatMap((wish) => {
+    const given = answers.findLast(({ feedback }) => feedback === wish.number);
+    return given?.answer === 'declined' ? [`- ${quoteOf(wish)}: ${given.text.replaceAll(/\s+/g, ' ')}`] : [];
+  });
+  if (rows.length === 0) return [];
+  return [
+    `# Comments that led to no change\n\nJudge the reasons of the author.\n\n${marked('answers', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
+  ];
+}
+
 /** What WHOOSH has found out by itself. Names of checks and tests come from the repository, so they are marked as data. */
 function hostResults({ head, checks, proof: found }: work.RoundRecord, reviewed: string): string[] {
   const about = head === reviewed ? '' : ` The results are about the earlier commit ${head}.`;
@@ -105,12 +118,15 @@ function hostResults({ head, checks, proof: found }: work.RoundRecord, reviewed:
   if (found === undefined) return parts;
   const details = [
     ...found.tests.map((test) => `- fails before, passes now: ${test}`),
-    ...found.weakened.map((test) => `- removed or weakened: ${test}`),
     ...(found.note === undefined ? [] : [found.note]),
+    ...found.weakened.map((test) => `- removed or weakened: ${test}`),
   ];
   const proofParts = [
     `# The proof\n\nThis comes from WHOOSH, not from the author.${about} ${PROOF_WORDS[found.verdict]}`,
     ...(details.length === 0 ? [] : [marked('proof', details.join('\n'))]),
+    ...(found.kind === 'fix' && found.verdict !== 'proven'
+      ? ['The change is a bug fix without proof, so check yourself that it repairs the bug.']
+      : []),
     ...(found.weakened.length === 0
       ? []
       : ['A removed or weakened test is a blocking finding, unless the order needs it.']),

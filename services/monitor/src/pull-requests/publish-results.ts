@@ -17,7 +17,7 @@ import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/wor
 import { checkCommits, withdraw } from './check-commits.ts';
 import { withPushedSecrets } from './domain/diff-check.ts';
 import { isDone } from './domain/evidence.ts';
-import { roundComment } from './domain/pull-request-text.ts';
+import { answerList, roundComment } from './domain/pull-request-text.ts';
 import { findOwnPull } from './find-own-pull.ts';
 import { openPullRequest } from './open-pull-request.ts';
 import { publishReviews } from './reviews/publish-reviews.ts';
@@ -105,7 +105,7 @@ async function checkNewCommits(
   return [];
 }
 
-/** The text of the pull request shows the first result. Each later one gets a comment. */
+/** The text of the pull request shows the first result, so its comment has only the answers to wishes. */
 async function publishRounds(
   { db, work, comments, clock }: PublishDeps,
   { due, results, shown }: PullContext,
@@ -115,9 +115,14 @@ async function publishRounds(
   const { problems = [], warnings = [] } = shown.value.diff ?? {};
   for (const [index, result] of done.entries()) {
     if (result.isPublished) continue;
-    if (index > 0 && pull.state === 'open') {
-      const body = roundComment(result, await work.feedback(db, due), [...problems, ...warnings]);
-      await comments.ensure(due, { topic: `round_${result.round}`, body, pullRequest: pull.number });
+    if ((index > 0 || result.answers.length > 0) && pull.state === 'open') {
+      const feedback = await work.feedback(db, due);
+      const body =
+        index > 0
+          ? roundComment(result, feedback, [...problems, ...warnings])
+          : answerList(result.answers, feedback);
+      if (body !== '')
+        await comments.ensure(due, { topic: `round_${result.round}`, body, pullRequest: pull.number });
     }
     await work.resultsPublished(db, [result.id], clock.now());
   }

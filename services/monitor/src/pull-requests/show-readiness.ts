@@ -12,6 +12,7 @@ import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
 import { judgeReadiness, type Readiness } from './domain/readiness.ts';
+import { caveatOf } from './domain/verdicts.ts';
 import { type PublishDeps, type PullContext } from './publish-results.ts';
 import { type RequestDeps, requestReview } from './request-review.ts';
 import { requireWanted } from './require-wanted.ts';
@@ -76,7 +77,12 @@ export async function showReadiness(
   if (isWanted || isReady) {
     const isByPerson = pull.isDraft !== shown.value.draft?.isMarked;
     const note = isReady ? shown.value.reviewRequest?.note : undefined;
-    const comment = pullRequestComment(pull.number, readiness, { isDraft: pull.isDraft, isByPerson, note });
+    const comment = pullRequestComment(pull.number, readiness, {
+      isDraft: pull.isDraft,
+      isByPerson,
+      note,
+      caveat: caveatOf(evidence),
+    });
     await ensureComment(deps, context, comment);
   }
   return { ...open, pull, readiness, evidence };

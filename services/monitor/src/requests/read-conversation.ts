@@ -91,11 +91,12 @@ async function readReviews(
 function entryOf(
   author: string,
   text: string,
-  notes: readonly Omit<work.Finding, 'blocking'>[],
+  notes: readonly (Omit<work.Finding, 'blocking'> & { readonly blocking?: boolean })[],
   at: number,
 ): work.IssueComment {
   const lines = notes.map(
-    ({ path, line, text: note }) => `- ${[path, line].filter(Boolean).join(':')}: ${note}`,
+    ({ path, line, blocking, text: note }) =>
+      `- ${[path, line].filter(Boolean).join(':')}: ${note}${blocking ? ' (blocking)' : ''}`,
   );
   const { text: body, truncated } = truncateUtf8(
     [text, ...lines].join('\n').trim(),

@@ -114,9 +114,15 @@ export function resultComment(
 export function pullRequestComment(
   number: number,
   readiness: Readiness,
-  { isDraft, isByPerson, note }: { isDraft: boolean; isByPerson: boolean; note?: string | undefined },
+  {
+    isDraft,
+    isByPerson,
+    note,
+    caveat = '',
+  }: { isDraft: boolean; isByPerson: boolean; note?: string | undefined; caveat?: string },
 ): StatusComment {
-  const state = describeState(readiness, isDraft, isByPerson);
+  const isReady = readiness.state === 'ready' && !isDraft;
+  const state = describeState(readiness, isDraft, isByPerson) + (isReady ? caveat : '');
   return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${note ? ` ${note}` : ''}` };
 }
 

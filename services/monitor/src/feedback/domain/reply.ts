@@ -17,7 +17,8 @@ export function whyNoAgent(
   if (!isOpenForWork({ issueState, status, work }))
     return 'Its issue is closed. Reopen it to start a new attempt, and mention @whoosh if it has no label.';
   if (isFinal(status)) return `The task is ${status}. ${RESTART}`;
-  if (work === null || kind !== 'work') return 'No work has been started on an issue for it.';
+  if (work === null || kind !== 'work')
+    return 'Its work has not started. Comment on the issue, and the agent gets it at the start.';
   if (pull?.state === 'closed') return `Its pull request #${pull.number} is closed. Reopen it first.`;
   if (work.request?.goal === 'review')
     return 'A review takes no messages. Mention WHOOSH on the pull request.';

@@ -10,7 +10,7 @@ const WHOOSH = 'whoosh';
 export class OwnAccount {
   readonly #forge: Forge;
   readonly #settings: AccountSettings;
-  #known: { readonly id: number; readonly account: gitea.GiteaAccount } | undefined;
+  #known: (User & { readonly account: gitea.GiteaAccount }) | undefined;
 
   constructor(forge: Forge, settings: AccountSettings) {
     this.#forge = forge;
@@ -21,8 +21,8 @@ export class OwnAccount {
   async findBot(): Promise<User | undefined> {
     const user = await this.#forge.getOwnUser();
     if (user === undefined) return undefined;
-    if (this.#known?.id !== user.id)
-      this.#known = { id: user.id, account: await readAccount(this.#forge, user.login, this.#settings) };
+    if (this.#known?.id !== user.id || this.#known.login !== user.login)
+      this.#known = { ...user, account: await readAccount(this.#forge, user.login, this.#settings) };
     return this.#known.account.kind === 'bot' ? user : undefined;
   }
 

@@ -7,7 +7,7 @@ import { type Evidence, isDone } from './evidence.ts';
 import { CELL, foldedSection, NAMES_MAX, shortCommit } from './inline-text.ts';
 import { folded, type ResultText, warningList } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
-import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
+import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
 
 const TITLE_CHARACTERS_MAX = 200;
 /** The judgement decides whether a pull request is a draft, not the title that an agent has chosen. */
@@ -76,7 +76,7 @@ function summary({ evidence, readiness, warnings, cost }: DescriptionParts): str
     ['Cost', [cost]],
   ] as const;
   const table = [
-    `| Commit ${shortCommit(evidence.head)} | ${heading(readiness)} |`,
+    `| Commit ${shortCommit(evidence.head)} | ${heading(readiness, evidence)} |`,
     '|:--|:--|',
     ...rows.map(([name, lines]) => `| ${name} | ${lines.join('<br>')} |`),
   ];
@@ -86,8 +86,8 @@ function summary({ evidence, readiness, warnings, cost }: DescriptionParts): str
   return [table.join('\n'), warningList([...warnings, ...notices])];
 }
 
-function heading(readiness: Readiness): string {
-  if (readiness.state === 'ready') return 'Ready for review';
+function heading(readiness: Readiness, evidence: Evidence): string {
+  if (readiness.state === 'ready') return `Ready for review${caveatOf(evidence)}`;
   return `Not ready${readiness.state === 'waiting' ? ' while' : ', because'} ${readiness.reason}`;
 }
 

@@ -114,6 +114,16 @@ export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict 
   return forHead(verdict('failure', `${style.strong(`${countOf(weakened)}:`)} ${list}`), evidence, style);
 }
 
+/** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */
+export function caveatOf({ proof: found }: Pick<Evidence, 'proof'>): string {
+  if (found === undefined) return '';
+  const caveats = [
+    ...(found.verdict !== 'proven' && found.kind === 'fix' ? ['the bug fix has no proof'] : []),
+    ...(found.weakened.length > 0 ? ['tests are removed or weakened'] : []),
+  ];
+  return caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`;
+}
+
 /** A pass of the agent's commit says nothing about what was pushed on top of it. */
 function forHead(about: Verdict, { change, submitted }: ProofEvidence, style: Style): Verdict {
   return change === submitted ? about : earlier(about, submitted, style);
