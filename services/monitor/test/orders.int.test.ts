@@ -184,9 +184,12 @@ test('reads the timeline only for issues with a CHORUS label, and again only aft
   await until(async () => (await taskOf(number))?.kind === 'work', { describe: 'the work starts' });
   // Gitea's times have whole seconds: a later change in the same second would look the same.
   await environment.untilTextIsKnown(number);
-  await untilPolled(2);
-  const before = timelines();
-  await untilPolled(3);
+  // The reaction to the label is a change too, and can come late.
+  let before = -1;
+  for (let tries = 0; tries < 4 && before !== timelines(); tries += 1) {
+    before = timelines();
+    await untilPolled(3);
+  }
   expect(timelines()).toBe(before);
   await environment.dev.comment(REPO, number, 'a comment');
   await until(() => timelines() > before, { describe: 'the timeline is read again' });

@@ -55,7 +55,7 @@ test('an agent reads its order and submits its result once; then the next round 
     ),
   ).rejects.toMatchObject({ code: 'permission_denied' });
   const stored = await environment.bus.call(work.submitResult, result, { principal });
-  expect(stored.result).toEqual({ round: 1, outcome: 'done', reason: null, feedback: 0 });
+  expect(stored.result).toEqual({ round: 1, outcome: 'done', reason: null, feedback: 0, head: HEAD });
   const again = await environment.bus.call(work.submitResult, result, { principal });
   expect(again.revision).toBe(stored.revision);
   await until(() =>

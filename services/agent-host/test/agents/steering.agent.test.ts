@@ -10,16 +10,22 @@ import { ACP_AGENTS, DONE, FINAL, hostOptions, PATIENT, TASK } from './real-agen
 const WISH = 'Also mention the pelican.';
 const ANSWERED = { ...DONE, answers: [{ feedback: 1, answer: 'fixed', text: 'It is mentioned.' }] };
 
-test.each(ACP_AGENTS.filter((name) => name === 'claude' || name === 'codex'))(
-  '%s gets a comment during its turn, and answers it in the same turn',
-  async (name) => {
+const CASES = [
+  { name: 'claude', turns: 1 },
+  { name: 'codex', turns: 1 },
+  { name: 'pi', turns: 2 },
+];
+
+test.each(CASES.filter(({ name }) => ACP_AGENTS.includes(name)))(
+  '$name answers a comment that arrives while it works, in turn $turns',
+  async ({ name, turns }) => {
     const afterWish: Answer[] = [{ shell: 'echo pelican > hello.txt' }];
     await using provider = await startTestProvider({
       answer: ({ text, step }) => {
         if (text.includes(WISH))
           return afterWish.shift() ?? { text: `\`\`\`json\n${JSON.stringify(ANSWERED)}\n\`\`\`` };
-        // The turn goes on until the comment arrives.
-        return step < 20 ? { shell: 'touch hello.txt; sleep 3' } : FINAL;
+        // With steering, the turn goes on until the comment arrives.
+        return step < (turns === 1 ? 20 : 1) ? { shell: 'touch hello.txt; sleep 3' } : FINAL;
       },
     });
     await using gateway = await TestGateway.start(TASK);
@@ -33,7 +39,7 @@ test.each(ACP_AGENTS.filter((name) => name === 'claude' || name === 'codex'))(
     expect(provider.rejections).toEqual([]);
     expect(gateway.results[0]).toMatchObject({ ...ANSWERED, feedback: 1 });
     expect(gateway.read(gateway.task.branch, 'hello.txt')).toBe('pelican\n');
-    expect(host.log().match(/turn ended/g)).toHaveLength(1);
+    expect(host.log().match(/turn ended/g)).toHaveLength(turns);
     expect(provider.calls.at(-1)?.text.split(WISH)).toHaveLength(2);
     await until(
       () => gateway.transcript.some(({ kind, text }) => kind === 'prompt' && text.includes(WISH)),
