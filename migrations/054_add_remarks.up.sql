@@ -13,7 +13,7 @@ CREATE TABLE task_remarks (
   attempt      integer NOT NULL,
   kind         text NOT NULL,
   gitea_id     bigint NOT NULL,
-  -- Of its text and its attachments.
+  -- The digest of its text and its attachments.
   sha256       text NOT NULL,
   -- How many versions of it the agent has got.
   versions     integer NOT NULL CHECK (versions >= 0),

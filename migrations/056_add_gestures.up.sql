@@ -14,7 +14,7 @@ CREATE TABLE gestures (
   state           text NOT NULL CHECK (state IN ('waiting', 'done', 'old')),
   -- The attempt that ran when the gesture began to wait.
   behind_attempt  integer,
-  -- Of a pull request, at the time of the gesture.
+  -- The head of a pull request at the time of the gesture.
   head            text,
   -- Where a reaction is still to be set.
   reaction        jsonb,

@@ -132,7 +132,7 @@ export interface Issues {
   addLabel(number: number, name: string): Promise<string[]>;
   getTimeline(number: number): Promise<Timeline>;
   listComments(number: number): Promise<Comment[]>;
-  /** Of a comment of any kind, also one on a line. Empty when it is gone. */
+  /** The files of a comment of any kind, also one on a line. Empty when the comment is gone. */
   listAttachments(commentId: number): Promise<Attachment[]>;
   /** Returns the id. */
   createComment(number: number, body: string): Promise<number>;
@@ -248,8 +248,6 @@ export interface Conflicts {
 
 /** A merge is never repeated. When its method rejects, it may have taken effect. */
 export interface Merging {
-  /** The newest commit of a branch. */
-  getTip(branch: string): Promise<string>;
   /** The commits that the commit `tip` contains and the commit `without` does not, newest first. `limit` is at most 30. */
   listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]>;
   /** When the base branch of a pull request was last changed. */

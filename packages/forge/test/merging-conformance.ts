@@ -35,14 +35,14 @@ export function testMerging(openWorld: () => Promise<World>): void {
       reason: 'head out of date',
     });
     expect(await merge(first.number, first.headCommit)).toEqual({ state: 'done' });
-    const base = await bot.merging.getTip('main');
+    const base = (await bot.branches.findCommit('main'))!;
     expect(await bot.pulls.find(first.number)).toMatchObject({ isMerged: true, mergeCommit: base });
 
     expect(await bot.merging.listCommits(base, second.headCommit, 1)).toMatchObject([{ id: base }]);
     expect(await bot.merging.updateBranch(rival.number)).toEqual({ state: 'conflict' });
     expect(await reader.merging.updateBranch(second.number)).toMatchObject({ state: 'refused' });
     expect(await bot.merging.updateBranch(second.number)).toEqual({ state: 'done' });
-    const updated = await bot.merging.getTip('b');
+    const updated = (await bot.branches.findCommit('b'))!;
     expect(await bot.merging.listCommits(base, updated, 1)).toEqual([]);
     expect(await bot.merging.listCommits(updated, second.headCommit, 9)).toContainEqual({
       id: updated,

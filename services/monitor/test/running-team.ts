@@ -8,7 +8,7 @@ export interface PlayedTeam {
   readonly round: number;
   /** `in_review` when left out: no agent works. */
   readonly status?: teams.TeamView['status'];
-  /** Of the round. */
+  /** The role that works in the round. */
   readonly role?: 'executor' | 'reviewer';
   readonly hasReviewer?: boolean;
   /** Feedback up to this number starts no further round. */

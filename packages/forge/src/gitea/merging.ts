@@ -5,7 +5,6 @@ import { ForgeError, isForgeError } from '../errors.ts';
 import { type Merging } from '../forge.ts';
 import { type CommitNode, type MergeOutcome } from '../model.ts';
 import { Flag, listOf, Text, Time } from './documents.ts';
-import { encodePath } from './domain/address.ts';
 import { chooseMergeStyle } from './domain/merge-style.ts';
 import { type Api } from './http/api.ts';
 import { type RepositoryScope } from './scope.ts';
@@ -38,11 +37,6 @@ export class GiteaMerging implements Merging {
   constructor(scope: RepositoryScope) {
     this.#scope = scope;
     this.#api = scope.api;
-  }
-
-  async getTip(branch: string): Promise<string> {
-    const path = await this.#scope.path(`branches/${encodePath(branch)}`);
-    return (await this.#api.get(path, z.object({ commit: z.object({ id: z.string() }) }))).commit.id;
   }
 
   async listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]> {

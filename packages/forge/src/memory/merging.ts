@@ -46,7 +46,6 @@ export function memoryMerging(context: Context): Merging {
   };
   const canWrite = () => context.open().roles.has(context.user.login);
   return remote<Merging>({
-    getTip: (name) => branch(name).commit,
     listCommits(tip, without, limit) {
       const history = (commit: string) => historyOf(context.open().branches.values(), commit);
       const excluded = new Set(history(without));

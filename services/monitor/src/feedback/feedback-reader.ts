@@ -44,7 +44,7 @@ export interface WorkState {
   readonly pull: number | undefined;
   readonly team: TeamState;
   readonly ready?: ReadySince | undefined;
-  /** Of the pull request, when the caller has read them already. */
+  /** The reviews of the pull request, when the caller has read them already. */
   readonly reviews?: readonly Review[];
 }
 

@@ -1,6 +1,6 @@
 /** Moves the pull request of an attempt through the merge queue. The reconciliation of the attempt calls it, after it has read the feedback. */
 import { type DB } from '@whoosh/db';
-import { type MergeOutcome, type PullRequest, type Review } from '@whoosh/forge';
+import { ForgeError, type MergeOutcome, type PullRequest, type Review } from '@whoosh/forge';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type StatusComments } from '../comments/status-comments.ts';
@@ -183,8 +183,13 @@ export class MergeQueue {
   }
 }
 
-async function readBase({ remote: { merging } }: AttemptContext, pull: PullRequest): Promise<Facts['base']> {
-  const commit = await merging.getTip(pull.baseBranch);
+async function readBase(
+  { remote: { branches, merging } }: AttemptContext,
+  pull: PullRequest,
+): Promise<Facts['base']> {
+  const commit = await branches.findCommit(pull.baseBranch);
+  if (commit === undefined)
+    throw new ForgeError('not_found', `The branch ${pull.baseBranch} does not exist.`);
   return { commit, isInHead: (await merging.listCommits(commit, pull.headCommit, 1)).length === 0 };
 }
 
@@ -204,7 +209,7 @@ async function update(
 }
 
 async function merge(
-  { remote: { issues, pulls, merging } }: AttemptContext,
+  { remote: { branches, issues, pulls, merging } }: AttemptContext,
   entry: Entry,
 ): Promise<MergeOutcome> {
   // Gitea would refuse without a reason.
@@ -212,7 +217,7 @@ async function merge(
     return { state: 'refused', reason: 'It depends on an open issue or pull request' };
   // Gitea takes neither a name nor a commit for the base, so these are the last requests before the merge.
   const isRetargeted = (await pulls.find(entry.pullRequest))?.baseBranch !== entry.baseBranch;
-  if (isRetargeted || (await merging.getTip(entry.baseBranch)) !== entry.baseCommit)
+  if (isRetargeted || (await branches.findCommit(entry.baseBranch)) !== entry.baseCommit)
     return { state: 'busy', reason: 'The base has moved' };
   return merging.merge(entry.pullRequest, headOf(entry));
 }

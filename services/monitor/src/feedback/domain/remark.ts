@@ -21,7 +21,7 @@ export interface Remark {
   readonly line: number | null;
   /** The same for all remarks that answer each other. Null for a review. */
   readonly thread: string | null;
-  /** Of the review that it was submitted with. */
+  /** The verdict of the review that it was submitted with. */
   readonly verdict?: Verdict;
   /** For a review: whether it has comments on lines. */
   readonly hasLines?: boolean;

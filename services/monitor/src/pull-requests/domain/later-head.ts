@@ -15,7 +15,7 @@ export interface LaterHead {
   readonly isBaseMerge: boolean;
   /** The earlier heads that it only merges the base into, newest first. The run proves this too. */
   readonly mergedInto?: readonly string[];
-  /** Of a run without a model. Undefined while it runs. A run that breaks gives `could_not_run`. */
+  /** The results of a run without a model. Undefined while it runs. A run that breaks gives `could_not_run`. */
   readonly checks: readonly work.CheckResult[] | undefined;
 }
 

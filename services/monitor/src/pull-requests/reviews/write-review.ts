@@ -14,9 +14,9 @@ export interface WriteReviewDeps {
 }
 
 export interface ReviewTarget {
-  /** Of the repository. */
+  /** The id of the repository. */
   readonly giteaId: number;
-  /** Of the pull request. */
+  /** The number of the pull request. */
   readonly number: number;
   readonly attempt: number;
 }

@@ -17,7 +17,7 @@ export type Phase = 'running' | 'resting' | 'completed' | 'stopped' | 'failed';
 export interface Attempt {
   readonly goal: tasks.TaskGoal;
   readonly gesture: GestureKind;
-  /** Of its gesture. The time is undefined when somebody has deleted that. */
+  /** The timeline entry of its gesture. The time is undefined when somebody has deleted the gesture. */
   readonly entry: number;
   readonly at: Instant | undefined;
   readonly phase: Phase;
