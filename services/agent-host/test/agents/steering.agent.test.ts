@@ -14,7 +14,7 @@ const CASES = [
   { name: 'claude', turns: 1 },
   { name: 'codex', turns: 1 },
   { name: 'pi', turns: 2 },
-];
+] as const;
 
 test.each(CASES.filter(({ name }) => ACP_AGENTS.includes(name)))(
   '$name answers a comment that arrives while it works, in turn $turns',
