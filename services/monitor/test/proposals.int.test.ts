@@ -77,8 +77,9 @@ test('the same file has one pull request, and another file replaces it', async (
   expect((await get<Pull>(`pulls/${number}`)).state).toBe('closed');
   const { title, body } = await get<Pull>(`pulls/${later.number}`);
   expect(title).toMatch(/^WIP/);
-  expect(body).toMatch(/The run has failed\.[^]*`make test` \*\*failed\*\* \(exit code 2\)[^]*\n {4}boom/);
-  expect(body).not.toMatch(/#1|@dev/);
+  expect(body).toMatch(/The run has failed\.[^]*`make test` \*\*failed\*\* \(exit code 2\)/);
+  // Gitea ignores a mention in code. It would act on the closing word in a commit message, but not with two spaces.
+  expect(body).toContain('````text\n```\nfixes  #1 @dev\nboom\n````');
 
   // The branch of the closed one is still there.
   expect(await propose(id)).toMatchObject({ is_new: true, replaced: [later.number] });

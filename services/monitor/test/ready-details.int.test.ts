@@ -55,7 +55,7 @@ test('a protection that requires the three statuses allows the merge exactly whe
   const REFUSED = 'Not all required status checks successful';
   const unproven = await on.commit('a');
   await on.submit({ ...GOOD, head: unproven, proof: { ...PROVEN, verdict: 'passes_without' } });
-  expect((await untilSaid(on, 'is ready for review.')).body).toContain(
+  expect((await untilSaid(on, 'is ready for review, but the bug fix has no proof.')).body).toContain(
     'the tests also pass without the change',
   );
   expect(await merge(on)).toContain(REFUSED);
