@@ -58,10 +58,13 @@ export class MergeQueue {
       return 'refusal' in admission ? undefined : this.#add(context, look, admission, stored);
     const feedback = (await readFeedback()).at(-1);
     for (;;) {
+      // This comes before the line: the earlier entry can move into it between the two readings.
+      const hasEarlierAdmission =
+        entry.state === 'waiting' && (await this.#store.hasEarlierAdmission(db, entry));
       const line = await this.#store.line(db, entry);
       const base = hasTurn(entry) ? await readBase(context, pull) : undefined;
       const admittedCi = await readAdmittedCi(context, entry);
-      const read = { admission, feedback, line, base, admittedCi, ciStartMs };
+      const read = { admission, feedback, line, hasEarlierAdmission, base, admittedCi, ciStartMs };
       const step = stepEntry(entry, { ...look, ...read, now: clock.now() });
       const saved: Entry | undefined = await this.#apply(context, look, step, entry);
       if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
@@ -93,7 +96,7 @@ export class MergeQueue {
 
   /**
    * The hint of an earlier approval can still be on its way. So all pull requests of the base get a look now. This entry needs two more
-   * looks until its turn, and by then they are in the line.
+   * looks until its turn, and by then they are admitted.
    */
   async #add(
     { due, task: { repositoryId } }: AttemptContext,

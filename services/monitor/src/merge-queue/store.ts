@@ -19,6 +19,22 @@ export class QueueStore {
     return lineOf((await query.where('state', 'not in', ENDED_STATES).execute()).map(fromRow));
   }
 
+  /** Whether a ready pull request with an earlier admission still lacks its position. */
+  async hasEarlierAdmission(db: Kysely<DB>, entry: Entry): Promise<boolean> {
+    const open = await this.listOpen(db, entry.repositoryId);
+    const earlier = open.slice(
+      0,
+      Math.max(
+        0,
+        open.findIndex(({ taskId }) => taskId === entry.taskId),
+      ),
+    );
+    return earlier.some(
+      ({ baseBranch, state, reason }) =>
+        baseBranch === entry.baseBranch && state === 'admitted' && reason === null,
+    );
+  }
+
   async listOpen(db: Kysely<DB>, repositoryId: string): Promise<Entry[]> {
     const query = ofRepository(db, repositoryId).where('state', 'not in', ENDED_STATES);
     const ordered = query.orderBy('admitted_at').orderBy('admission_number');

@@ -39,6 +39,8 @@ export interface Facts {
   readonly ciStartMs: number;
   /** The entries of its base branch that have a position. */
   readonly line: readonly Pick<Entry, 'taskId'>[];
+  /** An entry with an earlier admission is ready, and gets its position with its next step. */
+  readonly hasEarlierAdmission?: boolean;
   /** Undefined unless the entry has the turn. */
   readonly base: { readonly commit: string; readonly isInHead: boolean } | undefined;
   readonly now: Instant;
@@ -81,8 +83,10 @@ export function stepEntry(before: Entry, facts: Facts): Step {
     return { entry: { ...enter(entry, 'admitted', now), reason: obstacle, baseCommit: null } };
   }
   if (hasTurn(entry)) return stepTurn(entry, facts);
-  if (entry.state === 'waiting')
-    return { entry: line[0]?.taskId === entry.taskId ? enter(entry, 'checking', now) : entry };
+  if (entry.state === 'waiting') {
+    const isFirst = line[0]?.taskId === entry.taskId && facts.hasEarlierAdmission !== true;
+    return { entry: isFirst ? enter(entry, 'checking', now) : entry };
+  }
   if (line.length >= mergeQueue.QUEUE_LENGTH_MAX)
     return remove(`${mergeQueue.QUEUE_LENGTH_MAX} pull requests wait already, which is the maximum`);
   return { entry: enter(entry, 'waiting', now) };
