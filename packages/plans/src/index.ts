@@ -1,0 +1,5 @@
+export { FILE_NAMES, type PlanFile, planFiles } from './files.ts';
+export { type GateTests, readGateTests, TEST_FILES_MAX, TESTS_FOLDER, writeGateTests } from './gate-tests.ts';
+export { type DocumentKind, type Documents, type Plan, type Problem, type Step } from './plan.ts';
+export { type PlanReading, readPlan } from './read-plan.ts';
+export { ENVIRONMENT_KEYS, layersOf } from './steps.ts';

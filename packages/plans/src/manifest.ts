@@ -1,0 +1,33 @@
+/** The kickoff manifest: the criteria of the brief, and what the council assumes. */
+import { acceptance, type project, text } from '@whoosh/contracts';
+import * as z from 'zod';
+import { type Plan, type Reading } from './plan.ts';
+import { duplicates, listOf, readStructured } from './structured.ts';
+
+export type Manifest = Pick<Plan, 'criteria' | 'assumptions' | 'openQuestions'>;
+
+const NOTES_MAX = 100;
+const EMPTY: Manifest = { criteria: [], assumptions: [], openQuestions: [] };
+
+const Note = z.unknown().transform((note) => (typeof note === 'string' ? note : JSON.stringify(note)));
+const Criterion = z.strictObject({
+  id: acceptance.CriterionId,
+  text: text(acceptance.CRITERION_CHARACTERS_MAX).min(1),
+  by_person: z.boolean().default(false),
+});
+const File = z.object({
+  criteria: listOf<project.Criterion>(Criterion, acceptance.CRITERIA_MAX),
+  assumptions: listOf(Note, NOTES_MAX),
+  open_questions: listOf(Note, NOTES_MAX),
+});
+
+/** A manifest without the key `criteria` may have any form, because outside agents write their own. */
+export function readManifest(source = ''): Reading<Manifest> {
+  const { value, problems } = readStructured(source, File);
+  if (value === undefined) return { value: EMPTY, problems: /\bcriteria"?\s*:/.test(source) ? problems : [] };
+  const { criteria, assumptions, open_questions: openQuestions } = value;
+  return {
+    value: { criteria, assumptions, openQuestions },
+    problems: duplicates(criteria.map(({ id }) => id)).map((id) => `Two criteria have the id ${id}.`),
+  };
+}
