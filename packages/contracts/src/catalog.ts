@@ -1,6 +1,7 @@
 import * as agents from './agents.ts';
 import * as assignments from './assignments.ts';
 import * as backbeat from './backbeat.ts';
+import * as briefs from './briefs.ts';
 import * as councils from './councils.ts';
 import * as deployments from './deployments.ts';
 import * as environments from './environments.ts';
@@ -30,6 +31,7 @@ const AREAS = [
   proof,
   environments,
   mergeQueue,
+  briefs,
   councils,
   slurp,
   teams,

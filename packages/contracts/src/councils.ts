@@ -31,6 +31,16 @@ export const ARTIFACT_BYTES_MAX = 512 * 1024;
 export const ANSWER_CHARACTERS_MAX = 16_000;
 export const FAILURE_CHARACTERS_MAX = 2_000;
 
+export const POINTS_MAX = 100;
+
+/** What a member did about a point of `brief.get_input`. */
+export const PointAnswer = z.object({
+  point: z.int().min(1),
+  answer: z.enum(['changed', 'declined', 'answered']),
+  text: text(2_000),
+});
+export type PointAnswer = z.infer<typeof PointAnswer>;
+
 export const CouncilSeat = z.object({
   role: RoleId,
   name: z.string(),
@@ -58,6 +68,14 @@ export const ArtifactView = z.object({
   ratified: z.boolean(),
   votes_yes: z.int().min(0),
   votes_no: z.int().min(0),
+  objections: z
+    .array(z.object({ role: RoleId, reason: z.string() }))
+    .optional()
+    .describe('The votes against this version, also when they are outvoted'),
+  problems: z
+    .array(z.string())
+    .optional()
+    .describe('Why this version cannot be executed. Its author must revise it before it can be ratified'),
   created_at: Timestamp,
 });
 export type ArtifactView = z.infer<typeof ArtifactView>;
@@ -78,6 +96,11 @@ export const CouncilView = z.object({
   council_id: Id.describe('The same as `id`, for existing readers'),
   task_id: Id,
   attempt: z.int().min(1),
+  plan_number: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('Above 1, the council revises or amends the plan of this attempt. Missing: 1'),
   project_name: z.string(),
   title: z.string(),
   core_agents: z.array(CouncilSeat),
@@ -91,6 +114,10 @@ export const CouncilView = z.object({
     .optional()
     .describe('What must happen before it goes on; null when it has ended'),
   round: RoundView.nullable(),
+  turn: z
+    .array(RoleId)
+    .optional()
+    .describe('The roles that should work now. Authors write in order, and the other members wait'),
   artifacts: z.array(ArtifactView).max(64).describe('The newest version of each kind'),
   seat_deadline_at: Timestamp,
   revision: Revision,
@@ -267,6 +294,8 @@ export const Answer = z.object({
   role: RoleId,
   agent_id: AgentId,
   text: z.string(),
+  has_objection: z.boolean().optional(),
+  points: z.array(PointAnswer).optional(),
   answered_at: Timestamp,
 });
 export type Answer = z.infer<typeof Answer>;
@@ -276,6 +305,11 @@ export const answer = keyedCall('council', 'council.answer', {
     round: z.int().min(1),
     phase: z.enum(ANSWER_PHASES),
     text: text(ANSWER_CHARACTERS_MAX).min(1).describe('Points on the artifacts, or what the agent changed'),
+    has_objection: z
+      .boolean()
+      .optional()
+      .describe('In a critique, false says that nobody must revise because of it. Missing: true'),
+    points: z.array(PointAnswer).max(POINTS_MAX).optional().describe('Answers to the points of people'),
   }),
   reply: CouncilView,
   errors: ['not_found', 'permission_denied', 'failed_precondition'],

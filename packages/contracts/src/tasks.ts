@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { AgentId, Id, ListRequest, pageOf, Priority, Revision, Sha256, Timestamp } from './common.ts';
 import { call, entityEvent, keyedCall } from './define.ts';
+import { BriefSummary, PlanRequest, StepLink } from './project.ts';
 import { text } from './text.ts';
 
 export const TASK_STATUSES = [
@@ -201,6 +202,11 @@ export const TaskView = z.object({
   provider_wait_ended_at: Timestamp.nullable()
     .optional()
     .describe('When the last such wait ended. Time limits count from then'),
+  brief: BriefSummary.optional().describe(
+    'How far the project of a brief is. The `status` of a brief only follows its first council',
+  ),
+  plan_request: PlanRequest.optional().describe('The newest request of a brief for a further council'),
+  step: StepLink.optional().describe('Set when its issue is a step of a brief'),
   goal: TaskGoal.optional(),
   branch: z.string().nullable().optional().describe('Where the agents of this attempt push their commits'),
   pull_request: PullRequestView.nullable()

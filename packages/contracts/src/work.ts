@@ -1,7 +1,9 @@
 /** The work of agents on a task: what they read before they begin, and the results and reviews that they submit. */
 import * as z from 'zod';
+import { CriterionResults, TrialReport } from './acceptance.ts';
 import { Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
+import { ProjectWork } from './project.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
 import { PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
@@ -124,6 +126,7 @@ export const RoundRecord = z.object({
   summary: z.string(),
   checks: z.array(CheckResult),
   proof: Proof.optional(),
+  acceptance: CriterionResults.optional(),
   findings: z.array(Finding),
   answers: z
     .array(z.object(Answer.shape))
@@ -162,6 +165,7 @@ export const TaskWork = z.object({
   body: z.string().describe('The text when the attempt began. Later edits reach no agent'),
   labels: z.array(z.string()).optional().describe('Those that the issue has now'),
   request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
+  project: ProjectWork.optional().describe('Set for a step of a brief'),
   comments: z
     .array(IssueComment)
     .optional()
@@ -296,6 +300,8 @@ export const submitResult = call('monitor', 'task.submit_result', {
     is_answer: z.boolean().optional().describe('With `no_change`: the summary answers a question'),
     suggestion: Suggestion.optional(),
     proof: Proof.optional().describe('About `head`, or the suggestion'),
+    acceptance: CriterionResults.optional().describe('For a step of a brief: the outcomes on `head`'),
+    trial: TrialReport.optional().describe('For a step of the kind `trial`'),
     screenshots: z.array(Screenshot).max(SCREENSHOTS_MAX).optional(),
     notices: z
       .array(text(NOTICE_CHARACTERS_MAX))

@@ -101,6 +101,20 @@ export interface BaseResults {
   result: string;
 }
 
+export interface Briefs {
+  attempt: number;
+  created_at: Timestamp;
+  due_at: Timestamp | null;
+  ended_at: Timestamp | null;
+  failures: Generated<number>;
+  folder: string | null;
+  last_error: string | null;
+  plan: Json | null;
+  plan_commit: string | null;
+  plan_problem: string | null;
+  task_id: string;
+}
+
 export interface ComposerHistory {
   at: Timestamp;
   by: string;
@@ -892,6 +906,7 @@ export interface Tasks {
   body_sha256: string;
   body_truncated: Generated<boolean>;
   branch_prefix: string | null;
+  brief: Json | null;
   content_revision: string;
   council_id: string | null;
   created_at: Timestamp;
@@ -904,6 +919,7 @@ export interface Tasks {
   not_started: string | null;
   number: number | null;
   order_entry: Int8 | null;
+  plan_request: Json | null;
   priority: Generated<string>;
   provider_wait: Json | null;
   provider_wait_ended_at: Timestamp | null;
@@ -914,6 +930,7 @@ export interface Tasks {
   revision: Generated<number>;
   source_type: string;
   status: string;
+  step: Json | null;
   stuck: string | null;
   title: string;
   updated_at: Timestamp;
@@ -971,6 +988,7 @@ export interface DB {
   assignments: Assignments;
   bar_reports: BarReports;
   base_results: BaseResults;
+  briefs: Briefs;
   composer_history: ComposerHistory;
   composer_inbox: ComposerInbox;
   composer_inbox_entities: ComposerInboxEntities;

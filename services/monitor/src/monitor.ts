@@ -11,6 +11,7 @@ import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
+import { wireBriefs } from './briefs/wiring.ts';
 import { wireComments } from './comments/wiring.ts';
 import { type MonitorSettings } from './config.ts';
 import { wireConnection } from './connection/wiring.ts';
@@ -153,6 +154,13 @@ export async function wireSubjects(
   });
   wireEnvironments(service, { forge, secrets, installs: settings.installs, onChecked: pullRequests.checked });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
+  const briefs = wireBriefs(service, {
+    forge,
+    access,
+    comments,
+    tokens,
+    createsIssues: settings.createsIssues,
+  });
   const isRequested = wireRequestedIssues(service, forge);
   wireSubmodules(service, { forge, isRequested });
   await wireTasks(service, {
@@ -178,7 +186,7 @@ export async function wireSubjects(
     isConnected,
     webhooks: giteaWebhooks,
     readPullRequest: pullRequests.read,
-    listeners: [pullRequests, kickoffs],
+    listeners: [pullRequests, kickoffs, briefs.listener],
     ownTriggers: [kickoffs.isOwnTrigger, isRequested],
   });
   const { webhook, checkIntervalMs } = settings;

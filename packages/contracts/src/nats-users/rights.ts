@@ -17,6 +17,7 @@ export interface Right {
 const EVENT_PUBLISHERS: Readonly<Record<string, Service>> = {
   repository: 'monitor',
   task: 'monitor',
+  brief: 'monitor',
   issue: 'monitor',
   pull_request: 'monitor',
   team: 'composer',

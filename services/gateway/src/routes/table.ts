@@ -1,6 +1,7 @@
 import { AGENT_ROUTES, DEPLOYMENT_ROUTES } from './agents.ts';
 import { ASSIGNMENT_ROUTES } from './assignments.ts';
 import { BACKBEAT_ROUTES } from './backbeat.ts';
+import { BRIEF_ROUTES } from './briefs.ts';
 import { COUNCIL_ROUTES } from './councils.ts';
 import { DEAD_LETTER_ROUTES } from './dead-letters.ts';
 import { GITEA_ROUTES } from './gitea.ts';
@@ -26,6 +27,7 @@ export const ROUTES: readonly Route[] = [
   ...SECRET_ROUTES,
   ...PROJECT_ROUTES,
   ...TASK_ROUTES,
+  ...BRIEF_ROUTES,
   ...COUNCIL_ROUTES,
   ...SLURP_ROUTES,
   ...TEAM_ROUTES,

@@ -3,6 +3,7 @@ import { type DB, type Tasks } from '@whoosh/db';
 import { type PageOptions, readPage } from '@whoosh/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { followTask } from '../briefs/store.ts';
 import { GestureCheckStore } from '../intake/gestures/check-store.ts';
 import { isBlocked } from '../intake/triggers/domain/blockers.ts';
 import {
@@ -101,8 +102,10 @@ export class TaskStore {
       .onConflict((conflict) => conflict.columns(['source_type', 'external_id']).doNothing())
       .returning('id')
       .executeTakeFirst();
-    if (inserted !== undefined) await saveAttempt(trx, task);
-    return inserted !== undefined;
+    if (inserted === undefined) return false;
+    await saveAttempt(trx, task);
+    await followTask(trx, undefined, task);
+    return true;
   }
 
   /** Returns the ids of the tasks that no other writer has stored. */
@@ -116,6 +119,7 @@ export class TaskStore {
     const ids = new Set(inserted.map(({ id }) => id));
     const attempts = tasks.flatMap((task) => (ids.has(task.id) ? (attemptRow(task) ?? []) : []));
     if (attempts.length > 0) await trx.insertInto('task_attempts').values(attempts).execute();
+    for (const task of tasks) if (ids.has(task.id)) await followTask(trx, undefined, task);
     return ids;
   }
 
@@ -124,6 +128,7 @@ export class TaskStore {
     await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
     if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
     if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
+    await followTask(trx, before, task);
     const { repositoryId, number, status, updatedAt } = task;
     // Gestures can wait for the end of this attempt.
     if (status !== before.status && !WORKING.has(status) && repositoryId !== null && number !== null)
@@ -249,6 +254,9 @@ export function taskView(task: Task): tasks.TaskView {
     ...(isBlocked(task) && { is_blocked: true }),
     stuck: task.stuck,
     ...(task.queued && { queued: task.queued }),
+    ...(task.brief && { brief: task.brief }),
+    ...(task.planRequest && { plan_request: task.planRequest }),
+    ...(task.step && { step: task.step }),
     provider_wait: task.providerWait,
     provider_wait_ended_at: task.providerWaitEndedAt === null ? null : isoTime(task.providerWaitEndedAt),
     ...(task.work?.request && { goal: task.work.request.goal }),
@@ -292,7 +300,10 @@ function toRow(task: Task): Insertable<Tasks> & { id: string } {
     assigned_team_id: task.assignedTeamId,
     not_started: task.notStarted,
     stuck: task.stuck,
-    queued: task.queued === undefined ? null : JSON.stringify(task.queued),
+    queued: jsonOrNull(task.queued),
+    brief: jsonOrNull(task.brief),
+    plan_request: jsonOrNull(task.planRequest),
+    step: jsonOrNull(task.step),
     provider_wait: task.providerWait === null ? null : JSON.stringify(task.providerWait),
     provider_wait_ended_at: task.providerWaitEndedAt === null ? null : new Date(task.providerWaitEndedAt),
     content_revision: task.contentRevision,
@@ -333,7 +344,10 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     assignedTeamId: row.assigned_team_id,
     notStarted: row.not_started,
     stuck: row.stuck,
-    // Only `toRow` writes this column.
+    // Only `toRow` writes these columns.
+    ...(row.brief !== null && { brief: row.brief as Task['brief'] }),
+    ...(row.plan_request !== null && { planRequest: row.plan_request as Task['planRequest'] }),
+    ...(row.step !== null && { step: row.step as Task['step'] }),
     ...(row.queued !== null && { queued: row.queued as tasks.Queued }),
     providerWait: row.provider_wait as tasks.TaskWait | null,
     providerWaitEndedAt: row.provider_wait_ended_at?.getTime() ?? null,
@@ -351,4 +365,8 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
 /** The driver returns a bigint as text. */
 function numberOrNull(value: string | null): number | null {
   return value === null ? null : Number(value);
+}
+
+function jsonOrNull(value: object | undefined): string | null {
+  return value === undefined ? null : JSON.stringify(value);
 }

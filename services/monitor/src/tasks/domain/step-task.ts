@@ -15,7 +15,16 @@
  */
 import { unreachable } from '@whoosh/stdx';
 import { onGesture } from './task-gesture.ts';
-import { onCouncil, onFinished, onPlan, onProviderWait, onTeam, onWork, onStuck } from './task-progress.ts';
+import {
+  onCouncil,
+  onFinished,
+  onPlan,
+  onProject,
+  onProviderWait,
+  onTeam,
+  onWork,
+  onStuck,
+} from './task-progress.ts';
 import { onDeletion, onReading } from './task-reading.ts';
 import { type Task, type TaskInput, type TaskStep } from './task.ts';
 
@@ -33,6 +42,8 @@ export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | u
       return onTeam(task, input);
     case 'plan':
       return onPlan(task, input);
+    case 'project':
+      return onProject(task, input);
     case 'finished':
       return onFinished(task, input);
     case 'stuck':

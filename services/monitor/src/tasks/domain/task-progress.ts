@@ -51,6 +51,16 @@ export function onPlan(
   return changeTask(task, { plan }, tasks.taskChanged, reason, { by: 'monitor', at });
 }
 
+export function onProject(
+  task: Task,
+  { attempt, patch, reason, at }: Extract<TaskInput, { type: 'project' }>,
+): TaskStep | undefined {
+  const partsOf = ({ brief, planRequest, step }: typeof patch): string =>
+    canonicalJson([brief ?? null, planRequest ?? null, step ?? null]);
+  if (attempt !== task.attempt || partsOf({ ...task, ...patch }) === partsOf(task)) return undefined;
+  return changeTask(task, patch, tasks.taskChanged, reason, { by: 'monitor', at });
+}
+
 /** A brief counts as completed only while its plan is not stuck. The status of other tasks follows their team. */
 export function onStuck(
   task: Task,

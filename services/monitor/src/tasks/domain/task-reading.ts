@@ -170,7 +170,8 @@ function newAttempt(task: Task, trigger: Trigger | undefined): Task {
     providerWait: null,
     queued: undefined,
   };
-  return { ...task, ...none, attempt: task.attempt + 1, ...startedBy(trigger), status: 'open' };
+  const { brief: _brief, planRequest: _request, ...kept } = task;
+  return { ...kept, ...none, attempt: task.attempt + 1, ...startedBy(trigger), status: 'open' };
 }
 
 function startedBy(trigger: Trigger | undefined): Pick<Task, 'triggerEntry' | 'branchPrefix'> {

@@ -1,4 +1,4 @@
-import { type Change, type EventContract, tasks } from '@whoosh/contracts';
+import { type Change, type EventContract, type project, tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Content } from './content.ts';
@@ -29,6 +29,11 @@ export interface Task extends Content {
   readonly work: Work | null;
   /** Of a brief: the pull request with the plan of its council. Null before it is open. */
   readonly plan: tasks.PullRequestView | null;
+  /** Of a brief, in the current attempt. */
+  readonly brief?: project.BriefSummary | undefined;
+  readonly planRequest?: project.PlanRequest | undefined;
+  /** Set when its issue is a step of a brief. */
+  readonly step?: project.StepLink | undefined;
   readonly removedAt: Instant | null;
   readonly revision: number;
   readonly createdAt: Instant;
@@ -74,6 +79,13 @@ export type TaskInput =
       readonly type: 'plan';
       readonly pullRequest: tasks.PullRequestView;
       readonly attempt: number;
+      readonly at: Instant;
+    }
+  | {
+      readonly type: 'project';
+      readonly attempt: number;
+      readonly patch: Pick<Task, 'brief' | 'planRequest' | 'step'>;
+      readonly reason: string;
       readonly at: Instant;
     }
   | { readonly type: 'stuck'; readonly attempt: number; readonly reason: string | null; readonly at: Instant }

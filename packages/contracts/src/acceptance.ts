@@ -1,0 +1,66 @@
+/** How the criteria of a brief are verified: by their acceptance tests, and by an agent that tries the product. */
+import * as z from 'zod';
+import { text } from './text.ts';
+
+export const CRITERIA_MAX = 50;
+export const CRITERION_CHARACTERS_MAX = 1_000;
+export const TESTS_MAX = 100;
+/** The steps of one plan. Gaps and trials come on top. */
+export const STEPS_MAX = 40;
+export const STEP_TITLE_CHARACTERS_MAX = 80;
+export const STEP_DESCRIPTION_CHARACTERS_MAX = 32_000;
+export const EVIDENCE_CHARACTERS_MAX = 2_000;
+/** The gaps of one trial. */
+export const GAPS_MAX = 10;
+
+export const CriterionId = z.string().regex(/^[A-Za-z][A-Za-z0-9_.-]{0,19}$/);
+
+export const AcceptanceTest = z.object({
+  criterion: CriterionId,
+  run: text(2_000).min(1).describe('A command for the root of the repository. It passes with exit code 0'),
+});
+export type AcceptanceTest = z.infer<typeof AcceptanceTest>;
+
+/** Which acceptance tests an agent host runs on a commit. */
+export const AcceptanceOrder = z.object({
+  folder: z.string().describe('Has the plan and the files of its tests. No step may change it'),
+  tests: z.array(AcceptanceTest).max(TESTS_MAX),
+  required: z
+    .array(CriterionId)
+    .describe('The criteria that hold a step back: those that it completes, and those that passed before'),
+});
+export type AcceptanceOrder = z.infer<typeof AcceptanceOrder>;
+
+/** The outcome of all tests of one criterion on one commit. */
+export const CriterionResult = z.object({
+  criterion: CriterionId,
+  status: z.enum(['passed', 'failed', 'could_not_run']),
+  output: text(EVIDENCE_CHARACTERS_MAX).describe('The end of the output, or why a test could not run'),
+});
+export type CriterionResult = z.infer<typeof CriterionResult>;
+
+export const CriterionResults = z.array(CriterionResult).max(CRITERIA_MAX);
+
+/** Something that the brief asks for, and the product does not do. It becomes a step. */
+export const Gap = z.object({
+  title: text(STEP_TITLE_CHARACTERS_MAX).min(1),
+  description: text(STEP_DESCRIPTION_CHARACTERS_MAX / 4).min(1),
+  criteria: z.array(CriterionId).max(CRITERIA_MAX),
+});
+export type Gap = z.infer<typeof Gap>;
+
+/** What an agent has found when it used the product as the brief describes. */
+export const TrialReport = z.object({
+  commit: z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/),
+  criteria: z
+    .array(
+      z.object({
+        criterion: CriterionId,
+        verdict: z.enum(['met', 'not_met', 'not_tried']),
+        evidence: text(EVIDENCE_CHARACTERS_MAX).describe('What the agent did and saw'),
+      }),
+    )
+    .max(CRITERIA_MAX),
+  gaps: z.array(Gap).max(GAPS_MAX),
+});
+export type TrialReport = z.infer<typeof TrialReport>;

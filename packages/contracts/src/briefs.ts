@@ -1,0 +1,144 @@
+/** The life of a Design Brief, from its council to the verified product. Its id is that of its task. */
+import * as z from 'zod';
+import { CriterionId } from './acceptance.ts';
+import { ById, Id, ListRequest, pageOf, Revision, Timestamp } from './common.ts';
+import { call, entityEvent } from './define.ts';
+import { BriefStage, BriefSummary, Criterion, StepKind, StepStatus } from './project.ts';
+import { PullRequestView, TaskOrder } from './tasks.ts';
+import { text } from './text.ts';
+
+/** With this label on a brief, WHOOSH merges the steps into a branch of the project. */
+export const PROJECT_BRANCH_LABEL = 'whoosh-project-branch';
+/** How often the gaps of a trial become steps. */
+export const GAP_ROUNDS_MAX = 2;
+export const QUESTION_CHARACTERS_MAX = 2_000;
+
+export const StepView = z.object({
+  step: z.int().min(1),
+  id: z.string().describe('As in the plan'),
+  kind: StepKind,
+  title: z.string(),
+  depends_on: z.array(z.int()).describe('The numbers of steps'),
+  criteria: z.array(CriterionId),
+  status: StepStatus,
+  reason: z.string().nullable().describe('Why it waits, or how it has ended, in plain text'),
+  issue: z.int().nullable(),
+  task_id: Id.nullable(),
+  pull_request: PullRequestView.nullable(),
+});
+export type StepView = z.infer<typeof StepView>;
+
+export const CriterionView = Criterion.extend({
+  status: z
+    .enum(['passed', 'failed', 'unknown', 'for_person'])
+    .describe('`unknown`: nothing has tested it on the present commit'),
+  evidence: z.string().nullable().describe('Plain text: what was run, and its outcome'),
+});
+export type CriterionView = z.infer<typeof CriterionView>;
+
+export const Question = z.object({
+  text: z.string(),
+  proposal: z.string(),
+  state: z.enum(['open', 'answered', 'proposal_holds']),
+  answer_by: Timestamp.describe('Without a reply until then, the proposal holds'),
+  answer: z.string().nullable(),
+});
+export type Question = z.infer<typeof Question>;
+
+export const BriefView = z.object({
+  id: Id,
+  attempt: z.int().min(1),
+  repository_id: Id,
+  repository: z.string(),
+  number: z.int(),
+  title: z.string(),
+  url: z.string().nullable(),
+  ...BriefSummary.shape,
+  council_id: Id.nullable().describe('The newest council'),
+  question: Question.nullable(),
+  plan: PullRequestView.nullable(),
+  amendment: PullRequestView.nullable().describe('The open pull request that changes the merged plan'),
+  project_branch: z.string().nullable().describe('Null: a person merges each step'),
+  result: PullRequestView.nullable().describe('The pull request of the project branch'),
+  milestone_url: z.string().nullable(),
+  steps: z.array(StepView),
+  criteria: z.array(CriterionView),
+  tested_commit: z.string().nullable().describe('Where the acceptance tests ran last'),
+  cost_usd: z.number().nullable().describe('Of the councils and all steps. Null when it is unknown'),
+  budget_usd: z.number().nullable(),
+  revision: Revision,
+  created_at: Timestamp,
+  updated_at: Timestamp,
+});
+export type BriefView = z.infer<typeof BriefView>;
+
+export const briefStageChanged = entityEvent(
+  'brief',
+  'stage_changed',
+  BriefView,
+  'It has begun, or has reached another stage',
+);
+export const briefChanged = entityEvent(
+  'brief',
+  'changed',
+  BriefView,
+  'Its steps, criteria or needs have changed within a stage',
+);
+
+export const listBriefs = call('monitor', 'brief.list', {
+  request: z.strictObject({ ...ListRequest, repository_id: Id.optional(), stage: BriefStage.optional() }),
+  reply: pageOf(BriefView),
+  errors: [],
+  description: 'Design Briefs with their steps and criteria, newest first',
+});
+export const getBrief = call('monitor', 'brief.get', {
+  request: ById,
+  reply: BriefView,
+  errors: ['not_found'],
+  description: 'The stage, the steps and the criteria of a Design Brief. Its id is that of its task',
+});
+
+/** Something that the council must consider and answer. */
+export const Point = z.object({
+  point: z.int().min(1).describe('Counts the points of one attempt'),
+  kind: z.enum(['comment', 'review', 'line_comment', 'failed_step', 'changed_brief']),
+  author: z.string().nullable().describe('A user with write access. Null when WHOOSH reports it'),
+  body: z.string(),
+  path: z.string().nullable(),
+  line: z.int().nullable(),
+});
+export type Point = z.infer<typeof Point>;
+
+/** What the members of the present council need. They read it before each turn. */
+export const PlanningInput = z.object({
+  attempt: z.int().min(1),
+  plan_number: z.int().min(1),
+  brief: TaskOrder.describe('The newest text that a user with write access stands for'),
+  folder: z.string().describe('Where the files of the plan are committed'),
+  branch: z.string().describe('What the members read. After the first council, it has the present plan'),
+  points: z.array(Point).describe('Those that no earlier council has answered, oldest first'),
+  question: Question.nullable(),
+  may_ask: z.boolean().describe('False after the one question, and when nobody could read it'),
+  steps: z
+    .array(StepView.pick({ id: true, title: true, status: true, reason: true }))
+    .describe('For an amendment: how far the work is'),
+});
+export type PlanningInput = z.infer<typeof PlanningInput>;
+
+export const getPlanningInput = call('monitor', 'brief.get_input', {
+  request: ById,
+  reply: PlanningInput,
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description: 'The brief, the comments and reviews of people, and the place of the plan, for its council',
+});
+export const askQuestion = call('monitor', 'brief.ask', {
+  request: z.strictObject({
+    id: Id,
+    text: text(QUESTION_CHARACTERS_MAX).min(1),
+    proposal: text(QUESTION_CHARACTERS_MAX).min(1),
+  }),
+  reply: Question,
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description:
+    'A member of the council asks the one question that decides the design. A further request returns the first question',
+});

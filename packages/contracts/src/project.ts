@@ -1,0 +1,75 @@
+/** The parts of a brief that tasks and their agents carry. `briefs.ts` has the brief itself. */
+import * as z from 'zod';
+import { AcceptanceOrder, CriterionId } from './acceptance.ts';
+import { Id } from './common.ts';
+
+export const BriefStage = z
+  .enum(['planning', 'plan_in_review', 'building', 'verifying', 'done', 'needs_you', 'cancelled'])
+  .describe('`needs_you`: nothing goes on until a person acts. `done`: the product is verified');
+export type BriefStage = z.infer<typeof BriefStage>;
+
+export const BriefSummary = z.object({
+  stage: BriefStage,
+  text: z.string().describe('One line of plain text, such as "3 of 6 steps merged, 4 of 9 criteria pass"'),
+  needs: z.array(z.string()).describe('What a person must do, as Markdown. Other work can go on meanwhile'),
+});
+export type BriefSummary = z.infer<typeof BriefSummary>;
+
+/** A brief wants a further council in the same attempt. */
+export const PlanRequest = z.object({
+  plan_number: z.int().min(2).describe('The first council of an attempt has 1'),
+  kind: z
+    .enum(['revision', 'amendment'])
+    .describe('`revision`: of an open pull request. `amendment`: of the merged plan'),
+});
+export type PlanRequest = z.infer<typeof PlanRequest>;
+
+export const StepKind = z
+  .enum(['planned', 'gap', 'trial'])
+  .describe('`trial`: an agent uses the product, and changes nothing. `gap`: repairs what was found then');
+export type StepKind = z.infer<typeof StepKind>;
+
+export const StepStatus = z
+  .enum(['waiting', 'in_work', 'in_review', 'merged', 'unchanged', 'skipped', 'failed', 'dropped'])
+  .describe(
+    '`unchanged`: its agent has finished without a change. `skipped`: closed without a merge. `dropped`: the plan no longer has it',
+  );
+export type StepStatus = z.infer<typeof StepStatus>;
+
+export const StepLink = z.object({
+  brief_id: Id.describe('The task of the brief'),
+  brief_attempt: z.int().min(1),
+  step: z.int().min(1),
+  kind: StepKind,
+});
+export type StepLink = z.infer<typeof StepLink>;
+
+export const Criterion = z.object({
+  id: CriterionId,
+  text: z.string(),
+  by_person: z.boolean().describe('Only a person can judge it, so it needs no test'),
+});
+export type Criterion = z.infer<typeof Criterion>;
+
+/** What the executor and the reviewer of a step know about their project. */
+export const ProjectWork = z.object({
+  ...StepLink.shape,
+  brief: z.object({ number: z.int(), title: z.string(), body: z.string() }),
+  folder: z.string().describe('Has the plan and the files of its tests. No step may change it'),
+  decisions: z.string().describe('The decision record of the plan'),
+  criteria: z.array(Criterion).describe('All of the plan'),
+  own_criteria: z.array(CriterionId).describe('Those that this step serves'),
+  steps: z
+    .array(
+      z.object({
+        step: z.int().min(1),
+        title: z.string(),
+        status: StepStatus,
+        criteria: z.array(CriterionId),
+        summary: z.string().optional().describe('What its agent has done. Long texts are shortened'),
+      }),
+    )
+    .describe('The other steps'),
+  acceptance: AcceptanceOrder.optional().describe('Missing when the plan has no tests'),
+});
+export type ProjectWork = z.infer<typeof ProjectWork>;

@@ -1,0 +1,58 @@
+import { WakeSignal } from '@whoosh/lifecycle';
+import { type ChangeListener } from '../intake/change-hints.ts';
+import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
+import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { taskType } from '../tasks/entity.ts';
+import { TaskStore } from '../tasks/store.ts';
+import { wireCriteria } from './criteria/wiring.ts';
+import { wireFinish } from './finish/wiring.ts';
+import { type PartNeeds } from './parts.ts';
+import { wirePlanning } from './planning/wiring.ts';
+import { reconcileBrief } from './reconcile-brief.ts';
+import { wireStatus } from './status/wiring.ts';
+import { wireSteps } from './steps/wiring.ts';
+import { type DueBrief, listDue, makeRepositoryDue, reconciled, reconcileFailed } from './store.ts';
+
+type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'>;
+
+export interface BriefsSubject {
+  readonly listener: ChangeListener;
+  readonly planning: ReturnType<typeof wirePlanning>;
+  readonly steps: ReturnType<typeof wireSteps>;
+}
+
+export function wireBriefs(service: Service, given: Needs): BriefsSubject {
+  const { db, clock, log, lockFor, every } = service;
+  const wake = new WakeSignal();
+  const needs = { ...given, taskType: taskType(new TaskStore()), reconcileNow: () => wake.wake() };
+  const planning = wirePlanning(service, needs);
+  const steps = wireSteps(service, needs);
+  const status = wireStatus(service, needs);
+  const parts = {
+    ...planning,
+    ...steps,
+    ...wireCriteria(service, needs),
+    ...wireFinish(service, needs),
+    ...status,
+  };
+  const reconciler: Reconciler<DueBrief> = {
+    due: (now, limit) => listDue(db, now, limit),
+    reconcile: (due) => reconcileBrief({ ...given, db, clock, parts }, due),
+    reconciled: (due, nextAt) => reconciled(db, due, nextAt),
+    failed: (due, reason, retryAt) => reconcileFailed(db, due, reason, retryAt),
+    stuck: status.showStuck,
+  };
+  const job = { forge: given.forge, clock, log, lock: lockFor('monitor-kickoffs') };
+  every('briefs', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
+
+  const hint = async (repositoryId: string, which: 'watched' | 'all'): Promise<void> => {
+    if ((await makeRepositoryDue(db, repositoryId, which, clock.now())) > 0) wake.wake();
+  };
+  const listener: ChangeListener = {
+    changed: async (repositoryId, numbers) =>
+      numbers.length === 0 ? undefined : hint(repositoryId, 'watched'),
+    scanned: (repositoryId) => hint(repositoryId, 'all'),
+    pushed: (repositoryId) => hint(repositoryId, 'watched'),
+  };
+  return { listener, planning, steps };
+}
