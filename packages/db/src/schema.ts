@@ -112,7 +112,10 @@ export interface Briefs {
   plan: Json | null;
   plan_commit: string | null;
   plan_problem: string | null;
+  project_branch: Json | null;
+  project_label: Json | null;
   task_id: string;
+  trial: Json | null;
 }
 
 export interface ComposerHistory {
@@ -829,6 +832,7 @@ export interface TaskAttempts {
   head: string | null;
   issue_context: Json | null;
   last_error: string | null;
+  merge_refusal: string | null;
   pull_request: number | null;
   pull_request_checks: string | null;
   pull_request_draft_reason: string | null;
@@ -894,6 +898,7 @@ export interface TaskResults {
   summary: string;
   task_id: string;
   title: string | null;
+  trial: Json | null;
 }
 
 export interface Tasks {

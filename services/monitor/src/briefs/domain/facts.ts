@@ -46,6 +46,10 @@ export interface Target extends PartFacts {
   readonly branch: string;
   readonly commit: string;
   readonly isProjectBranch: boolean;
+  /** WHOOSH merges the ready steps. False on a project branch whose label was removed: then a person merges each step. */
+  readonly mergesSteps?: boolean;
+  /** The branch is deleted or cannot be created, and `needs` says so. No step may start. */
+  readonly isMissing?: boolean;
 }
 
 /** A brief after the merge of its plan. */
