@@ -36,6 +36,8 @@ export const CriterionResult = z.object({
   criterion: CriterionId,
   status: z.enum(['passed', 'failed', 'could_not_run']),
   output: text(EVIDENCE_CHARACTERS_MAX).describe('The end of the output, or why a test could not run'),
+  is_required: z.boolean().optional().describe('True when the order has required it'),
+  digest: text(64).optional().describe('Names the commands that were run'),
 });
 export type CriterionResult = z.infer<typeof CriterionResult>;
 

@@ -1,5 +1,6 @@
 /** Runs without a coding agent: installs with the secrets of a repository, trials of its environment, and checks of pull requests. */
 import * as z from 'zod';
+import { AcceptanceOrder, CriterionResults } from './acceptance.ts';
 import { AgentId, ById, Id, Sha256, Timestamp } from './common.ts';
 import { call } from './define.ts';
 import { DeploymentView } from './deployments.ts';
@@ -73,6 +74,7 @@ export const RunReport = z.object({
     .max(BASE_MERGES_MAX)
     .optional()
     .describe('Only for the head of a pull request: the earlier heads that it only merges the base into'),
+  acceptance: CriterionResults.optional().describe('Only for a head with acceptance tests'),
 });
 export type RunReport = z.infer<typeof RunReport>;
 
@@ -161,7 +163,12 @@ export const requestInstall = call('monitor', 'run.request_install', {
     'Starts an install on the default branch of the repository that the calling agent works in, unless one is open, has an archive or has just failed. Repeat the request while the state is `open`',
 });
 
-export const RunHead = z.object({ commit: Commit, branch: z.string(), base_branch: z.string() });
+export const RunHead = z.object({
+  commit: Commit,
+  branch: z.string(),
+  base_branch: z.string().describe('Equal to `branch` for the branch of a project. Then no checks run'),
+  acceptance: AcceptanceOrder.optional(),
+});
 export type RunHead = z.infer<typeof RunHead>;
 
 /** What the agent host of a run needs. */

@@ -115,6 +115,8 @@ export interface Briefs {
   project_branch: Json | null;
   project_label: Json | null;
   task_id: string;
+  test_run: Json | null;
+  tested: Json | null;
   trial: Json | null;
 }
 
@@ -496,6 +498,7 @@ export interface KickoffSteps {
 }
 
 export interface LaterHeads {
+  acceptance: Json | null;
   attempt: number;
   base_branch: string;
   checks: Json | null;
@@ -877,6 +880,7 @@ export interface TaskRemarks {
 }
 
 export interface TaskResults {
+  acceptance: Json | null;
   agent: string;
   answers: Generated<Json>;
   attempt: number;

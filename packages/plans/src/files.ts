@@ -3,6 +3,14 @@ import { readGateTests, TESTS_FOLDER, writeGateTests } from './gate-tests.ts';
 import { type DocumentKind, type Documents } from './plan.ts';
 import { formOfSteps } from './steps.ts';
 
+/** Has the folders of all plans of a repository. */
+export const PLANS_FOLDER = 'docs/kickoff';
+
+/** Whether a path belongs to a plan, or takes the place of their folder. Case is ignored, as some file systems do. */
+export function isPlanFile(path: string): boolean {
+  return `${path.toLowerCase()}/`.startsWith(`${PLANS_FOLDER}/`);
+}
+
 /** In the folder of the plan. The second name is that of a document which is only text. */
 export const FILE_NAMES = {
   kickoff_manifest: ['kickoff-manifest.json'],

@@ -1,6 +1,6 @@
 /** The gate tests: a command for each criterion. As an artifact, the document also contains the files that the commands run. */
 import { acceptance } from '@whoosh/contracts';
-import { cleanFile } from '@whoosh/stdx';
+import { cleanFile, sha256Hex } from '@whoosh/stdx';
 import { stringify } from 'yaml';
 import * as z from 'zod';
 import { type Reading } from './plan.ts';
@@ -9,6 +9,7 @@ import { listOf, readStructured } from './structured.ts';
 /** Below the folder of the plan. */
 export const TESTS_FOLDER = 'acceptance';
 export const TEST_FILES_MAX = 100;
+const DIGEST_CHARACTERS = 16;
 
 export interface GateTests {
   /** False for a text such as Gherkin, which WHOOSH cannot run. */
@@ -56,4 +57,10 @@ export function writeGateTests(
   files: GateTests['files'] = {},
 ): string {
   return stringify({ tests, ...(Object.keys(files).length > 0 && { files }) }, { lineWidth: 0 });
+}
+
+/** Tells whether an outcome is about the present commands of a criterion, because an amendment can change them. */
+export function digestOfTests(tests: readonly acceptance.AcceptanceTest[], criterion: string): string {
+  const commands = tests.filter((test) => test.criterion === criterion).map(({ run }) => run);
+  return sha256Hex(JSON.stringify(commands)).slice(0, DIGEST_CHARACTERS);
 }

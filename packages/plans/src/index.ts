@@ -1,5 +1,12 @@
-export { FILE_NAMES, type PlanFile, planFiles } from './files.ts';
-export { type GateTests, readGateTests, TEST_FILES_MAX, TESTS_FOLDER, writeGateTests } from './gate-tests.ts';
+export { FILE_NAMES, isPlanFile, type PlanFile, planFiles, PLANS_FOLDER } from './files.ts';
+export {
+  digestOfTests,
+  type GateTests,
+  readGateTests,
+  TEST_FILES_MAX,
+  TESTS_FOLDER,
+  writeGateTests,
+} from './gate-tests.ts';
 export { type DocumentKind, type Documents, type Plan, type Problem, type Step } from './plan.ts';
 export { type PlanReading, readPlan } from './read-plan.ts';
 export { ENVIRONMENT_KEYS, layersOf } from './steps.ts';
