@@ -33,7 +33,14 @@ export const LastClaim = z.object({
     .nullable()
     .default(null)
     .describe('The beat by which it promised its result. The first promise for a task counts'),
+  is_late: z.boolean().optional().describe('True when the claim is from a beat after `due_beat`'),
   progress: z.number().nullable(),
+  quiet_seconds: z
+    .int()
+    .optional()
+    .describe('The time between its last activity and the claim. Missing when the agent does not report it'),
+  is_quiet: z.boolean().optional().describe('True after 5 minutes without activity'),
+  files_changed: z.int().optional().describe('The number of files in work'),
   at: Timestamp,
 });
 export type LastClaim = z.infer<typeof LastClaim>;

@@ -2,6 +2,7 @@ import * as agents from './agents.ts';
 import * as assignments from './assignments.ts';
 import * as backbeat from './backbeat.ts';
 import * as briefs from './briefs.ts';
+import * as claimedWork from './claimed-work.ts';
 import * as councils from './councils.ts';
 import * as deployments from './deployments.ts';
 import * as environments from './environments.ts';
@@ -28,6 +29,7 @@ const AREAS = [
   secrets,
   tasks,
   work,
+  claimedWork,
   proof,
   environments,
   mergeQueue,

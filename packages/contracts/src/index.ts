@@ -30,6 +30,7 @@ export * as scaling from './scaling.ts';
 export * as secrets from './secrets.ts';
 export * as tasks from './tasks.ts';
 export * as work from './work.ts';
+export * as claimedWork from './claimed-work.ts';
 export * as proof from './proof.ts';
 export * as environments from './environments.ts';
 export * as mergeQueue from './merge-queue.ts';

@@ -1,6 +1,7 @@
 /** The work of agents on a task: what they read before they begin, and the results and reviews that they submit. */
 import * as z from 'zod';
 import { CriterionResults, TrialReport } from './acceptance.ts';
+import { ClaimBasis } from './claimed-work.ts';
 import { Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
 import { ProjectWork } from './project.ts';
@@ -178,6 +179,7 @@ export const TaskWork = z.object({
   base_branch: z.string(),
   branch: z.string(),
   git: GitFacts.optional(),
+  claims: ClaimBasis.optional().describe('Set for the agent of a running round'),
   files_max: z.int().min(1).optional().describe('The limit of the operator for one pull request'),
   pull_request: PullRequestView.nullable(),
   feedback: z.array(Feedback).describe('The newest of this attempt, oldest first. Long texts are shortened'),

@@ -702,6 +702,7 @@ export interface ProviderWaits {
 
 export interface Repositories {
   chorus_labels_only: Generated<boolean>;
+  claim_key: Generated<string>;
   created_at: Timestamp;
   default_branch: Generated<string>;
   full_name: string;
@@ -905,6 +906,17 @@ export interface TaskResults {
   trial: Json | null;
 }
 
+export interface TaskRounds {
+  agent_id: string;
+  attempt: number;
+  began_at: Timestamp;
+  estimate_seconds: number | null;
+  kind: string;
+  repository_id: string;
+  round: number;
+  task_id: string;
+}
+
 export interface Tasks {
   assigned_team_id: string | null;
   assignees: Generated<string[]>;
@@ -1059,6 +1071,7 @@ export interface DB {
   task_feedback: TaskFeedback;
   task_remarks: TaskRemarks;
   task_results: TaskResults;
+  task_rounds: TaskRounds;
   tasks: Tasks;
   team_assignments: TeamAssignments;
   team_roles: TeamRoles;

@@ -44,6 +44,7 @@ describe('the table of routes', () => {
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
+      'agent.list_shared_files',
       'deployment.set_run',
       'git.get_push_refusal',
       'git.get_signing_key',

@@ -1,4 +1,4 @@
-import { tasks, work } from '@whoosh/contracts';
+import { claimedWork, tasks, work } from '@whoosh/contracts';
 import { callRoute, type Route } from './route.ts';
 
 const ofTask = { params: { taskID: 'id' }, tag: 'tasks' };
@@ -80,6 +80,17 @@ export const TASK_ROUTES: readonly Route[] = [
       message: 'Feedback',
     },
     work.listFeedback,
+  ),
+  callRoute(
+    {
+      ...ofTask,
+      method: 'get',
+      path: '/api/v1/tasks/{taskID}/overlaps',
+      who: 'agent',
+      operation: 'listOverlaps',
+      message: 'Overlaps',
+    },
+    claimedWork.listOverlaps,
   ),
   callRoute(
     {
