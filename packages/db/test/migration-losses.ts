@@ -8,7 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
-  62: ['repositories.claim_key', 'task_rounds'],
+  63: ['repositories.claim_key', 'task_rounds'],
   60: ['briefs', 'tasks.brief', 'tasks.plan_request', 'tasks.step'],
   59: ['task_attempts.pull_request_draft_reason'],
   58: [
