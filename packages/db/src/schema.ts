@@ -101,10 +101,26 @@ export interface BaseResults {
   result: string;
 }
 
+export interface BriefPoints {
+  attempt: number;
+  author: string | null;
+  body: string;
+  created_at: Timestamp;
+  kind: string;
+  line: number | null;
+  number: number | null;
+  path: string | null;
+  point: number;
+  settled_at: Timestamp | null;
+  source: string;
+  task_id: string;
+}
+
 export interface Briefs {
   attempt: number;
   created_at: Timestamp;
   due_at: Timestamp | null;
+  edited_text: Json | null;
   ended_at: Timestamp | null;
   failures: Generated<number>;
   folder: string | null;
@@ -112,12 +128,17 @@ export interface Briefs {
   plan: Json | null;
   plan_commit: string | null;
   plan_problem: string | null;
+  planning: Json | null;
+  points_since: Timestamp | null;
   project_branch: Json | null;
   project_label: Json | null;
+  pulls: Generated<number[]>;
+  question: Json | null;
   task_id: string;
   test_run: Json | null;
   tested: Json | null;
   trial: Json | null;
+  unread: Generated<Json>;
 }
 
 export interface ComposerHistory {
@@ -1009,6 +1030,7 @@ export interface DB {
   assignments: Assignments;
   bar_reports: BarReports;
   base_results: BaseResults;
+  brief_points: BriefPoints;
   briefs: Briefs;
   composer_history: ComposerHistory;
   composer_inbox: ComposerInbox;

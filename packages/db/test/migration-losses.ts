@@ -8,6 +8,15 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  64: [
+    'brief_points',
+    'briefs.edited_text',
+    'briefs.planning',
+    'briefs.points_since',
+    'briefs.pulls',
+    'briefs.question',
+    'briefs.unread',
+  ],
   63: ['repositories.claim_key', 'task_rounds'],
   60: ['briefs', 'tasks.brief', 'tasks.plan_request', 'tasks.step'],
   59: ['task_attempts.pull_request_draft_reason'],

@@ -23,7 +23,7 @@ export function isTooLong(body: string): boolean {
 }
 
 /** Keeps the end too, because people write their request below a long log. */
-function withoutMiddle(text: string, charactersMax: number): string {
+export function withoutMiddle(text: string, charactersMax: number): string {
   const half = Math.floor((charactersMax - LEFT_OUT.length) / 2);
   return `${text.slice(0, half)}${LEFT_OUT}${text.slice(-half)}`.toWellFormed();
 }

@@ -1,0 +1,26 @@
+import { type tasks } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { type BriefKey } from '../store.ts';
+
+/** The newest title and body that a user with write access stands for. The task can have a text that somebody else has edited. */
+export async function readBriefText(db: Kysely<DB>, { taskId, attempt }: BriefKey): Promise<tasks.TaskOrder> {
+  const row = await db
+    .selectFrom('task_attempts as first')
+    .leftJoin('briefs as brief', (join) =>
+      join.onRef('brief.task_id', '=', 'first.task_id').onRef('brief.attempt', '=', 'first.attempt'),
+    )
+    .select(['first.title', 'first.body', 'brief.edited_text'])
+    .where('first.task_id', '=', taskId)
+    .where('first.attempt', '=', attempt)
+    .executeTakeFirst();
+  if (row !== undefined)
+    return (row.edited_text as tasks.TaskOrder | null) ?? { title: row.title, body: row.body };
+  // An old attempt can be without a stored text, and nobody has checked the present one.
+  const { title } = await db
+    .selectFrom('tasks')
+    .select('title')
+    .where('id', '=', taskId)
+    .executeTakeFirstOrThrow();
+  return { title, body: '' };
+}
