@@ -55,6 +55,7 @@ export const BriefView = z.object({
   url: z.string().nullable(),
   ...BriefSummary.shape,
   council_id: Id.nullable().describe('The newest council'),
+  council_activity: z.string().nullable().describe('What a running council does, in plain text'),
   question: Question.nullable(),
   plan: PullRequestView.nullable(),
   amendment: PullRequestView.nullable().describe('The open pull request that changes the merged plan'),
@@ -63,9 +64,15 @@ export const BriefView = z.object({
   milestone_url: z.string().nullable(),
   steps: z.array(StepView),
   criteria: z.array(CriterionView),
+  open: z.array(z.string()).describe('What is not done or not known, as Markdown'),
   tested_commit: z.string().nullable().describe('Where the acceptance tests ran last'),
   cost_usd: z.number().nullable().describe('Of the councils and all steps. Null when it is unknown'),
+  estimated_usd: z.number().optional().describe('The part of `cost_usd` that is an estimate'),
   budget_usd: z.number().nullable(),
+  is_shortened: z
+    .boolean()
+    .optional()
+    .describe('In events and lists: texts are cut or lists are left out to fit. `brief.get` has them all'),
   revision: Revision,
   created_at: Timestamp,
   updated_at: Timestamp,

@@ -273,7 +273,7 @@ export const listTasks = call('monitor', 'task.list', {
       .boolean()
       .optional()
       .describe(
-        'Whether its work or the review of its plan has not ended, or it has a reason in `not_started`',
+        'Whether its work or the project of its brief has not ended, or it has a reason in `not_started`',
       ),
   }),
   reply: pageOf(TaskView),

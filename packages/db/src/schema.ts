@@ -141,6 +141,13 @@ export interface Briefs {
   unread: Generated<Json>;
 }
 
+export interface BriefViews {
+  id: string;
+  repository_id: string;
+  stage: string;
+  view: Json;
+}
+
 export interface ComposerHistory {
   at: Timestamp;
   by: string;
@@ -1031,6 +1038,7 @@ export interface DB {
   bar_reports: BarReports;
   base_results: BaseResults;
   brief_points: BriefPoints;
+  brief_views: BriefViews;
   briefs: Briefs;
   composer_history: ComposerHistory;
   composer_inbox: ComposerInbox;

@@ -172,6 +172,8 @@ export interface Timeline {
   readonly newestEntry: number;
   /** The pull requests of this repository whose merge closes the issue, by the closing words of this server. */
   readonly closedBy: readonly number[];
+  /** The login of the user who has closed the issue last. Null for a deleted account, and when nobody has. */
+  readonly closer?: string | null;
   /** When the first page was read. A later change can be missing. */
   readonly serverTime: Instant | undefined;
 }

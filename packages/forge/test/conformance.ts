@@ -99,6 +99,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
     expect(await dev.issues.addLabel(1, 'task')).toEqual(['task']);
     await expectKind(reader.issues.addLabel(2, 'task'), 'forbidden');
     await bot.issues.close(2);
+    expect((await bot.issues.getTimeline(2)).closer).toBe((await forge.getOwnUser())?.login);
 
     const issue = await bot.issues.find(1);
     expect(issue).toMatchObject({

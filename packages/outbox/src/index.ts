@@ -17,6 +17,7 @@ export {
   type OutboxWriterOptions,
 } from './outbox-writer.ts';
 export { inTraceOf, traceOf } from './entity-traces.ts';
+export { jsonText } from './json-text.ts';
 export { storedError } from './stored-error.ts';
 export { type HistoryRange, type HistoryRow, readHistory } from './history.ts';
 export { OutboxRelay, type OutboxRelayOptions } from './outbox-relay.ts';

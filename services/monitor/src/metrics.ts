@@ -13,6 +13,7 @@ export class MonitorMetrics {
   readonly comments: Counter<'result'>;
   readonly deliveries: Counter<'event'>;
   readonly mergeQueue: Counter<'state'>;
+  readonly briefs: Gauge<'stage'>;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -78,6 +79,12 @@ export class MonitorMetrics {
       name: 'whoosh_monitor_merge_queue_steps_total',
       help: 'Pull requests that reached a state of the merge queue, such as waiting, merged or removed.',
       labelNames: ['state'],
+      registers,
+    });
+    this.briefs = new Gauge({
+      name: 'whoosh_monitor_briefs',
+      help: 'Design Briefs by stage. Each replica counts all of them, once a minute.',
+      labelNames: ['stage'],
       registers,
     });
     for (const state of ['merged', 'removed']) this.mergeQueue.inc({ state }, 0);

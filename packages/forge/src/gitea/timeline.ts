@@ -43,12 +43,14 @@ export async function readTimeline(api: Api, path: string, repositoryId: number)
     action === 'closes' && pull?.repository.id === repositoryId ? [pull.number] : [],
   );
   const newestEntry = entries.at(-1)?.id ?? 0;
+  const closer = entries.findLast(({ type }) => type === 'close')?.user;
   return {
     events: entries.flatMap(toEvent),
     activity: entries.flatMap((entry) => toActivity(entry) ?? []),
     hasDependencies: entries.some(({ type }) => type === 'add_dependency'),
     newestEntry,
     closedBy: [...new Set(closedBy)],
+    closer: closer == null || closer.id === GHOST_ID ? null : closer.login,
     serverTime,
   };
 }

@@ -30,7 +30,12 @@ export function addIssue(
     createdAt: context.now(),
     updatedAt: context.now(),
   };
-  const stored: StoredIssue = { issue: { ...empty, ...given, state: 'open' }, events: [], comments: [] };
+  const stored: StoredIssue = {
+    issue: { ...empty, ...given, state: 'open' },
+    events: [],
+    closer: null,
+    comments: [],
+  };
   issues.push(stored);
   return stored;
 }
@@ -63,7 +68,7 @@ function issueView(
 }
 
 function timelineView(repository: StoredRepository, number: number, serverTime: number): Timeline {
-  const { events, comments } = storedIssue(repository, number);
+  const { events, comments, closer } = storedIssue(repository, number);
   const closing = repository.issues.filter((each) =>
     issueView(repository, each).pullRequest?.closes.includes(number),
   );
@@ -80,6 +85,7 @@ function timelineView(repository: StoredRepository, number: number, serverTime: 
     hasDependencies: false,
     newestEntry: Math.max(events.at(-1)?.entry ?? 0, comments.at(-1)?.id ?? 0),
     closedBy: closing.map(({ issue }) => issue.number),
+    closer,
     serverTime,
   };
 }
@@ -102,10 +108,9 @@ export function memoryIssues(context: Context): Issues {
       return { number, url: url ?? '' };
     },
     close(number) {
-      Object.assign(storedIssue(context.open('write'), number).issue, {
-        state: 'closed',
-        updatedAt: context.now(),
-      });
+      const stored = storedIssue(context.open('write'), number);
+      Object.assign(stored.issue, { state: 'closed', updatedAt: context.now() });
+      stored.closer = context.user.login;
       return true;
     },
     listBlockers: (number) => storedIssue(context.open(), number) && [],

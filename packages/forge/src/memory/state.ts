@@ -9,6 +9,8 @@ export interface StoredIssue {
   issue: Mutable<model.Issue>;
   events: model.TimelineEvent[];
   comments: Mutable<model.Comment>[];
+  /** The login of the user who has closed it last. */
+  closer: string | null;
   /** Only a pull request has it. */
   pull?: {
     readonly base: string;

@@ -35,6 +35,8 @@ export interface StoredPlan {
 /** Every change of a brief or of one of its steps makes the brief due, in the transaction of the change. */
 export async function followTask(trx: Transaction<DB>, before: Task | undefined, task: Task): Promise<void> {
   const { id: taskId, attempt, step, updatedAt: at } = task;
+  // The summary is the outcome of a reconciliation, and no cause for another one.
+  if (before?.attempt === attempt && before.brief !== task.brief) return;
   if (task.kind === 'brief' && task.number !== null) {
     await trx
       .insertInto('briefs')

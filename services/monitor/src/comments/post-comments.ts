@@ -11,7 +11,7 @@ import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../metrics.ts';
 import { RETRY_DELAY } from '../shared/domain/planned-time.ts';
-import { marker } from './domain/status-comment.ts';
+import { isSettled, marker } from './domain/status-comment.ts';
 import { type CommentStore, type UnpostedComment } from './store.ts';
 
 export interface PostCommentsDeps {
@@ -41,6 +41,7 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
       const task = { db, service: 'monitor', entityId: comment.taskId } as const;
       const id = await inTraceOf(task, 'post comment', () => post(deps, comment));
       await comments.posted(db, comment, id);
+      if (id === null) continue;
       metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
       posted += 1;
     } catch (error) {
@@ -59,8 +60,11 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
   return posted;
 }
 
-/** Returns the comment's id in Gitea. */
-async function post({ forge, installation }: PostCommentsDeps, comment: UnpostedComment): Promise<number> {
+/** Returns the comment's id in Gitea. Null when it was settled before it was posted. */
+async function post(
+  { forge, installation }: PostCommentsDeps,
+  comment: UnpostedComment,
+): Promise<number | null> {
   const { giteaId, number, giteaCommentId } = comment;
   const { issues } = forge.repository(giteaId);
   const mark = marker(installation, comment.attempt, comment.topic);
@@ -71,7 +75,7 @@ async function post({ forge, installation }: PostCommentsDeps, comment: Unposted
   const known = (await issues.listComments(number)).find(
     ({ body: text, author }) => own !== undefined && author?.id === own.id && text.includes(mark),
   );
-  if (known === undefined) return issues.createComment(number, body);
+  if (known === undefined) return isSettled(body) ? null : issues.createComment(number, body);
   if (known.body !== body) await issues.updateComment(known.id, body);
   return known.id;
 }

@@ -38,6 +38,11 @@ export class StatusComments {
     unit.afterCommit(postNow);
   }
 
+  /** The bodies of the stored comments of an attempt, by topic. */
+  listIn(unit: UnitOfWork, key: AttemptKey): Promise<ReadonlyMap<string, string>> {
+    return this.#options.store.listBodies(unit.trx, key);
+  }
+
   /** As `ensureIn`, but only changes a comment that exists. */
   async editIn(
     unit: UnitOfWork,

@@ -38,6 +38,20 @@ export class CommentStore {
     return row?.body;
   }
 
+  /** The bodies of the comments of an attempt, by topic. */
+  async listBodies(
+    trx: Transaction<DB>,
+    { taskId, attempt }: { readonly taskId: string; readonly attempt: number },
+  ): Promise<Map<string, string>> {
+    const rows = await trx
+      .selectFrom('issue_comments')
+      .select(['milestone', 'body'])
+      .where('task_id', '=', taskId)
+      .where('attempt', '=', attempt)
+      .execute();
+    return new Map(rows.map(({ milestone, body }) => [milestone, body]));
+  }
+
   /** Stores the text that the comment should have. Returns whether it changed. */
   async want(
     trx: Transaction<DB>,
@@ -135,7 +149,7 @@ export class CommentStore {
     );
   }
 
-  async posted(db: Kysely<DB>, comment: UnpostedComment, giteaCommentId: number): Promise<void> {
+  async posted(db: Kysely<DB>, comment: UnpostedComment, giteaCommentId: number | null): Promise<void> {
     await this.#at(db, comment)
       .set({
         posted_sha256: comment.bodySha256,

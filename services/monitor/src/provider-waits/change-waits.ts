@@ -30,7 +30,8 @@ export async function changeWaits(
     await waits.replace(unit.trx, taskId, after);
     const input = { type: 'provider_wait', attempt: task.attempt, wait: summarize(after), at } as const;
     await unit.change(taskType, { id: taskId }, () => input, { by: 'monitor' });
-    if (task.number === null) return;
+    // The status comment of a brief shows the wait.
+    if (task.number === null || task.kind === 'brief' || task.brief !== undefined) return;
     for (const { attempt, round } of [...before, ...after]) {
       const isShared = (wait: Wait): boolean => wait.attempt === attempt && wait.round === round;
       const [former, present] = [summarize(before.filter(isShared)), summarize(after.filter(isShared))];

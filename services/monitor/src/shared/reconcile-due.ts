@@ -34,6 +34,9 @@ export interface Reconciler<Due extends DueRow> {
   stuck(due: Due, reason: string): Promise<void>;
 }
 
+/** Ends the reason of each failure that is not {@link Blocked}. */
+export const TRIES_AGAIN = 'WHOOSH tries again.';
+
 const ROWS_PER_ROUND = 50;
 const CONCURRENT_MAX = 4;
 /** An outage counts no failures, so the time decides whether it lasts. */
@@ -73,7 +76,7 @@ async function reconcileOne<Due extends DueRow>(
     // An outage has its own report, and does not make an open pull request stuck.
     const isOverdue = due.pullRequest === null && clock.now() - due.dueAt >= OUTAGE_UNTIL_REPORT_MS;
     if (isOutage ? isOverdue : isLasting(error, due)) {
-      const failure = `${storedError(error).replace(/\.$/, '')}. WHOOSH tries again.`;
+      const failure = `${storedError(error).replace(/\.$/, '')}. ${TRIES_AGAIN}`;
       await reconciler.stuck(due, error instanceof Blocked ? error.message : failure);
     }
     if (isOutage) {

@@ -5,7 +5,6 @@ import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { presentSeatText } from '../comments/domain/seat-comment.ts';
-import { councilComment } from '../comments/domain/status-comment.ts';
 import { lostRoundComment, type PlacedComment, teamComment } from '../comments/domain/work-comment.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { forRequest } from '../requests/domain/request-text.ts';
@@ -71,7 +70,8 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
           reason: council.reason ?? council.status,
         },
         message,
-        () => councilComment(happened, council),
+        // The status comment of the brief shows its council.
+        () => undefined,
       );
     } else if (noun === 'team' && happened !== 'joined') {
       // The event that follows `team.joined` in the same transaction has the team's new status.

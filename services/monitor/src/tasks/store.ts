@@ -36,10 +36,11 @@ const WORKING: ReadonlySet<Task['status']> = new Set(['open', 'forming', 'assign
 /** More open issues than any repository has. */
 const OPEN_NUMBERS_MAX = 100_000;
 
-/** For {@link selectTasks}. A task that is stuck has not ended, and a brief is completed before its plan is merged. */
+/** For {@link selectTasks}. A task that is stuck has not ended, and a brief is completed with its first council. */
 const IS_UNFINISHED = sql<boolean>`(
   (tasks.kind <> 'other' and tasks.status not in ('completed', 'cancelled'))
   or (tasks.kind = 'brief' and work.pull_request_state is not distinct from 'open')
+  or coalesce(tasks.brief->>'stage' not in ('done', 'cancelled'), false)
   or (tasks.issue_state = 'open' and (tasks.not_started is not null or tasks.stuck is not null))
 )`;
 

@@ -1,75 +1,12 @@
-import { type councils } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
 import { labelComment } from '../../intake/triggers/domain/trigger-text.ts';
 import { type Trigger, type RefusedTrigger } from '../../intake/triggers/domain/trigger.ts';
 import { normalise } from '../../tasks/domain/content.ts';
 import { type Task } from '../../tasks/domain/task.ts';
-import { councilComment, hasMarker, marker } from './status-comment.ts';
-
-const seat = {
-  role: 'eng-lead',
-  name: 'Engineering Lead',
-  required: true,
-  why: 'always',
-  status: 'claimed',
-  agent_id: 'eng-lead-1',
-  deployment_id: null,
-  claimed_at: null,
-} as const;
-const council = {
-  id: 'c',
-  council_id: 'c',
-  task_id: 't',
-  attempt: 1,
-  project_name: 'acme/orders',
-  title: 'x',
-  core_agents: [seat],
-  optional_agents: [
-    {
-      ...seat,
-      role: 'sec-lead',
-      name: 'Security Lead',
-      required: false,
-      status: 'open',
-      agent_id: null,
-      why: 'the brief says <script>`@root`',
-    },
-  ],
-  strategy: 's',
-  status: 'forming',
-  reason: null,
-  round: null,
-  artifacts: [],
-  seat_deadline_at: '',
-  revision: 1,
-  created_at: '',
-  updated_at: '',
-} as unknown as councils.CouncilView;
-
-test('writes one comment while a council forms and one when it is formed, and none for phases', () => {
-  expect(councilComment('forming', council)?.topic).toBe('council_forming');
-  expect(councilComment('role_claimed', council)?.topic).toBe('council_forming');
-  expect(councilComment('active', { ...council, status: 'active' })?.topic).toBe('council_formed');
-  expect(councilComment('phase_changed', council)).toBeUndefined();
-  expect(councilComment('completed', council)?.topic).toBe('council_finished');
-});
-
-test('names the agents of the seats, and escapes markup and mentions', () => {
-  const body = councilComment('forming', council)?.body ?? '';
-  expect(body).toContain('`eng-lead-1`');
-  expect(body).not.toContain('<script>');
-  expect(body).toContain('&lt;script>');
-  expect(body).not.toMatch(/@root/);
-});
+import { hasMarker, marker } from './status-comment.ts';
 
 test('the marker names task, attempt and topic', () => {
   expect(marker('t', 2, 'team')).toBe('<!-- whoosh:t:2:team -->');
-});
-
-test('says how to start again after a council failed', () => {
-  const failed = { ...council, status: 'failed', reason: 'the seat qa-lead stayed empty.' } as const;
-  const body = councilComment('failed', failed)?.body;
-  expect(body).toContain('stayed empty. To start a new attempt, remove the label and set it again');
 });
 
 describe('an issue that starts no work has a comment that says why', () => {

@@ -2,7 +2,6 @@
  * The comments that the monitor writes on issues. There is one comment per task, attempt and topic. A later event of the same
  * topic edits it. Text from users is escaped for Markdown.
  */
-import { type councils } from '@whoosh/contracts';
 import { withoutControls } from '@whoosh/stdx';
 
 export type CommentTopic =
@@ -11,9 +10,9 @@ export type CommentTopic =
   | 'work_stopped'
   | 'blocked'
   | 'warning'
-  | 'council_forming'
-  | 'council_formed'
-  | 'council_finished'
+  | 'brief_status'
+  | 'brief_done'
+  | `need_${string}`
   | 'team'
   | 'team_finished'
   | 'pull_request'
@@ -41,36 +40,15 @@ export interface StatusComment {
 /** Longer lists are cut, so that a comment stays readable. */
 export const LIST_ITEMS_MAX = 12;
 
-export function councilComment(happened: string, council: councils.CouncilView): StatusComment | undefined {
-  switch (happened) {
-    case 'forming':
-      return {
-        topic: 'council_forming',
-        body: `**Council forming** for ${code(council.project_name)}.\n\n${seats(council)}`,
-      };
-    case 'role_claimed':
-      return council.status === 'forming'
-        ? {
-            topic: 'council_forming',
-            body: `**Council forming** for ${code(council.project_name)}.\n\n${seats(council)}`,
-          }
-        : { topic: 'council_formed', body: formed(council) };
-    case 'active':
-      return { topic: 'council_formed', body: formed(council) };
-    case 'completed':
-      return {
-        topic: 'council_finished',
-        body: `**Council completed.** Every required artifact is ratified.\n\n${artifacts(council)}`,
-      };
-    case 'failed':
-    case 'cancelled':
-      return {
-        topic: 'council_finished',
-        body: `${ended('Council', happened, council.reason)}\n\n${artifacts(council)}`.trimEnd(),
-      };
-    default:
-      return undefined;
-  }
+const SETTLED = '✅ **Settled.**';
+
+/** The text of a comment that asks for nothing any more. It only replaces a comment that Gitea has, and notifies nobody. */
+export function settled(rest: string): string {
+  return `${SETTLED}\n\n${rest}`;
+}
+
+export function isSettled(body: string): boolean {
+  return body.startsWith(SETTLED);
 }
 
 export function ended(
@@ -94,27 +72,6 @@ export function marker(installation: string, attempt: number, topic: string): st
 /** Whether a text ends with a marker, as each of the monitor's texts does. A marker in a quote does not count. */
 export function hasMarker(body: string): boolean {
   return /(^|\n)<!-- whoosh:[^\n]*$/.test(body.trimEnd());
-}
-
-function formed(council: councils.CouncilView): string {
-  return `**Council formed** for ${code(council.project_name)}: all core seats are taken.\n\n${seats(council)}`;
-}
-
-function seats(council: councils.CouncilView): string {
-  const rows = [...council.core_agents, ...council.optional_agents].map(
-    (seat) =>
-      `| ${escape(seat.name)} | ${seat.required ? 'core' : 'optional'} | ${seat.agent_id === null ? seat.status : code(seat.agent_id)} | ${escape(seat.why)} |`,
-  );
-  return ['| role | | who | why |', '|---|---|---|---|', ...rows].join('\n');
-}
-
-function artifacts(council: councils.CouncilView): string {
-  if (council.artifacts.length === 0) return '';
-  const rows = council.artifacts.map(
-    (artifact) =>
-      `| ${artifact.kind.replaceAll('_', ' ')} | ${artifact.version} | ${code(artifact.author_agent_id)} | ${artifact.ratified ? 'ratified' : 'not ratified'} | ${code(artifact.ucxl_address)} |`,
-  );
-  return ['| artifact | version | author | | address |', '|---|---|---|---|---|', ...rows].join('\n');
 }
 
 /** Escapes markup and mentions in text from users. */

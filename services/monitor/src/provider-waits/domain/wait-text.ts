@@ -10,7 +10,7 @@ export function describeWait({ roles, until, reason }: tasks.TaskWait): string {
   return `${who} for the model provider${until === null ? '' : ` until ${minuteOf(until)}`}: ${reason}`;
 }
 
-/** All waits of a round, or of a council, share one comment. */
+/** All waits of a round share one comment. */
 export function waitComment(round: number, { roles, since, until, reason }: tasks.TaskWait): StatusComment {
   const next =
     until === null

@@ -1,0 +1,1 @@
+DROP TABLE brief_views;

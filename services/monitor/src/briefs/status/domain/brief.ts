@@ -1,0 +1,108 @@
+/** The stored view of a brief. It shows the newest attempt, and its revision goes on across attempts. */
+import { briefs, type Change, type EventContract } from '@whoosh/contracts';
+import { canonicalJson, type Instant, isoTime } from '@whoosh/stdx';
+import { type Task } from '../../../tasks/domain/task.ts';
+import { type BriefFacts } from '../../domain/facts.ts';
+import { type Judgement } from './judge.ts';
+
+export type Cost = Pick<briefs.BriefView, 'cost_usd' | 'estimated_usd' | 'budget_usd'>;
+export type Content = Omit<briefs.BriefView, 'revision' | 'created_at' | 'updated_at'>;
+
+export interface BriefInput {
+  readonly content: Content;
+  readonly at: Instant;
+}
+
+export interface BriefStep {
+  readonly brief: briefs.BriefView;
+  readonly event: EventContract<briefs.BriefView & { change: Change }>;
+  readonly change: Omit<Change, 'by'>;
+}
+
+/** Where a brief is. */
+export interface Place {
+  readonly task: Pick<Task, 'id' | 'repository' | 'title' | 'url'>;
+  readonly attempt: number;
+  readonly repositoryId: string;
+  readonly issue: number;
+}
+
+export const UNKNOWN_COST: Cost = { cost_usd: null, budget_usd: null };
+
+export const NO_FACTS: BriefFacts = {
+  planning: {
+    state: 'council',
+    needs: [],
+    councilId: null,
+    activity: null,
+    question: null,
+    pullRequest: null,
+    amendment: null,
+    merged: null,
+  },
+  planProblem: null,
+  build: null,
+};
+
+/** Undefined when nothing changes. */
+export function stepBrief(
+  before: briefs.BriefView | undefined,
+  { content, at }: BriefInput,
+): BriefStep | undefined {
+  if (before !== undefined && (before.attempt > content.attempt || isSame(before, content))) return undefined;
+  const now = isoTime(at);
+  const revision = (before?.revision ?? 0) + 1;
+  const isSameStage = before?.stage === content.stage && before.attempt === content.attempt;
+  return {
+    brief: { ...content, revision, created_at: before?.created_at ?? now, updated_at: now },
+    event: isSameStage ? briefs.briefChanged : briefs.briefStageChanged,
+    change: { from: before?.stage ?? null, to: content.stage, reason: content.text },
+  };
+}
+
+export function isSame(view: briefs.BriefView, content: Content): boolean {
+  return canonicalJson(withoutRevision(view)) === canonicalJson(content);
+}
+
+export function withoutRevision(view: briefs.BriefView): Content {
+  const { revision: _revision, created_at: _created, updated_at: _updated, ...content } = view;
+  return content;
+}
+
+export function costOfView({ cost_usd, estimated_usd, budget_usd }: Cost): Cost {
+  return { cost_usd, budget_usd, ...(estimated_usd !== undefined && { estimated_usd }) };
+}
+
+export function describeBrief(
+  { task, attempt, repositoryId, issue }: Place,
+  { planning, build }: BriefFacts,
+  { stage, text, needs }: Omit<Judgement, 'attention'>,
+): Omit<Content, keyof Cost> {
+  const target = build?.project.target;
+  const isOver = stage === 'done' || stage === 'cancelled';
+  return {
+    id: task.id,
+    attempt,
+    repository_id: repositoryId,
+    repository: task.repository ?? '',
+    number: issue,
+    title: task.title,
+    url: task.url,
+    stage,
+    text,
+    needs: needs.map((need) => need.text),
+    council_id: planning.councilId,
+    council_activity: isOver ? null : planning.activity,
+    question: planning.question,
+    plan: planning.pullRequest,
+    amendment: planning.amendment,
+    project_branch: target?.isProjectBranch === true ? target.branch : null,
+    result: build?.finish.result ?? null,
+    milestone_url: build?.steps.milestoneUrl ?? null,
+    steps: [...(build?.steps.steps ?? [])],
+    criteria: [...(build?.finish.criteria ?? [])],
+    // A person who accepts the product has judged all that was open.
+    open: stage === 'done' && build?.finish.state !== 'verified' ? [] : [...(build?.finish.open ?? [])],
+    tested_commit: build?.criteria.testedCommit ?? null,
+  };
+}

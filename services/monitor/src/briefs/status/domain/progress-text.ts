@@ -1,0 +1,37 @@
+import { type briefs } from '@whoosh/contracts';
+
+/** Such as "3 of 6 steps merged, 1 skipped, 4 of 9 criteria pass". Trials and dropped steps do not count. */
+export function progressText(
+  steps: readonly briefs.StepView[],
+  criteria: readonly briefs.CriterionView[],
+): string {
+  const counted = steps.filter(({ kind, status }) => kind !== 'trial' && status !== 'dropped');
+  const { length: all } = counted;
+  const forPerson = count(criteria, 'for_person');
+  const parts = [
+    `${count(counted, 'merged')} of ${all} ${all === 1 ? 'step' : 'steps'} merged`,
+    ...some(count(counted, 'unchanged'), 'without a change'),
+    ...some(count(counted, 'skipped'), 'skipped'),
+    ...some(count(counted, 'failed'), 'without a result'),
+    ...(criteria.length === 0 ? [] : [criteriaText(criteria)]),
+    ...some(forPerson, 'for a person to judge'),
+  ];
+  return parts.join(', ');
+}
+
+export function criteriaText(criteria: readonly briefs.CriterionView[]): string {
+  const noun = criteria.length === 1 ? 'criterion passes' : 'criteria pass';
+  return `${count(criteria, 'passed')} of ${criteria.length} ${noun}`;
+}
+
+export function isRunning({ status }: Pick<briefs.StepView, 'status'>): boolean {
+  return status === 'in_work' || status === 'in_review';
+}
+
+function count<Status>(items: readonly { readonly status: Status }[], wanted: NoInfer<Status>): number {
+  return items.filter(({ status }) => status === wanted).length;
+}
+
+function some(number: number, what: string): string[] {
+  return number === 0 ? [] : [`${number} ${what}`];
+}

@@ -1,0 +1,19 @@
+import { type Bus } from '@whoosh/bus';
+import { usage } from '@whoosh/contracts';
+import { type Log } from '@whoosh/telemetry';
+import { type Cost, UNKNOWN_COST } from './domain/brief.ts';
+
+/** What the councils and all steps of a brief have spent. A stage without its cost is better than none, so this does not throw. */
+export async function readProjectCost(
+  { bus, log }: { readonly bus: Bus; readonly log: Log },
+  briefId: string,
+): Promise<Cost> {
+  try {
+    const summary = await bus.call(usage.usageSummary, { task_id: briefId, by: 'model' });
+    const { cost_usd: cost, estimated_usd: estimated = 0 } = summary;
+    return { cost_usd: cost, budget_usd: null, ...(estimated > 0 && { estimated_usd: estimated }) };
+  } catch (error) {
+    log.warn({ err: error, task: briefId }, 'cost of the project unknown');
+    return UNKNOWN_COST;
+  }
+}
