@@ -46,6 +46,8 @@ export const reserveUsage = call('orchestrator', 'usage.reserve', {
     id: Id.describe('Of the model call. The same id again reserves nothing more'),
     task_id: Id,
     repository: z.string().nullable(),
+    brief_id: Id.optional().describe('The task of the brief, for a call of its council or of a step'),
+    plan_number: z.int32().min(2).optional().describe('Of a further council. Each has the budget of a task'),
     ...PricedModel,
     tokens: TokenCounts.describe('Estimated'),
   }),
@@ -55,7 +57,7 @@ export const reserveUsage = call('orchestrator', 'usage.reserve', {
   }),
   errors: ['permission_denied', 'budget_exhausted'],
   description:
-    'Reserves the estimated cost of a model call in the budgets of its task, repository, day and month',
+    'Reserves the estimated cost of a model call in the budgets of its task, project, repository, day and month',
 });
 
 export const settleUsage = call('orchestrator', 'usage.settle', {
@@ -115,9 +117,17 @@ export const BudgetView = z.object({
 });
 export type BudgetView = z.infer<typeof BudgetView>;
 
+export const ProjectBudget = BudgetView.pick({ spent_usd: true, reserved_usd: true, limit_usd: true }).extend(
+  {
+    is_used_up: z.boolean().describe('Nothing is left, or too little for the last call that was refused'),
+  },
+);
+export type ProjectBudget = z.infer<typeof ProjectBudget>;
+
 export const usageSummary = call('orchestrator', 'usage.summary', {
   request: z.strictObject({
     task_id: Id.optional(),
+    brief_id: Id.optional().describe('The calls of the councils and all steps of this Design Brief'),
     repository: text(200).min(1).optional().describe('owner/name'),
     day: z.iso.date().optional().describe('In UTC'),
     by: z.enum(USAGE_GROUPS).default('model').describe('What one item of the list counts'),
@@ -135,6 +145,7 @@ export const usageSummary = call('orchestrator', 'usage.summary', {
     budgets: z
       .array(BudgetView)
       .describe('Of the present day and month, and of the given task and repository'),
+    project_budget: ProjectBudget.optional().describe('With `brief_id` and without `task_id`'),
   }),
   errors: [],
   description: 'The finished model calls of agents with their tokens and cost, and the budgets',

@@ -125,6 +125,7 @@ export interface Briefs {
   failures: Generated<number>;
   folder: string | null;
   last_error: string | null;
+  milestone: Json | null;
   plan: Json | null;
   plan_commit: string | null;
   plan_problem: string | null;
@@ -518,10 +519,16 @@ export interface KickoffSteps {
   body: string;
   closed_at: Timestamp | null;
   council_id: string;
+  criteria: Generated<string[]>;
+  depends_on: string[] | null;
+  dropped_at: Timestamp | null;
   issue: number | null;
+  kind: Generated<string>;
   labelled_at: Timestamp | null;
+  marks: Generated<Json>;
   ordered_at: Timestamp | null;
   step: number;
+  step_id: string | null;
   title: string;
 }
 
@@ -561,6 +568,7 @@ export interface MergeQueue {
 
 export interface ModelBudgets {
   name: string;
+  refused: Generated<Int8>;
   reserved: Generated<Int8>;
   scope: string;
   spent: Generated<Int8>;
@@ -569,6 +577,7 @@ export interface ModelBudgets {
 
 export interface ModelCalls {
   agent_id: string;
+  brief_id: string | null;
   cache_read_tokens: Generated<Int8>;
   cache_write_tokens: Generated<Int8>;
   cost: Generated<Int8>;
@@ -580,6 +589,7 @@ export interface ModelCalls {
   input_tokens: Generated<Int8>;
   model: string;
   output_tokens: Generated<Int8>;
+  plan_number: number | null;
   provider: string;
   repository: string | null;
   reserved_at: Timestamp;

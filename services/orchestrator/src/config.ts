@@ -152,6 +152,7 @@ export const Env = z.object({
     'The checkouts of agent processes are deleted this long after their attempt has ended',
   ),
   WHOOSH_BUDGET_TASK: budget('5').describe('What the model calls of a task may cost'),
+  WHOOSH_BUDGET_PROJECT: budget('50').describe('The same for the councils and all steps of a brief'),
   WHOOSH_BUDGET_REPOSITORY: budget('100').describe('The same for a repository and month'),
   WHOOSH_BUDGET_DAY: budget('50').describe('The same for all tasks and a day'),
   WHOOSH_BUDGET_TOTAL: budget('500').describe('The same for all tasks and a month'),

@@ -22,10 +22,12 @@ export class CallBudget {
 
   /** Returns false when the call was reserved before, by this or another gateway. */
   async reserve(call: RequestOf<typeof usage.reserveUsage>, principal: Principal): Promise<boolean> {
-    const { endpoint: _, ...plain } = call;
+    const { brief_id: _brief, plan_number: _plan, ...withoutProject } = call;
+    const { endpoint: _, ...plain } = withoutProject;
     const reserve = async (request: typeof call) =>
       this.#bus.call(usage.reserveUsage, request, { principal });
-    return (await orWithoutNewFields(reserve, call, plain)).is_repeated !== true;
+    const earlier = call.brief_id === undefined ? [plain] : [withoutProject, plain];
+    return (await orWithoutNewFields(reserve, call, ...earlier)).is_repeated !== true;
   }
 
   /** Settles in the background, because the agent needs no answer. */
@@ -64,12 +66,13 @@ export class CallBudget {
 async function orWithoutNewFields<Request, Reply>(
   send: (request: Request) => Promise<Reply>,
   request: Request,
-  plain: Request,
+  ...[plain, ...plainer]: Request[]
 ): Promise<Reply> {
   try {
     return await send(request);
   } catch (cause) {
-    if (cause instanceof CallError && cause.code === 'invalid_argument') return send(plain);
+    if (plain !== undefined && cause instanceof CallError && cause.code === 'invalid_argument')
+      return orWithoutNewFields(send, plain, ...plainer);
     throw cause;
   }
 }

@@ -26,6 +26,7 @@ import { readAgentWork } from '../relay/read-agent-work.ts';
 import { relayErrors } from '../relay/relay-errors.ts';
 import { RunningRequests } from '../relay/running-requests.ts';
 import { CallBudget } from './call-budget.ts';
+import { budgetSubject } from './domain/budget-subject.ts';
 import { callProvider, ConnectionFailed, readErrorBody } from './call-provider.ts';
 import { costOf, NOT_SERVED, type RequestSize, reservedTokens, sizeOf } from './domain/call-cost.ts';
 import { modelError } from './domain/model-error.ts';
@@ -170,12 +171,7 @@ export class ModelRelay {
       tokens: reservedTokens(size),
     };
     // The reservation outlives a gateway that crashes. So the next one knows that the provider may have this call.
-    if (
-      !(await this.#budget.reserve(
-        { id, task_id: task.id, repository: task.repository, ...priced },
-        principal,
-      ))
-    )
+    if (!(await this.#budget.reserve({ id, ...budgetSubject(task), ...priced }, principal)))
       throw new HttpError('bad_gateway', 'The provider may have received this call, but its answer is lost.');
     let sentAtMs: number | undefined;
     try {

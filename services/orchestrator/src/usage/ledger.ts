@@ -24,6 +24,8 @@ export interface NewCall extends CalledModel, Charge {
   readonly agentId: string;
   readonly taskId: string;
   readonly repository: string | null;
+  readonly briefId?: string | undefined;
+  readonly planNumber?: number | undefined;
 }
 
 export interface Settlement {
@@ -56,6 +58,24 @@ export class UsageLedger {
 
   /** Returns false if the call was reserved before. Throws `budget_exhausted` when a budget has too little left. Only a limit of 0 stops a free call. */
   async reserve(call: NewCall, at: Instant): Promise<boolean> {
+    try {
+      return await this.#reserve(call, at);
+    } catch (error) {
+      if (error instanceof CallError && error.details?.['scope'] === 'project') await this.#refuse(call, at);
+      throw error;
+    }
+  }
+
+  /** A budget refuses calls before its last cent is spent. The monitor must know this, so that it starts no further step. */
+  async #refuse({ briefId = '', cost }: NewCall, at: Instant): Promise<void> {
+    await this.#db
+      .insertInto('model_budgets')
+      .values({ scope: 'project', name: briefId, refused: cost, updated_at: toDate(at) })
+      .onConflict((conflict) => conflict.columns(['scope', 'name']).doUpdateSet({ refused: cost }))
+      .execute();
+  }
+
+  async #reserve(call: NewCall, at: Instant): Promise<boolean> {
     return transaction(this.#db, async (trx) => {
       const inserted = await trx
         .insertInto('model_calls')
@@ -64,6 +84,8 @@ export class UsageLedger {
           agent_id: call.agentId,
           task_id: call.taskId,
           repository: call.repository,
+          brief_id: call.briefId ?? null,
+          plan_number: call.planNumber ?? null,
           provider: call.provider,
           model: call.model,
           endpoint: call.endpoint?.name ?? null,
@@ -109,7 +131,8 @@ export class UsageLedger {
             .returning('name')
             .executeTakeFirst();
     // The error rolls back the reservations in the budgets before this one.
-    if (reserved === undefined) throw new CallError('budget_exhausted', exhaustedText(scope, limit ?? 0));
+    if (reserved === undefined)
+      throw new CallError('budget_exhausted', exhaustedText(scope, limit ?? 0), { details: { scope } });
   }
 
   /** Replaces the reservation with the cost. Returns the stored cost, because only the first time counts. */
@@ -204,12 +227,19 @@ export class UsageLedger {
 interface ReservedCall {
   readonly task_id: string;
   readonly repository: string | null;
+  readonly brief_id: string | null;
+  readonly plan_number: number | null;
   readonly reserved_cost: string;
   readonly reserved_at: Date;
 }
 
 async function spend(trx: Transaction<DB>, call: ReservedCall, cost: number, at: Instant): Promise<void> {
-  const subject = { taskId: call.task_id, repository: call.repository };
+  const subject = {
+    taskId: call.task_id,
+    repository: call.repository,
+    briefId: call.brief_id,
+    planNumber: call.plan_number,
+  };
   for (const { scope, name } of budgetsOf(subject, call.reserved_at.getTime())) {
     await trx
       .updateTable('model_budgets')

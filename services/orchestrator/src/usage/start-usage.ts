@@ -47,11 +47,15 @@ export function startUsage({
   const ledger = new UsageLedger(db, limits, (spent) => metrics.add(spent));
   for (const warning of priceWarnings(prices, profiles, clock.now())) log.warn(warning);
 
-  bus.serve(usage.reserveUsage, async ({ task_id: taskId, tokens, ...call }, { principal }) => {
+  bus.serve(usage.reserveUsage, async (request, { principal }) => {
+    const { task_id: taskId, brief_id: briefId, plan_number: planNumber, tokens, ...call } = request;
     if (principal?.kind !== 'agent') throw new CallError('permission_denied', 'Only agents call models.');
     const now = clock.now();
     const charge = chargeOf(prices, call, { tokens }, now);
-    const isNew = await ledger.reserve({ ...call, ...charge, taskId, agentId: principal.id }, now);
+    const isNew = await ledger.reserve(
+      { ...call, ...charge, taskId, briefId, planNumber, agentId: principal.id },
+      now,
+    );
     return { reserved_usd: toUsd(charge.cost), is_repeated: !isNew };
   });
   bus.serve(usage.settleUsage, async ({ id, is_estimate: hasEstimatedTokens = false, ...report }) => {

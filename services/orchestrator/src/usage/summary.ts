@@ -29,12 +29,14 @@ export async function readSummary(
   filter: Filter,
   now: Instant,
 ): Promise<Summary> {
-  const { task_id: taskId, repository, day, by } = filter;
+  const { task_id: taskId, brief_id: briefId, repository, day, by } = filter;
   const calls = db
     .selectFrom('model_calls')
     .where('status', '<>', 'reserved')
     .where((call) => call.not(IS_UNSERVED))
     .$if(taskId !== undefined, (query) => query.where('task_id', '=', taskId ?? ''))
+    // The calls of a council under an earlier release name no brief.
+    .$if(briefId !== undefined, (query) => query.where(sql<boolean>`${briefId} in (brief_id, task_id)`))
     .$if(repository !== undefined, (query) => query.where('repository', '=', repository ?? ''))
     .$if(day !== undefined, (query) => query.where(DAY, '=', day ?? ''))
     .select([
@@ -76,7 +78,7 @@ export async function readSummary(
       cost_usd: toUsd(row.cost),
       fix: `${priceAdvice(endpoint, model)}. Calls that are booked already stay estimates`,
     })),
-    budgets,
+    ...budgets,
   };
 }
 
@@ -102,24 +104,34 @@ function usageView({ calls, cost, input, cache_read, cache_write, output, ...row
 async function readBudgets(
   db: Kysely<DB>,
   limits: BudgetLimits,
-  { task_id: taskId, repository }: Filter,
+  { task_id: taskId, brief_id: briefId, repository }: Filter,
   now: Instant,
-): Promise<usage.BudgetView[]> {
-  const budgets = budgetsOf({ taskId, repository }, now);
+): Promise<Pick<Summary, 'budgets' | 'project_budget'>> {
+  // An agent may ask for its own task, and must not learn the budget of another project that way.
+  const budgets = budgetsOf({ taskId, repository, briefId: taskId === undefined ? briefId : null }, now);
   const rows = await db
     .selectFrom('model_budgets')
-    .select(['scope', 'name', 'spent', 'reserved'])
+    .select(['scope', 'name', 'spent', 'reserved', 'refused'])
     .where((row) => row.or(budgets.map(({ scope, name }) => row.and({ scope, name }))))
     .execute();
-  return budgets.map(({ scope, name, period }) => {
-    const row = rows.find((one) => one.scope === scope && one.name === name);
+  const views: usage.BudgetView[] = [];
+  let project: usage.ProjectBudget | undefined;
+  for (const { scope, name, period } of budgets) {
+    const {
+      spent = 0,
+      reserved = 0,
+      refused = 0,
+    } = rows.find((row) => row.scope === scope && row.name === name) ?? {};
     const limit = limits[scope];
-    return {
-      scope,
-      period,
-      spent_usd: toUsd(row?.spent ?? 0),
-      reserved_usd: toUsd(row?.reserved ?? 0),
+    const amounts = {
+      spent_usd: toUsd(spent),
+      reserved_usd: toUsd(reserved),
       limit_usd: limit === undefined ? null : toUsd(limit),
     };
-  });
+    const needed = Number(spent) + Number(reserved) + Math.max(1, Number(refused));
+    // Released clients know no scope `project`.
+    if (scope === 'project') project = { ...amounts, is_used_up: needed > (limit ?? Infinity) };
+    else views.push({ scope, period, ...amounts });
+  }
+  return { budgets: views, ...(project && { project_budget: project }) };
 }

@@ -4,6 +4,7 @@ import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { readProjectWork } from '../../briefs/steps/project-work.ts';
 import { type StatusComments } from '../../comments/status-comments.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
@@ -39,11 +40,12 @@ export function getWork(deps: Dependencies) {
         `No agent may work on task ${id}: it has no open issue with the label for a team.`,
       );
     const key = { taskId: id, attempt };
-    const [instructions, stored, feedback, results] = await Promise.all([
+    const [instructions, stored, feedback, results, project] = await Promise.all([
       work.instructions(db, key),
       work.context(db, key),
       work.feedback(db, key),
       work.results(db, key),
+      task.step && readProjectWork(db, task.step),
     ]);
     assert(instructions, 'stored together with the work');
     const home = await repositories.get(db, repositoryId);
@@ -88,6 +90,7 @@ export function getWork(deps: Dependencies) {
       branch: current.branch,
       ...(context.git && { git: { ...context.git, default_branch: home.defaultBranch } }),
       files_max: filesMax,
+      ...(project && { project }),
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(

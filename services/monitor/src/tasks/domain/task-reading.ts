@@ -23,15 +23,16 @@ export function onReading(task: Task | undefined, input: Seen): TaskStep | undef
   return withReason(task, withWork(step, input.trigger), input);
 }
 
-function first({ content, trigger, newId, chorusLabelsOnly, by, at }: Seen): TaskStep | undefined {
+function first({ content, trigger, step, newId, chorusLabelsOnly, by, at }: Seen): TaskStep | undefined {
+  const isClosed = content.issueState === 'closed';
   // An issue that was closed before its first reading asks for nothing. After reopening, it is new.
-  if (content.issueState === 'closed') return undefined;
-  if (chorusLabelsOnly && !asksForWork(content)) return undefined;
-  const task = newTask({ content, newId, at }, trigger);
+  if (step === undefined && (isClosed || (chorusLabelsOnly && !asksForWork(content)))) return undefined;
+  const status = isClosed ? 'cancelled' : 'open';
+  const task = { ...newTask({ content, newId, at }, trigger), status, ...(step && { step }) } as const;
   return {
     task,
     event: tasks.taskOpened,
-    change: { from: null, to: 'open', reason: `seen as ${task.kind}`, by },
+    change: { from: null, to: status, reason: `seen as ${step ? 'a step' : task.kind}`, by },
   };
 }
 

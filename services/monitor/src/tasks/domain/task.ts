@@ -48,6 +48,8 @@ export type TaskInput =
       readonly trigger: Trigger | undefined;
       /** `sourceUpdatedAt` of the stored task before Gitea was asked for this issue. Left out when it was read only afterwards. */
       readonly formerUpdatedAt?: Instant | null;
+      /** For a new task. The issue of a step has one before its label, so that the monitor notices when it is closed. */
+      readonly step?: project.StepLink;
       readonly newId: string;
       readonly chorusLabelsOnly: boolean;
       readonly by: string;

@@ -2,7 +2,7 @@
 import { type usage } from '@whoosh/contracts';
 import { type Instant, isoTime } from '@whoosh/stdx';
 
-export type BudgetScope = (typeof usage.BUDGET_SCOPES)[number];
+export type BudgetScope = (typeof usage.BUDGET_SCOPES)[number] | 'project';
 
 /** In millionths of a US dollar. Undefined: no limit. Zero: no call is allowed. */
 export type BudgetLimits = Readonly<Partial<Record<BudgetScope, number | undefined>>>;
@@ -18,20 +18,25 @@ export interface Budget {
 export interface BudgetSubject {
   readonly taskId?: string | undefined;
   readonly repository?: string | null | undefined;
+  readonly briefId?: string | null | undefined;
+  /** Of a revision or an amendment. Otherwise the first council of a brief could leave nothing for them. */
+  readonly planNumber?: number | null | undefined;
 }
 
 /**
  * The budgets of a call that begins at `at`. Always in this order: every transaction locks the rows in the same order, so none waits
  * for another in a circle. A call counts in the day and month in which it began.
  */
-export function budgetsOf({ taskId, repository }: BudgetSubject, at: Instant): Budget[] {
+export function budgetsOf({ taskId, repository, briefId, planNumber }: BudgetSubject, at: Instant): Budget[] {
   const day = isoTime(at).slice(0, 10);
   const month = day.slice(0, 7);
+  const task = taskId !== undefined && planNumber ? `${taskId} ${planNumber}` : taskId;
   return [
     { scope: 'total', name: month, period: month },
     { scope: 'day', name: day, period: day },
     ...(repository ? [{ scope: 'repository', name: `${repository} ${month}`, period: month } as const] : []),
-    ...(taskId === undefined ? [] : [{ scope: 'task', name: taskId, period: null } as const]),
+    ...(briefId ? [{ scope: 'project', name: briefId, period: null } as const] : []),
+    ...(task === undefined ? [] : [{ scope: 'task', name: task, period: null } as const]),
   ];
 }
 
@@ -39,6 +44,7 @@ const NAMES: Readonly<Record<BudgetScope, string>> = {
   total: 'budget of this month',
   day: 'budget of today',
   repository: "repository's budget of this month",
+  project: 'budget of this project',
   task: 'budget of this task',
 };
 

@@ -1,0 +1,80 @@
+/** A step of a brief: its row, and what its task tells about it. */
+import { type project, type tasks } from '@whoosh/contracts';
+import { type Task } from '../../../tasks/domain/task.ts';
+import { type TeamState } from '../../../tasks/domain/team-state.ts';
+
+/** Texts are as their author wrote them. */
+export interface StepDefinition {
+  /** Unique among the steps of one kind. */
+  readonly id: string;
+  readonly kind: project.StepKind;
+  readonly title: string;
+  readonly description: string;
+  /** The ids of planned steps. */
+  readonly dependsOn: readonly string[];
+  readonly criteria: readonly string[];
+}
+
+/** What WHOOSH has done for a step. Each mark follows its effect, and each effect can be repeated. Attempts are those of the step's task. */
+export interface Marks {
+  /** The digests of the text that its issue got last, and of all that the plan said about the step then. */
+  readonly text?: string;
+  readonly definition?: string;
+  /** The branch that its issue names. */
+  readonly branch?: string;
+  /** The issues that it was given as dependencies in Gitea. One that a person removes is not added again. */
+  readonly blockers?: readonly number[];
+  readonly startedAttempt?: number;
+  /** The plan has changed the step after this attempt had failed. */
+  readonly outdatedAttempt?: number;
+  readonly isChangedAfterMerge?: boolean;
+  /** WHOOSH closes an issue once for each attempt, so that a person can reopen it. */
+  readonly closedAttempt?: number;
+  readonly isClosedAsDropped?: boolean;
+  /** WHOOSH has looked for a person's pull request that has closed the issue in this attempt. */
+  readonly searchedAttempt?: number;
+  readonly mergedByPerson?: number;
+  /** In a row. */
+  readonly failures?: number;
+}
+
+export type StepTask = Pick<
+  Task,
+  'id' | 'attempt' | 'kind' | 'status' | 'issueState' | 'notStarted' | 'stuck' | 'queued' | 'step'
+> & {
+  /** An agent has got a question about the step, and no order. */
+  readonly isQuestion: boolean;
+};
+
+/** An attempt in which agents work on the step itself. */
+export interface StepWork {
+  readonly attempt: number;
+  readonly pullRequest: tasks.PullRequestView | null;
+  readonly result: tasks.RoundResult | null;
+  /** The number of the newest feedback. */
+  readonly feedback: number;
+  readonly team: TeamState | undefined;
+  /** Why the merge queue does not take its pull request. */
+  readonly mergeRefusal: string | null;
+}
+
+export interface StoredStep extends StepDefinition {
+  readonly councilId: string;
+  /** Counts from 1, in the order in which steps were added. */
+  readonly step: number;
+  readonly issue: number | null;
+  readonly isDropped: boolean;
+  /** Its issue was deleted, or closed under an earlier release, before it had a task. */
+  readonly isGone: boolean;
+  readonly marks: Marks;
+  readonly task: StepTask | undefined;
+  /** Undefined before the start, and after its issue was reopened. */
+  readonly work: StepWork | undefined;
+  /** Of any attempt. */
+  readonly merged: StepWork | undefined;
+}
+
+/** The steps that this one names as its dependencies. */
+export function dependenciesOf<Step extends StepDefinition>(step: Step, all: readonly Step[]): Step[] {
+  return all.filter(({ id, kind }) => kind === 'planned' && step.dependsOn.includes(id));
+}

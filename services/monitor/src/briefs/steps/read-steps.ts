@@ -1,0 +1,94 @@
+/** Reads the steps of a brief with their status, from the database alone. */
+import { type briefs, type project, type tasks } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Kysely, sql, type Transaction } from 'kysely';
+import { WORK_COLUMNS, workOf } from '../../tasks/attempt-store.ts';
+import { type TeamState } from '../../tasks/domain/team-state.ts';
+import { type BriefKey } from '../store.ts';
+import { type JudgedStep, judgeSteps, stepViews } from './domain/progress.ts';
+import { type Marks, type StepTask, type StepWork, type StoredStep } from './domain/step.ts';
+
+type Connection = Kysely<DB> | Transaction<DB>;
+type Row = Awaited<ReturnType<typeof readRows>>[number];
+
+/** Of all kinds, by their numbers. */
+export async function readSteps(db: Connection, key: BriefKey): Promise<briefs.StepView[]> {
+  return stepViews(await readJudgedSteps(db, key));
+}
+
+export async function readJudgedSteps(db: Connection, key: BriefKey): Promise<JudgedStep[]> {
+  const steps = Map.groupBy(await readRows(db, key), ({ step }) => step);
+  return judgeSteps([...steps.values()].flatMap((rows) => (rows[0] ? [storedStep(rows[0], rows)] : [])));
+}
+
+/** One row for each attempt of each step. One statement reads them, so that a task and its attempts agree. */
+function readRows(db: Connection, { taskId, attempt }: BriefKey) {
+  return db
+    .selectFrom('kickoff_steps as step')
+    .innerJoin('kickoffs as kickoff', 'kickoff.council_id', 'step.council_id')
+    .innerJoin('tasks as brief', 'brief.id', 'kickoff.task_id')
+    .leftJoin('tasks as task', (join) =>
+      join
+        .onRef('task.source_type', '=', 'brief.source_type')
+        .on('task.external_id', '=', sql`split_part(brief.external_id, '#', 1) || '#' || step.issue`),
+    )
+    .leftJoin('task_attempts as work', 'work.task_id', 'task.id')
+    .selectAll('step')
+    .select(['task.id', 'task.attempt', 'task.kind as task_kind', 'task.status', 'task.issue_state'])
+    .select(['task.not_started', 'task.stuck', 'task.queued', 'task.step as link'])
+    .select([...WORK_COLUMNS, 'work.attempt as work_attempt', 'work.team_state', 'work.merge_refusal'])
+    .where('kickoff.task_id', '=', taskId)
+    .where('kickoff.attempt', '=', attempt)
+    .orderBy('step.step')
+    .orderBy('work.attempt')
+    .execute();
+}
+
+/** Only the monitor writes the columns that are cast here. A row of an earlier release has no id, and follows the row before it. */
+function storedStep(row: Row, attempts: readonly Row[]): StoredStep {
+  const kind = row.kind as project.StepKind;
+  const isQuestion = (each: Row): boolean => kind !== 'trial' && workOf(each)?.request?.goal === 'answer';
+  const works = attempts.filter((each) => !isQuestion(each)).flatMap((each) => stepWork(each) ?? []);
+  const current = attempts.find((each) => each.work_attempt === row.attempt);
+  return {
+    councilId: row.council_id,
+    step: row.step,
+    id: row.step_id ?? String(row.step),
+    kind,
+    title: row.title,
+    description: row.body,
+    dependsOn: row.depends_on ?? (row.step > 1 ? [String(row.step - 1)] : []),
+    criteria: row.criteria,
+    issue: row.issue,
+    isDropped: row.dropped_at !== null,
+    isGone: row.closed_at !== null,
+    marks: row.marks as Marks,
+    task: stepTask(row, current !== undefined && isQuestion(current)),
+    work: current === undefined ? undefined : works.at(-1),
+    merged: works.findLast(({ pullRequest }) => pullRequest?.state === 'merged'),
+  };
+}
+
+function stepTask(row: Row, isQuestion: boolean): StepTask | undefined {
+  if (row.id === null || row.attempt === null) return undefined;
+  return {
+    id: row.id,
+    attempt: row.attempt,
+    kind: row.task_kind as StepTask['kind'],
+    status: row.status as StepTask['status'],
+    issueState: row.issue_state as StepTask['issueState'],
+    notStarted: row.not_started,
+    stuck: row.stuck,
+    queued: (row.queued as tasks.Queued | null) ?? undefined,
+    step: (row.link as project.StepLink | null) ?? undefined,
+    isQuestion,
+  };
+}
+
+function stepWork(row: Row): StepWork | undefined {
+  const work = workOf(row);
+  if (work === null || row.work_attempt === null) return undefined;
+  const team = (row.team_state as { readonly state: TeamState } | null)?.state;
+  const { pullRequest, result, feedback } = work;
+  return { attempt: row.work_attempt, pullRequest, result, feedback, team, mergeRefusal: row.merge_refusal };
+}
