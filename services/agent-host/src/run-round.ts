@@ -16,11 +16,12 @@ import {
   readableBy,
   type ReviewResult,
 } from './domain/fit-submission.ts';
-import { mayPush } from './domain/goal.ts';
+import { isTrial, mayPush } from './domain/goal.ts';
 import { trustedInstalls } from './environment/trusted-installs.ts';
 import { readAttachment, uploadScreenshot } from './git/attachments.ts';
 import { openRepository } from './git/open-repository.ts';
 import { Transcript } from './transcript/transcript.ts';
+import { trialRound } from './trial/trial-round.ts';
 import { answerRound } from './work/answerer.ts';
 import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
@@ -153,7 +154,7 @@ async function workOf(
     feedback: answeredFeedback,
   });
   const result = await open()
-    .then(task.request?.goal === 'answer' ? answerRound : executeRound)
+    .then(chooseWork(task))
     .catch((cause: unknown) => failedResult(reason(cause)));
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
@@ -164,6 +165,11 @@ async function workOf(
         : { ...failedResult(rejected(rejection)), head: result.head };
     return rest.submitResult(taskId, { ...fitResult(sent), ...common });
   };
+}
+
+function chooseWork(task: work.TaskWork): (round: Round) => Promise<ExecutorResult> {
+  if (isTrial(task)) return trialRound;
+  return task.request?.goal === 'answer' ? answerRound : executeRound;
 }
 
 function rejected(reason: string): string {

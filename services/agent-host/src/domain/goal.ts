@@ -1,5 +1,5 @@
 /** Which commit a round checks out for the goal of its task, and whose code may run there. */
-import { type tasks } from '@whoosh/contracts';
+import { type tasks, type work } from '@whoosh/contracts';
 
 export interface Approach {
   /** `branch`: the branch that gets the commits. `pull`: the commit of a person's pull request at the time of the request. */
@@ -26,6 +26,14 @@ export function chooseApproach(
   }
   if (goal === 'change' || goal === 'fix') return { checkout: 'branch', isPrepared: true, onlyReads: false };
   return { checkout: pull === undefined ? 'base' : 'pull', isPrepared: goal !== 'answer', onlyReads: false };
+}
+
+/** A trial needs the environment of the repository, although its goal is an answer. */
+export const TRIAL_APPROACH: Approach = { checkout: 'base', isPrepared: true, onlyReads: false };
+
+/** A later question on the issue of a trial is no trial. */
+export function isTrial({ project, request }: Pick<work.TaskWork, 'project' | 'request'>): boolean {
+  return project?.kind === 'trial' && request?.goal === 'answer' && request.gesture === 'label';
 }
 
 /** Whether the agents of a task push commits. */

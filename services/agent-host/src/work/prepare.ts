@@ -2,7 +2,7 @@ import { RULES_FILE } from '@whoosh/agent-profiles';
 import { work } from '@whoosh/contracts';
 import { Publisher } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
-import { type Approach, chooseApproach, mayPush } from '../domain/goal.ts';
+import { type Approach, chooseApproach, isTrial, mayPush, TRIAL_APPROACH } from '../domain/goal.ts';
 import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
 import { isHeldBack } from '../domain/protected-files.ts';
@@ -51,7 +51,9 @@ export interface Prepared extends AsyncDisposable {
 export async function prepare(round: Round, { willPush }: { readonly willPush: boolean }): Promise<Prepared> {
   const { number, task, git, folder, report, profile, log } = round;
   const { repository, remote } = git;
-  const approach = chooseApproach(task.request, round.env.WHOOSH_AGENT_ISOLATED);
+  const approach = isTrial(task)
+    ? TRIAL_APPROACH
+    : chooseApproach(task.request, round.env.WHOOSH_AGENT_ISOLATED);
   if (approach === undefined) throw new RoundFailure(work.NEEDS_CONTAINER);
   const isOwnBranch = task.request?.pull === undefined;
   report({ state: 'planning', notes: 'fetches the repository' });
@@ -83,7 +85,8 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   };
   const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
   resources.use(workspace);
-  const failure = stoppingFailure(workspace.steps);
+  // For a trial, a broken install is a finding.
+  const failure = isTrial(task) ? undefined : stoppingFailure(workspace.steps);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
   if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
     throw new RoundFailure(failure);

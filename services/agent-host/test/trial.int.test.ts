@@ -1,0 +1,69 @@
+import { type project } from '@whoosh/contracts';
+import { expect, onTestFinished, test } from 'vitest';
+import { playRound } from './play-round.ts';
+import { TestGateway } from './test-gateway.ts';
+
+const PROJECT: project.ProjectWork = {
+  brief_id: '018f0000-0000-7000-8000-0000000000b1',
+  brief_attempt: 1,
+  step: 2,
+  kind: 'trial',
+  brief: { number: 1, title: 'Design Brief: Notes', body: '`notes export` prints JSON.' },
+  folder: 'docs/kickoff/1-notes',
+  decisions: '',
+  criteria: [{ id: 'C1', text: 'It adds a note.', by_person: false }],
+  own_criteria: [],
+  steps: [{ step: 1, title: 'Add', status: 'merged', criteria: ['C1'], summary: 'Everything works.' }],
+};
+const REPORT = {
+  criteria: [{ criterion: 'C1', verdict: 'met', evidence: 'It printed "Added".' }],
+  gaps: [{ title: 'Add export', description: 'It is unknown.', criteria: [] }],
+};
+
+async function openTrial(setup: string): Promise<TestGateway> {
+  const files = { 'README.md': '# Notes\n', '.whoosh.yaml': `setup: ${setup}\n` };
+  const gateway = await TestGateway.start({ title: 'Try the product', body: '' }, files);
+  onTestFinished(() => gateway[Symbol.asyncDispose]());
+  gateway.task = {
+    ...gateway.task,
+    project: PROJECT,
+    request: { goal: 'answer', gesture: 'label', by: null },
+  };
+  return gateway;
+}
+
+test('a trial gets the environment and the brief without summaries, reports after a second request, and pushes nothing', async () => {
+  const gateway = await openTrial('touch ready');
+
+  const result = await playRound(gateway, [
+    { run: 'test -f ready && echo changed > README.md && touch notes.json', says: 'All fine.' },
+    { says: REPORT },
+  ]);
+
+  expect(result).toMatchObject({
+    outcome: 'no_change',
+    head: null,
+    trial: { commit: gateway.git('rev-parse', 'main'), ...REPORT },
+    notices: [expect.stringMatching(/changed during the trial.*: `README.md`\.$/)],
+  });
+  expect(result.prompts[0]).toContain('`notes export` prints JSON.');
+  expect(result.prompts[0]).toContain('\n- C1: It adds a note.\n');
+  expect(result.prompts[0]).not.toContain('Everything works.');
+  expect(gateway.git('branch', '--format=%(refname:short)')).toBe('main');
+});
+
+test('a trial starts after a failed setup, and fails without a report', async () => {
+  const gateway = await openTrial('exit 3');
+
+  const result = await playRound(gateway, [
+    { says: { outcome: 'done', summary: 'Fine.' } },
+    { says: 'Fine.' },
+  ]);
+
+  expect(result.outcome).toBe('failed');
+  expect(result.trial).toBeUndefined();
+  expect(result.prompts).toEqual([
+    expect.stringContaining('has failed in the current folder with exit code 3'),
+    expect.stringMatching(/^Your last message has no report of the trial\./),
+  ]);
+});
