@@ -180,6 +180,8 @@ export interface PullRequests {
     change: { readonly title: string; readonly body?: string; readonly isDraft: boolean },
   ): Promise<PullRequest>;
   close(number: number): Promise<PullRequest>;
+  /** Rejects with `not_found` when the branch does not exist. */
+  changeBase(number: number, base: string): Promise<PullRequest>;
   /**
    * Returns false for a user who cannot review it: its author, or one who may not read it or does not exist. A request that is still open
    * is not repeated. The user's earlier verdict stops counting for a branch protection, also an approval.
@@ -205,6 +207,8 @@ export interface Branches {
   findCommit(name: string): Promise<string | undefined>;
   /** Starts a branch with one commit on top of the branch `from`. */
   create(name: string, from: string, commit: Commit): Promise<void>;
+  /** Starts a branch at an existing commit. Rejects with `conflict` when the name is taken. */
+  createAt(name: string, commit: string): Promise<void>;
   /** In an empty repository, creates the default branch with this commit and returns true. Otherwise changes nothing. */
   ensureDefault(commit: Commit): Promise<boolean>;
   /** Closes the pull request of this branch too. */

@@ -4,6 +4,25 @@ import { expect, test } from 'vitest';
 import { commitOf, openShop, type World } from './conformance.ts';
 
 export function testMerging(openWorld: () => Promise<World>): void {
+  test('a branch starts at a commit, and a pull request changes its base to it', async () => {
+    await using world = await openWorld();
+    const { bot } = await openShop(world);
+    const start = (await bot.branches.findCommit('main'))!;
+    await bot.branches.create('step', 'main', commitOf('a.txt', 'a'));
+    const { number } = await bot.pulls.create({ base: 'main', head: 'step', title: 'Step', body: 'Text' });
+
+    await expect(bot.pulls.changeBase(number, 'brief/project')).rejects.toMatchObject({ kind: 'not_found' });
+    await bot.branches.createAt('brief/project', start);
+
+    await expect(bot.branches.createAt('brief/project', start)).rejects.toMatchObject({ kind: 'conflict' });
+    expect(await bot.pulls.changeBase(number, 'brief/project')).toMatchObject({
+      baseBranch: 'brief/project',
+      baseCommit: start,
+      body: 'Text',
+    });
+    expect(await bot.merging.findBaseChange(number)).toBeDefined();
+  });
+
   test('a pull request takes in its base unless they conflict, and only its present head is merged', async () => {
     await using world = await openWorld();
     const { bot, dev, reader } = await openShop(world);

@@ -55,6 +55,13 @@ export class GiteaBranches implements Branches {
     await this.#commit({ branch: from, new_branch: name }, commit);
   }
 
+  async createAt(name: string, commit: string): Promise<void> {
+    await this.#api.send('POST', await this.#scope.path('branches'), {
+      new_branch_name: name,
+      old_ref_name: commit,
+    });
+  }
+
   async ensureDefault(commit: Commit): Promise<boolean> {
     const { isEmpty, defaultBranch } = await this.#scope.reload();
     // Gitea still calls a repository empty for a moment after its first push.

@@ -159,6 +159,10 @@ export class GiteaPullRequests implements PullRequests {
     return this.#edit(number, { state: 'closed' });
   }
 
+  changeBase(number: number, base: string): Promise<PullRequest> {
+    return this.#edit(number, { base });
+  }
+
   async requestReview(number: number, login: string): Promise<boolean> {
     const path = await this.#scope.path(`pulls/${number}/requested_reviewers`);
     return this.#api

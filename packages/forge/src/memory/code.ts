@@ -7,6 +7,7 @@ import { blockingRule, missingChecks, needsSignatures } from '../gitea/domain/pr
 import { type Commit, type PullRequest } from '../model.ts';
 import { memoryChecks } from './ci.ts';
 import { addIssue } from './issues.ts';
+import { historyOf } from './merging.ts';
 import {
   type Context,
   refuse,
@@ -60,6 +61,13 @@ export function memoryBranches(context: Context): Branches {
     create(name, from, wanted) {
       if (findBlockingRule(name) !== undefined) refuse('forbidden', `The branch ${name} is protected.`);
       commit(context.open('write'), name, wanted, from);
+    },
+    createAt(name, id) {
+      if (findBlockingRule(name) !== undefined) refuse('forbidden', `The branch ${name} is protected.`);
+      const { branches } = context.open('write');
+      if (branches.has(name)) refuse('conflict', `The branch ${name} exists.`);
+      const history = historyOf(branches.values(), id);
+      branches.set(name, { commit: id, history, files: new Map(history[0]?.files) });
     },
     ensureDefault(wanted) {
       const { branches, facts } = context.open();
@@ -164,6 +172,11 @@ export function memoryPulls(context: Context): PullRequests {
     update: (number, { title, body, isDraft }) =>
       change(number, { title, ...(body !== undefined && { body }) }, isDraft),
     close: (number) => change(number, { state: 'closed' }),
+    changeBase(number, base) {
+      branch(context.open('write'), base);
+      Object.assign(get(number).pull, { base, baseChangedAt: context.now() });
+      return change(number, {});
+    },
     requestReview: (number, login) => context.open('write') && get(number).issue.author?.login !== login,
     removeReviewRequest: () => void context.open('write'),
     listFiles: (number) => added(number).map(([path]) => ({ path, previousPath: null })),

@@ -5,7 +5,7 @@ import { type Context, refuse, remote, type StoredBranch, storedIssue } from './
 type Node = StoredBranch['history'][number];
 
 /** A commit and all that it contains, the nearest first. */
-function historyOf(branches: Iterable<StoredBranch>, tip: string): Node[] {
+export function historyOf(branches: Iterable<StoredBranch>, tip: string): Node[] {
   const known = new Map([...branches].flatMap(({ history }) => history.map((node) => [node.id, node])));
   const ids = new Set([tip]);
   return Array.from(ids.values(), (id) => {
@@ -52,7 +52,7 @@ export function memoryMerging(context: Context): Merging {
       const found = history(tip).filter((node) => !excluded.has(node));
       return found.slice(0, limit).map(({ id, parents }) => ({ id, parents }));
     },
-    findBaseChange: (number) => void open(number),
+    findBaseChange: (number) => open(number).pull.baseChangedAt,
     canSign: () => context.open() && false,
     updateBranch(number) {
       const { pull, base, head } = open(number);

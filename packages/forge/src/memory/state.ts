@@ -13,7 +13,8 @@ export interface StoredIssue {
   closer: string | null;
   /** Only a pull request has it. */
   pull?: {
-    readonly base: string;
+    base: string;
+    baseChangedAt?: number;
     readonly head: string;
     isDraft: boolean;
     merged?: { readonly commit: string; readonly by: model.User };
