@@ -19,6 +19,13 @@ export const LOST_WHEN_UNDONE: Losses = {
     'briefs.unread',
   ],
   63: ['repositories.claim_key', 'task_rounds'],
+  61: [
+    'briefs.project_branch',
+    'briefs.project_label',
+    'briefs.trial',
+    'task_attempts.merge_refusal',
+    'task_results.trial',
+  ],
   60: ['briefs', 'tasks.brief', 'tasks.plan_request', 'tasks.step'],
   59: ['task_attempts.pull_request_draft_reason'],
   58: [

@@ -40,6 +40,9 @@ export interface BriefContext {
 
 export interface Parts {
   readonly plan: (context: BriefContext) => Promise<PlanningFacts>;
+  /** Stores who has set or removed the label for a project branch. */
+  readonly followLabel: (context: BriefContext) => Promise<void>;
+  readonly describeLabel: (context: BriefContext) => Promise<string | undefined>;
   readonly findTarget: (context: BriefContext, merged: MergedPlan) => Promise<Target>;
   readonly runSteps: (
     context: BriefContext,

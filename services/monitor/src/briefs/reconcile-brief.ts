@@ -21,7 +21,8 @@ export interface BriefDeps {
 export async function reconcileBrief(deps: BriefDeps, due: DueBrief): Promise<Instant | null> {
   const task = await new TaskStore().get(deps.db, due.taskId);
   const context = { due, task, remote: deps.forge.repository(due.giteaId) };
-  const facts = await reconcileParts(deps, context);
+  await deps.parts.followLabel(context);
+  const facts = { ...(await reconcileParts(deps, context)), label: await deps.parts.describeLabel(context) };
   if (!(await deps.parts.show(context, facts))) return null;
   const { planning, build } = facts;
   const parts = [planning, build?.project.target, build?.steps, build?.criteria, build?.finish];

@@ -3,6 +3,7 @@ import { type DB } from '@whoosh/db';
 import { ForgeError, type MergeOutcome, type PullRequest, type Review } from '@whoosh/forge';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { briefOf } from '../briefs/finish/branch/store.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { type MonitorMetrics } from '../metrics.ts';
 import { feedbackOfConflict } from '../pull-requests/ci/domain/conflicts.ts';
@@ -11,16 +12,29 @@ import { type AttemptContext } from '../pull-requests/publish-results.ts';
 import { requireWanted } from '../pull-requests/require-wanted.ts';
 import { storeFeedback, type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
 import { type DueAttempt } from '../tasks/work-store.ts';
-import { type AdmissionRule } from './admission/rule.ts';
-import { type Admission, type Entry, hasEnded, hasTurn, headOf, spentBy } from './domain/entry.ts';
+import { type StepRule } from './admission/admit-step.ts';
+import { type AdmissionRule, type Candidate } from './admission/rule.ts';
+import {
+  type Admission,
+  type Entry,
+  hasEnded,
+  hasTurn,
+  headOf,
+  isOwnAdmission,
+  type OwnMerge,
+  type Refusal,
+  spentBy,
+} from './domain/entry.ts';
 import { type Judged, type Look, lookOf } from './domain/look.ts';
 import { feedbackOfFailure, queueComment } from './domain/queue-text.ts';
 import { enter, type Facts, removed, type Step, stepAfter, stepEntry } from './domain/step-entry.ts';
+import { saveRefusal } from './refusal-store.ts';
 import { QueueStore } from './store.ts';
 
 export interface MergeQueueDeps extends StoreFeedbackDeps {
   readonly db: Kysely<DB>;
   readonly admit: AdmissionRule;
+  readonly admitStep: StepRule;
   readonly ciStartMs: number;
   readonly comments: StatusComments;
   readonly metrics: Pick<MonitorMetrics, 'mergeQueue'>;
@@ -29,7 +43,8 @@ export interface MergeQueueDeps extends StoreFeedbackDeps {
 
 /** Without a webhook, nothing tells when CI ends, and all other entries wait for it. */
 const TURN_INTERVAL_MS = 10_000;
-const BUSY_PAUSE_MS = 500;
+/** Gitea is mostly busy for less than a second after a push. Later pauses are a share of the time that it has been busy. */
+const BUSY_PAUSE = { msMin: 200, share: 0.25 };
 
 export class MergeQueue {
   readonly #deps: MergeQueueDeps;
@@ -39,25 +54,47 @@ export class MergeQueue {
     this.#deps = deps;
   }
 
+  /** Whether WHOOSH will merge this step by itself. Undefined while it is not ready, and when nobody has asked for that. */
+  async foresee(
+    context: AttemptContext,
+    judged: Judged,
+    reviews: readonly Review[],
+  ): Promise<OwnMerge | undefined> {
+    const { db, admitStep, clock } = this.#deps;
+    const { task, due } = context;
+    if (task.step === undefined) return undefined;
+    const stored = await this.#store.find(db, due);
+    const candidate = this.#candidate(context, judged, reviews, stored);
+    const admission = candidate.isQueued ? stored?.admission : await admitStep(candidate);
+    const refused = admission !== undefined && 'refusal' in admission ? admission : undefined;
+    const refusal = refused === undefined || refused.isPassing === true ? null : refused.refusal;
+    await saveRefusal(db, due, { brief: briefOf(task.step), refusal, now: clock.now() });
+    if (admission === undefined || 'refusal' in admission) return admission;
+    return isOwnAdmission(admission) ? { into: judged.pull.baseBranch } : undefined;
+  }
+
   /** Returns when the queue needs the next look at this pull request. */
   async follow(
     context: AttemptContext,
     judged: Judged,
     reviews: readonly Review[],
   ): Promise<Instant | undefined> {
-    const { db, work, admit, ciStartMs, clock, reconcileNow } = this.#deps;
+    const { db, ciStartMs, clock, reconcileNow } = this.#deps;
     const look = lookOf(judged);
     const { pull } = look;
     const stored = await this.#store.find(db, context.due);
     let entry = stored === undefined || hasEnded(stored) ? undefined : stored;
-    const readFeedback = () => work.feedback(db, context.due);
-    const commits = [...new Set([...(entry?.commits ?? []), pull.headCommit])];
-    const [isQueued, spent] = [entry !== undefined, spentBy(stored)];
-    const admission = await admit({ context, pull, reviews, commits, spent, isQueued, readFeedback });
-    if (entry === undefined)
-      return 'refusal' in admission ? undefined : this.#add(context, look, admission, stored);
-    const feedback = (await readFeedback()).at(-1);
-    for (;;) {
+    const candidate = this.#candidate(context, judged, reviews, stored);
+    const admission = await this.#admit(candidate);
+    if (entry === undefined) {
+      if ('refusal' in admission)
+        return admission.isPassing === true ? clock.now() + TURN_INTERVAL_MS : undefined;
+      const added = await this.#add(context, look, admission, stored);
+      // No approval can be on its way that should come before a step, so a step needs no further look.
+      entry = isOwnAdmission(admission) ? added : undefined;
+    }
+    const feedback = (await candidate.readFeedback()).at(-1);
+    while (entry !== undefined) {
       // This comes before the line: the earlier entry can move into it between the two readings.
       const hasEarlierAdmission =
         entry.state === 'waiting' && (await this.#store.hasEarlierAdmission(db, entry));
@@ -69,8 +106,10 @@ export class MergeQueue {
       const saved: Entry | undefined = await this.#apply(context, look, step, entry);
       if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
       if (saved?.state === entry.state) return hasTurn(saved) ? clock.now() + TURN_INTERVAL_MS : undefined;
-      if (saved === undefined || !hasTurn(saved)) break;
-      entry = saved;
+      const goesOn: boolean =
+        saved !== undefined &&
+        (hasTurn(saved) || (saved.state === 'waiting' && isOwnAdmission(saved.admission)));
+      entry = goesOn ? saved : undefined;
     }
     reconcileNow();
     return clock.now();
@@ -90,6 +129,37 @@ export class MergeQueue {
       await this.#save(enter(entry, 'merged', this.#deps.clock.now()), entry);
   }
 
+  #candidate(
+    context: AttemptContext,
+    judged: Judged,
+    reviews: readonly Review[],
+    stored: Entry | undefined,
+  ): Candidate {
+    const { db, work } = this.#deps;
+    const { pull, notReady } = lookOf(judged);
+    const isQueued = stored !== undefined && !hasEnded(stored);
+    return {
+      context,
+      pull,
+      reviews,
+      commits: [...new Set([...(isQueued ? stored.commits : []), pull.headCommit])],
+      spent: spentBy(stored),
+      removal: stored?.state === 'removed' ? stored.reason : null,
+      isQueued,
+      isReady: notReady === undefined,
+      evidence: judged.evidence,
+      readFeedback: () => work.feedback(db, context.due),
+    };
+  }
+
+  /** With `merge: approved`, a maintainer's approval also admits a step that WHOOSH would not merge by itself. */
+  async #admit(candidate: Candidate): Promise<Admission | Refusal> {
+    const own = await this.#deps.admitStep(candidate);
+    if (own !== undefined && !('refusal' in own)) return own;
+    const approved = await this.#deps.admit(candidate);
+    return 'refusal' in approved ? (own ?? approved) : approved;
+  }
+
   async #find(due: DueAttempt): Promise<Entry | undefined> {
     return due.pullRequest === null ? undefined : this.#store.find(this.#deps.db, due);
   }
@@ -103,14 +173,14 @@ export class MergeQueue {
     { pull, checks = [], notReady }: Look,
     admission: Admission,
     before: Entry | undefined,
-  ): Promise<Instant> {
-    const { db, work, clock, reconcileNow } = this.#deps;
+  ): Promise<Entry | undefined> {
+    const { db, work, clock } = this.#deps;
     assert(repositoryId, 'a task with a pull request has a repository');
     const { baseBranch, headCommit } = pull;
     // A test can fail at random, and the cause of a broken run can be gone.
     if (checks.some(({ status }) => status === 'failed' || status === 'could_not_run'))
       await repeatChecks(db, due, headCommit);
-    if ((await this.#store.line(db, { repositoryId, baseBranch })).length === 0)
+    if (!isOwnAdmission(admission) && (await this.#store.line(db, { repositoryId, baseBranch })).length === 0)
       await work.pullRequestsDue(db, repositoryId, baseBranch, clock.now());
     const entry: Entry = {
       taskId: due.taskId,
@@ -129,9 +199,7 @@ export class MergeQueue {
       revision: before?.revision ?? 0,
       changedAt: clock.now(),
     };
-    await this.#save(entry, undefined);
-    reconcileNow();
-    return clock.now();
+    return this.#save(entry, undefined);
   }
 
   async #act(context: AttemptContext, look: Look, entry: Entry): Promise<Instant | undefined> {
@@ -139,10 +207,18 @@ export class MergeQueue {
     await requireWanted(this.#deps, context.task);
     const outcome = await (entry.state === 'updating' ? update(context, entry) : merge(context, entry));
     await this.#apply(context, look, stepAfter(entry, outcome, clock.now()), entry);
-    if (outcome.state === 'busy')
-      return clock.now() + Math.min(BUSY_PAUSE_MS * 2 ** entry.tries, TURN_INTERVAL_MS);
-    reconcileNow();
-    return clock.now();
+    if (outcome.state !== 'busy') {
+      reconcileNow();
+      return clock.now();
+    }
+    const busyMs = clock.now() - entry.changedAt;
+    const pauseMs = Math.round(
+      Math.min(Math.max(BUSY_PAUSE.msMin, busyMs * BUSY_PAUSE.share), TURN_INTERVAL_MS),
+    );
+    const nextAt = clock.now() + pauseMs;
+    // The job itself looks for due rows only once a second. A timer can fire a millisecond early.
+    setTimeout(reconcileNow, pauseMs + 2).unref();
+    return nextAt;
   }
 
   /** The feedback comes first: after a crash, it removes the entry by itself. */

@@ -5,6 +5,7 @@ import { taskType } from '../tasks/entity.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { WorkStore } from '../tasks/work-store.ts';
 import { admitApproved, type ApprovalDeps } from './admission/admit-approved.ts';
+import { admitStep } from './admission/admit-step.ts';
 import { lineOf } from './domain/entry.ts';
 import { entryView } from './domain/queue-text.ts';
 import { MergeQueue } from './merge-queue.ts';
@@ -31,5 +32,6 @@ export function wireMergeQueue(service: Service, needs: Needs): MergeQueue {
   });
 
   const stores = { work: new WorkStore(), taskType: taskType(new TaskStore()) };
-  return new MergeQueue({ ...service, ...needs, ...stores, admit: admitApproved(needs) });
+  const rules = { admit: admitApproved(needs), admitStep: admitStep({ ...service, ...needs }) };
+  return new MergeQueue({ ...service, ...needs, ...stores, ...rules });
 }

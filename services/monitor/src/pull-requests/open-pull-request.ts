@@ -1,5 +1,6 @@
 /** Opens the one pull request of an attempt. */
 import { isForgeError, type PullRequest } from '@whoosh/forge';
+import { findStepBase } from '../briefs/finish/branch/step-base.ts';
 import { code } from '../comments/domain/status-comment.ts';
 import { commentOnFailure } from '../comments/status-comments.ts';
 import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
@@ -24,7 +25,7 @@ export async function openPullRequest(
   const { due, task, remote, results, team, shown } = context;
   const { branch: head, baseBranch } = task.work;
   const heading = `**No pull request yet** for the branch ${code(head)}`;
-  const base = await presentBranch(remote, baseBranch);
+  const base = await presentBranch(remote, await findStepBase(deps.db, task, baseBranch));
   const obstacle = findObstacle(await remote.get()) ?? (await findOtherPull(deps, context, base));
   if (obstacle !== undefined) {
     await deps.comments.ensure(due, { topic: 'pull_request', body: `${heading}: ${obstacle}` });

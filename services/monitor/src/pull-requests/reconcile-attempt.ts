@@ -3,6 +3,7 @@ import { type EntityWriter } from '@whoosh/entities';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
+import { followStepBase } from '../briefs/finish/branch/step-base.ts';
 import { closedComment } from '../comments/domain/work-comment.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
@@ -91,11 +92,14 @@ async function reconcileCurrent(
   }
   const pull = hasEnded ? await findPull(deps, context) : await publishNewResults(deps, context);
   if (pull?.state === 'open' && !hasEnded) {
-    return reconcileOpen(deps, context, pull).catch(async (error: unknown) => {
-      // The task names its new pull request also while a later step fails.
-      if (due.pullRequest === null) await storePullRequest(deps, task, await readState(context.remote, pull));
-      throw error;
-    });
+    return reconcileOpen(deps, context, await followStepBase(db, context, pull)).catch(
+      async (error: unknown) => {
+        // The task names its new pull request also while a later step fails.
+        if (due.pullRequest === null)
+          await storePullRequest(deps, task, await readState(context.remote, pull));
+        throw error;
+      },
+    );
   }
   if (pull === undefined) await deps.mergeQueue.remove(due, 'Gitea no longer has it');
   if (pull !== undefined) {
@@ -130,7 +134,7 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   await storeFeedback(deps, task, ci.found);
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
-  const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback });
+  const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback, reviews });
   await storePullRequest(deps, task, { ...judged, draftReason: draftReasonOf(judged.readiness) });
   const nextAt = clock.now() + ci.waitMs;
   return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged, reviews)) ?? nextAt);

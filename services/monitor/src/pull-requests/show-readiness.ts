@@ -1,7 +1,8 @@
 /** Judges an open pull request, and shows the judgement: in its statuses, text and draft mark, in a request for a review, and on the issue. */
-import { type PullRequest } from '@whoosh/forge';
+import { type PullRequest, type Review } from '@whoosh/forge';
 import { sha256Hex } from '@whoosh/stdx';
 import { type PlacedComment, pullRequestComment } from '../comments/domain/work-comment.ts';
+import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { costOf } from './cost-of.ts';
 import { commitStatuses } from './domain/commit-statuses.ts';
 import { costText } from './domain/cost-text.ts';
@@ -26,6 +27,7 @@ export interface OpenPull {
   readonly hasConflict: boolean;
   /** The number of the newest feedback, after the comments were read. */
   readonly feedback: number;
+  readonly reviews: readonly Review[];
 }
 
 export interface JudgedPull extends OpenPull {
@@ -35,7 +37,7 @@ export interface JudgedPull extends OpenPull {
 
 /** Returns the pull request as it is afterwards. Throws `AttemptEnded`. */
 export async function showReadiness(
-  deps: PublishDeps & RequestDeps,
+  deps: PublishDeps & RequestDeps & { readonly mergeQueue: Pick<MergeQueue, 'foresee'> },
   context: PullContext,
   open: OpenPull,
 ): Promise<JudgedPull> {
@@ -65,7 +67,10 @@ export async function showReadiness(
   const round = results.at(-1)?.round ?? 0;
   if (isReady && shown.value.ready?.round !== round)
     await shown.save({ ready: { round, at: deps.clock.now() } });
-  if (isReady && shown.value.reviewRequest?.occasion !== request.occasion)
+  const judged = { ...open, pull, readiness, evidence };
+  const ownMerge = await deps.mergeQueue.foresee(context, judged, open.reviews);
+  const isForPerson = ownMerge === undefined || ('refusal' in ownMerge && ownMerge.isPassing !== true);
+  if (isReady && isForPerson && shown.value.reviewRequest?.occasion !== request.occasion)
     await shown.save({
       reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },
     });
@@ -81,11 +86,12 @@ export async function showReadiness(
       isDraft: pull.isDraft,
       isByPerson,
       note,
+      ownMerge,
       caveat: caveatOf(evidence),
     });
     await ensureComment(deps, context, comment);
   }
-  return { ...open, pull, readiness, evidence };
+  return judged;
 }
 
 /** Gitea keeps every status that was ever sent, so only changes are. */

@@ -3,6 +3,7 @@ import { type git, type ReplyOf, type RequestOf } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { isProjectBranch } from '../briefs/finish/branch/store.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type TaskStore } from '../tasks/store.ts';
 import { goalOf, pushRefusal } from './domain/request.ts';
@@ -23,6 +24,8 @@ export function getPushRefusal({ db, forge, tasks, repositories }: Dependencies)
     const { work, number, repositoryId } = await tasks.get(db, id);
     if (work === null || number === null || repositoryId === null || goalOf(work) !== 'fix')
       return { refusal: 'Nobody has asked for a fix on this branch.' };
+    if (await isProjectBranch(db, repositoryId, work.branch))
+      return { refusal: `No agent pushes to the project branch ${work.branch}.` };
     const remote = forge.within(signal).repository((await repositories.get(db, repositoryId)).giteaId);
     const [{ defaultBranch }, pull, isProtected] = await Promise.all([
       remote.get(),

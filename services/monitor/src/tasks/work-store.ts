@@ -1,4 +1,4 @@
-import { type proof, type tasks, work as contract } from '@whoosh/contracts';
+import { type acceptance, type proof, type tasks, work as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, type Transaction } from 'kysely';
@@ -25,6 +25,8 @@ export interface NewResult extends AttemptKey {
   readonly description?: string | undefined;
   readonly proof?: proof.Proof | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
+  /** Only the reconciliation of a brief reads it again. */
+  readonly trial?: acceptance.TrialReport | undefined;
   readonly notices: readonly string[];
   readonly checks: readonly contract.CheckResult[];
   readonly hasChecks: boolean;
@@ -76,6 +78,7 @@ export class WorkStore {
         summary: result.summary,
         description: result.description ?? null,
         proof: result.proof === undefined ? null : JSON.stringify(result.proof),
+        trial: result.trial === undefined ? null : JSON.stringify(result.trial),
         screenshots: JSON.stringify(result.screenshots ?? []),
         notices: JSON.stringify(result.notices),
         checks: JSON.stringify(result.checks),

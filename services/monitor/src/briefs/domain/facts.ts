@@ -104,4 +104,6 @@ export interface BriefFacts {
   readonly planProblem: string | null;
   /** Null before the merge of a valid plan, and with `WHOOSH_COUNCIL_CREATE_ISSUES=false`. */
   readonly build: BuildFacts | null;
+  /** Says who merges the steps, as Markdown. Undefined while the brief has never had the label for a project branch. */
+  readonly label?: string | undefined;
 }

@@ -1,20 +1,19 @@
+import { ConflictReader } from '../../pull-requests/ci/conflict-reader.ts';
 import { type Service } from '../../shared/service.ts';
 import { type PartNeeds, type Parts } from '../parts.ts';
+import { findTarget } from './branch/find-target.ts';
+import { describeLabel, followLabel } from './branch/label.ts';
+import { finishBrief } from './finish-brief.ts';
 
-export function wireFinish(_service: Service, _needs: PartNeeds): Pick<Parts, 'findTarget' | 'finish'> {
+export function wireFinish(
+  service: Service,
+  needs: PartNeeds,
+): Pick<Parts, 'followLabel' | 'describeLabel' | 'findTarget' | 'finish'> {
+  const deps = { ...service, ...needs, conflicts: new ConflictReader({ ...service, ...needs }) };
   return {
-    async findTarget({ remote }, { baseBranch: branch }) {
-      const commit = await remote.branches.findCommit(branch);
-      if (commit === undefined) throw new Error(`The branch ${branch} does not exist.`);
-      return { needs: [], branch, commit, isProjectBranch: false };
-    },
-    finish: async (_context, { criteria: { criteria } }) => ({
-      needs: [],
-      state: 'early',
-      criteria,
-      open: [],
-      awaitsJudgement: false,
-      result: null,
-    }),
+    followLabel: (context) => followLabel(deps, context),
+    describeLabel: (context) => describeLabel(service.db, context),
+    findTarget: (context, merged) => findTarget(deps, context, merged),
+    finish: (context, built, planning) => finishBrief(deps, context, built, planning),
   };
 }

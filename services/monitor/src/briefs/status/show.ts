@@ -49,7 +49,7 @@ export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFa
     if (present === undefined || findEnd(present, due.attempt) !== findEnd(task, due.attempt)) return true;
     await setStuck(deps, unit, due, null);
     const needs = storable(judgement.needs);
-    await save(deps, unit, present, { brief, needs, finalKeys, isComplete: true });
+    await save(deps, unit, present, { brief, needs, finalKeys, label: facts.label, isComplete: true });
     if (judgement.attention === 'ended') await endBrief(unit.trx, due, clock.now());
     return judgement.attention === 'watched';
   });

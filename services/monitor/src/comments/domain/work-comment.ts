@@ -1,6 +1,7 @@
 /** The comments about the work of a team on an issue: who works, what the agents ask, and how it ended. */
 import { REPAIRS_MAX } from '../../pull-requests/ci/domain/failed-checks.ts';
 import { tasks, type teams, type work } from '@whoosh/contracts';
+import { type OwnMerge } from '../../merge-queue/domain/entry.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Readiness } from '../../pull-requests/domain/readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
@@ -118,12 +119,29 @@ export function pullRequestComment(
     isDraft,
     isByPerson,
     note,
+    ownMerge,
     caveat = '',
-  }: { isDraft: boolean; isByPerson: boolean; note?: string | undefined; caveat?: string },
+  }: {
+    isDraft: boolean;
+    isByPerson: boolean;
+    note?: string | undefined;
+    ownMerge?: OwnMerge | undefined;
+    caveat?: string;
+  },
 ): StatusComment {
   const isReady = readiness.state === 'ready' && !isDraft;
+  const heading = `**Pull request #${number}**`;
+  if (isReady && ownMerge !== undefined && 'into' in ownMerge)
+    return {
+      topic: 'pull_request',
+      body: `${heading} is ready${caveat}. WHOOSH merges it into ${code(ownMerge.into)}.`,
+    };
   const state = describeState(readiness, isDraft, isByPerson) + (isReady ? caveat : '');
-  return { topic: 'pull_request', body: `**Pull request #${number}** ${state}.${note ? ` ${note}` : ''}` };
+  const refusal =
+    isReady && ownMerge !== undefined && 'refusal' in ownMerge
+      ? ` WHOOSH does not merge it, because ${ownMerge.refusal}.`
+      : '';
+  return { topic: 'pull_request', body: `${heading} ${state}.${refusal}${note ? ` ${note}` : ''}` };
 }
 
 function describeState(readiness: Readiness, isDraft: boolean, isByPerson: boolean): string {

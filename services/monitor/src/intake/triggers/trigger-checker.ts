@@ -4,6 +4,7 @@ import { type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { isTrialIssue } from '../../briefs/finish/trial/store.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type KnownTask } from '../../tasks/store.ts';
@@ -199,7 +200,13 @@ export class TriggerChecker {
       user !== null &&
       user === (await read.ownUser())?.login &&
       (await this.#isOwnTrigger(id, content, user));
-    const request = { goal: 'change', gesture: 'label', by: isOwn ? null : user } as const;
+    const mayBeStep = isOwn || content.author === (await read.ownUser())?.login;
+    const isTrial = mayBeStep && (await isTrialIssue(this.#deps.db, id, content.number ?? 0));
+    const request = {
+      goal: isTrial ? 'answer' : 'change',
+      gesture: 'label',
+      by: isOwn ? null : user,
+    } as const;
     return checkRepository(read, { ...trigger, request }, content, timeline.closedBy);
   }
 

@@ -46,7 +46,7 @@ export function admitApproved(deps: ApprovalDeps): AdmissionRule {
   };
 }
 
-async function readVotes(
+export async function readVotes(
   { forge, reviewer, access }: ApprovalDeps,
   giteaId: number,
   reviews: readonly Review[],

@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { type PullRequest, type Review } from '@whoosh/forge';
+import { type Evidence } from '../../pull-requests/domain/evidence.ts';
 import { type AttemptContext } from '../../pull-requests/publish-results.ts';
 import { type Admission, type Refusal } from '../domain/entry.ts';
 
@@ -12,7 +13,12 @@ export interface Candidate {
   readonly commits: readonly string[];
   /** The ids of admissions that no longer count. */
   readonly spent: readonly string[];
+  /** Why the queue has removed it last. */
+  readonly removal: string | null;
   readonly isQueued: boolean;
+  /** By WHOOSH's own judgement, and no person has marked it as a draft. */
+  readonly isReady: boolean;
+  readonly evidence: Pick<Evidence, 'change' | 'submitted'>;
   readonly readFeedback: () => Promise<readonly work.Feedback[]>;
 }
 

@@ -15,7 +15,19 @@ export interface Admission {
 /** Why there is no admission. The text can follow the word "because". */
 export interface Refusal {
   readonly refusal: string;
+  /** It usually ends within seconds, without a person. */
+  readonly isPassing?: boolean;
 }
+
+/** Begins the id of an admission that WHOOSH gives to a step, for its project branch. */
+export const OWN_ADMISSION = 'ready';
+
+export function isOwnAdmission({ ids }: Pick<Admission, 'ids'>): boolean {
+  return ids.some((id) => id.startsWith(`${OWN_ADMISSION}:`));
+}
+
+/** Whether WHOOSH merges a ready step into its project branch, or why it does not. */
+export type OwnMerge = { readonly into: string } | Refusal;
 
 export interface Entry {
   readonly taskId: string;

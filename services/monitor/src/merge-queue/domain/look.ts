@@ -11,7 +11,7 @@ export interface Judged {
   readonly checks: CiState;
   readonly later: LaterHead | undefined;
   readonly readiness: Readiness;
-  readonly evidence: Pick<Evidence, 'head' | 'checks'>;
+  readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'submitted'>;
 }
 
 export type Look = Pick<Facts, 'notReady' | 'checks' | 'mergedInto' | 'ci'> & Pick<Judged, 'pull'>;

@@ -6,7 +6,7 @@ import { code } from '../../comments/domain/status-comment.ts';
 import { type PlacedComment } from '../../comments/domain/work-comment.ts';
 import { type NewFeedback } from '../../pull-requests/domain/feedback.ts';
 import { shortCommit } from '../../pull-requests/domain/inline-text.ts';
-import { type Entry, headOf } from './entry.ts';
+import { type Entry, headOf, isOwnAdmission } from './entry.ts';
 
 const OUTPUTS_MAX = 5;
 /** The rest of a feedback is for its sentences and the names of the checks. */
@@ -21,7 +21,8 @@ export function queueComment(entry: Entry, line: readonly Entry[]): PlacedCommen
 
 function stateText(entry: Entry, line: readonly Entry[]): string {
   const { state, reason } = entry;
-  const approved = `approved by ${code(entry.admission.by)}`;
+  const isOwn = isOwnAdmission(entry.admission);
+  const approved = `${isOwn ? 'admitted by the label of' : 'approved by'} ${code(entry.admission.by)}`;
   const place = `position ${positionOf(entry, line)}, ${approved}.`;
   const head = shortCommit(headOf(entry));
   switch (state) {
@@ -38,7 +39,7 @@ function stateText(entry: Entry, line: readonly Entry[]): string {
     case 'merged':
       return 'merged.';
     case 'removed':
-      return `removed, because ${reason}. A new approval of the newest commit adds it again.`;
+      return `removed, because ${reason}.${isOwn ? '' : ' A new approval of the newest commit adds it again.'}`;
     default:
       return unreachable(state);
   }

@@ -1,5 +1,5 @@
 /** The standard labels of every monitored repository. */
-import { tasks } from '@whoosh/contracts';
+import { briefs, tasks } from '@whoosh/contracts';
 
 export interface StandardLabel {
   readonly name: string;
@@ -18,6 +18,11 @@ export const STANDARD_LABELS: readonly StandardLabel[] = [
   { name: 'help wanted', color: '#128a0c', description: 'Needs more hands' },
   { name: 'invalid', color: '#e6e6e6', description: 'Not something to act on' },
   { name: 'question', color: '#cc317c', description: 'Needs an answer first' },
+  {
+    name: briefs.PROJECT_BRANCH_LABEL,
+    color: '#5319e7',
+    description: 'On a Design Brief: WHOOSH merges the steps into a project branch',
+  },
   { name: 'wontfix', color: '#ffffff', description: 'Will stay as it is' },
 ];
 

@@ -154,7 +154,7 @@ test.each([
 });
 
 test('creates the missing labels, compared without case, and deletes duplicates except the lowest id', () => {
-  expect(missingLabels([]).length).toBe(9);
+  expect(missingLabels([]).length).toBe(10);
   expect(missingLabels(STANDARD_LABELS.map(({ name }) => name))).toEqual([]);
   expect(
     missingLabels(['BUG', ...STANDARD_LABELS.slice(1).map(({ name }) => name)]).map(({ name }) => name),

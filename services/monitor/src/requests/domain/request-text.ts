@@ -1,5 +1,6 @@
 /** The comments about work that opens no pull request. They appear where the person has asked. */
-import { type proof, work } from '@whoosh/contracts';
+import { type acceptance, type proof, work } from '@whoosh/contracts';
+import { findingsText, TRIAL_AGAIN } from '../../briefs/finish/trial/domain/findings-text.ts';
 import { codeBlock, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { isQueuedText } from '../../comments/domain/seat-comment.ts';
 import { code, escape, type StatusComment } from '../../comments/domain/status-comment.ts';
@@ -10,13 +11,14 @@ import { checksVerdict, proofVerdict, weakenedVerdict } from '../../pull-request
 import { answerList, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { isFinal, type Task, type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
-import { goalOf } from './request.ts';
+import { goalOf, isTrial } from './request.ts';
 
 const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
 
 export interface RequestResult extends DescribedResult {
   readonly proof?: proof.Proof | undefined;
   readonly hasChecks: boolean;
+  readonly trial?: acceptance.TrialReport | undefined;
   readonly is_answer?: boolean | undefined;
   readonly suggestion?: work.Suggestion | undefined;
 }
@@ -52,7 +54,13 @@ function partsOf(
       codeBlock(suggestion.diff, 'diff'),
     ];
   }
-  if (result.is_answer === true) {
+  if (result.trial !== undefined)
+    return [
+      `**Trial** by ${agent} on commit ${result.trial.commit}:`,
+      ...text,
+      ...findingsText(result.trial),
+    ];
+  if (result.is_answer === true && !isTrial(request)) {
     const isAlone = request?.pull === undefined && pullRequest === null;
     const next =
       'No pull request follows. To ask more, or for a change, write a comment that begins with `@whoosh`.';
@@ -72,7 +80,7 @@ function partsOf(
     case 'failed':
       return summary === work.NEEDS_CONTAINER
         ? [`**Not started:** ${summary}`]
-        : [`**The work of ${agent} failed:**`, ...text, AGAIN];
+        : [`**The work of ${agent} failed:**`, ...text, isTrial(request) ? TRIAL_AGAIN : AGAIN];
     default:
       return undefined;
   }
@@ -113,6 +121,6 @@ export function forRequest(
   const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
   return {
     topic: 'team_finished',
-    body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${AGAIN}`,
+    body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${isTrial(attempt?.request) ? TRIAL_AGAIN : AGAIN}`,
   };
 }

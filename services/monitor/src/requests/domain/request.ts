@@ -14,6 +14,11 @@ export function goalOf(work: Pick<Work, 'request'> | null): tasks.TaskGoal {
   return work?.request?.goal ?? 'change';
 }
 
+/** On any other issue, the label asks for a change. */
+export function isTrial(request: tasks.TaskRequest | undefined): boolean {
+  return request?.goal === 'answer' && request.gesture === 'label' && request.pull === undefined;
+}
+
 /** An order for a change counts too, once its agent has found that it is a question. */
 export function opensNoPullRequest(
   work: Pick<Work, 'request' | 'result' | 'pullRequest' | 'head'> | null,
@@ -61,6 +66,7 @@ export function endOfRequest(
   if (results.some((result) => result.outcome === 'done'))
     return { status: 'completed', reason: goal === 'fix' ? 'the fix is pushed' : 'the change is suggested' };
   if (outcome === 'failed') return { status: 'cancelled', reason: 'the work failed' };
+  if (isTrial(work.request)) return { status: 'completed', reason: 'the trial has ended' };
   if (goal === 'review') return { status: 'completed', reason: 'the pull request is reviewed' };
   return {
     status: 'completed',

@@ -4,6 +4,7 @@ import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
 import { assert } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { findStepBase } from '../../briefs/finish/branch/step-base.ts';
 import { readProjectWork } from '../../briefs/steps/project-work.ts';
 import { type StatusComments } from '../../comments/status-comments.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
@@ -86,7 +87,9 @@ export function getWork(deps: Dependencies) {
       comments: [...context.comments],
       ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
-      base_branch: current.baseBranch,
+      base_branch: current.pullRequest
+        ? current.baseBranch
+        : await findStepBase(db, task, current.baseBranch),
       branch: current.branch,
       ...(context.git && { git: { ...context.git, default_branch: home.defaultBranch } }),
       files_max: filesMax,

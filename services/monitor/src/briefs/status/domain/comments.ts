@@ -14,6 +14,8 @@ export interface Shown {
   readonly needs: readonly Need[];
   /** The keys of the needs that share the final comment, when WHOOSH has done all it can. */
   readonly finalKeys: readonly string[];
+  /** Says who merges the steps. */
+  readonly label?: string | undefined;
   /** False after a failed reconciliation: other needs may still exist. */
   readonly isComplete: boolean;
   readonly wait: tasks.TaskWait | null;
@@ -32,7 +34,12 @@ export function changedComments(shown: Shown, written: Written): StatusComment[]
   const isDone = brief.stage === 'done';
   const wanted: StatusComment[] = [
     ...(hasStatus
-      ? [{ topic: statusTopic, body: statusText(brief, wait, isDone || finalKeys.length > 0) } as const]
+      ? [
+          {
+            topic: statusTopic,
+            body: statusText(brief, wait, isDone || finalKeys.length > 0, shown.label),
+          } as const,
+        ]
       : []),
     ...needComments(shown, written),
     ...(isDone ? [doneComment(brief)] : []),

@@ -36,7 +36,12 @@ const PULL_STATES = {
 const NEEDS_BYTES_MAX = 4_000;
 
 /** @param hasFinalComment whether another comment lists the criteria */
-export function statusText(brief: Content, wait: tasks.TaskWait | null, hasFinalComment: boolean): string {
+export function statusText(
+  brief: Content,
+  wait: tasks.TaskWait | null,
+  hasFinalComment: boolean,
+  label = '',
+): string {
   const { stage, text, council_activity: activity } = brief;
   const lists = (cut: Cut) =>
     [stepTable(brief.steps, cut), hasFinalComment ? '' : criteriaSection(brief.criteria, cut)].join('\n\n');
@@ -47,6 +52,7 @@ export function statusText(brief: Content, wait: tasks.TaskWait | null, hasFinal
     wait === null ? '' : waitComment(0, wait).body,
     needsList(brief.needs),
     links(brief),
+    isCancelled || stage === 'done' ? '' : label,
     (fit(LIST_BYTES_MAX, lists) ?? TOO_LONG).trim(),
     isCancelled ? openList(brief.open) : '',
     (brief.cost_usd ?? 0) > 0 ? costLine(brief) : '',
@@ -63,19 +69,12 @@ function needsList(needs: readonly string[]): string {
   return `**For you**\n\n${fit(NEEDS_BYTES_MAX, () => list.join('\n')) ?? 'The comments below say what to do.'}`;
 }
 
-function links({
-  plan,
-  amendment,
-  result,
-  project_branch: branch,
-  milestone_url: milestone,
-}: Content): string {
+function links({ plan, amendment, result, milestone_url: milestone }: Content): string {
   const pull = (what: string, view: tasks.PullRequestView | null) =>
     view && `${what} #${view.number} ${PULL_STATES[view.state]}.`;
   return [
     pull('The plan', plan),
     pull('The amendment', amendment),
-    branch && `The steps go into the branch ${CELL.name(branch)}.`,
     pull('The result', result),
     milestone && `[Milestone](${encodeURI(milestone).replaceAll(')', '%29')})`,
   ]

@@ -13,6 +13,15 @@ const AFTER_REPAIR =
 export const UNKNOWN_ACCESS =
   'Only users with write access can start agents, and Gitea does not tell WHOOSH whether this user has it. Add the user of WHOOSH to each team with write access, and give its token the scope `read:organization`.';
 
+export const REFUSAL_TEXTS = {
+  no_write_access: 'Only users with write access to this repository can start agents.',
+  unknown_access: UNKNOWN_ACCESS,
+  own_user:
+    'WHOOSH uses the token of this user, so it cannot tell these labels from its own. Give WHOOSH its own user in Gitea, or set `WHOOSH_GITEA_ACCEPT_OWN_LABELS=true`.',
+  bot: 'Labels that a bot sets do not start agents.',
+  unknown_user: 'Only labels of known users with write access start agents.',
+} as const;
+
 /** Why an issue with a CHORUS label starts no work, or why its work has stopped. Undefined when neither is the case. */
 export function labelComment(
   before: Task | undefined,
@@ -61,15 +70,7 @@ function refusal({ label, user, reason, isReopening }: RefusedTrigger): string {
     return `**Not started**: ${code(user ?? '')} opened this issue, has no write access, and may have edited it after it got the label ${code(label)}. Please read the issue again. To start the work, remove the label and set it again.`;
   const who = user === null ? 'a user who is unknown' : code(user);
   const what = isReopening ? `${who} reopened this issue` : `${who} set the label ${code(label)}`;
-  const why = {
-    no_write_access: 'Only users with write access to this repository can start agents.',
-    unknown_access: UNKNOWN_ACCESS,
-    own_user:
-      'WHOOSH uses the token of this user, so it cannot tell these labels from its own. Give WHOOSH its own user in Gitea, or set `WHOOSH_GITEA_ACCEPT_OWN_LABELS=true`.',
-    bot: 'Labels that a bot sets do not start agents.',
-    unknown_user: 'Only labels of known users with write access start agents.',
-  }[reason];
-  return `**Not started**: ${what}. ${why} A maintainer can remove the label and set it again to start the work.`;
+  return `**Not started**: ${what}. ${REFUSAL_TEXTS[reason]} A maintainer can remove the label and set it again to start the work.`;
 }
 
 export function reasonToStop(task: Task, content: Content): string {

@@ -179,7 +179,7 @@ function refusalOf(
 }
 
 /** Who set the label that the issue has now, and who reopened the issue last after that. */
-function labelEvents(label: string, timeline: readonly TimelineEvent[]): TimelineEvent[] {
+export function labelEvents(label: string, timeline: readonly TimelineEvent[]): TimelineEvent[] {
   // Gitea allows several labels with the same name, so only the id tells which one was removed.
   const setAt = new Map<number, number>();
   for (const [index, event] of timeline.entries()) {

@@ -24,6 +24,8 @@ export interface ProjectBranch {
    * In the last two states, the base gets the steps again.
    */
   readonly state: 'planned' | 'open' | 'merged' | 'abandoned';
+  /** Set while the branch is deleted: the newest entry of the brief's timeline when WHOOSH noticed it. */
+  readonly missingSince?: number | undefined;
   /** Its pull request into the base. */
   readonly result?: ResultPull | undefined;
 }

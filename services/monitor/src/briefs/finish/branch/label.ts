@@ -1,0 +1,65 @@
+/** The label that asks for a project branch. It counts only when a user with write access has set it. */
+import { briefs, tasks } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type ForgeRepository, type Issue } from '@whoosh/forge';
+import { canonicalJson, type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type StatusComments } from '../../../comments/status-comments.ts';
+import { labelEvents } from '../../../intake/triggers/domain/trigger.ts';
+import { type WriteAccess } from '../../../intake/triggers/write-access.ts';
+import { WorkStore } from '../../../tasks/work-store.ts';
+import { type BriefContext } from '../../parts.ts';
+import { labelSentence, refusalComment } from './domain/branch-text.ts';
+import { type ProjectLabel } from './domain/project-branch.ts';
+import { readBranch, saveLabel } from './store.ts';
+
+export interface LabelDeps {
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly access: WriteAccess;
+  readonly comments: StatusComments;
+}
+
+/** Asks Gitea. Also returns the issue of the brief as it is now. */
+export async function readLabel(
+  access: WriteAccess,
+  { issues }: ForgeRepository,
+  brief: { readonly giteaId: number; readonly issue: number },
+): Promise<{ readonly label: ProjectLabel; readonly issue: Issue | undefined }> {
+  const [issue, { events }] = await Promise.all([issues.find(brief.issue), issues.getTimeline(brief.issue)]);
+  const name = issue?.labels.find((label) => tasks.hasLabel([label], briefs.PROJECT_BRANCH_LABEL));
+  const [set] = name === undefined ? [] : labelEvents(name, events);
+  const wasRemoved = events.some((event) => event.type === 'label_removed' && event.label === name);
+  if (name === undefined || (set === undefined && wasRemoved)) return { label: { state: 'removed' }, issue };
+  const { user: by = null, entry = 0 } = set ?? {};
+  if (by === null) return { label: { state: 'refused', by, entry, reason: 'unknown_user' }, issue };
+  const reason = await access.refusalOf(brief.giteaId, by);
+  return {
+    label: reason === undefined ? { state: 'granted', by, entry } : { state: 'refused', by, entry, reason },
+    issue,
+  };
+}
+
+/** Stores and answers a change of the label, also before the plan is merged. */
+export async function followLabel(deps: LabelDeps, { due, task, remote }: BriefContext): Promise<void> {
+  const { db, access, comments, clock } = deps;
+  const { label: stored, branch } = await readBranch(db, due);
+  const isSet = task.attempt === due.attempt && tasks.hasLabel(task.labels, briefs.PROJECT_BRANCH_LABEL);
+  if (isSet ? stored?.state === 'granted' : stored === null) return;
+  const label: ProjectLabel = isSet ? (await readLabel(access, remote, due)).label : { state: 'removed' };
+  // Rights that a user gets later do not make an earlier gesture count.
+  const isRefused = stored?.state === 'refused' && label.state !== 'removed' && label.entry === stored.entry;
+  if (isRefused || canonicalJson(label) === canonicalJson(stored)) return;
+  if (label.state === 'refused') await comments.ensure(due, refusalComment(label));
+  await db.transaction().execute(async (trx) => {
+    await saveLabel(trx, due, label);
+    if (branch !== null)
+      await new WorkStore().pullRequestsDue(trx, due.repositoryId, branch.name, clock.now());
+  });
+}
+
+/** Says who merges the steps. Undefined for a brief that never had the label. */
+export async function describeLabel(db: Kysely<DB>, { due }: BriefContext): Promise<string | undefined> {
+  const { label, branch } = await readBranch(db, due);
+  return label === null ? undefined : labelSentence(label, branch);
+}
