@@ -216,6 +216,16 @@ export const reportWork = call('orchestrator', 'agent.report_work', {
   description: 'Stores how long an agent has worked, and returns what counts in the limit of its task',
 });
 
+export const requestSlot = call('orchestrator', 'agent.request_slot', {
+  request: z.strictObject({
+    agent_id: AgentId,
+    wanted: z.boolean().describe('True before a turn, until the slot is granted. False after the turn'),
+  }),
+  reply: z.object({ granted: z.boolean().describe('Whether its coding agent may work now') }),
+  errors: ['permission_denied'],
+  description: 'A deployed member of a council asks for a slot of its profile, or gives it back',
+});
+
 const PEERS_MAX = 100;
 
 export const listPeers = call('orchestrator', 'agent.list_peers', {

@@ -68,6 +68,7 @@ export const ArtifactView = z.object({
   ratified: z.boolean(),
   votes_yes: z.int().min(0),
   votes_no: z.int().min(0),
+  voted: z.array(RoleId).optional().describe('The roles that have a vote on this version'),
   objections: z
     .array(z.object({ role: RoleId, reason: z.string() }))
     .optional()
@@ -89,6 +90,13 @@ export const RoundView = z.object({
   phase_opened_at_beat: z.int().min(0),
 });
 export type RoundView = z.infer<typeof RoundView>;
+
+export const OpenObjection = z.object({
+  role: RoleId,
+  artifacts: z.array(z.enum(ARTIFACT_KINDS)),
+  text: z.string().describe('The critique. A long one is shortened'),
+});
+export type OpenObjection = z.infer<typeof OpenObjection>;
 
 /** `CouncilComposition` with status, rounds and artifacts. */
 export const CouncilView = z.object({
@@ -119,6 +127,10 @@ export const CouncilView = z.object({
     .optional()
     .describe('The roles that should work now. Authors write in order, and the other members wait'),
   artifacts: z.array(ArtifactView).max(64).describe('The newest version of each kind'),
+  open_objections: z
+    .array(OpenObjection)
+    .optional()
+    .describe('Objections of optional members, who cannot vote, that no new version has followed'),
   seat_deadline_at: Timestamp,
   revision: Revision,
   created_at: Timestamp,
@@ -156,7 +168,7 @@ export const councilSeatChanged = entityEvent(
   'council',
   'seat_changed',
   CouncilView,
-  'A seat was reserved, its agent answered, went offline or came back, or its deadline changed or passed',
+  'A seat was reserved, its agent answered, went offline or came back, its deadline changed or passed, or the turn changed',
 );
 export const councilRoleClaimed = entityEvent(
   'council',
@@ -295,6 +307,7 @@ export const Answer = z.object({
   agent_id: AgentId,
   text: z.string(),
   has_objection: z.boolean().optional(),
+  objects_to: z.array(z.enum(ARTIFACT_KINDS)).optional(),
   points: z.array(PointAnswer).optional(),
   answered_at: Timestamp,
 });
@@ -308,7 +321,16 @@ export const answer = keyedCall('council', 'council.answer', {
     has_objection: z
       .boolean()
       .optional()
-      .describe('In a critique, false says that nobody must revise because of it. Missing: true'),
+      .describe(
+        'In a critique, false says that nobody must revise because of it. Missing: true, and phases end only at downbeats',
+      ),
+    objects_to: z
+      .array(z.enum(ARTIFACT_KINDS))
+      .max(ARTIFACT_KINDS.length)
+      .optional()
+      .describe(
+        'The artifacts that the objection is about. Missing: those that it has voted no on, or else all',
+      ),
     points: z.array(PointAnswer).max(POINTS_MAX).optional().describe('Answers to the points of people'),
   }),
   reply: CouncilView,

@@ -44,6 +44,10 @@ export const DeploymentView = z.object({
     .min(1)
     .optional()
     .describe('Set while it waits for the limit that `reason` names. 1 is next'),
+  turn: z
+    .enum(['requested', 'queued', 'working'])
+    .optional()
+    .describe('Set while a member of a council wants or holds a slot of its profile'),
   attempt: z.int().min(1),
   generation: z.int().min(1),
   runtime_ref: z.string().nullable(),

@@ -227,11 +227,13 @@ export interface CouncilAgents {
   council_id: string;
   deployment_id: string | null;
   id: string;
+  is_queued: Generated<boolean>;
   name: string;
   position: number;
   required: boolean;
   reserved_until: Timestamp | null;
   role: string;
+  skipped_in: string | null;
   status: string;
   why: Generated<string>;
 }
@@ -240,14 +242,18 @@ export interface CouncilAnswers {
   agent_id: string;
   answered_at: Timestamp;
   council_id: string;
+  has_objection: boolean | null;
   id: string;
+  objects_to: Json | null;
   phase: string;
+  points: Json | null;
   role: string;
   round: number;
   text: string;
 }
 
 export interface CouncilArtifacts {
+  added_in: string | null;
   author_agent_id: string;
   author_role: string;
   bytes: number;
@@ -258,6 +264,7 @@ export interface CouncilArtifacts {
   kind: string;
   media_type: string;
   path: string;
+  problems: Generated<Json>;
   ratified: Generated<boolean>;
   sha256: string;
   ucxl_address: string;
@@ -333,12 +340,17 @@ export interface CouncilRounds {
 }
 
 export interface Councils {
+  /**
+   * The attempt of the task, plus 100000 for each earlier plan number of this attempt
+   */
   attempt: number;
   created_at: Timestamp;
   id: string;
   phase_opened_at: Timestamp | null;
   phase_opened_at_beat: Int8 | null;
   project_name: string;
+  question_answer_by: Timestamp | null;
+  question_state: string | null;
   reason: string | null;
   revision: Generated<number>;
   round_number: number | null;
@@ -398,6 +410,7 @@ export interface Deployments {
   slot: Generated<number>;
   status: string;
   task_id: string | null;
+  turn: string | null;
   updated_at: Timestamp;
   wave: number | null;
 }

@@ -8,6 +8,18 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  67: [
+    'council_agents.is_queued',
+    'council_agents.skipped_in',
+    'council_answers.has_objection',
+    'council_answers.objects_to',
+    'council_answers.points',
+    'council_artifacts.added_in',
+    'council_artifacts.problems',
+    'councils.question_answer_by',
+    'councils.question_state',
+    'deployments.turn',
+  ],
   65: ['brief_views'],
   64: [
     'brief_points',

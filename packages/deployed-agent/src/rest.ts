@@ -87,6 +87,11 @@ export class Rest {
     const body = { worked_ms: workedMs };
     return (await this.#request<ReplyOf<typeof agents.reportWork>>('PUT', path, body)).total_ms;
   }
+  /** Returns whether this member of a council may work now. Repeat it until then, and send false after the turn. */
+  async requestSlot(agentId: string, wanted: boolean): Promise<boolean> {
+    const path = `/agents/${encodeURIComponent(agentId)}/slot`;
+    return (await this.#request<ReplyOf<typeof agents.requestSlot>>('PUT', path, { wanted })).granted;
+  }
   /** Shows a wait for the model provider on the task and its issue. Repeat the report each minute, and send null at the end. */
   async reportWait(agentId: string, wait: tasks.ProviderWait | null): Promise<void> {
     // The gateway rejects a text with NUL or with half of a character, and the reason quotes the provider.

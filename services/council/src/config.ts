@@ -37,7 +37,7 @@ export const CouncilEnv = envSchema({
   WHOOSH_COUNCIL_SEAT_DEADLINE: duration('120s'),
   /** A seat waits this long for the orchestrator to name its deployment. The deployment then has its own deadline. */
   WHOOSH_COUNCIL_SEAT_RESERVATION: duration('60s'),
-  /** A phase ends when all members have answered, and at the latest after this time. */
+  /** The time limit of a phase. Where authors work one after another, each has this time. */
   WHOOSH_COUNCIL_PHASE_MAX: duration('15m'),
   WHOOSH_COUNCIL_DEADLINE_CHECK_INTERVAL: duration('1s'),
   /** Internal networks with agents that get offers of seats over HTTP, for example `10.0.1.0/24`. Empty: public addresses only. */
@@ -71,6 +71,8 @@ export interface CouncilSettings {
   /** How often the service looks for documents to send. */
   readonly documentCheckMs?: number;
   readonly documentRetry?: Backoff;
+  /** How often the service looks for briefs that lack their further council. */
+  readonly planRequestCheckMs?: number;
   /** Paces the rounds while there is no pulse. */
   readonly localGrid: LocalGrid;
 }

@@ -33,6 +33,7 @@ import { deadlineJob } from './jobs/deadlines.ts';
 import { forwardDocuments, type SlurpServer } from './jobs/forward-documents.ts';
 import { HttpOpportunities } from './jobs/http-opportunities.ts';
 import { opportunitiesJob } from './jobs/opportunities.ts';
+import { planRequestsJob } from './jobs/plan-requests.ts';
 import { RegistrationCheck } from './jobs/registration-check.ts';
 import { roundsJob } from './jobs/rounds.ts';
 import { CouncilMetrics } from './metrics.ts';
@@ -136,14 +137,15 @@ function createParts(
   };
 }
 
-function serveCalls({ bus, db, roles }: CouncilOptions, parts: Parts): void {
+function serveCalls({ bus, db, roles, settings, log }: CouncilOptions, parts: Parts): void {
+  const authoring = { bus, db, settings, log, ...parts };
   bus.serve(councils.listCouncils, listCouncils({ db, ...parts }));
   bus.serve(councils.getCouncil, getCouncil({ db, roles, ...parts }));
   bus.serve(councils.listArtifacts, listArtifacts({ db, ...parts }));
   bus.serve(councils.getArtifact, getArtifact({ db, ...parts }));
   bus.serve(councils.claimRole, claimRole({ roles, ...parts }));
-  bus.serve(councils.addArtifact, addArtifact({ newId, ...parts }));
-  bus.serve(councils.answer, answerPhase(parts));
+  bus.serve(councils.addArtifact, addArtifact({ newId, ...authoring }));
+  bus.serve(councils.answer, answerPhase(authoring));
   bus.serve(councils.listAnswers, listAnswers({ db, ...parts }));
   bus.serve(councils.reportFailure, reportFailure(parts));
   bus.serve(councils.castVote, castVote(parts));
@@ -174,6 +176,8 @@ function startJobs(resources: AsyncDisposableStack, options: CouncilOptions, par
   const registration = new RegistrationCheck(bus);
   const deadlines = deadlineJob({ db, registration, settings, log, ...parts });
   resources.use(supervise('deadlines', deadlines, { log }));
+  const planRequests = planRequestsJob({ bus, roles, settings, newId, log, ...parts });
+  resources.use(supervise('plan requests', planRequests, { log }));
 
   const lock = resources.use(new AdvisoryLock({ url: databaseUrl, name: 'council opportunities', log }));
   const http = resources.use(

@@ -43,7 +43,7 @@ export function createCouncilType({
     toView: councilView,
     toHistory: (input) => {
       if (input.kind === 'artifact') return { ...input, content: undefined };
-      return input.kind === 'answer' ? { ...input, text: undefined } : input;
+      return input.kind === 'answer' ? { ...input, text: undefined, points: undefined } : input;
     },
     onTransition: (transition) => metrics.changed(transition as CouncilTransition),
   };

@@ -1,8 +1,7 @@
 import { councils } from '@whoosh/contracts';
 import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
 import { type CouncilTransition } from './domain/transitions.ts';
-import { type Council } from './domain/council.ts';
-import { NO_VOTE } from './domain/rounds.ts';
+import { type Council, NO_VOTE } from './domain/council.ts';
 
 const CLAIM_OUTCOMES = ['accepted', 'taken', 'not_qualified', 'unavailable', 'refused'] as const;
 export type ClaimOutcome = (typeof CLAIM_OUTCOMES)[number];

@@ -18,7 +18,7 @@ interface AgentDependencies {
 /** Deployments that will have, or have, a working agent. */
 const STARTING = new Set<string>(['wanted', 'creating', 'running', 'healthy']);
 
-/** Reserves seats for deployed agents, and records which holders of seats are offline or back. */
+/** Reserves seats for deployed agents, and records which holders of seats are offline, back, or wait for a slot. */
 export function onAgent(deps: AgentDependencies): InboxHandler {
   return async (message) => {
     const event = inboxEvent(message);
@@ -50,7 +50,15 @@ async function onDeployment(
     const presence = { agentId: deployment.agent_id, deploymentId, isOnline: status === 'healthy' };
     inputs.push(...(await presenceInputs(deps, presence)));
   }
-  await applyAll(deps, message, inputs);
+  const { agent_id: agentId, turn } = deployment;
+  const queue = {
+    kind: 'queue',
+    at: deps.clock.now(),
+    by: 'orchestrator',
+    agentId,
+    isQueued: turn === 'queued',
+  } as const;
+  await applyAll(deps, message, [...inputs, { councilId, input: queue }]);
 }
 
 interface CouncilChange {

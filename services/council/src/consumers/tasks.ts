@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
-import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
+import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type BeatSource } from '../backbeat/beat-source.ts';
@@ -9,7 +9,7 @@ import { type CouncilSettings } from '../config.ts';
 import { CORE_ROLES } from '../domain/core-seats.ts';
 import { type InputOf } from '../domain/input.ts';
 import { optionalSeats } from '../domain/optional-seats.ts';
-import { reasonToEnd } from '../domain/reason-to-end.ts';
+import { reasonToEnd, wantedPlanNumber } from '../domain/reason-to-end.ts';
 import { type CouncilType } from '../entities.ts';
 import { type Role } from '../roles.ts';
 import { type CouncilQueries } from '../store/queries.ts';
@@ -29,44 +29,53 @@ export interface TaskDependencies {
 
 const STRATEGY = 'project_kickoff';
 
-/** Forms a council for each Design Brief, and ends it when its task no longer allows it. */
 export function onTask(deps: TaskDependencies): InboxHandler {
   return async (message) => {
-    const { data: changed } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
-    const { writer, councilType, queries, clock, log } = deps;
-    const running = await queries.runningOfTask(changed.id);
-    const isNew = needsCouncil(changed) && !(await queries.hasCouncil(changed.id, changed.attempt));
-    if (running.length === 0 && !isNew) return;
-
-    // The task may have changed again since the event. A closed or deleted one stays so until its next attempt.
-    const causationId = message.eventId;
-    const isFinal = changed.issue_state === 'closed' || changed.removed_at !== null;
-    const current = isFinal
-      ? undefined
-      : await deps.bus.call(tasks.getTask, { id: changed.id }, { causationId });
-    const form = current && needsCouncil(current) ? formInput(deps, current) : undefined;
-    const task = current ?? changed;
-    const formed = await writer.transaction(
-      async (unit) => {
-        for (const id of running) {
-          const cancel = (council: Parameters<typeof reasonToEnd>[0]) => {
-            const reason = reasonToEnd(council, task);
-            return reason === undefined
-              ? undefined
-              : ({ kind: 'cancel', at: clock.now(), by: 'monitor', reason } as const);
-          };
-          await unit.change(councilType, id, cancel, { by: 'monitor', causationId });
-        }
-        return form && (await unit.create(councilType, form, { by: form.by, causationId }));
-      },
-      { message },
-    );
-    if (formed === undefined) return;
-    log.info(
-      { council: formed.id, task: task.id, roles: formed.seats.map(({ role }) => role) },
-      'council forming',
-    );
+    const { data } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
+    await followTask(deps, data, message);
   };
+}
+
+/** Forms the council that a Design Brief needs, once, and ends those that its task no longer allows. */
+export async function followTask(
+  deps: TaskDependencies,
+  changed: tasks.TaskView,
+  message?: InboxMessage,
+): Promise<void> {
+  const { writer, councilType, queries, clock, log } = deps;
+  const running = await queries.runningOfTask(changed.id);
+  if (running.length === 0 && !(await lacksCouncil(queries, changed))) return;
+
+  // The task may have changed again since the event. A closed or deleted one stays so until its next attempt.
+  const cause = message && { causationId: message.eventId };
+  const isFinal = changed.issue_state === 'closed' || changed.removed_at !== null;
+  const current = isFinal ? undefined : await deps.bus.call(tasks.getTask, { id: changed.id }, cause);
+  const form = current && needsCouncil(current) ? formInput(deps, current) : undefined;
+  const task = current ?? changed;
+  const formed = await writer.transaction(
+    async (unit) => {
+      for (const id of running) {
+        const cancel = (council: Parameters<typeof reasonToEnd>[0]) => {
+          const reason = reasonToEnd(council, task);
+          return reason === undefined
+            ? undefined
+            : ({ kind: 'cancel', at: clock.now(), by: 'monitor', reason } as const);
+        };
+        await unit.change(councilType, id, cancel, { by: 'monitor', ...cause });
+      }
+      return form && (await unit.create(councilType, form, { by: form.by, ...cause }));
+    },
+    { message },
+  );
+  if (formed === undefined) return;
+  log.info(
+    { council: formed.id, task: task.id, roles: formed.seats.map(({ role }) => role) },
+    'council forming',
+  );
+}
+
+export async function lacksCouncil(queries: CouncilQueries, task: tasks.TaskView): Promise<boolean> {
+  return needsCouncil(task) && !(await queries.hasCouncil(task.id, task.attempt, wantedPlanNumber(task)));
 }
 
 function needsCouncil(task: tasks.TaskView): boolean {
@@ -79,9 +88,10 @@ function formInput(
 ): InputOf<'form'> {
   const at = clock.now();
   const beat = beats.now();
+  const planNumber = wantedPlanNumber(task);
   const seats = [
     ...CORE_ROLES.map((role) => ({ role, why: 'core seat of every council', required: true })),
-    ...optionalSeats(task).map((seat) => ({ ...seat, required: false })),
+    ...optionalSeats(task, planNumber).map((seat) => ({ ...seat, required: false })),
   ];
   const deadlineMs = Math.max(settings.seatDeadlineMs, settings.seatDeadlineBeats * beat.beatMs);
   return {
@@ -91,6 +101,7 @@ function formInput(
     id: newId(),
     taskId: task.id,
     attempt: task.attempt,
+    planNumber,
     projectName: task.repository ?? task.source_type,
     title: task.title,
     strategy: STRATEGY,

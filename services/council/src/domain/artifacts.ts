@@ -5,6 +5,7 @@ import {
   type ArtifactKind,
   type Council,
   newestOf,
+  phaseKey,
   type Seat,
   seatHeldBy,
   seatOf,
@@ -66,12 +67,23 @@ export function addArtifact(council: Council, input: InputOf<'artifact'>): Counc
     authorAgentId,
     authorRole: author.role,
     ratified: false,
+    problems: input.problems?.[artifactKind] ?? [],
+    addedIn: council.round && phaseKey(council.round),
     createdAt: at,
     ...(input.content !== undefined && { content: input.content }),
   };
   const reason = `${author.role} added ${artifactKind}, version ${version}`;
-  const artifacts = [...council.artifacts, artifact];
+  const artifacts = [...council.artifacts.map((other) => withProblems(council, other, input)), artifact];
   return accepted(transition(council, 'artifact_added', { artifacts }, { at, reason }));
+}
+
+/** A new manifest can break the steps or the tests, or repair them. A ratified version that gets a problem is open again. */
+function withProblems(council: Council, other: Artifact, input: InputOf<'artifact'>): Artifact {
+  const problems = input.problems?.[other.kind];
+  const isCompared = other.kind !== input.artifactKind && other === newestOf(council, other.kind);
+  if (!isCompared || problems === undefined || problems.join('\n') === other.problems.join('\n'))
+    return other;
+  return { ...other, problems, ratified: other.ratified && problems.length === 0 };
 }
 
 /** The seat of the author. For an admin this is the seat that is responsible for the artifact. */
@@ -94,7 +106,7 @@ function authorSeat(council: Council, { agentId, artifactKind }: InputOf<'artifa
   });
 }
 
-/** A ratified version stays. A version that the council votes on cannot be replaced. */
+/** A ratified version stays. In the phase `vote`, no version can be replaced. */
 function rejectedByRound(council: Council, { artifactKind }: InputOf<'artifact'>): Rejected | undefined {
   const newest = newestOf(council, artifactKind);
   if (council.round === null) {

@@ -30,6 +30,10 @@ export interface Seat {
   readonly claimedAt: Instant | null;
   /** Since when the agent deployed for the seat is offline. The orchestrator starts it again under the same id. */
   readonly agentLostAt: Instant | null;
+  /** Its agent wants to work, and waits for a slot. */
+  readonly isQueued: boolean;
+  /** The last phase in which its turn has timed out, as {@link phaseKey}. */
+  readonly skippedIn: string | null;
 }
 
 /** One version of an artifact. */
@@ -45,6 +49,10 @@ export interface Artifact {
   readonly authorAgentId: string;
   readonly authorRole: string;
   readonly ratified: boolean;
+  /** Why the plan cannot be executed with this version. A new version of another artifact can change them. */
+  readonly problems: readonly string[];
+  /** As {@link phaseKey}. Null when an earlier release has stored it. */
+  readonly addedIn: string | null;
   readonly createdAt: Instant;
   /** Present only in a version that was just added. The store keeps it and does not load it with the council. */
   readonly content?: string;
@@ -59,6 +67,9 @@ export interface Vote {
   readonly castAt: Instant;
 }
 
+/** The reason that is stored with a missing vote. */
+export const NO_VOTE = 'no vote by the end of the phase';
+
 /** What a seat said in a phase. Its artifacts and votes are answers too. */
 export interface Answer {
   readonly round: number;
@@ -66,8 +77,17 @@ export interface Answer {
   readonly role: string;
   readonly agentId: string;
   readonly answeredAt: Instant;
-  /** Present only in an answer that was just added. The store keeps it and does not load it with the council. */
-  readonly text?: string;
+  readonly text: string;
+  /** Null from an agent that does not know the field. Its critique counts as an objection. */
+  readonly hasObjection: boolean | null;
+  readonly objectsTo: readonly ArtifactKind[];
+  readonly points: readonly councils.PointAnswer[];
+}
+
+/** The question of the brief. It is `answered` from the reply until the first author has written again. */
+export interface Question {
+  readonly state: 'open' | 'answered' | 'closed';
+  readonly answerBy: Instant;
 }
 
 /** The round in progress. */
@@ -76,6 +96,7 @@ export interface Round {
   readonly phase: RoundPhase;
   readonly openedAtBeat: number;
   readonly phaseOpenedAtBeat: number;
+  /** Moves when the members get their whole time again. */
   readonly phaseOpenedAt: Instant;
 }
 
@@ -91,6 +112,8 @@ export interface Council {
   readonly id: string;
   readonly taskId: string;
   readonly attempt: number;
+  /** Above 1, the council revises or amends the plan of this attempt. */
+  readonly planNumber: number;
   readonly projectName: string;
   readonly title: string;
   readonly strategy: string;
@@ -103,6 +126,7 @@ export interface Council {
   readonly artifacts: readonly Artifact[];
   readonly votes: readonly Vote[];
   readonly answers: readonly Answer[];
+  readonly question: Question | null;
   readonly round: Round | null;
   readonly rounds: readonly RoundRecord[];
   readonly seatDeadlineAt: Instant;
@@ -122,6 +146,10 @@ export const AGENT_RETURN_MS_MAX = 120_000;
 
 export function isEnded(status: CouncilStatus): boolean {
   return status === 'completed' || status === 'failed' || status === 'cancelled';
+}
+
+export function phaseKey({ number, phase }: Pick<Round, 'number' | 'phase'>): string {
+  return `${number} ${phase}`;
 }
 
 export function seatOf(council: Council, role: string): Seat | undefined {

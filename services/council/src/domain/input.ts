@@ -1,3 +1,4 @@
+import { type councils } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type AnswerPhase, type ArtifactKind } from './council.ts';
 
@@ -25,6 +26,7 @@ export type CouncilInput =
       readonly id: string;
       readonly taskId: string;
       readonly attempt: number;
+      readonly planNumber?: number;
       readonly projectName: string;
       readonly title: string;
       readonly strategy: string;
@@ -58,6 +60,14 @@ export type CouncilInput =
     })
   /** The agent is online again, or its deployment is healthy again. */
   | (InputSource & { readonly kind: 'agent_back'; readonly agentId: string })
+  /** The agent has begun or ceased to wait for a slot. */
+  | (InputSource & { readonly kind: 'queue'; readonly agentId: string; readonly isQueued: boolean })
+  /** What the monitor says about the question of the brief. `none`: the brief has no question. */
+  | (InputSource & {
+      readonly kind: 'question';
+      readonly state: 'open' | 'answered' | 'proposal_holds' | 'none';
+      readonly answerBy: Instant;
+    })
   /** The agent cannot work, and a new start would not help. */
   | (InputSource & { readonly kind: 'agent_failed'; readonly agentId: string; readonly reason: string })
   | (InputSource & {
@@ -70,6 +80,8 @@ export type CouncilInput =
       readonly path: string;
       /** Left out in the history, because the table of artifacts has it. */
       readonly content?: string;
+      /** The problems of this version and of the newest versions of the other artifacts, read together. */
+      readonly problems?: Readonly<Partial<Record<ArtifactKind, readonly string[]>>>;
       /** The author. Null when an admin adds the artifact for the seat that is responsible for it. */
       readonly agentId: string | null;
     })
@@ -79,6 +91,8 @@ export type CouncilInput =
       readonly agentId: string;
       readonly vote: 'yes' | 'no';
       readonly reason: string | null;
+      /** The first beat of the present bar. */
+      readonly beat?: number;
     })
   | (InputSource & {
       readonly kind: 'answer';
@@ -87,6 +101,12 @@ export type CouncilInput =
       readonly agentId: string;
       /** Left out in the history, because the table of answers has it. */
       readonly text?: string;
+      /** Left out in the history, like the text. */
+      readonly points?: readonly councils.PointAnswer[] | undefined;
+      readonly hasObjection?: boolean | undefined;
+      readonly objectsTo?: readonly ArtifactKind[] | undefined;
+      /** The first beat of the present bar. */
+      readonly beat?: number;
     })
   /** The first beat of a bar. */
   | (InputSource & {
@@ -94,7 +114,7 @@ export type CouncilInput =
       readonly beat: number;
       /** The length of a bar at the present tempo. */
       readonly barMs: number;
-      /** A phase ends after this time, even if answers are missing. */
+      /** A turn ends after this time, even if answers are missing. */
       readonly phaseMsMax: number;
       /** The last moment at which a member waited for its model provider. Given only for a phase that is overdue. */
       readonly lastWaitedAt?: Instant | undefined;

@@ -49,8 +49,11 @@ const VOCABULARIES: readonly Vocabulary[] = [
   },
 ];
 
-/** The optional seats that a brief needs, by its labels, by request, or by its topics. Excluded topics do not count. */
-export function optionalSeats({ title, body, labels }: Brief): OptionalSeat[] {
+/**
+ * The optional seats that a brief needs, by its labels, by request, or by its topics. Excluded topics do not count. A further council
+ * changes a plan that these members have seen, so it gets only the seats that a person has asked for.
+ */
+export function optionalSeats({ title, body, labels }: Brief, planNumber = 1): OptionalSeat[] {
   const prose = `${title}\n${relevantProse(body.slice(0, BRIEF_CHARACTERS_MAX))}`;
   const labelsRead = labels.map((label) => label.toLowerCase());
   return VOCABULARIES.flatMap(({ role, request, topics }): OptionalSeat[] => {
@@ -59,7 +62,7 @@ export function optionalSeats({ title, body, labels }: Brief): OptionalSeat[] {
     const [requested] = topicsIn(prose, request);
     if (requested !== undefined) return [{ role, why: `requested in the brief: "${requested}"` }];
     const found = topicsIn(prose, topics).slice(0, TOPICS_SHOWN_MAX);
-    if (found.length === 0) return [];
+    if (found.length === 0 || planNumber > 1) return [];
     return [{ role, why: `the brief mentions ${found.map((topic) => `"${topic}"`).join(', ')}` }];
   });
 }

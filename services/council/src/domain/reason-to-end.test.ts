@@ -50,6 +50,16 @@ test.for<{
     reason: 'no person with write access has set the label chorus-entrypoint',
   },
   { name: 'ends before the next attempt', task: { attempt: 3 }, reason: 'attempt 3 of the task has begun' },
+  {
+    name: 'goes on for its own request, although the task is completed',
+    task: { status: 'completed', plan_request: { plan_number: 2, kind: 'revision' } },
+    reason: undefined,
+  },
+  {
+    name: 'ends at a newer request',
+    task: { plan_request: { plan_number: 3, kind: 'revision' } },
+    reason: 'a newer council revises the plan',
+  },
   { name: 'ignores an earlier attempt', task: { attempt: 1, issue_state: 'closed' }, reason: undefined },
   {
     name: 'keeps its result when it has ended',
@@ -58,5 +68,5 @@ test.for<{
     reason: undefined,
   },
 ])('a council $name', ({ task, status = 'active', reason }) => {
-  expect(reasonToEnd({ attempt: 2, status }, { ...brief, ...task })).toBe(reason);
+  expect(reasonToEnd({ attempt: 2, planNumber: 2, status }, { ...brief, ...task })).toBe(reason);
 });

@@ -1,6 +1,11 @@
 import { tasks } from '@whoosh/contracts';
 import { type Council, isEnded } from './council.ts';
 
+/** The plan number of the council that a brief needs now. */
+export function wantedPlanNumber(task: tasks.TaskView): number {
+  return task.plan_request?.plan_number ?? 1;
+}
+
 /**
  * Why a council must end because of its task. Undefined when it may continue.
  *
@@ -8,7 +13,7 @@ import { type Council, isEnded } from './council.ts';
  * is still a Design Brief. A removed label always ends it; an edited title only matters until the council is active.
  */
 export function reasonToEnd(
-  council: Pick<Council, 'attempt' | 'status'>,
+  council: Pick<Council, 'attempt' | 'planNumber' | 'status'>,
   task: tasks.TaskView,
 ): string | undefined {
   // An old event does not end the council of a later attempt.
@@ -16,7 +21,9 @@ export function reasonToEnd(
   if (task.removed_at !== null) return 'the issue or its repository was deleted';
   if (task.issue_state === 'closed') return 'the issue was closed';
   if (task.attempt > council.attempt) return `attempt ${task.attempt} of the task has begun`;
-  if (task.kind === 'brief') return undefined;
+  if (task.kind === 'brief') {
+    return wantedPlanNumber(task) > council.planNumber ? 'a newer council revises the plan' : undefined;
+  }
   if (!tasks.hasLabel(task.labels, tasks.BRIEF_LABEL)) {
     return `the label ${tasks.BRIEF_LABEL} was removed. To start again, set it again`;
   }

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { AGENT_RETURN_MS_MAX, type Council, newestOf, VERSIONS_MAX, votesOn } from './council.ts';
+import { AGENT_RETURN_MS_MAX, type Council, newestOf, NO_VOTE, VERSIONS_MAX, votesOn } from './council.ts';
 import { type CouncilInput } from './input.ts';
-import { NO_VOTE } from './rounds.ts';
 import { step } from './step.ts';
 import {
   active,
@@ -93,7 +92,7 @@ describe('an artifact', () => {
   test('is accepted during the vote when there is no earlier version', () => {
     const council = [
       ...ALL_ARTIFACTS.slice(0, 3),
-      ...[0, 1, 2].map((phase) => downbeat(104 + phase * PHASE_BEATS)),
+      ...[0, 1, 2].map((phase) => downbeat(120 + phase * PHASE_BEATS)),
     ].reduce(next, active());
     expect(council.round?.phase).toBe('vote');
     expect(transitionsOf(step(council, ALL_ARTIFACTS[3]!))).toEqual(['artifact_added']);
@@ -341,7 +340,8 @@ describe('the end of a round', () => {
   });
 
   test('fails the council after round 3, and names the missing artifacts and a solution', () => {
-    const beats = Array.from({ length: 9 }, (_, phase) => downbeat(VOTE_ENDS + phase * PHASE_BEATS));
+    // In each further round, each of the three authors and each of the other phases gets a downbeat.
+    const beats = Array.from({ length: 13 }, (_, phase) => downbeat(VOTE_ENDS + phase * PHASE_BEATS));
     const council = beats.reduce(next, voting());
     expect(council).toMatchObject({ status: 'failed' });
     expect(council.reason).toMatch(/^not_ratified: kickoff_manifest, .* after 3 rounds\. To try again, /);

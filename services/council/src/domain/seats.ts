@@ -17,9 +17,10 @@ import {
 
 /** Creates the council. Each seat waits for the agent that the orchestrator deploys for it. */
 export function form(input: InputOf<'form'>): CouncilStep {
-  const { kind: _, by: __, at, seats, reservedUntil, ...given } = input;
+  const { kind: _, by: __, at, seats, reservedUntil, planNumber = 1, ...given } = input;
   const council: Council = {
     ...given,
+    planNumber,
     status: 'forming',
     reason: null,
     seats: seats.map((seat, position) => ({
@@ -31,10 +32,13 @@ export function form(input: InputOf<'form'>): CouncilStep {
       reservedUntil,
       claimedAt: null,
       agentLostAt: null,
+      isQueued: false,
+      skippedIn: null,
     })),
     artifacts: [],
     votes: [],
     answers: [],
+    question: null,
     round: null,
     rounds: [],
     revision: 1,
@@ -83,6 +87,7 @@ export function claim(council: Council, input: InputOf<'claim'>): CouncilStep {
     claimedAt: at,
     reservedUntil: null,
     agentLostAt: null,
+    isQueued: false,
   });
   const claimed = transition(
     council,

@@ -3,10 +3,12 @@ import { addAnswer } from './answers.ts';
 import { addArtifact } from './artifacts.ts';
 import { type Council } from './council.ts';
 import { type CouncilInput, type InputOf } from './input.ts';
-import { onDownbeat } from './rounds.ts';
+import { onQuestion } from './question.ts';
+import { endFinishedPhases, onDownbeat } from './rounds.ts';
 import { applyDeadlines, extendDeadline } from './seat-deadline.ts';
 import { claim, form, onAgentBack, onAgentFailed, onAgentLost, reserve } from './seats.ts';
 import { accepted, type CouncilStep, end, rejectionIfEnded, unchanged } from './transitions.ts';
+import { onQueue } from './turns.ts';
 import { castVote } from './votes.ts';
 
 /**
@@ -30,9 +32,13 @@ export function step(council: Council | undefined, input: CouncilInput): Council
     case 'artifact':
       return addArtifact(council, input);
     case 'answer':
-      return addAnswer(council, input);
+      return endFinishedPhases(addAnswer(council, input), input);
     case 'vote':
-      return castVote(council, input);
+      return endFinishedPhases(castVote(council, input), input);
+    case 'queue':
+      return onQueue(council, input);
+    case 'question':
+      return onQuestion(council, input);
     case 'downbeat':
       return onDownbeat(council, input);
     case 'clock':

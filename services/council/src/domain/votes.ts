@@ -9,7 +9,7 @@ import {
   unchanged,
 } from './transitions.ts';
 
-/** The holder of a core seat votes once per version. It votes in the phase `vote`, on the newest version of the artifact. */
+/** The holder of a core seat votes once per version. It votes after the phase `propose`, on the newest version of the artifact. */
 export function castVote(council: Council, input: InputOf<'vote'>): CouncilStep {
   const { at, agentId, artifactId, vote, reason } = input;
   const artifact = council.artifacts.find(({ id }) => id === artifactId);
@@ -33,9 +33,13 @@ export function castVote(council: Council, input: InputOf<'vote'>): CouncilStep 
   if (seat.status !== 'claimed') {
     return rejected('permission_denied', `Agent ${agentId} no longer holds the seat ${seat.role}.`);
   }
-  if (council.round?.phase !== 'vote') {
+  if (council.round === null || council.round.phase === 'propose') {
     const phase = council.round?.phase ?? null;
-    return rejected('failed_precondition', 'Votes are accepted in the phase "vote" only.', { phase });
+    return rejected(
+      'failed_precondition',
+      'Votes are accepted in the phases "critique", "revise" and "vote".',
+      { phase },
+    );
   }
   const newest = newestOf(council, artifact.kind);
   if (newest?.id !== artifactId) {

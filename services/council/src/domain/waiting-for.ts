@@ -1,8 +1,9 @@
 import { councils } from '@whoosh/contracts';
-import { missingAnswers } from './answers.ts';
 import { RESPONSIBLE_ROLE } from './artifacts.ts';
 import { emptyCoreSeats } from './core-seats.ts';
 import { type Council, newestOf, type Round } from './council.ts';
+import { isQuestionOpen, owesRewrite } from './question.ts';
+import { turnOf } from './turns.ts';
 
 /** What must happen before the council goes on, as a short text for people. Null when it has ended. */
 export function waitingFor(council: Council): string | null {
@@ -14,11 +15,18 @@ export function waitingFor(council: Council): string | null {
 }
 
 function waitingInRound(council: Council, round: Round): string {
+  if (isQuestionOpen(council)) return 'a reply to its question';
+  const turn = turnOf(council);
+  if (turn.length === 0) return 'the next bar';
+  const roles = turn.map(({ role }) => role).join(', ');
+  if (turn.every(({ isQueued }) => isQueued)) return `a free slot for ${roles}`;
   const missing = councils.ARTIFACT_KINDS.filter((kind) => newestOf(council, kind) === undefined);
-  if (missing.length > 0) {
+  if (
+    round.phase === 'propose' &&
+    missing.length > 0 &&
+    !turn.some(({ role }) => owesRewrite(council, role))
+  ) {
     return missing.map((kind) => `${kind} from ${RESPONSIBLE_ROLE[kind]}`).join(', ');
   }
-  const roles = missingAnswers(council, round, council.updatedAt);
-  if (roles.length === 0) return 'the next bar';
-  return `${round.phase === 'vote' ? 'votes' : 'answers'} of ${roles.join(', ')}`;
+  return `${round.phase === 'vote' ? 'votes' : 'answers'} of ${roles}`;
 }

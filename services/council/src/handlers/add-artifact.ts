@@ -1,14 +1,17 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { assert, type Clock, sha256Hex } from '@whoosh/stdx';
+import { type DB } from '@whoosh/db';
+import { assert, sha256Hex } from '@whoosh/stdx';
+import { type Transaction } from 'kysely';
 import { sameArtifact } from '../domain/artifacts.ts';
 import { type InputOf } from '../domain/input.ts';
+import { problemsOf } from '../domain/problems.ts';
+import { noteNewQuestion, type QuestionDependencies } from '../jobs/question.ts';
 import { artifactView } from '../store/view.ts';
-import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
+import { applyCall } from './apply-call.ts';
 import { checkedBytes } from './checked-bytes.ts';
 
-interface ArtifactDependencies extends CouncilCallDependencies {
-  readonly clock: Clock;
+interface ArtifactDependencies extends QuestionDependencies {
   readonly newId: () => string;
 }
 
@@ -38,8 +41,15 @@ export function addArtifact(deps: ArtifactDependencies) {
       content,
       agentId: authorOf(ctx),
     };
+    if (kind === 'kickoff_manifest') await noteNewQuestion(deps, councilId);
+    // Without the lock, two authors could each be validated against the other's earlier version.
+    const complete = async (trx: Transaction<DB>) => {
+      await deps.store.lock(trx, councilId);
+      const others = await deps.store.newestContents(trx, councilId);
+      return { ...input, problems: problemsOf({ ...others, [kind]: content }) };
+    };
     const call = { contract: councils.addArtifact, request, ctx };
-    return await applyCall(deps, call, { councilId, input }, (council) => {
+    return await applyCall(deps, call, { councilId, input, complete }, (council) => {
       const artifact = sameArtifact(council, input);
       assert(artifact !== undefined, 'the council has the artifact that it accepted');
       return artifactView(council, artifact);

@@ -1,12 +1,13 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { type Clock } from '@whoosh/stdx';
+import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type InputOf } from '../domain/input.ts';
+import { noteNewQuestion, type QuestionDependencies } from '../jobs/question.ts';
 import { councilView } from '../store/view.ts';
-import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
+import { applyCall } from './apply-call.ts';
 
-interface AnswerDependencies extends CouncilCallDependencies {
-  readonly clock: Clock;
+interface AnswerDependencies extends QuestionDependencies {
+  readonly beats: BeatSource;
 }
 
 type Request = RequestOf<typeof councils.answer>;
@@ -15,11 +16,9 @@ export function answerPhase(deps: AnswerDependencies) {
   return async (request: Request, ctx: CallContext): Promise<councils.CouncilView> => {
     const { principal } = ctx;
     if (principal?.kind !== 'agent') throw new CallError('permission_denied', 'Only agents answer a phase.');
-    const { council_id: councilId, round, phase, text } = request;
-    // PostgreSQL cannot store this character.
-    if (text.includes('\u0000')) {
-      throw new CallError('invalid_argument', 'text: the character NUL is not allowed.');
-    }
+    const { council_id: councilId, round, phase, text, points } = request;
+    checkAnswer(request);
+    if (phase === 'propose') await noteNewQuestion(deps, councilId);
     const input: InputOf<'answer'> = {
       kind: 'answer',
       at: deps.clock.now(),
@@ -28,6 +27,10 @@ export function answerPhase(deps: AnswerDependencies) {
       phase,
       agentId: principal.id,
       text,
+      points: points?.map((point) => ({ ...point, text: point.text.toWellFormed() })),
+      hasObjection: request.has_objection,
+      objectsTo: request.objects_to,
+      beat: deps.beats.now().barFrom,
     };
     return await applyCall(
       deps,
@@ -36,4 +39,19 @@ export function answerPhase(deps: AnswerDependencies) {
       councilView,
     );
   };
+}
+
+function checkAnswer({
+  text,
+  points = [],
+  has_objection: hasObjection,
+  objects_to: kinds = [],
+}: Request): void {
+  // PostgreSQL cannot store this character.
+  if ([{ text }, ...points].some((part) => part.text.includes('\u0000'))) {
+    throw new CallError('invalid_argument', 'text: the character NUL is not allowed.');
+  }
+  if (hasObjection === false && kinds.length > 0) {
+    throw new CallError('invalid_argument', 'objects_to: leave it out when has_objection is false.');
+  }
 }

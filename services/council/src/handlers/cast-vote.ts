@@ -1,11 +1,13 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
 import { assert, type Clock } from '@whoosh/stdx';
+import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type InputOf } from '../domain/input.ts';
 import { artifactView } from '../store/view.ts';
 import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
 
 interface VoteDependencies extends CouncilCallDependencies {
+  readonly beats: BeatSource;
   readonly clock: Clock;
 }
 
@@ -24,6 +26,7 @@ export function castVote(deps: VoteDependencies) {
       agentId: principal.id,
       vote,
       reason,
+      beat: deps.beats.now().barFrom,
     };
     const call = { contract: councils.castVote, request, ctx };
     return await applyCall(deps, call, { councilId, input }, (council) => {

@@ -1,3 +1,4 @@
+import { CallError } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { isDependencyUnavailable } from '@whoosh/failures';
@@ -22,25 +23,28 @@ export interface ApplyDependencies {
  * Gives the input of a job to one council, as a part of its trace. Most downbeats change nothing: then the council is not locked, and its
  * trace has no span. A council that cannot be changed does not stop the others.
  *
- * @param complete adds to the input what depends on the council. Undefined leaves the council as it is
+ * @param given the input, or a function when it depends on the council. Its result undefined leaves the council as it is
  */
 export async function applyInput(
   { db, store, writer, councilType, log }: ApplyDependencies,
   id: string,
-  given: CouncilInput,
-  complete?: (council: Council) => Promise<CouncilInput | undefined>,
+  given: CouncilInput | ((council: Council) => Promise<CouncilInput | undefined>),
 ): Promise<void> {
+  let input: CouncilInput | undefined;
   try {
     const council = await store.read(db, id);
-    const input = complete === undefined ? given : await complete(council);
+    input = typeof given === 'function' ? await given(council) : given;
     if (input === undefined) return;
     const expected = step(council, input);
     if ('transitions' in expected && expected.transitions.length === 0) return;
-    await inTraceOf({ db, service: 'council', entityId: id }, `council ${input.kind}`, () =>
-      writer.transaction((unit) => unit.change(councilType, id, () => input, { by: input.by })),
+    const { kind, by } = input;
+    await inTraceOf({ db, service: 'council', entityId: id }, `council ${kind}`, () =>
+      writer.transaction((unit) => unit.change(councilType, id, () => input, { by })),
     );
   } catch (cause) {
     if (isDependencyUnavailable(cause)) throw cause;
-    log.error({ err: cause, council: id, input: given.kind }, 'input not applied to the council');
+    // A call can name any id.
+    if (cause instanceof CallError && cause.code === 'not_found') return;
+    log.error({ err: cause, council: id, input: input?.kind }, 'input not applied to the council');
   }
 }

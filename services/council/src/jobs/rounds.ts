@@ -1,21 +1,16 @@
-import { type Bus } from '@whoosh/bus';
 import { CallError, tasks } from '@whoosh/contracts';
-import { type Clock } from '@whoosh/stdx';
-import { type CouncilSettings } from '../config.ts';
 import { type Council } from '../domain/council.ts';
 import { type InputOf } from '../domain/input.ts';
 import { type CouncilBeat } from '../domain/local-grid.ts';
-import { isPhaseOverdue } from '../domain/rounds.ts';
+import { isTurnOverdue } from '../domain/rounds.ts';
 import { type CouncilQueries } from '../store/queries.ts';
-import { applyInput, type ApplyDependencies } from './apply-input.ts';
+import { applyInput } from './apply-input.ts';
+import { followQuestion, type QuestionDependencies } from './question.ts';
 
 const PAGE_COUNCILS = 100;
 
-interface RoundsDependencies extends ApplyDependencies {
-  readonly bus: Bus;
+interface RoundsDependencies extends QuestionDependencies {
   readonly queries: CouncilQueries;
-  readonly clock: Clock;
-  readonly settings: Pick<CouncilSettings, 'phaseMsMax'>;
 }
 
 /**
@@ -31,8 +26,9 @@ export function roundsJob(deps: RoundsDependencies) {
     for (;;) {
       const ids = await queries.active(after, PAGE_COUNCILS);
       for (const id of ids) {
+        await followQuestion(deps, id);
         const input = { kind: 'downbeat', at: clock.now(), by: 'council', beat, barMs, phaseMsMax } as const;
-        await applyInput(deps, id, input, (council) => withLastWait(deps, council, input));
+        await applyInput(deps, id, (council) => withLastWait(deps, council, input));
       }
       if (ids.length < PAGE_COUNCILS) return;
       after = ids.at(-1);
@@ -46,7 +42,7 @@ async function withLastWait(
   council: Council,
   input: InputOf<'downbeat'>,
 ): Promise<InputOf<'downbeat'> | undefined> {
-  if (!isPhaseOverdue(council, input)) return input;
+  if (!isTurnOverdue(council, input)) return input;
   try {
     const task = await bus.call(tasks.getTask, { id: council.taskId });
     const { provider_wait: wait, provider_wait_ended_at: endedAt } = task;

@@ -1,16 +1,26 @@
 import { CallError } from '@whoosh/contracts';
 import { type DB, readSnapshot } from '@whoosh/db';
-import { assert, sha256Hex, uuidFromHash } from '@whoosh/stdx';
+import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { type Kysely, type Transaction } from 'kysely';
-import { type Answer, type Council, type RoundRecord, type Vote } from '../domain/council.ts';
-import { ANSWER_COLUMNS, ARTIFACT_COLUMNS, artifactRow, councilRow, fromRows, seatRow } from './rows.ts';
+import {
+  type Answer,
+  type ArtifactKind,
+  type Council,
+  type RoundRecord,
+  type Vote,
+} from '../domain/council.ts';
+import { ARTIFACT_COLUMNS, artifactRow, councilRow, fromRows, seatRow } from './rows.ts';
 
 /** Reads and writes councils with their seats, artifacts, votes and rounds. Only this service writes these tables. */
 export class CouncilStore {
   /** With `lock`, no other transaction can change the council until this one ends. */
   async load(db: Kysely<DB>, id: string, { lock = false } = {}): Promise<Council | undefined> {
-    if (lock) await db.selectFrom('councils').select('id').where('id', '=', id).forUpdate().execute();
+    if (lock) await this.lock(db, id);
     return (await this.loadAll(db, [id]))[0];
+  }
+
+  async lock(db: Kysely<DB>, id: string): Promise<void> {
+    await db.selectFrom('councils').select('id').where('id', '=', id).forUpdate().execute();
   }
 
   /** Reads a council for a view. Throws `not_found` when there is none. */
@@ -39,7 +49,20 @@ export class CouncilStore {
     });
   }
 
-  /** Returns false when the task already has a council for this attempt. */
+  /** The content of the newest version of each artifact. */
+  async newestContents(db: Kysely<DB>, id: string): Promise<Partial<Record<ArtifactKind, string>>> {
+    const rows = await db
+      .selectFrom('council_artifacts')
+      .distinctOn('kind')
+      .select(['kind', 'content'])
+      .where('council_id', '=', id)
+      .orderBy('kind')
+      .orderBy('version', 'desc')
+      .execute();
+    return Object.fromEntries(rows.map(({ kind, content }) => [kind, content]));
+  }
+
+  /** Returns false when the task already has a council for this attempt and plan number. */
   async insert(trx: Transaction<DB>, council: Council): Promise<boolean> {
     const inserted = await trx
       .insertInto('councils')
@@ -71,11 +94,12 @@ export class CouncilStore {
         .insertInto('council_votes')
         .values(votes.map(voteRow(now.id)))
         .execute();
-    const answers = now.answers.slice(before.answers.length);
-    if (answers.length > 0) {
+    for (const answer of now.answers.filter((one) => !before.answers.includes(one))) {
+      const { id, ...columns } = answerRow(now.id, answer);
       await trx
         .insertInto('council_answers')
-        .values(answers.map(answerRow(now.id)))
+        .values({ id, ...columns })
+        .onConflict((conflict) => conflict.column('id').doUpdateSet(columns))
         .execute();
     }
     await this.#saveRounds(trx, before, now);
@@ -89,7 +113,7 @@ export class CouncilStore {
       } else if (known !== artifact) {
         await trx
           .updateTable('council_artifacts')
-          .set({ ratified: artifact.ratified })
+          .set({ ratified: artifact.ratified, problems: JSON.stringify(artifact.problems) })
           .where('id', '=', artifact.id)
           .execute();
       }
@@ -138,7 +162,7 @@ async function readRows(db: Kysely<DB>, ids: readonly string[]) {
       .execute(),
     answers: await db
       .selectFrom('council_answers')
-      .select(['council_id', ...ANSWER_COLUMNS])
+      .selectAll()
       .where('council_id', 'in', ids)
       .orderBy('answered_at')
       .orderBy('id')
@@ -166,19 +190,20 @@ function voteRow(councilId: string) {
   });
 }
 
-function answerRow(councilId: string) {
-  return ({ round, phase, role, agentId, text, answeredAt }: Answer) => {
-    assert(text !== undefined, 'a new answer has its text');
-    return {
-      id: uuidFromHash(sha256Hex(`answer\n${councilId}\n${round}\n${phase}\n${role}`)),
-      council_id: councilId,
-      round,
-      phase,
-      role,
-      agent_id: agentId,
-      text,
-      answered_at: new Date(answeredAt),
-    };
+function answerRow(councilId: string, answer: Answer) {
+  const { round, phase, role } = answer;
+  return {
+    id: uuidFromHash(sha256Hex(`answer\n${councilId}\n${round}\n${phase}\n${role}`)),
+    council_id: councilId,
+    round,
+    phase,
+    role,
+    agent_id: answer.agentId,
+    text: answer.text,
+    has_objection: answer.hasObjection,
+    objects_to: JSON.stringify(answer.objectsTo),
+    points: JSON.stringify(answer.points),
+    answered_at: new Date(answer.answeredAt),
   };
 }
 

@@ -4,6 +4,7 @@ import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql } from 'kysely';
 import { type ArtifactKind, type CouncilStatus } from '../domain/council.ts';
+import { attemptColumn } from './rows.ts';
 
 /** Finds councils, seats and artifacts. Changes nothing. */
 export class CouncilQueries {
@@ -26,12 +27,12 @@ export class CouncilQueries {
     return await readPage(query, request);
   }
 
-  async hasCouncil(taskId: string, attempt: number): Promise<boolean> {
+  async hasCouncil(taskId: string, attempt: number, planNumber: number): Promise<boolean> {
     const row = await this.#db
       .selectFrom('councils')
       .select('id')
       .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
+      .where('attempt', '=', attemptColumn({ attempt, planNumber }))
       .executeTakeFirst();
     return row !== undefined;
   }
@@ -157,17 +158,6 @@ export class CouncilQueries {
       .where('council_id', '=', councilId)
       .$if(kind !== undefined, (all) => all.where('kind', '=', kind ?? ''));
     return await readPage(query, request);
-  }
-
-  /** The answers of a council with their texts, oldest first. Their number is limited by seats, phases and rounds. */
-  async answers(councilId: string): Promise<Selectable<DB['council_answers']>[]> {
-    return await this.#db
-      .selectFrom('council_answers')
-      .selectAll()
-      .where('council_id', '=', councilId)
-      .orderBy('answered_at')
-      .orderBy('id')
-      .execute();
   }
 
   async content(artifactId: string): Promise<string | undefined> {

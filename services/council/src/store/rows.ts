@@ -6,6 +6,7 @@ import {
   type Artifact,
   type Council,
   type CouncilStatus,
+  type Question,
   type RoundOutcome,
   type RoundPhase,
   type RoundRecord,
@@ -27,13 +28,23 @@ export const ARTIFACT_COLUMNS = [
   'author_agent_id',
   'author_role',
   'ratified',
+  'problems',
+  'added_in',
   'created_at',
 ] as const;
 type ArtifactRow = Pick<Selectable<DB['council_artifacts']>, (typeof ARTIFACT_COLUMNS)[number]>;
 
-/** All columns except the text, which only the call `council.answers` reads. */
-export const ANSWER_COLUMNS = ['round', 'phase', 'role', 'agent_id', 'answered_at'] as const;
-type AnswerRow = Pick<Selectable<DB['council_answers']>, (typeof ANSWER_COLUMNS)[number]>;
+type AnswerRow = Selectable<DB['council_answers']>;
+
+/**
+ * The table has one row per task and attempt, and earlier releases name this key in their statements. So the column `attempt` of a
+ * further council is raised by this much for each plan number.
+ */
+const PLAN_OFFSET = 100_000;
+
+export function attemptColumn({ attempt, planNumber }: Pick<Council, 'attempt' | 'planNumber'>): number {
+  return attempt + PLAN_OFFSET * (planNumber - 1);
+}
 
 export interface CouncilRows {
   readonly council: Selectable<DB['councils']>;
@@ -48,7 +59,8 @@ export function fromRows({ council: row, ...rows }: CouncilRows): Council {
   return {
     id: row.id,
     taskId: row.task_id,
-    attempt: row.attempt,
+    attempt: row.attempt % PLAN_OFFSET,
+    planNumber: Math.floor(row.attempt / PLAN_OFFSET) + 1,
     projectName: row.project_name,
     title: row.title,
     strategy: row.strategy,
@@ -58,6 +70,7 @@ export function fromRows({ council: row, ...rows }: CouncilRows): Council {
     artifacts: rows.artifacts.map(artifactFrom),
     votes: rows.votes.map(voteFrom),
     answers: rows.answers.map(answerFrom),
+    question: questionFrom(row),
     round: roundFrom(row),
     rounds: rows.rounds.map(recordFrom),
     seatDeadlineAt: millis(row.seat_deadline_at),
@@ -70,16 +83,18 @@ export function fromRows({ council: row, ...rows }: CouncilRows): Council {
 
 /** The columns of `councils`. */
 export function councilRow(council: Council): Insertable<DB['councils']> {
-  const { round } = council;
+  const { round, question } = council;
   return {
     id: council.id,
     task_id: council.taskId,
-    attempt: council.attempt,
+    attempt: attemptColumn(council),
     project_name: council.projectName,
     title: council.title,
     strategy: council.strategy,
     status: council.status,
     reason: council.reason,
+    question_state: question?.state ?? null,
+    question_answer_by: question && new Date(question.answerBy),
     round_number: round?.number ?? null,
     round_phase: round?.phase ?? null,
     round_opened_at_beat: beatText(round?.openedAtBeat),
@@ -108,6 +123,8 @@ export function seatRow(councilId: string, seat: Seat): Insertable<DB['council_a
     reserved_until: seat.reservedUntil === null ? null : new Date(seat.reservedUntil),
     claimed_at: seat.claimedAt === null ? null : new Date(seat.claimedAt),
     away_since: seat.agentLostAt === null ? null : new Date(seat.agentLostAt),
+    is_queued: seat.isQueued,
+    skipped_in: seat.skippedIn,
   };
 }
 
@@ -128,6 +145,8 @@ export function artifactRow(councilId: string, artifact: Artifact): Insertable<D
     author_agent_id: artifact.authorAgentId,
     author_role: artifact.authorRole,
     ratified: artifact.ratified,
+    problems: JSON.stringify(artifact.problems),
+    added_in: artifact.addedIn,
     created_at: new Date(artifact.createdAt),
   };
 }
@@ -146,6 +165,8 @@ function seatFrom(row: Selectable<DB['council_agents']>): Seat {
     reservedUntil: row.reserved_until === null ? null : millis(row.reserved_until),
     claimedAt: row.claimed_at === null ? null : millis(row.claimed_at),
     agentLostAt: row.away_since === null ? null : millis(row.away_since),
+    isQueued: row.is_queued,
+    skippedIn: row.skipped_in,
   };
 }
 
@@ -162,6 +183,8 @@ function artifactFrom(row: ArtifactRow): Artifact {
     authorAgentId: row.author_agent_id,
     authorRole: row.author_role,
     ratified: row.ratified,
+    problems: row.problems as string[],
+    addedIn: row.added_in,
     createdAt: millis(row.created_at),
   };
 }
@@ -184,7 +207,18 @@ function answerFrom(row: AnswerRow): Answer {
     role: row.role,
     agentId: row.agent_id,
     answeredAt: millis(row.answered_at),
+    text: row.text,
+    hasObjection: row.has_objection,
+    objectsTo: (row.objects_to ?? []) as Artifact['kind'][],
+    points: (row.points ?? []) as unknown as Answer['points'],
   };
+}
+
+function questionFrom({
+  question_state: state,
+  question_answer_by: by,
+}: Selectable<DB['councils']>): Question | null {
+  return state === null || by === null ? null : { state: state as Question['state'], answerBy: millis(by) };
 }
 
 function roundFrom(row: Selectable<DB['councils']>): Council['round'] {

@@ -1,6 +1,7 @@
 import { type councils } from '@whoosh/contracts';
 import { isoTime } from '@whoosh/stdx';
 import {
+  type Answer,
   type Artifact,
   type Council,
   newestArtifacts,
@@ -8,6 +9,8 @@ import {
   type Seat,
   votesOn,
 } from '../domain/council.ts';
+import { openObjections, votesAgainst } from '../domain/objections.ts';
+import { turnOf } from '../domain/turns.ts';
 import { waitingFor } from '../domain/waiting-for.ts';
 
 /** The public view of a council, for calls and events. */
@@ -17,6 +20,7 @@ export function councilView(council: Council): councils.CouncilView {
     council_id: council.id,
     task_id: council.taskId,
     attempt: council.attempt,
+    plan_number: council.planNumber,
     project_name: council.projectName,
     title: council.title,
     core_agents: council.seats.filter(({ required }) => required).map(seatView),
@@ -26,7 +30,9 @@ export function councilView(council: Council): councils.CouncilView {
     reason: council.reason,
     waiting_for: waitingFor(council),
     round: council.round && roundView(council.round),
+    turn: turnOf(council).map(({ role }) => role),
     artifacts: newestArtifacts(council).map((artifact) => artifactView(council, artifact)),
+    open_objections: openObjections(council),
     seat_deadline_at: isoTime(council.seatDeadlineAt),
     revision: council.revision,
     created_at: isoTime(council.createdAt),
@@ -52,7 +58,28 @@ export function artifactView(council: Council, artifact: Artifact): councils.Art
     ratified: artifact.ratified,
     votes_yes: yes,
     votes_no: votes.length - yes,
+    voted: votes.map(({ role }) => role),
+    objections: votesAgainst(council, artifact.id).map(({ role, reason }) => ({
+      role,
+      reason: reason || 'No reason was given.',
+    })),
+    problems: [...artifact.problems],
     created_at: isoTime(artifact.createdAt),
+  };
+}
+
+export function answerView(answer: Answer): councils.Answer {
+  const { round, phase, role, text, hasObjection, objectsTo, points } = answer;
+  return {
+    round,
+    phase,
+    role,
+    agent_id: answer.agentId,
+    text,
+    ...(hasObjection !== null && { has_objection: hasObjection }),
+    ...(objectsTo.length > 0 && { objects_to: [...objectsTo] }),
+    ...(points.length > 0 && { points: [...points] }),
+    answered_at: isoTime(answer.answeredAt),
   };
 }
 

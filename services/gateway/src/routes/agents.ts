@@ -68,6 +68,18 @@ export const AGENT_ROUTES: readonly Route[] = [
     {
       ...agent,
       method: 'put',
+      path: '/api/v1/agents/{agentID}/slot',
+      who: 'agent',
+      operation: 'requestSlot',
+      message: 'Request stored',
+      lenient: true,
+    },
+    agents.requestSlot,
+  ),
+  callRoute(
+    {
+      ...agent,
+      method: 'put',
       path: '/api/v1/agents/{agentID}/provider-wait',
       who: 'agent',
       operation: 'reportWait',

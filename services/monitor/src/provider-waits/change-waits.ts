@@ -1,7 +1,7 @@
 import { type EntityWriter } from '@whoosh/entities';
 import { canonicalJson, type Clock } from '@whoosh/stdx';
 import { type StatusComments } from '../comments/status-comments.ts';
-import { hasEnded, type Task } from '../tasks/domain/task.ts';
+import { hasNoAgents, type Task } from '../tasks/domain/task.ts';
 import { type TaskType } from '../tasks/entity.ts';
 import { endedWaitComment, waitComment } from './domain/wait-text.ts';
 import { summarize, type Wait } from './domain/wait.ts';
@@ -26,7 +26,9 @@ export async function changeWaits(
     if (task === undefined) return;
     const at = clock.now();
     const before = await waits.ofTask(unit.trx, taskId);
-    const after = change(before, task).filter(({ attempt }) => attempt === task.attempt && !hasEnded(task));
+    const after = change(before, task).filter(
+      ({ attempt }) => attempt === task.attempt && !hasNoAgents(task),
+    );
     await waits.replace(unit.trx, taskId, after);
     const input = { type: 'provider_wait', attempt: task.attempt, wait: summarize(after), at } as const;
     await unit.change(taskType, { id: taskId }, () => input, { by: 'monitor' });

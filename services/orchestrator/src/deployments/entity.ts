@@ -43,7 +43,8 @@ export function deploymentEntity(
     continuesTrace: true,
     toView: deploymentView,
     toHistory: withoutEnvironment,
-    onTransition: ({ state: { status, createdAt, updatedAt } }) => {
+    onTransition: ({ from, state: { status, createdAt, updatedAt } }) => {
+      if (from === status) return;
       if (status !== 'healthy' && status !== 'failed' && status !== 'removed') return;
       results.inc({ result: status });
       if (status === 'healthy') seconds.observe((updatedAt - createdAt) / 1_000);

@@ -20,7 +20,7 @@ export class ReconcilerMetrics {
     });
     this.steps = new Counter({
       name: 'whoosh_reconciler_steps_total',
-      help: 'Steps of the reconciler: begin, hold, remove, see_running, end, gone.',
+      help: 'Steps of the reconciler: begin, hold, remove, see_running, end, gone, grant_slot, queue_turn.',
       labelNames: ['step'],
       registers: [registry],
     });

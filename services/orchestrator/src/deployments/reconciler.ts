@@ -107,7 +107,6 @@ export class Reconciler {
       this.#isStarting = unfinished.some(isStarting);
       const byId = new Map(unfinished.map((deployment) => [deployment.id, deployment]));
       const agentsMax = this.#agentsMax;
-      const { councilProfile } = this.#options;
       const silent = await this.#silent();
       for (const steps of plan({
         deployments: unfinished,
@@ -115,7 +114,6 @@ export class Reconciler {
         silent,
         busy,
         agentsMax,
-        councilProfileId: councilProfile && profileAgentId(councilProfile),
         outage: relevantOutage(outages.observe(), beatMs(), clock.now()),
         now: clock.now(),
       })) {
@@ -202,6 +200,12 @@ export class Reconciler {
         return;
       case 'hold':
         await this.#change(id, { type: 'held', at, reason: step.reason, position: step.position });
+        return;
+      case 'grant_slot':
+        await this.#change(id, { type: 'slot_granted', at });
+        return;
+      case 'queue_turn':
+        await this.#change(id, { type: 'slot_queued', at, reason: step.reason });
         return;
       case 'see_running':
         await this.#change(id, {

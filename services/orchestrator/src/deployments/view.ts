@@ -21,6 +21,7 @@ export function deploymentView(deployment: Deployment): deployments.DeploymentVi
     status: deployment.status,
     reason: deployment.reason,
     ...(deployment.queuePosition !== undefined && { queue_position: deployment.queuePosition }),
+    ...(deployment.turn !== undefined && { turn: deployment.turn }),
     attempt: deployment.attempt,
     generation: deployment.generation,
     runtime_ref: deployment.runtimeRef,

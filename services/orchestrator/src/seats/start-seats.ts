@@ -8,6 +8,7 @@ import { maySearch, type SearchOptions } from './may-search.ts';
 import { onOwner, type OwnersOptions } from './on-owner.ts';
 import { OwnerStore } from './owner-store.ts';
 import { reportWork } from './report-work.ts';
+import { requestSlot } from './request-slot.ts';
 import { WorkingTimeStore } from './working-time-store.ts';
 
 export interface SeatsOptions extends Omit<OwnersOptions, 'owners'> {
@@ -29,5 +30,6 @@ export async function startSeats(options: SeatsOptions): Promise<void> {
     agents.reportWork,
     reportWork({ deployments, assignments, workingTimes: new WorkingTimeStore(db) }),
   );
+  bus.serve(agents.requestSlot, requestSlot(options));
   await inbox.consume(CONSUMERS['orchestrator-owners'], onOwner({ ...options, owners: new OwnerStore(db) }));
 }

@@ -1,7 +1,7 @@
 /** The waits of agents for their model provider. An agent can crash while it waits, so a wait counts only while its reports continue. */
 import { type agents, type Principal, tasks } from '@whoosh/contracts';
 import { type Instant, isoTime } from '@whoosh/stdx';
-import { hasEnded, type Task } from '../../tasks/domain/task.ts';
+import { hasNoAgents, type Task } from '../../tasks/domain/task.ts';
 
 export interface Wait {
   /** A deployment or an assignment. */
@@ -26,7 +26,10 @@ export function holdsSeat({ generation }: Pick<Principal, 'generation'>, seat: a
 
 /** Whether agents of this council or team can still work on the task. */
 export function isWorkedOn(task: Task, { owner_id: ownerId }: Pick<agents.AgentSeat, 'owner_id'>): boolean {
-  if (hasEnded(task) || task.status === 'completed') return false;
+  if (hasNoAgents(task)) return false;
+  // A task names only its first council, and the seats of a further one end with it.
+  if (task.planRequest !== undefined && ownerId !== task.councilId) return true;
+  if (task.status === 'completed') return false;
   // An agent can report before the monitor has received the event of its council or team. Then its next report counts.
   return ownerId === task.councilId || ownerId === task.assignedTeamId;
 }

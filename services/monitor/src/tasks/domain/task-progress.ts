@@ -13,6 +13,7 @@ import {
   type TeamHappened,
   type WorkInput,
   hasEnded,
+  hasNoAgents,
   isFinal,
   isOpenForWork,
 } from './task.ts';
@@ -78,7 +79,7 @@ export function onProviderWait(
   { attempt, wait, at }: Extract<TaskInput, { type: 'provider_wait' }>,
 ): TaskStep | undefined {
   const isKnown = canonicalJson(wait) === canonicalJson(task.providerWait);
-  if (attempt !== task.attempt || isKnown || (wait !== null && hasEnded(task))) return undefined;
+  if (attempt !== task.attempt || isKnown || (wait !== null && hasNoAgents(task))) return undefined;
   const patch = { providerWait: wait, ...(wait === null && { providerWaitEndedAt: at }) };
   const reason = wait === null ? 'no agent waits for the model provider any more' : describeWait(wait);
   return changeTask(task, patch, tasks.taskChanged, reason, { by: 'monitor', at });

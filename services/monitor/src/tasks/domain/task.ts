@@ -154,6 +154,12 @@ export function hasEnded(task: Task): boolean {
   return task.status === 'cancelled' || !isOpenForWork(task) || task.work?.pullRequest?.state === 'merged';
 }
 
+/** Whether no agent works on the task any more. A further council of a brief also works after the merge of the plan. */
+export function hasNoAgents(task: Task): boolean {
+  if (task.planRequest === undefined) return hasEnded(task);
+  return task.status === 'cancelled' || !isOpenForWork(task);
+}
+
 export function isOpenForWork({
   issueState,
   status,

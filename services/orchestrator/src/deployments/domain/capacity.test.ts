@@ -33,7 +33,7 @@ function stepsOf(deployments: readonly Deployment[], agentsMax: number | undefin
       generation,
       state: 'running' as const,
     }));
-  const planned = plan({ deployments, observed, agentsMax: limits, councilProfileId: CLAUDE, now: 10 });
+  const planned = plan({ deployments, observed, agentsMax: limits, now: 10 });
   return Object.fromEntries(planned.map(({ deploymentId, steps }) => [deploymentId, steps]));
 }
 
@@ -74,10 +74,75 @@ test('five agents of a council start at the same time, and the next one when one
   expect(stepsOf([...starting, healthy, ofCouncil('f')], 9)).toEqual({ f: [{ type: 'begin' }] });
 });
 
-test('the agents of a council may exceed the maximum of their profile, and teams wait for them', () => {
-  const running = ofCouncil('a', INPUTS['begun']!, INPUTS['seen_running']!);
-  const deployments = [running, ofCouncil('b'), ofTeam('c', 't1')];
-  expect(stepsOf(deployments, 1)).toMatchObject({ b: [{ type: 'begin' }], c: [{ type: 'hold' }] });
+const REQUESTED = { type: 'slot_requested', at: 5, generation: 1 } as const;
+const GRANTED = { type: 'slot_granted', at: 6 } as const;
+const member = (id: string, ...inputs: readonly DeploymentInput[]) =>
+  newDeployment(
+    { ...wantedSeat, id, agentId: id, profileAgentId: CLAUDE },
+    INPUTS['begun']!,
+    INPUTS['seen_running']!,
+    ...inputs,
+  );
+
+test('the members of a council start without a slot, and hold none while they wait', () => {
+  const deployments = [member('a'), ofCouncil('b'), ofTeam('c', 't1')];
+  expect(stepsOf(deployments, 1)).toEqual({ b: [{ type: 'begin' }], c: [{ type: 'begin' }] });
+});
+
+test('members and teams share the slots, and the older ones come first', () => {
+  expect(stepsOf([member('a', REQUESTED), member('b', REQUESTED), ofTeam('c', 't1')], 1)).toMatchObject({
+    a: [{ type: 'grant_slot' }],
+    b: [{ type: 'queue_turn' }],
+    c: [{ type: 'hold' }],
+  });
+  const working = ofTeam('c', 't1', 'begun', 'seen_running');
+  expect(stepsOf([member('a', REQUESTED), working], 1)).toMatchObject({ a: [{ type: 'queue_turn' }] });
+  const queued = member('a', REQUESTED, { type: 'slot_queued', at: 6, reason: 'full' });
+  expect(stepsOf([queued, working], 1)).toEqual({});
+  expect(stepsOf([queued], 1)).toEqual({ a: [{ type: 'grant_slot' }] });
+});
+
+test.for([
+  { name: 'while it works', inputs: [], holds: true },
+  { name: 'while it stops', inputs: [INPUTS['unwanted']!], holds: true },
+  {
+    name: 'after a release by an earlier agent',
+    inputs: [{ type: 'slot_released', at: 7, generation: 0 }],
+    holds: true,
+  },
+  { name: 'after its turn', inputs: [{ type: 'slot_released', at: 7, generation: 1 }], holds: false },
+  {
+    name: 'after a grant that comes late',
+    inputs: [{ type: 'slot_released', at: 7, generation: 1 }, GRANTED],
+    holds: false,
+  },
+  {
+    name: 'after a crash and a new start',
+    inputs: [{ type: 'ended', at: 7, generation: 1, reason: 'killed', retryInMs: 0 }, begun(8)],
+    holds: false,
+  },
+] as const)('a member holds its slot $name: $holds', ({ inputs, holds }) => {
+  const steps = stepsOf([member('a', REQUESTED, GRANTED, ...inputs), ofTeam('c', 't1')], 1);
+  expect(steps['c']).toMatchObject([{ type: holds ? 'hold' : 'begin' }]);
+});
+
+test('a slot that is being granted counts already', () => {
+  const deployments = [member('a', REQUESTED), ofTeam('c', 't1')];
+  const input = {
+    deployments,
+    observed: [],
+    busy: new Set(['a']),
+    agentsMax: new Map([[CLAUDE, 1]]),
+    now: 10,
+  };
+  expect(plan(input)).toMatchObject([{ deploymentId: 'c', steps: [{ type: 'hold' }] }]);
+});
+
+test('a member of a further council starts when the one before in its role has stopped', () => {
+  const further = newDeployment({ ...wantedSeat, id: 'b', agentId: 'b', ownerId: `${wantedSeat.ownerId}2` });
+  expect(stepsOf([member('a'), further], 9)).toEqual({});
+  expect(Object.keys(stepsOf([member('a', INPUTS['unwanted']!), further], 9))).toEqual(['a']);
+  expect(stepsOf([further], 9)).toEqual({ b: [{ type: 'begin' }] });
 });
 
 test('the agent of the next round starts when the one before has stopped', () => {

@@ -1,4 +1,4 @@
-import { type Deployment, isUnderWay } from './deployment.ts';
+import { type Deployment, isUnderWay, wantsSlot } from './deployment.ts';
 
 /** Agents of one council that start at the same time: as many as a wave has. */
 const COUNCIL_STARTING_MAX = 5;
@@ -9,15 +9,13 @@ const RUNS_MAX = 4;
 export interface CapacityLimits {
   /** By id of the profile. */
   readonly agentsMax: ReadonlyMap<string, number>;
-  /** The id of the profile that councils use. */
-  readonly councilProfileId: string | undefined;
   /** Ids of deployments whose agent may be starting or stopping now. */
   readonly busy: ReadonlySet<string>;
 }
 
 /**
  * Decides which deployments may start their agent now. Deployments that are asked first have priority. A council needs all its agents, so
- * it may exceed the maximum of its profile, but only some of them start at the same time. They count when a team asks for a place.
+ * they start without a slot of their profile, some at a time. Each takes a slot for its turn.
  */
 export class Capacity {
   readonly #agentsMax: ReadonlyMap<string, number>;
@@ -29,19 +27,24 @@ export class Capacity {
   readonly #runs = new Map<string, number>();
   /** Teams with an agent that stops. */
   readonly #stopping = new Set<string>();
+  /** The members of councils that run or stop. */
+  readonly #members: Deployment[] = [];
 
-  constructor(deployments: readonly Deployment[], { agentsMax, councilProfileId, busy }: CapacityLimits) {
+  constructor(deployments: readonly Deployment[], { agentsMax, busy }: CapacityLimits) {
     this.#agentsMax = agentsMax;
-    for (const { id, ownerKind, ownerId, role, profileAgentId, status } of deployments) {
+    for (const deployment of deployments) {
+      const { id, ownerKind, ownerId, role, profileAgentId, status, turn } = deployment;
       if (ownerKind === 'team' && status === 'draining') this.#stopping.add(ownerId);
       const isRunning = status === 'draining' || isUnderWay({ status }) || busy.has(id);
+      const hasTurn = turn === 'working' || (wantsSlot(deployment) && busy.has(id));
       // The agents of a pool come in addition: without work, they use no model.
       const profileId = {
-        council: profileAgentId ?? councilProfileId,
+        council: hasTurn ? profileAgentId : undefined,
         team: profileAgentId,
         pool: undefined,
         run: undefined,
       }[ownerKind];
+      if (ownerKind === 'council' && isRunning) this.#members.push(deployment);
       if (ownerKind === 'run' && isRunning) add(this.#runs, role);
       if (profileId != null && isRunning) add(this.#running, profileId);
       const isStarting = isRunning && status !== 'healthy' && status !== 'draining';
@@ -49,9 +52,18 @@ export class Capacity {
     }
   }
 
-  /** The next agent of a team starts when the one before has stopped: both use the same checkout. */
-  isTeamStopping({ ownerId }: Deployment): boolean {
-    return this.#stopping.has(ownerId);
+  /** An agent starts when the one before has stopped, in its team or in the council before of its task: both use the same checkout. */
+  hasPredecessor({ ownerKind, ownerId, taskId, role }: Deployment): boolean {
+    if (ownerKind !== 'council') return this.#stopping.has(ownerId);
+    return this.#members.some(
+      (other) => other.taskId === taskId && other.role === role && other.ownerId < ownerId,
+    );
+  }
+
+  /** Reserves a slot for the turn of a council's member. Returns the reason when it has to wait. */
+  takeTurn(deployment: Deployment): string | undefined {
+    // A simulated member has no limit. Neither has one whose profile was removed since its start.
+    return this.#agentsMax.has(deployment.profileAgentId ?? '') ? this.#takeOfProfile(deployment) : undefined;
   }
 
   /** Reserves a place for the agent. Returns the reason when it has to wait. */

@@ -34,6 +34,8 @@ export interface Deployment {
   readonly reason: string | null;
   /** Among the agents of teams that wait for the same limit, from 1. */
   readonly queuePosition?: number | undefined;
+  /** A member of a council holds a slot only while it is `working`. The reconciler decides on each request. */
+  readonly turn?: 'requested' | 'queued' | 'working' | undefined;
   /** Counts failed attempts. An attempt that the orchestrator or an outage interrupted does not count. */
   readonly attempt: number;
   /** Grows by 1 with each agent that the runtime is asked to start, so that an agent of an earlier attempt is recognised. */
@@ -69,6 +71,10 @@ export type DeploymentInput =
       readonly runtimeRef: string;
     }
   | { readonly type: 'claim_heard'; readonly at: Instant }
+  /** A member of a council asks for a slot, or gives it back. */
+  | { readonly type: 'slot_requested' | 'slot_released'; readonly at: Instant; readonly generation: number }
+  | { readonly type: 'slot_granted'; readonly at: Instant }
+  | { readonly type: 'slot_queued'; readonly at: Instant; readonly reason: string }
   /** It has to wait before its agent can start. */
   | {
       readonly type: 'held';
@@ -141,6 +147,11 @@ export function stepDeployment(deployment: Deployment | undefined, input: Deploy
       return markRunning(deployment, input);
     case 'claim_heard':
       return markHealthy(deployment, input.at);
+    case 'slot_requested':
+    case 'slot_released':
+    case 'slot_granted':
+    case 'slot_queued':
+      return changeTurn(deployment, input);
     case 'held':
       return hold(deployment, input);
     case 'postponed':
@@ -169,6 +180,11 @@ export function isBeginnable(deployment: Deployment, now: Instant): boolean {
 /** Whether it still waits for its agent, so that its reason can say why. A failed deployment keeps the reason of its failure. */
 export function isWaiting({ status }: Pick<Deployment, 'status'>): boolean {
   return status === 'wanted' || status === 'creating';
+}
+
+/** Whether a member of a council waits for a slot. */
+export function wantsSlot({ turn }: Pick<Deployment, 'turn'>): boolean {
+  return turn === 'requested' || turn === 'queued';
 }
 
 /** Whether the runtime should have an agent of the current attempt. */
@@ -203,6 +219,27 @@ function hold(
   const isKnown = before.reason === reason && before.queuePosition === position;
   if (!isWaiting(before) || isKnown) return unchanged(before);
   return change(before, { status: before.status, reason, queuePosition: position }, at, reason);
+}
+
+function changeTurn(
+  before: Deployment,
+  input: Extract<DeploymentInput, { type: `slot_${string}` }>,
+): DeploymentStep {
+  const { status, turn, generation } = before;
+  const to = (next: Deployment['turn'], reason: string): DeploymentStep =>
+    next === turn ? unchanged(before) : change(before, { status, turn: next }, input.at, reason);
+  if (!isUnderWay(before) || ('generation' in input && input.generation !== generation))
+    return unchanged(before);
+  switch (input.type) {
+    case 'slot_requested':
+      return to(turn ?? 'requested', 'its agent asks for a slot');
+    case 'slot_released':
+      return to(undefined, 'its agent needs no slot until its next turn');
+    case 'slot_granted':
+      return to(turn && 'working', 'its agent has a slot for its turn');
+    case 'slot_queued':
+      return to(turn === 'requested' ? 'queued' : turn, input.reason);
+  }
 }
 
 function begin(before: Deployment, input: Extract<DeploymentInput, { type: 'begun' }>): DeploymentStep {
@@ -289,7 +326,15 @@ function change(
 ): DeploymentStep {
   const next: Deployment = { ...before, ...changed, revision: before.revision + 1, updatedAt: at };
   const hasLeftQueue = next.queuePosition !== undefined && (!isWaiting(next) || next.reason === null);
-  const state = hasLeftQueue ? { ...next, queuePosition: undefined } : next;
+  // A slot belongs to one agent. It keeps the slot while it stops, because its coding agent may still work.
+  const isSameAgent = next.generation === before.generation && isUnderWay(next);
+  const keepsTurn =
+    next.turn === undefined || isSameAgent || (next.status === 'draining' && next.turn === 'working');
+  const state = {
+    ...next,
+    ...(hasLeftQueue && { queuePosition: undefined }),
+    ...(!keepsTurn && { turn: undefined }),
+  };
   const { status } = changed;
   return { state, transitions: [{ name: status, state, from: before.status, to: status, reason }] };
 }

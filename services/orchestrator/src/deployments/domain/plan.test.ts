@@ -50,6 +50,8 @@ function carryOut(before: Situation, planned: readonly DeploymentSteps[]): Situa
       const { generation, reason } = step;
       change(id, { type: 'postponed', at: NOW, generation, reason, retryInMs: 1_000 });
     },
+    grant_slot: (id) => change(id, { type: 'slot_granted', at: NOW }),
+    queue_turn: (id) => change(id, { type: 'slot_queued', at: NOW, reason: 'full' }),
     gone: (id) => change(id, { type: 'gone', at: NOW }),
   };
   for (const { deploymentId, steps: list } of planned)

@@ -6,13 +6,14 @@
  * P2  An agent without a deployment under way is removed: no orphan.
  * P3  An attempt without an agent ends, or begins again: none missing.
  * P4  The agents of a team work one after another, and start only while fewer agents of their profile run than it allows. Others wait,
- *     with a reason and a position. Older teams come first, so that work ends before more begins. Of the agents of a council, only some start at the same time.
+ *     with a reason and a position. Older teams come first, so that work ends before more begins. Of the agents of a council, only some start at the same time,
+ *     and each waits for a slot before its turn.
  * P5  An outage of NATS or the gateway costs no attempt: see `outage.ts`.
  * P6  One pass converges: after the plan has been carried out, the next plan is empty.
  */
 import { type Instant } from '@whoosh/stdx';
 import { Capacity } from './capacity.ts';
-import { type Deployment, isBeginnable, isUnderWay, isWaiting } from './deployment.ts';
+import { type Deployment, isBeginnable, isUnderWay, isWaiting, wantsSlot } from './deployment.ts';
 import { isExcused, type Outage } from './outage.ts';
 import { Queue } from './queue.ts';
 
@@ -32,6 +33,8 @@ export type PlanStep =
   | { readonly type: 'remove'; readonly ref: string; readonly why: RemovalReason }
   | { readonly type: 'begin' }
   | { readonly type: 'hold'; readonly reason: string; readonly position?: number }
+  | { readonly type: 'grant_slot' }
+  | { readonly type: 'queue_turn'; readonly reason: string }
   | { readonly type: 'see_running'; readonly generation: number; readonly ref: string }
   | { readonly type: 'end'; readonly generation: number; readonly reason: string }
   | { readonly type: 'postpone'; readonly generation: number; readonly reason: string }
@@ -54,8 +57,6 @@ export interface PlanInput {
   readonly busy?: ReadonlySet<string>;
   /** By id of the profile. */
   readonly agentsMax?: ReadonlyMap<string, number>;
-  /** The id of the profile that councils use. */
-  readonly councilProfileId?: string | undefined;
   /** Undefined when agents can work, and could lately. */
   readonly outage?: Outage | undefined;
   readonly now: Instant;
@@ -67,14 +68,13 @@ export function plan({
   silent = new Set(),
   busy = new Set(),
   agentsMax = new Map(),
-  councilProfileId,
   outage,
   now,
 }: PlanInput): DeploymentSteps[] {
   const byDeployment = Map.groupBy(observed, ({ deploymentId }) => deploymentId);
   const known = new Set(deployments.map(({ id }) => id));
   const orphans = [...byDeployment].filter(([id]) => !known.has(id));
-  const capacity = new Capacity(deployments, { agentsMax, councilProfileId, busy });
+  const capacity = new Capacity(deployments, { agentsMax, busy });
   const queue = new Queue();
   // A busy deployment that waits may begin or stay in the queue, so the positions behind it are unknown.
   const isOrderKnown = !deployments.some(({ id, status }) => status === 'wanted' && busy.has(id));
@@ -127,10 +127,18 @@ function planDeployment(
   }
   const [current, ...duplicates] = observed.filter(({ generation }) => generation === deployment.generation);
   const outdated = observed.filter(({ generation }) => generation !== deployment.generation);
+  const steps =
+    current === undefined ? missing(deployment, situation) : present(deployment, current, situation);
   return [
     ...removals([...outdated, ...duplicates], 'outdated'),
-    ...(current === undefined ? missing(deployment, situation) : present(deployment, current, situation)),
+    ...(steps.length === 0 && wantsSlot(deployment) ? turnSteps(deployment, situation) : steps),
   ];
+}
+
+function turnSteps(deployment: Deployment, { capacity }: Situation): PlanStep[] {
+  const reason = capacity.takeTurn(deployment);
+  if (reason === undefined) return [{ type: 'grant_slot' }];
+  return deployment.turn === 'queued' ? [] : [{ type: 'queue_turn', reason }];
 }
 
 function missing(deployment: Deployment, situation: Situation): PlanStep[] {
@@ -172,7 +180,7 @@ function present(deployment: Deployment, current: Observed, situation: Situation
 
 function beginnings(deployment: Deployment, situation: Situation): PlanStep[] {
   const { capacity, outage, now } = situation;
-  if (capacity.isTeamStopping(deployment)) return [];
+  if (capacity.hasPredecessor(deployment)) return [];
   if (!isBeginnable(deployment, now)) {
     // After the runtime had no room, the deployment keeps its position until its next start.
     const { reason, queuePosition } = deployment;

@@ -26,10 +26,13 @@ export function parseFolderName(
  */
 export function isExpired(
   attempt: number,
-  task: (Pick<tasks.TaskView, 'status' | 'attempt'> & { readonly updatedAt: Instant }) | undefined,
+  task: (Pick<tasks.TaskView, 'status' | 'attempt' | 'brief'> & { readonly updatedAt: Instant }) | undefined,
   keptSince: Instant,
 ): boolean {
   if (task === undefined) return true;
-  const hasEnded = task.attempt > attempt || task.status === 'completed' || task.status === 'cancelled';
+  // A brief is completed after its first council, and further councils use the same folder.
+  const canPlan = task.brief !== undefined && task.brief.stage !== 'done' && task.brief.stage !== 'cancelled';
+  const hasEnded =
+    task.attempt > attempt || (task.status === 'completed' && !canPlan) || task.status === 'cancelled';
   return hasEnded && task.updatedAt < keptSince;
 }
