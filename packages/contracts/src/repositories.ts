@@ -201,7 +201,7 @@ export const ensureLabels = call('monitor', 'repository.ensure_labels', {
   request: ById,
   reply: z.object({ created: z.array(z.string()), present: z.array(z.string()) }),
   errors: ['not_found', 'permission_denied'],
-  description: 'Creates the missing ones of the nine standard labels',
+  description: 'Creates the missing ones of the standard labels',
 });
 export const repositoryLogs = call('monitor', 'repository.logs', {
   request: z.strictObject({ id: Id, ...ListRequest }),

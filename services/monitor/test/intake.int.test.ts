@@ -65,14 +65,14 @@ function deliver(number: number, delivery: string = randomUUID()): Promise<unkno
 const replaceLabels = (number: number, labels: readonly string[]) =>
   environment.admin.send('PUT', `/repos/${REPO}/issues/${number}/labels`, { labels });
 
-test('a new repository gets the nine labels once, is scanned and becomes active', async () => {
+test('a new repository gets the standard labels once, is scanned and becomes active', async () => {
   await monitor();
   await add();
   await active();
   const repository = (await environment.bus.call(repositories.listRepositories, { limit: 5 })).items[0]!;
   const again = await environment.bus.call(repositories.ensureLabels, { id: repository.id });
   expect(again.created).toEqual([]);
-  expect(again.present).toHaveLength(9);
+  expect(again.present).toHaveLength(10);
   await expect(add()).rejects.toMatchObject({ code: 'conflict', details: { id: repository.id } });
 
   const page = { limit: 5, cursor: 'none of ours' };
