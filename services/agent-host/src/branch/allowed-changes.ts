@@ -7,7 +7,7 @@ import { agentChanges, type LeftOut, type LeftOutReason } from './domain/left-ou
 export interface ChangeRules {
   readonly repository: WorkRepository;
   readonly checkout: Checkout;
-  readonly isHeldBack: (path: string) => boolean;
+  readonly whyHeldBack: (path: string) => 'protected' | 'plan' | undefined;
 }
 
 export interface AllowedTree {
@@ -26,7 +26,7 @@ export async function allowedTree(
   wanted: string,
   overlay: readonly FileChange[],
 ): Promise<AllowedTree> {
-  const { repository, isHeldBack } = rules;
+  const { repository, whyHeldBack } = rules;
   const changes = agentChanges(await repository.changes(reference, wanted), overlay);
   const outsideLfs = new Set(await filesOutsideLfs(repository, wanted, changes));
   const leftOut: (LeftOut & FileChange)[] = [];
@@ -41,28 +41,31 @@ export async function allowedTree(
   const removed =
     kept.length === 0
       ? []
-      : (await repository.changes(reference, tree)).filter(({ path }) => isHeldBack(path));
+      : (await repository.changes(reference, tree)).filter(({ path }) => whyHeldBack(path) !== undefined);
   if (removed.length === 0) return { tree, leftOut };
-  const isInTheWay = ({ path }: FileChange) =>
-    removed.some((held) => held.path.startsWith(`${path}/`) || path.startsWith(`${held.path}/`));
+  const displaced = ({ path }: FileChange) =>
+    removed.find((held) => held.path.startsWith(`${path}/`) || path.startsWith(`${held.path}/`));
   return {
     tree: await repository.apply(
       reference,
-      kept.filter((change) => !isInTheWay(change)),
+      kept.filter((change) => displaced(change) === undefined),
     ),
     leftOut: [
       ...leftOut,
-      ...kept.filter(isInTheWay).map((change) => ({ ...change, reason: 'protected' as const })),
+      ...kept.flatMap((change) => {
+        const held = displaced(change);
+        return held === undefined ? [] : { ...change, reason: whyHeldBack(held.path) ?? 'protected' };
+      }),
     ],
   };
 }
 
 async function reasonAgainst(
   { path, after }: FileChange,
-  { isHeldBack, checkout }: ChangeRules,
+  { whyHeldBack, checkout }: ChangeRules,
 ): Promise<LeftOutReason | undefined> {
-  if (isHeldBack(path)) return 'protected';
-  if (!isGitLink(after)) return undefined;
+  const reason = whyHeldBack(path);
+  if (reason !== undefined || !isGitLink(after)) return reason;
   if (!(await checkout.submodules.paths()).includes(path)) return 'link';
   return (await checkout.submodules.isLocalCommit(path, after.id)) ? 'localSubmodule' : undefined;
 }

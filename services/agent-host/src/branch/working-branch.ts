@@ -89,6 +89,11 @@ export class WorkingBranch {
     return this.#merge !== undefined;
   }
 
+  /** The files that the newest commit lacks for this reason, although the agent has changed them. */
+  leftOut(reason: LeftOut['reason']): string[] {
+    return this.#leftOut.filter((each) => each.reason === reason).map(({ path }) => path);
+  }
+
   /** Files of the checkout with the branch's own versions of instructions. */
   async proposals(): Promise<readonly string[]> {
     return (await this.#overlay()).map(({ path }) => path).filter(isProposal);

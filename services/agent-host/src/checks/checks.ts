@@ -11,7 +11,7 @@ import {
 } from './domain/preparation.ts';
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
 import { type CommitRun, runChecks, type RunRequest } from './run-checks.ts';
-import { type BaseRun, type Beside, type CheckRun, type Checks, type ChecksOptions } from './types.ts';
+import { type BaseRun, type Beside, type Change, type CheckRun, type Checks, type ChecksOptions } from './types.ts';
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);
@@ -31,11 +31,11 @@ class RepositoryChecks implements Checks {
     this.#stored = new BaseResults(options);
   }
 
-  async run(commits: { readonly head: string; readonly base: string }, beside: Beside): Promise<CheckRun> {
+  async run({ order, ...commits }: Change, beside: Beside): Promise<CheckRun> {
     const { checks } = this.#options.plan;
-    if (checks.length === 0) return { results: [], notices: [], hasStoppedBackground: false };
+    if (checks.length === 0 && order === undefined) return { results: [], notices: [], hasStoppedBackground: false };
     if (this.#hasFixedPort) await beside.stopBackground();
-    const head = await runChecks(this.#options, { commit: commits.head, checks }, beside);
+    const head = await runChecks(this.#options, { commit: commits.head, checks, order }, beside);
     const failing = checks.filter((check) => (head.outcomes.get(check)?.exitCode ?? 0) !== 0);
     const base =
       commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
@@ -113,7 +113,8 @@ class RepositoryChecks implements Checks {
       if (outcome === undefined) return undefined;
       outcomes.set(check, outcome);
     }
-    return outcomes;
+    // Without a check, nothing stored shows that the preparation has passed.
+    return outcomes.size === 0 ? undefined : outcomes;
   }
 }
 

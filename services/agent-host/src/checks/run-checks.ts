@@ -2,8 +2,10 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type acceptance } from '@whoosh/contracts';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
+import { prepareTests } from '../acceptance/run-tests.ts';
 import { type Step } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { type Outcome, outcomeOf, textOf } from './domain/outcome.ts';
@@ -29,11 +31,15 @@ export interface CommitRun {
   /** The tracked files that a check has changed. */
   readonly changed: ReadonlyMap<Check, readonly string[]>;
   readonly hasStoppedBackground: boolean;
+  /** Undefined without an order. */
+  readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
 }
 
 export interface RunRequest {
   readonly commit: string;
   readonly checks: readonly Check[];
+  /** The acceptance tests run after the checks. */
+  readonly order?: acceptance.AcceptanceOrder | undefined;
   /** For the titles in the transcript. */
   readonly label?: string;
 }
@@ -57,7 +63,8 @@ export async function runChecksAlone(options: RunPlace, request: RunRequest): Pr
 
 type RunPlace = Pick<ChecksOptions, 'environment' | 'source' | 'folder' | 'report' | 'signal'>;
 
-async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest, processesBeside: number) {
+async function runOnce(options: RunPlace, request: RunRequest, processesBeside: number) {
+  const { commit, checks, order, label } = request;
   const { environment, source, folder, report, signal } = options;
   await mkdir(folder, { recursive: true });
   // Programs print real paths.
@@ -76,6 +83,7 @@ async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest,
   const texts = new Map<Check, string>();
   const changed = new Map<Check, readonly string[]>();
   const tracked = await rememberTrackedFiles(source, workspace);
+  const runTests = order && (await prepareTests(order, { workspace, home: place.home, tracked, report }));
   let hasConflict = processesBeside > 0 && failedSteps.some(({ name }) => name === 'setup');
   for (const check of hasConflict || findBlockingStep(failedSteps) ? [] : checks) {
     report({ state: 'executing', notes: `check: ${check.name}` });
@@ -88,6 +96,7 @@ async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest,
     const paths = await tracked.restore();
     if (paths.length > 0) changed.set(check, paths);
   }
+  const tested = hasConflict ? undefined : await runTests?.();
   if (processesBeside > 0 && !hasConflict && steps.some(({ name }) => name === 'setup')) {
     await sleep(Math.max(0, preparedMs + SERVER_START_MS - performance.now()), undefined, { signal });
     hasConflict = (await workspace.countBackground()) < processesBeside;
@@ -102,6 +111,7 @@ async function runOnce(options: RunPlace, { commit, checks, label }: RunRequest,
     prepared: tracked.prepared,
     changed,
     hasStoppedBackground: false,
+    acceptance: tested,
   };
   return { run, hasConflict };
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type CheckoutSource, type Workspace } from '../environment/types.ts';
 
-const LIST_BYTES_MAX = 16 * 1024 * 1024;
+const LIST_BYTES_MAX = 64 * 1024 * 1024;
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface TrackedFiles {
@@ -19,17 +19,13 @@ export async function rememberTrackedFiles(
   source: CheckoutSource,
   workspace: Workspace,
 ): Promise<TrackedFiles> {
-  const { checkout, variables } = workspace;
-  const { stdout } = await promisify(execFile)(
-    'git',
-    ['diff', '--name-only', '--no-renames', '--ignore-submodules', '-z', 'HEAD'],
-    { cwd: checkout, env: variables, maxBuffer: LIST_BYTES_MAX },
-  );
+  const { checkout } = workspace;
+  const args = ['diff', '--name-only', '--no-renames', '--ignore-submodules', '-z', 'HEAD'];
   const read = (path: string) => readFile(join(checkout, path)).catch(() => undefined);
   // Undefined stands for a deleted file.
   const kept = new Map<string, Buffer | undefined>();
   let bytes = 0;
-  for (const path of stdout.split('\0').filter((each) => each !== '')) {
+  for (const path of await listPaths(workspace, args)) {
     const stats = await lstat(join(checkout, path)).catch(() => undefined);
     bytes += stats?.size ?? 0;
     if (stats?.isFile() !== false && bytes <= KEPT_BYTES_MAX) kept.set(path, await read(path));
@@ -48,4 +44,14 @@ export async function rememberTrackedFiles(
     return [...changed, ...restored.filter((path) => !kept.has(path))];
   };
   return { prepared: [...kept.keys()], restore };
+}
+
+export function listTrackedFiles(workspace: Workspace): Promise<string[]> {
+  return listPaths(workspace, ['ls-files', '-z']);
+}
+
+async function listPaths({ checkout, variables }: Workspace, args: readonly string[]): Promise<string[]> {
+  const options = { cwd: checkout, env: variables, maxBuffer: LIST_BYTES_MAX };
+  const { stdout } = await promisify(execFile)('git', args, options);
+  return stdout.split('\0').filter((each) => each !== '');
 }

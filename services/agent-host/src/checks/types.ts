@@ -1,4 +1,4 @@
-import { type work } from '@whoosh/contracts';
+import { type acceptance, type work } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { type Log } from '@whoosh/telemetry';
@@ -27,7 +27,7 @@ export interface CheckRun {
   readonly notices: readonly string[];
   /** Whether the processes that `setup` has left in the workspace of the agent had to end. Then it needs a refresh before the next turn. */
   readonly hasStoppedBackground: boolean;
-  /** The run on the commit itself. Undefined when there are no checks. */
+  /** The run on the commit itself. Undefined when there are neither checks nor acceptance tests. */
   readonly head?: CommitRun;
 }
 
@@ -35,13 +35,20 @@ export interface CheckRun {
 export type BaseRun = Pick<CommitRun, 'outcomes' | 'missing' | 'hasStoppedBackground'> &
   Partial<Pick<CommitRun, 'steps'>>;
 
+export interface Change {
+  readonly head: string;
+  readonly base: string;
+  /** Its tests run on `head` only. */
+  readonly order?: acceptance.AcceptanceOrder | undefined;
+}
+
 export interface Checks {
   /**
    * Runs all checks in a fresh checkout of `head`, and compares failures with those of `base`.
    *
    * @param beside the workspace of the agent. Its `setup` can have started a server with a fixed port
    */
-  run(commits: { readonly head: string; readonly base: string }, beside: Beside): Promise<CheckRun>;
+  run(commits: Change, beside: Beside): Promise<CheckRun>;
   /** The outcomes of these checks on a base commit. They run only when no earlier task or turn has stored them. */
   onBase(commit: string, checks: readonly Check[], beside: Beside): Promise<BaseRun>;
   /** Runs checks on any commit, and compares nothing. */

@@ -1,4 +1,5 @@
 import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
+import { isPlanFile } from '@whoosh/plans';
 import { type RepositoryRules } from './repository-rules.ts';
 
 /** Instructions, hooks and tool servers that coding agents load by themselves. */
@@ -12,6 +13,16 @@ const INSTRUCTIONS = [
 export function isHeldBack(path: string, { paths }: Pick<RepositoryRules, 'paths'>): boolean {
   if (matchesAny(path, paths.protected)) return true;
   return matchesAny(path, PROTECTED_FILES) && !matchesAny(path, paths.allowed);
+}
+
+/** Returns undefined when the agent may change this file. No rule of the repository lets the step of a project change a plan. */
+export function whyHeldBack(
+  path: string,
+  rules: Pick<RepositoryRules, 'paths'>,
+  isStep: boolean,
+): 'protected' | 'plan' | undefined {
+  if (isStep && isPlanFile(path)) return 'plan';
+  return isHeldBack(path, rules) ? 'protected' : undefined;
 }
 
 /** Whether coding agents read this file as an instruction. It comes from the base branch, never from the working branch. */

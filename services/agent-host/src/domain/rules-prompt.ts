@@ -1,6 +1,7 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
-import { proof } from '@whoosh/contracts';
+import { type project, proof } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
+import { PLAN_RULE, testsPrompt } from '../acceptance/domain/prompts.ts';
 import { limited, marked } from './marked.ts';
 import { type RepositoryRules } from './repository-rules.ts';
 
@@ -19,9 +20,9 @@ export interface Surroundings {
 
 /** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
 export function rulesPrompt(
-  branches: { readonly branch: string; readonly base_branch: string },
+  task: { readonly branch: string; readonly base_branch: string; readonly project?: project.ProjectWork | undefined },
   { rules, plan, problems, pushWarning, screenshots }: Surroundings,
-  place: string = `It is a clone on the branch ${branches.branch}. The pull request goes into ${branches.base_branch}, which is also origin/${branches.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
+  place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
   const commands = limited(plan.checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX);
@@ -45,11 +46,13 @@ export function rulesPrompt(
     plan.checks.length === 0
       ? 'The repository defines no checks. Run the tests that it has.'
       : `These checks run after your turn, in a fresh checkout of your commit: without ignored files, and without what you have installed by hand. Run them yourself before you end your turn:\n\n\`\`\`sh\n${commands}\n\`\`\``,
+    ...(task.project === undefined ? [] : testsPrompt(task.project)),
     [
       `- Only a person may change these files, and your changes to them are not committed: ${listOf([...PROTECTED_FILES, ...paths.protected])}.`,
       ...(paths.allowed.length === 0
         ? []
         : [`- You may change these files, unless \`paths.protected\` names them: ${listOf(paths.allowed)}.`]),
+      ...(task.project === undefined ? [] : [`- ${PLAN_RULE}`]),
       `- Your branch may change at most ${limits.files} files. A rename counts once.`,
       `- Each turn ends after ${limits.turnMinutes} minutes, and all turns together after ${limits.taskMinutes} minutes.`,
     ].join('\n'),

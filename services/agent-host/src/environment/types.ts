@@ -28,6 +28,12 @@ export interface Step {
   readonly output: string;
 }
 
+export interface RunOptions {
+  readonly input?: string;
+  /** It can only lower the limit of the environment. */
+  readonly timeoutMs?: number;
+}
+
 /** A checkout with its tools, dependencies and services. Dispose ends all of its processes. */
 export interface Workspace extends AsyncDisposable {
   readonly checkout: string;
@@ -38,7 +44,7 @@ export interface Workspace extends AsyncDisposable {
   /** The steps of the last preparation. A failed step ends it, unless the step was guessed. */
   readonly steps: readonly Step[];
   /** Runs a shell line in the checkout, shows it in the transcript, and ends what it has started. */
-  run(name: string, line: string, options?: { readonly input?: string }): Promise<CommandResult>;
+  run(name: string, line: string, options?: RunOptions): Promise<CommandResult>;
   /** After the files have changed: installs when the key has changed, and runs `setup` again. */
   refresh(): Promise<void>;
   /** The number of processes that `setup` has left running. */

@@ -4,7 +4,7 @@ import { type Place } from './place.ts';
 import { Command, runCommand } from './run-command.ts';
 import { type Services } from './services/services.ts';
 import { endsPreparation, showCommand, stepOf, withNotes } from './shown-command.ts';
-import { type CommandResult, type EnvironmentOptions, type Step, type Workspace } from './types.ts';
+import { type CommandResult, type EnvironmentOptions, type RunOptions, type Step, type Workspace } from './types.ts';
 
 export interface WorkspaceParts {
   readonly place: Place;
@@ -45,9 +45,10 @@ export class PreparedWorkspace implements Workspace {
     return this.prepare(false);
   }
 
-  run(name: string, line: string, options?: { readonly input?: string }): Promise<CommandResult> {
+  run(name: string, line: string, options?: RunOptions): Promise<CommandResult> {
     const place = { ...this.#parts.place.commands, input: options?.input };
-    return this.#show({ name, run: line }, () => runCommand(line, place, this.#options.timeoutMs));
+    const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
+    return this.#show({ name, run: line }, () => runCommand(line, place, timeoutMs));
   }
 
   async countBackground(): Promise<number> {

@@ -1,11 +1,14 @@
-/** Checks a head of a pull request that no agent has submitted. The rules are those of the base branch, as in a round. */
+/**
+ * Checks a head of a pull request that no agent has submitted. The rules are those of the base branch, as in a round. On the tip of the base
+ * itself, only the acceptance tests run.
+ */
 import { join } from 'node:path';
 import { environments } from '@whoosh/contracts';
 import { createChecks } from '../checks/checks.ts';
 import { createEnvironment } from '../environment/environment.ts';
 import { trustedInstalls } from '../environment/trusted-installs.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
-import { planOf, readPlan } from '../work/read-plan.ts';
+import { planOfChange, readPlan } from '../work/read-plan.ts';
 import { failedRun, type RunResult } from './domain/run-result.ts';
 import { emptyReport, type OpenRun } from './open-run.ts';
 
@@ -15,25 +18,24 @@ const NO_WORKSPACE = { countBackground: () => Promise.resolve(0), stopBackground
 export async function checkHead(
   run: OpenRun,
   repository: WorkRepository,
-  { commit: head, branch, base_branch: baseBranch }: environments.RunHead,
+  { commit: head, branch, base_branch: baseBranch, acceptance: order }: environments.RunHead,
 ): Promise<RunResult> {
   const { session, commit: base, rules, options } = run;
   const { folder, cache, signal, log } = options;
   if (repository.branches.get(branch) !== head)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
-  const mergedInto = await findMergedInto(repository, head, base);
-  // A change can bring the first tests of a repository.
-  const isOwnPlan = rules.plan.checks.length === 0;
-  const plan = isOwnPlan ? await planOf(repository, head, rules.file) : rules.plan;
+  const isTip = branch === baseBranch;
+  const mergedInto = isTip ? [] : await findMergedInto(repository, head, base);
+  const plan = isTip ? rules.plan : await planOfChange(repository, head, rules, order !== undefined);
   await using environment = createEnvironment({
     ...options,
     plan,
-    defaultBranch: isOwnPlan ? undefined : await readDefaultBranch(run, repository),
+    defaultBranch: plan === rules.plan ? await readDefaultBranch(run, repository) : undefined,
     installs: trustedInstalls({ session, signal, log }),
   });
-  const checks = createChecks({ ...options, plan, environment, folder: join(folder, 'checks') });
-  const commits = { head, base: await repository.mergeBase(base, head) };
-  const { results, notices } = await checks.run(commits, NO_WORKSPACE);
+  const checks = createChecks({ ...options, plan: isTip ? { ...plan, checks: [] } : plan, environment, folder: join(folder, 'checks') });
+  const commits = { head, base: await repository.mergeBase(base, head), order };
+  const { results, notices, head: tried } = await checks.run(commits, NO_WORKSPACE);
   await cache.trim(signal);
   const hasFailed = results.some(({ status }) => status === 'failed' || status === 'could_not_run');
   return {
@@ -46,6 +48,7 @@ export async function checkHead(
       checks: [...results],
       notices: [...run.notices, ...notices],
       merged_into: mergedInto,
+      ...(tried?.acceptance && { acceptance: [...tried.acceptance] }),
     },
   };
 }

@@ -3,7 +3,6 @@ import { assert } from '@whoosh/stdx';
 import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
 import { UNFINISHED } from '../branch/domain/messages.ts';
 import { Hooks } from '../branch/hooks.ts';
-import { checksPrompt } from '../checks/domain/prompt.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
 import { withoutEmptyFixes } from '../domain/claimed-fixes.ts';
 import { findingPoints } from '../domain/finding-points.ts';
@@ -184,6 +183,7 @@ class Executor {
         continue;
       }
       await publisher.cleanHistory();
+      await this.#verifier.readOrder();
       if ((await this.#mergeOthers()) || (await this.#check()) || (await this.#prove())) continue;
       this.#task = await this.#round.readTask();
       if (await this.#takeFeedback()) continue;
@@ -200,7 +200,7 @@ class Executor {
   /** Runs the checks and the hook before a push. Returns whether the agent had a further turn. */
   async #check(): Promise<boolean> {
     const { branch, publisher } = this.#prepared;
-    const request = checksPrompt(await this.#verifier.run());
+    const request = await this.#verifier.run();
     this.#needsSetup ||= this.#verifier.present?.hasStoppedBackground === true;
     if (request !== undefined && this.#mayTurn('checks')) {
       await this.#take(followUp(request));
@@ -344,6 +344,7 @@ class Executor {
     const { branch, rules, start, missing, steps } = this.#prepared;
     const { outcome, title, summary, description, answers } = this.#answer;
     const { plan, present } = this.#verifier;
+    const tested = present?.head?.acceptance;
     const head =
       saved === undefined && (branch.head !== start || this.#isDone) ? branch.head : (saved ?? null);
     const notices = [
@@ -371,6 +372,7 @@ class Executor {
       ...(description && this.#task.rounds.length > 0 && { description }),
       notices: [...new Set(notices)],
       checks: [...(present?.results ?? []), ...refusals],
+      ...(tested && head === branch.head && { acceptance: [...tested] }),
       has_checks: plan.checks.length > 0 || refusals.length > 0,
       ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),
       answers: withoutEmptyFixes(answers, this.#hasOwnChange || hasNewTitle),

@@ -5,7 +5,7 @@ import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
 import { type Approach, chooseApproach, isTrial, mayPush, TRIAL_APPROACH } from '../domain/goal.ts';
 import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
-import { isHeldBack } from '../domain/protected-files.ts';
+import { whyHeldBack } from '../domain/protected-files.ts';
 import { type RepositoryRules, rulesOf } from '../domain/repository-rules.ts';
 import { stoppingFailure } from '../domain/steps.ts';
 import { checkImage } from '../environment/image.ts';
@@ -79,14 +79,16 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     checkout,
     name: task.branch,
     base: { name: task.base_branch, commit: base },
-    isHeldBack: (path) => isHeldBack(path, rules),
+    whyHeldBack: (path) => whyHeldBack(path, rules, task.project !== undefined),
     secrets: round.secrets,
     pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: mayPush(task.request) },
   };
   const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
   resources.use(workspace);
-  // For a trial, a broken install is a finding.
-  const failure = isTrial(task) ? undefined : stoppingFailure(workspace.steps);
+  // The files on which the environment of a new project works come with its steps, but no step can repair the tools. For a trial, each failure
+  // is a finding.
+  const binding = workspace.steps.filter(({ name }) => task.project === undefined || name === 'tools');
+  const failure = isTrial(task) ? undefined : stoppingFailure(binding);
   // An earlier round or a person's pull request can have broken it. Then only an agent can repair it.
   if (failure !== undefined && isOwnBranch && pushed === undefined && left === undefined)
     throw new RoundFailure(failure);

@@ -6,7 +6,7 @@ import {
   readRulesFile,
   type RulesFile,
 } from '@whoosh/repository-rules';
-import { assert } from '@whoosh/stdx';
+import { assert, canonicalJson } from '@whoosh/stdx';
 import { type WorkRepository } from '../git/work-repository.ts';
 
 export interface ReadPlan {
@@ -44,4 +44,23 @@ export async function planOf(
     if (text !== undefined) texts.set(path, text);
   }
   return planEnvironment(file, { paths, texts });
+}
+
+/**
+ * The plan for the checks of a change. It is that of the base, unless the change brings the first tests of a repository.
+ *
+ * @param isStep whether the change is a step of a project. It can also bring the first manifest, while the checks are declared already
+ */
+export async function planOfChange(
+  repository: WorkRepository,
+  head: string,
+  { file, plan }: ReadPlan,
+  isStep: boolean,
+): Promise<EnvironmentPlan> {
+  const isUnchecked = plan.checks.length === 0;
+  if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
+  const own = await planOf(repository, head, file);
+  if (isUnchecked && own.checks.length > 0) return own;
+  const withChecks = { ...own, checks: plan.checks };
+  return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;
 }

@@ -1,0 +1,9 @@
+import { isPlanFile } from '@whoosh/plans';
+
+/** What Gitea and WHOOSH write into a new repository. */
+const FIRST_FILES = /^(?:\.[^/]+|(?:readme|licen[cs]e|copying)[^/]*|.*\.md)$/i;
+
+/** Whether a commit has nothing yet on which an install or a check could work. */
+export function hasNoCode(paths: readonly string[]): boolean {
+  return paths.every((path) => isPlanFile(path) || FIRST_FILES.test(path));
+}

@@ -1,0 +1,99 @@
+/** Gives each acceptance test the files that the preparation has left, in the checkout and in the home folder. */
+import { type Stats } from 'node:fs';
+import { lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { deleteFolder } from '@whoosh/lifecycle';
+
+/** Dependencies, caches and builds are too large to search after each test, and too slow to make again. So all tests share them. */
+const SHARED = new Set(
+  [
+    '.git .whoosh .cache node_modules .npm .yarn pnpm .pnpm-store .venv site-packages __pycache__ uv',
+    'go .cargo .rustup target .m2 .gradle build',
+  ].flatMap((names) => names.split(' ')),
+);
+const KEPT_BYTES_MAX = 64 * 1024 * 1024;
+
+interface Known {
+  readonly stats: Stats;
+  /** Undefined for a folder, a link, and a file beyond the limit. */
+  readonly content: Buffer | undefined;
+}
+
+export interface UntrackedFiles {
+  /**
+   * Deletes new files, and restores changed ones. Returns the paths that it could not restore.
+   *
+   * @param keepsBuilds false also deletes new folders that tests share
+   */
+  restore(options: { readonly keepsBuilds: boolean }): Promise<readonly string[]>;
+}
+
+/**
+ * Call it after the preparation.
+ *
+ * @param tracked absolute paths that git restores
+ * @param onlyReports for a workspace in which a server of the setup runs. It may need any of these files
+ */
+export async function rememberUntrackedFiles(
+  roots: readonly string[],
+  tracked: ReadonlySet<string>,
+  onlyReports: boolean,
+): Promise<UntrackedFiles> {
+  const known = new Map<string, Known>();
+  let bytes = 0;
+  await walk(roots, async (path) => {
+    const stats = tracked.has(path) ? undefined : await statsOf(path);
+    if (stats === undefined) return false;
+    const isKept = !onlyReports && stats.isFile() && bytes + stats.size <= KEPT_BYTES_MAX;
+    if (isKept) bytes += stats.size;
+    known.set(path, { stats, content: isKept ? await readFile(path).catch(() => undefined) : undefined });
+    return true;
+  });
+  const restore: UntrackedFiles['restore'] = async ({ keepsBuilds }) => {
+    const left: string[] = [];
+    await walk(roots, async (path, isShared) => {
+      if (known.has(path)) return true;
+      if (tracked.has(path) || (isShared && keepsBuilds)) return false;
+      if (onlyReports) left.push(path);
+      else await deleteFolder(path);
+      return false;
+    });
+    for (const [path, { stats, content }] of known) {
+      if (isUnchanged(stats, await statsOf(path))) continue;
+      if (onlyReports || content === undefined) left.push(path);
+      else known.set(path, { content, stats: await rewrite(path, content, stats) });
+    }
+    return left;
+  };
+  return { restore };
+}
+
+/** `visit` returns whether to enter a folder. Links are not followed. */
+async function walk(
+  folders: readonly string[],
+  visit: (path: string, isShared: boolean) => Promise<boolean>,
+): Promise<void> {
+  for (const folder of folders) {
+    for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+      const path = join(folder, entry.name);
+      const isShared = entry.isDirectory() && SHARED.has(entry.name);
+      if ((await visit(path, isShared)) && entry.isDirectory() && !isShared) await walk([path], visit);
+    }
+  }
+}
+
+function statsOf(path: string): Promise<Stats | undefined> {
+  return lstat(path).catch(() => undefined);
+}
+
+function isUnchanged(before: Stats, now: Stats | undefined): boolean {
+  if (before.isDirectory()) return now?.isDirectory() === true;
+  return now?.mode === before.mode && now.size === before.size && now.mtimeMs === before.mtimeMs;
+}
+
+async function rewrite(path: string, content: Buffer, { mode }: Stats): Promise<Stats> {
+  await deleteFolder(path);
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, content, { mode });
+  return await lstat(path);
+}
