@@ -254,6 +254,8 @@ export interface Conflicts {
 export interface Merging {
   /** The commits that the commit `tip` contains and the commit `without` does not, newest first. `limit` is at most 30. */
   listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]>;
+  /** Two commits have the same digest when their files are the same. Undefined when the commit is gone, or its root has too many entries. */
+  findFilesDigest(commit: string): Promise<string | undefined>;
   /** When the base branch of a pull request was last changed. */
   findBaseChange(number: number): Promise<Instant | undefined>;
   /** Whether the forge has a key for the commits that it makes. */

@@ -57,6 +57,11 @@ export function testMerging(openWorld: () => Promise<World>): void {
     const base = (await bot.branches.findCommit('main'))!;
     expect(await bot.pulls.find(first.number)).toMatchObject({ isMerged: true, mergeCommit: base });
 
+    const [merged, ...others] = await Promise.all(
+      [base, first.headCommit, second.headCommit, '1'.repeat(40)].map((id) => bot.merging.findFilesDigest(id)),
+    );
+    expect(others.map((digest) => digest && digest === merged)).toEqual([true, false, undefined]);
+
     expect(await bot.merging.listCommits(base, second.headCommit, 1)).toMatchObject([{ id: base }]);
     expect(await bot.merging.updateBranch(rival.number)).toEqual({ state: 'conflict' });
     expect(await reader.merging.updateBranch(second.number)).toMatchObject({ state: 'refused' });

@@ -1,5 +1,5 @@
 /** The history of branches, and the merges that Gitea makes. */
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, sha256Hex } from '@whoosh/stdx';
 import * as z from 'zod';
 import { ForgeError, isForgeError } from '../errors.ts';
 import { type Merging } from '../forge.ts';
@@ -7,7 +7,9 @@ import { type CommitNode, type MergeOutcome } from '../model.ts';
 import { Flag, listOf, Text, Time } from './documents.ts';
 import { chooseMergeStyle } from './domain/merge-style.ts';
 import { type Api } from './http/api.ts';
+import { recover } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
+import { readTree } from './trees.ts';
 
 /** Gitea merges in a temporary clone, which takes long in a large repository. */
 const MERGE_TIMEOUT_MS = 120_000;
@@ -45,6 +47,12 @@ export class GiteaMerging implements Merging {
     const path = await this.#scope.path(`commits?${query.toString()}`);
     // A skipped entry would make a branch look up to date.
     return this.#api.get(path, z.array(CommitDocument));
+  }
+
+  /** Where the API has the id of a commit's tree, it gives the id of the commit. */
+  async findFilesDigest(commit: string): Promise<string | undefined> {
+    const entries = await readTree(this.#scope, commit).catch(recover(undefined, 'not_found', 'rejected'));
+    return entries && sha256Hex(JSON.stringify([...entries.values()]));
   }
 
   async findBaseChange(number: number): Promise<Instant | undefined> {

@@ -1,4 +1,4 @@
-import { sha256Hex } from '@whoosh/stdx';
+import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import { type Merging } from '../forge.ts';
 import { type Context, refuse, remote, type StoredBranch, storedIssue } from './state.ts';
 
@@ -53,6 +53,11 @@ export function memoryMerging(context: Context): Merging {
       return found.slice(0, limit).map(({ id, parents }) => ({ id, parents }));
     },
     findBaseChange: (number) => open(number).pull.baseChangedAt,
+    findFilesDigest(commit) {
+      const nodes = [...context.open().branches.values()].flatMap(({ history }) => history);
+      const files = nodes.find(({ id }) => id === commit)?.files;
+      return files && sha256Hex(canonicalJson(Object.fromEntries(files)));
+    },
     canSign: () => context.open() && false,
     updateBranch(number) {
       const { pull, base, head } = open(number);

@@ -31,7 +31,7 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
   const parts = {
     ...planning,
     ...steps,
-    ...wireCriteria(service, needs),
+    ...wireCriteria(service),
     ...wireFinish(service, needs),
     ...status,
   };

@@ -18,8 +18,8 @@ interface Needs {
   readonly forge: Forge;
   readonly secrets: Pick<SecretStore, 'read'>;
   readonly installs: InstallSettings;
-  /** The checks of this head of a pull request have ended. */
-  readonly onChecked: (repositoryId: string, commit: string) => Promise<void>;
+  /** The run on this commit has ended. */
+  readonly onChecked: (repositoryId: string, head: environments.RunHead) => Promise<void>;
 }
 
 /** Runs without a coding agent, and the archives of their installs. */
@@ -33,7 +33,7 @@ export function wireEnvironments(service: Service, { forge, secrets, installs, o
   const wake = new WakeSignal();
   const stores = { runs, repositories, archives, tasks: new TaskStore() };
   const onEnded = async ({ repositoryId, head }: RunWithoutReport): Promise<void> =>
-    head && onChecked(repositoryId, head.commit);
+    head && onChecked(repositoryId, head);
   const deps = { ...service, ...stores, forge, secrets, onEnded, onChanged: () => wake.wake() };
 
   bus.serve(environments.startSetup, startSetup(deps));

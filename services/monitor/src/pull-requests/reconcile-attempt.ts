@@ -4,6 +4,7 @@ import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
 import { followStepBase } from '../briefs/finish/branch/step-base.ts';
+import { readDemands } from '../briefs/criteria/order-for-step.ts';
 import { closedComment } from '../comments/domain/work-comment.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
@@ -21,6 +22,7 @@ import { type DueAttempt } from '../tasks/work-store.ts';
 import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
 import { readCi } from './ci/read-ci.ts';
+import { readCriteria } from './criteria/read-criteria.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
 import { readLaterHead } from './later-heads/read-later-head.ts';
@@ -121,7 +123,9 @@ async function reconcileCurrent(
 async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
   const { db, work, clock } = deps;
   const { due, task, remote } = context;
-  const later = await readLaterHead(deps, context, pull);
+  const demands = task.step && (await readDemands(db, task.step));
+  const later = await readLaterHead(deps, { ...context, order: demands?.order }, pull);
+  const { criteria, found } = await readCriteria(deps, context, { pull, later, demands });
   const checks = await readCi(deps, remote, pull, due);
   const ci = await deps.ciFeedback.read(context, { pull, checks }, await work.feedback(db, due), clock.now());
   const reviews = await remote.pulls.listReviews(pull.number);
@@ -131,10 +135,10 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     team: context.team,
     ready: context.shown.value.ready,
   });
-  await storeFeedback(deps, task, ci.found);
+  await storeFeedback(deps, task, [...ci.found, ...found]);
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
-  const judged = await showReadiness(deps, context, { pull, checks, later, hasConflict, feedback, reviews });
+  const judged = await showReadiness(deps, context, { pull, checks, later, criteria, hasConflict, feedback, reviews });
   await storePullRequest(deps, task, { ...judged, draftReason: draftReasonOf(judged.readiness) });
   const nextAt = clock.now() + ci.waitMs;
   return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged, reviews)) ?? nextAt);

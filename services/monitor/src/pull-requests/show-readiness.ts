@@ -24,6 +24,7 @@ export interface OpenPull {
   readonly pull: PullRequest;
   readonly checks: CiState;
   readonly later: LaterHead | undefined;
+  readonly criteria: Evidence['criteria'];
   readonly hasConflict: boolean;
   /** The number of the newest feedback, after the comments were read. */
   readonly feedback: number;
@@ -42,9 +43,9 @@ export async function showReadiness(
   open: OpenPull,
 ): Promise<JudgedPull> {
   const { task, results, team, shown } = context;
-  const { checks: ci, later, hasConflict } = open;
+  const { checks: ci, later, criteria, hasConflict } = open;
   const { problems = [], warnings = [] } = shown.value.diff ?? {};
-  const evidence = collectEvidence({ head: open.pull.headCommit, results, later, ci, team });
+  const evidence = collectEvidence({ head: open.pull.headCommit, results, later, criteria, ci, team });
   const feedback = { stored: open.feedback, read: task.work.result?.feedback ?? 0 };
   const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, problems });
   const isWanted = isDraftWanted(readiness, evidence, shown.value.draft?.isWanted ?? open.pull.isDraft);

@@ -21,6 +21,9 @@ export interface Shown {
   /** `note` says why nobody could be asked. */
   readonly reviewRequest?: { readonly occasion: string; readonly note?: string | undefined };
   readonly diff?: Omit<CheckedDiff, 'secrets'> & { readonly occasion: string };
+  /** For a step: the criteria that were required since its agent was told, and the head that is known to lack commits of its base. */
+  readonly criteria?: { readonly required: readonly string[]; readonly behind?: string };
+  readonly planFiles?: { readonly occasion: string; readonly paths: readonly string[] };
   readonly cost?: { readonly occasion: string; readonly text: string };
 }
 

@@ -24,6 +24,7 @@ export interface NewResult extends AttemptKey {
   readonly summary: string;
   readonly description?: string | undefined;
   readonly proof?: proof.Proof | undefined;
+  readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
   /** Only the reconciliation of a brief reads it again. */
   readonly trial?: acceptance.TrialReport | undefined;
@@ -79,6 +80,7 @@ export class WorkStore {
         description: result.description ?? null,
         proof: result.proof === undefined ? null : JSON.stringify(result.proof),
         trial: result.trial === undefined ? null : JSON.stringify(result.trial),
+        acceptance: result.acceptance === undefined ? null : JSON.stringify(result.acceptance),
         screenshots: JSON.stringify(result.screenshots ?? []),
         notices: JSON.stringify(result.notices),
         checks: JSON.stringify(result.checks),
@@ -130,6 +132,7 @@ export class WorkStore {
       summary: row.summary,
       description: row.description ?? undefined,
       proof: (row.proof as proof.Proof | null) ?? undefined,
+      acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
       screenshots: row.screenshots as proof.Screenshot[],
       notices: row.notices as string[],
       checks: row.checks as contract.CheckResult[],

@@ -1,6 +1,9 @@
 import { type Service } from '../../shared/service.ts';
-import { type PartNeeds, type Parts } from '../parts.ts';
+import { type Parts } from '../parts.ts';
+import { KnownOutcomes } from './known-outcome.ts';
+import { testCriteria } from './test-criteria.ts';
 
-export function wireCriteria(_service: Service, _needs: PartNeeds): Pick<Parts, 'testCriteria'> {
-  return { testCriteria: async () => ({ needs: [], criteria: [], testedCommit: null, isTesting: false }) };
+export function wireCriteria({ db, clock }: Service): Pick<Parts, 'testCriteria'> {
+  const deps = { db, clock, known: new KnownOutcomes(db) };
+  return { testCriteria: (context, project, steps) => testCriteria(deps, { context, project, steps }) };
 }

@@ -1,4 +1,4 @@
-import { environments, work } from '@whoosh/contracts';
+import { acceptance, environments, work } from '@whoosh/contracts';
 import { maskSecrets } from '@whoosh/stdx';
 import { type Run } from './run.ts';
 
@@ -21,6 +21,12 @@ export function maskedResult({ reason, report }: Result, secrets: readonly strin
       ...report,
       steps: report.steps.map(withOutput),
       checks: report.checks.map(withOutput),
+      ...(report.acceptance && {
+        acceptance: report.acceptance.map((result) => ({
+          ...result,
+          output: mask(result.output, acceptance.EVIDENCE_CHARACTERS_MAX),
+        })),
+      }),
       notices: report.notices.map((notice) => mask(notice, work.NOTICE_CHARACTERS_MAX)),
     },
   };

@@ -8,7 +8,7 @@ export interface Run {
   readonly kind: environments.RunKind;
   /** Empty for a trial of the setup. With `head`, it is the id of the run. */
   readonly key: string;
-  /** A run of the kind `setup` checks this head of the task's pull request. Released clients know no kind for that. */
+  /** A run of the kind `setup` checks this head of the task's pull request or project. Released clients know no kind for that. */
   readonly head?: environments.RunHead | undefined;
   readonly needsArchive: boolean;
   readonly secretsVersion: string;

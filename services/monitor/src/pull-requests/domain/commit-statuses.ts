@@ -1,6 +1,7 @@
 /** The commit statuses that a branch protection can require. */
 import { type CommitStatus } from '@whoosh/forge';
 import { sanitizeLine } from '../../comments/domain/sanitize.ts';
+import { criteriaVerdict } from '../criteria/domain/step-criteria.ts';
 import { type Evidence } from './evidence.ts';
 import { countOf, PLAIN } from './inline-text.ts';
 import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict, worstOf } from './verdicts.ts';
@@ -17,8 +18,10 @@ export function commitStatuses(evidence: Evidence, url: string): CommitStatus[] 
   const unconfirmed = isGuess
     ? [{ state: 'pending', lines: ['The merge commit is not checked yet'] } as const]
     : [];
+  const criteria = criteriaVerdict(evidence.criteria, PLAIN);
   const verdicts = {
     'whoosh/checks': checksVerdict(evidence, PLAIN),
+    ...(criteria && { 'whoosh/criteria': criteria }),
     'whoosh/proof': worstOf(...unconfirmed, ...(count === 0 ? [] : [removal]), proof),
     'whoosh/review': worstOf(...unconfirmed, reviewVerdict(evidence, PLAIN)),
   };

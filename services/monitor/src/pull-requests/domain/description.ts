@@ -2,6 +2,8 @@
 import { type proof } from '@whoosh/contracts';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { criteriaDetails } from '../criteria/domain/criteria-text.ts';
+import { criteriaVerdict } from '../criteria/domain/step-criteria.ts';
 import { checkDetails } from './checks-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
 import { CELL, foldedSection, NAMES_MAX, shortCommit } from './inline-text.ts';
@@ -68,7 +70,9 @@ function paragraphs(...parts: readonly string[]): string {
 
 /** The table, and directly below it all that limits what it says. */
 function summary({ evidence, readiness, warnings, cost }: DescriptionParts): string[] {
+  const criteria = criteriaVerdict(evidence.criteria, CELL);
   const rows = [
+    ...(criteria === undefined ? [] : [['Criteria', criteria.lines] as const]),
     ['Checks', checksVerdict(evidence, CELL).lines],
     ['Proof', proofVerdict(evidence, CELL).lines],
     ['Tests removed or weakened', weakenedVerdict(evidence, CELL).lines],
@@ -140,12 +144,13 @@ function picture({ name, id }: proof.Screenshot): string {
 }
 
 /** What the table has no room for. */
-function details({ checks = [], proof: found }: Evidence): string[] {
+function details({ checks = [], criteria, proof: found }: Evidence): string[] {
   const rest = (title: string, all: readonly string[], show: (item: string) => string): string => {
     const rows = all.slice(NAMES_MAX).map((item) => `- ${show(item)}`);
     return rows.length === 0 ? '' : foldedSection(title, rows.join('\n'));
   };
   return [
+    criteriaDetails(criteria),
     checkDetails(checks),
     rest('Further tests that are removed or weakened', found?.weakened ?? [], (line) => CELL.text(line)),
     rest('Further tests that fail before and pass now', found?.tests ?? [], (name) => CELL.name(name)),

@@ -2,6 +2,7 @@
 import { type proof, type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
+import { type StepCriteria } from '../criteria/domain/step-criteria.ts';
 import { type LaterHead } from './later-head.ts';
 import { type CiState } from './pull-request-state.ts';
 
@@ -35,6 +36,8 @@ export interface Evidence {
   /** Undefined while the head has no results yet. */
   readonly checks: readonly work.CheckResult[] | undefined;
   readonly hasChecks: boolean;
+  /** Undefined unless it is a step of a project. */
+  readonly criteria?: StepCriteria | undefined;
   /** Undefined before the pull request exists. */
   readonly ci: CiState | undefined;
   /** About `submitted`. */
@@ -51,6 +54,7 @@ export interface EvidenceSources {
   /** Oldest first. At least one is done. */
   readonly results: readonly SubmittedResult[];
   readonly later: LaterHead | undefined;
+  readonly criteria?: StepCriteria | undefined;
   readonly ci: CiState | undefined;
   readonly team: TeamState;
 }
@@ -62,7 +66,7 @@ export function isDone<Result extends Pick<SubmittedResult, 'outcome' | 'head'>>
   return result.outcome === 'done' && result.head !== null;
 }
 
-export function collectEvidence({ head, results, later, ci, team }: EvidenceSources): Evidence {
+export function collectEvidence({ head, results, later, criteria, ci, team }: EvidenceSources): Evidence {
   const done = results.filter(isDone);
   const newest = done.at(-1);
   assert(newest, 'a pull request has a result');
@@ -81,6 +85,7 @@ export function collectEvidence({ head, results, later, ci, team }: EvidenceSour
     equivalent,
     checks: isSubmitted ? checked.checks : later?.checks,
     hasChecks: isSubmitted ? checked.hasChecks : (later?.checks?.length ?? 0) > 0,
+    criteria,
     ci,
     proof: same.findLast((result) => result.proof !== undefined)?.proof,
     notices: [...new Set([...checked.notices, ...newest.notices])],

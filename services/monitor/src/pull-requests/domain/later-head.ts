@@ -1,4 +1,4 @@
-import { type environments, type work } from '@whoosh/contracts';
+import { type acceptance, type environments, type work } from '@whoosh/contracts';
 import { type CommitNode } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Run } from '../../environments/domain/run.ts';
@@ -17,9 +17,11 @@ export interface LaterHead {
   readonly mergedInto?: readonly string[];
   /** The results of a run without a model. Undefined while it runs. A run that breaks gives `could_not_run`. */
   readonly checks: readonly work.CheckResult[] | undefined;
+  /** For a step of a project, from the same run. */
+  readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
 }
 
-export interface StoredHead extends Pick<LaterHead, 'commit' | 'at' | 'checks'> {
+export interface StoredHead extends Pick<LaterHead, 'commit' | 'at' | 'checks' | 'acceptance'> {
   readonly baseBranch: string;
   readonly mergedInto: readonly string[];
   readonly runId: string | null;
@@ -51,9 +53,9 @@ export function guessMergedInto(head: CommitNode | undefined, before: StoredHead
 export function judgeRun(
   { commit, runs }: Pick<StoredHead, 'commit' | 'runs'>,
   run: Pick<Run, 'reason' | 'report'> | undefined,
-): Pick<StoredHead, 'checks' | 'mergedInto'> | undefined {
+): Pick<StoredHead, 'checks' | 'acceptance' | 'mergedInto'> | undefined {
   const report = run?.report;
-  if (isAbout(report, commit)) return { checks: report.checks, mergedInto: report.merged_into ?? [] };
+  if (isAbout(report, commit)) return { checks: report.checks, acceptance: report.acceptance, mergedInto: report.merged_into ?? [] };
   if (runs < HEAD_RUNS_MAX) return undefined;
   const reason = report ? 'The agent host is too old to check this commit.' : run?.reason;
   const note = reason ?? 'The run was lost.';

@@ -1,6 +1,7 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
+import { criteriaReasons } from '../criteria/domain/step-criteria.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
 import { askedAt } from './feedback.ts';
 import { CELL, names } from './inline-text.ts';
@@ -36,6 +37,7 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
   const reasons = [
     ...(roundReasons(facts) ?? reviewReasons(evidence)),
     ...checkReasons(evidence),
+    ...criteriaReasons(evidence.criteria, CELL),
     ...ciReasons(evidence),
     ...(hasConflict ? ['it conflicts with its base branch'] : []),
     ...(problems.length > 0 ? ['a warning in it needs your attention'] : []),

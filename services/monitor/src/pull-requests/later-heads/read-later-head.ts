@@ -1,11 +1,10 @@
-/** Runs the checks of the repository, without a model, on a head that no agent has submitted. */
-import { RULES_FILE } from '@whoosh/agent-profiles';
-import { preferredProfile } from '@whoosh/agent-profiles/read';
+/** Runs the checks of the repository and the acceptance tests of a step, without a model, on a head that no agent has submitted. */
+import { type acceptance } from '@whoosh/contracts';
 import { type DB, transaction } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
-import { newId } from '@whoosh/lifecycle';
-import { assert, type Clock } from '@whoosh/stdx';
+import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { newHeadRun } from '../../environments/new-head-run.ts';
 import { RunStore } from '../../environments/run-store.ts';
 import { type AttemptKey } from '../../tasks/work-store.ts';
 import { isDone } from '../domain/evidence.ts';
@@ -25,6 +24,11 @@ export interface LaterHeadDeps {
   readonly clock: Clock;
 }
 
+interface HeadContext extends AttemptContext {
+  /** The acceptance tests of a step. */
+  readonly order: acceptance.AcceptanceOrder | undefined;
+}
+
 const [heads, runs] = [new LaterHeadStore(), new RunStore()];
 const AT_WORK: ReadonlySet<string> = new Set(['assigned', 'in_progress']);
 
@@ -34,7 +38,7 @@ const AT_WORK: ReadonlySet<string> = new Set(['assigned', 'in_progress']);
  */
 export async function readLaterHead(
   deps: LaterHeadDeps,
-  context: AttemptContext,
+  context: HeadContext,
   pull: PullRequest,
 ): Promise<LaterHead | undefined> {
   const { task, due, results } = context;
@@ -43,22 +47,22 @@ export async function readLaterHead(
   if (pull.state === 'closed' || AT_WORK.has(task.status)) return undefined;
   const stored = await heads.find(deps.db, due);
   const isKnown = stored?.commit === pull.headCommit && stored.baseBranch === pull.baseBranch;
-  const { commit, at, mergedInto, checks } = isKnown
+  const { commit, at, mergedInto, checks, acceptance } = isKnown
     ? await followRun(deps, context, stored)
     : await addHead(deps, context, { pull, submitted, before: stored });
-  return { commit, at, isBaseMerge: mergedInto.includes(submitted), mergedInto, checks };
+  return { commit, at, isBaseMerge: mergedInto.includes(submitted), mergedInto, checks, acceptance };
 }
 
 /** Lets the next reconciliation run the checks again, if this commit is a later head. */
 export async function repeatChecks(db: Kysely<DB>, attempt: AttemptKey, commit: string): Promise<void> {
   const head = await heads.find(db, attempt);
   if (head?.commit === commit)
-    await heads.save(db, attempt, { ...head, checks: undefined, runId: null, runs: 0 });
+    await heads.save(db, attempt, { ...head, checks: undefined, acceptance: undefined, runId: null, runs: 0 });
 }
 
 async function addHead(
   deps: LaterHeadDeps,
-  context: AttemptContext,
+  context: HeadContext,
   { pull, submitted, before }: { pull: PullRequest; submitted: string; before: StoredHead | undefined },
 ): Promise<StoredHead> {
   const { db, clock } = deps;
@@ -71,7 +75,7 @@ async function addHead(
   const tip = pushed.find(({ id }) => id === commit);
   const mergedInto = guessMergedInto(tip, before);
   const head = { commit, baseBranch, mergedInto, checks: undefined, runId: null, runs: 0, at: clock.now() };
-  const hasChecks = context.results.some((result) => result.hasChecks);
+  const hasChecks = context.order !== undefined || context.results.some((result) => result.hasChecks);
   if (hasChecks || !isPlainPush(pushed, submitted)) return startRun(deps, context, head);
   const unchecked = { ...head, checks: [] };
   await heads.save(db, context.due, unchecked);
@@ -80,7 +84,7 @@ async function addHead(
 
 async function followRun(
   deps: LaterHeadDeps,
-  context: AttemptContext,
+  context: HeadContext,
   head: StoredHead,
 ): Promise<StoredHead> {
   if (head.checks !== undefined) return head;
@@ -95,29 +99,14 @@ async function followRun(
 
 async function startRun(
   { db, clock }: LaterHeadDeps,
-  { task, due, remote }: AttemptContext,
+  { task, due, remote, order }: HeadContext,
   head: StoredHead,
 ): Promise<StoredHead> {
-  const { repositoryId } = task;
-  assert(repositoryId, 'a task with a pull request has a repository');
-  const rules = await remote.branches.findFile(RULES_FILE, head.baseBranch);
-  const id = newId();
-  const started = { ...head, runId: id, runs: head.runs + 1 };
+  const place = { commit: head.commit, branch: task.work.branch, base_branch: head.baseBranch };
+  const run = await newHeadRun(remote, task, { ...place, ...(order && { acceptance: order }) }, clock.now());
+  const started = { ...head, runId: run.id, runs: head.runs + 1 };
   await transaction(db, async (trx) => {
-    await runs.insert(trx, {
-      id,
-      repositoryId,
-      kind: 'setup',
-      key: id,
-      head: { commit: head.commit, branch: task.work.branch, base_branch: head.baseBranch },
-      needsArchive: false,
-      secretsVersion: '',
-      requestedBy: 'monitor',
-      seatId: null,
-      taskId: task.id,
-      profileAgentId: preferredProfile(rules ?? '') ?? null,
-      createdAt: clock.now(),
-    });
+    await runs.insert(trx, run);
     await heads.save(trx, due, started);
   });
   return started;

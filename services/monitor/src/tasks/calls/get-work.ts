@@ -97,7 +97,7 @@ export function getWork(deps: Dependencies) {
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(
-        results.map(({ round, outcome, head, title, summary, checks, proof, findings, answers, at }) => ({
+        results.map(({ round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at }) => ({
           round,
           outcome,
           head,
@@ -105,6 +105,7 @@ export function getWork(deps: Dependencies) {
           summary,
           checks: [...checks],
           ...(proof && { proof }),
+          ...(acceptance && { acceptance: [...acceptance] }),
           findings: [...findings],
           ...(answers.length > 0 && {
             answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),

@@ -1,0 +1,86 @@
+/** Compares the head of a step with what its project demands now. */
+import { type PullRequest } from '@whoosh/forge';
+import { isPlanFile } from '@whoosh/plans';
+import { isoTime } from '@whoosh/stdx';
+import { type Demands } from '../../briefs/criteria/order-for-step.ts';
+import { repairState } from '../ci/domain/failed-checks.ts';
+import { isDone } from '../domain/evidence.ts';
+import { type NewFeedback } from '../domain/feedback.ts';
+import { type LaterHead } from '../domain/later-head.ts';
+import { type PublishDeps, type PullContext } from '../publish-results.ts';
+import { feedbackOfCriteria } from './domain/criteria-text.ts';
+import { newlyUnmet, type StepCriteria } from './domain/step-criteria.ts';
+
+interface Head {
+  readonly pull: PullRequest;
+  readonly later: LaterHead | undefined;
+  /** It must have been read before this call asks Gitea for the base. Undefined when the plan has no tests. */
+  readonly demands: Demands | undefined;
+}
+
+/** A pull request that changes more is a draft anyway. */
+const PLAN_FILES_KEPT_MAX = 200;
+
+/** `found` is the feedback for the agent. Both are empty when the task is no step. */
+export async function readCriteria(
+  { db, work, clock }: PublishDeps,
+  context: PullContext,
+  { pull, later, demands }: Head,
+): Promise<{ readonly criteria?: StepCriteria; readonly found: readonly NewFeedback[] }> {
+  const { task, due, results: rounds } = context;
+  if (task.step === undefined) return { found: [] };
+  const head = pull.headCommit;
+  const newest = rounds.findLast(isDone)?.head;
+  const submitted = rounds.findLast((round) => round.head === newest && round.acceptance)?.acceptance;
+  const told = (submitted ?? []).flatMap((result) => (result.is_required === true ? result.criterion : []));
+  const isRunning = head !== newest && later?.checks === undefined;
+  const tested = new Set(demands?.order.tests.map(({ criterion }) => criterion));
+  const outcome = (head === newest ? submitted : later?.acceptance)?.filter(({ criterion }) => tested.has(criterion));
+  const results = isRunning ? 'running' : (outcome ?? 'missing');
+  const criteria: StepCriteria = {
+    count: demands?.criteria.length ?? 0,
+    own: demands?.own.filter((id) => tested.has(id)) ?? [],
+    required: await readRequired(context, pull, { required: demands?.order.required ?? [], told, results }),
+    results,
+    planFiles: await readPlanFiles(context, pull, isRunning),
+  };
+  const feedback = feedbackOfCriteria(criteria, { head, told: head === newest ? told : [] }, isoTime(clock.now()));
+  if (feedback === undefined || task.status !== 'in_review') return { criteria, found: [] };
+  const state = repairState(head, await work.feedback(db, due), head === newest);
+  return { criteria, found: state === 'due' ? [feedback] : [] };
+}
+
+/** What was required of a head stays required of the later ones, as long as the project demands it. */
+async function readRequired(
+  { remote, shown }: PullContext,
+  { headCommit, baseBranch }: PullRequest,
+  { required, told, results }: Pick<StepCriteria, 'required' | 'results'> & { readonly told: readonly string[] },
+): Promise<readonly string[]> {
+  const { required: earlier = [], behind } = shown.value.criteria ?? {};
+  const added = newlyUnmet(required, [...told, ...earlier], results);
+  if (added.length === 0) return required;
+  const occasion = `${headCommit} ${baseBranch}`;
+  if (behind !== occasion) {
+    const base = await remote.branches.findCommit(baseBranch);
+    const isBehind = base !== undefined && (await remote.merging.listCommits(base, headCommit, 1)).length > 0;
+    await shown.save({ criteria: isBehind ? { required: earlier, behind: occasion } : { required: [...earlier, ...added] } });
+    if (!isBehind) return required;
+  }
+  return required.filter((id) => !added.includes(id));
+}
+
+/** The agent host holds such changes back, but a person or another agent can push them. Gitea updates the list a moment after a push. */
+async function readPlanFiles(
+  { remote, shown, team }: PullContext,
+  { number, headCommit, baseBranch }: PullRequest,
+  isRunning: boolean,
+): Promise<readonly string[]> {
+  const occasion = [headCommit, baseBranch, team.isAtRest, isRunning].join(' ');
+  if (shown.value.planFiles?.occasion === occasion) return shown.value.planFiles.paths;
+  const paths = (await remote.pulls.listFiles(number))
+    .flatMap(({ path, previousPath }) => [previousPath ?? [], path].flat())
+    .filter(isPlanFile)
+    .slice(0, PLAN_FILES_KEPT_MAX);
+  await shown.save({ planFiles: { occasion, paths } });
+  return paths;
+}
