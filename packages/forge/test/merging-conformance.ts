@@ -58,7 +58,9 @@ export function testMerging(openWorld: () => Promise<World>): void {
     expect(await bot.pulls.find(first.number)).toMatchObject({ isMerged: true, mergeCommit: base });
 
     const [merged, ...others] = await Promise.all(
-      [base, first.headCommit, second.headCommit, '1'.repeat(40)].map((id) => bot.merging.findFilesDigest(id)),
+      [base, first.headCommit, second.headCommit, '1'.repeat(40)].map((id) =>
+        bot.merging.findFilesDigest(id),
+      ),
     );
     expect(others.map((digest) => digest && digest === merged)).toEqual([true, false, undefined]);
 

@@ -152,8 +152,15 @@ export async function wireSubjects(
     ciLimits: settings.ciLimits,
     pollIntervalMs: settings.pollIntervalMs,
   });
-  wireEnvironments(service, { forge, secrets, installs: settings.installs, onChecked: async (repositoryId, { commit, branch, base_branch: base }) =>
-      branch === base ? briefs.listener.pushed?.(repositoryId, branch, commit) : pullRequests.checked(repositoryId, commit) });
+  wireEnvironments(service, {
+    forge,
+    secrets,
+    installs: settings.installs,
+    onChecked: async (repositoryId, { commit, branch, base_branch: base }) =>
+      branch === base
+        ? briefs.listener.pushed?.(repositoryId, branch, commit)
+        : pullRequests.checked(repositoryId, commit),
+  });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
   const briefs = wireBriefs(service, {
     forge,

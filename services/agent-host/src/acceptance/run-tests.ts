@@ -42,7 +42,8 @@ export async function prepareTests(
     const endMs = performance.now() + ALL_TESTS_MINUTES_MAX * MINUTE_MS;
     for (const test of order.tests) {
       if (performance.now() > endMs) break;
-      if (outcomes.some(({ criterion, status }) => criterion === test.criterion && status === 'failed')) continue;
+      if (outcomes.some(({ criterion, status }) => criterion === test.criterion && status === 'failed'))
+        continue;
       // The tests also run without the checks, so they must not depend on what a check has built.
       const left = await untracked.restore({ keepsBuilds: outcomes.length > 0 });
       const name = `criterion ${test.criterion}`;
@@ -53,7 +54,11 @@ export async function prepareTests(
       outcomes.push(outcomeOfTest(test, result, [...failedSteps, ...notes]));
       await tracked.restore();
     }
-    return criterionResults(order, outcomes, `The tests before it took more than ${ALL_TESTS_MINUTES_MAX} minutes.`);
+    return criterionResults(
+      order,
+      outcomes,
+      `The tests before it took more than ${ALL_TESTS_MINUTES_MAX} minutes.`,
+    );
   };
 }
 

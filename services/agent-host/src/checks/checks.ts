@@ -11,7 +11,14 @@ import {
 } from './domain/preparation.ts';
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
 import { type CommitRun, runChecks, type RunRequest } from './run-checks.ts';
-import { type BaseRun, type Beside, type Change, type CheckRun, type Checks, type ChecksOptions } from './types.ts';
+import {
+  type BaseRun,
+  type Beside,
+  type Change,
+  type CheckRun,
+  type Checks,
+  type ChecksOptions,
+} from './types.ts';
 
 export function createChecks(options: ChecksOptions): Checks {
   return new RepositoryChecks(options);
@@ -33,7 +40,8 @@ class RepositoryChecks implements Checks {
 
   async run({ order, ...commits }: Change, beside: Beside): Promise<CheckRun> {
     const { checks } = this.#options.plan;
-    if (checks.length === 0 && order === undefined) return { results: [], notices: [], hasStoppedBackground: false };
+    if (checks.length === 0 && order === undefined)
+      return { results: [], notices: [], hasStoppedBackground: false };
     if (this.#hasFixedPort) await beside.stopBackground();
     const head = await runChecks(this.#options, { commit: commits.head, checks, order }, beside);
     const failing = checks.filter((check) => (head.outcomes.get(check)?.exitCode ?? 0) !== 0);

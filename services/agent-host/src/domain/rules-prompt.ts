@@ -20,7 +20,11 @@ export interface Surroundings {
 
 /** What the agent finds, and the rules that the host enforces after the turn. An agent that knows them needs fewer turns. */
 export function rulesPrompt(
-  task: { readonly branch: string; readonly base_branch: string; readonly project?: project.ProjectWork | undefined },
+  task: {
+    readonly branch: string;
+    readonly base_branch: string;
+    readonly project?: project.ProjectWork | undefined;
+  },
   { rules, plan, problems, pushWarning, screenshots }: Surroundings,
   place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH merges its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {

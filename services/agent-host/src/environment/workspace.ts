@@ -4,7 +4,13 @@ import { type Place } from './place.ts';
 import { Command, runCommand } from './run-command.ts';
 import { type Services } from './services/services.ts';
 import { endsPreparation, showCommand, stepOf, withNotes } from './shown-command.ts';
-import { type CommandResult, type EnvironmentOptions, type RunOptions, type Step, type Workspace } from './types.ts';
+import {
+  type CommandResult,
+  type EnvironmentOptions,
+  type RunOptions,
+  type Step,
+  type Workspace,
+} from './types.ts';
 
 export interface WorkspaceParts {
   readonly place: Place;

@@ -33,7 +33,12 @@ export async function checkHead(
     defaultBranch: plan === rules.plan ? await readDefaultBranch(run, repository) : undefined,
     installs: trustedInstalls({ session, signal, log }),
   });
-  const checks = createChecks({ ...options, plan: isTip ? { ...plan, checks: [] } : plan, environment, folder: join(folder, 'checks') });
+  const checks = createChecks({
+    ...options,
+    plan: isTip ? { ...plan, checks: [] } : plan,
+    environment,
+    folder: join(folder, 'checks'),
+  });
   const commits = { head, base: await repository.mergeBase(base, head), order };
   const { results, notices, head: tried } = await checks.run(commits, NO_WORKSPACE);
   await cache.trim(signal);

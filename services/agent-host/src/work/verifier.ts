@@ -19,7 +19,13 @@ export class Verifier {
   #plan: EnvironmentPlan;
   /** Kept between turns, because it remembers its run on the base. */
   #checks: Checks | undefined;
-  #last: { readonly head: string; readonly order: acceptance.AcceptanceOrder | undefined; readonly run: CheckRun } | undefined;
+  #last:
+    | {
+        readonly head: string;
+        readonly order: acceptance.AcceptanceOrder | undefined;
+        readonly run: CheckRun;
+      }
+    | undefined;
   #step: project.ProjectWork | undefined;
   #hasAskedForEnvironment = false;
 
@@ -69,7 +75,8 @@ export class Verifier {
     const order = this.#step?.acceptance;
     const { present } = this;
     const isSound =
-      present?.results.every(({ status }) => status !== 'failed') && unmet(present.head?.acceptance).length === 0;
+      present?.results.every(({ status }) => status !== 'failed') &&
+      unmet(present.head?.acceptance).length === 0;
     if (isSound && isDeepStrictEqual(order, this.#last?.order)) return present;
     const plan = await planOfChange(this.#round.git.repository, head, read, this.#step !== undefined);
     const base = await branch.origin(head);

@@ -16,13 +16,18 @@ export function testsPrompt({ own_criteria: own, acceptance: order }: Step): str
   if (order === undefined) return [];
   const { tests, required } = order;
   const group = (heading: string, isMember: (id: string) => boolean): string[] => {
-    const commands = tests.flatMap(({ criterion, run }) => (isMember(criterion) ? `# ${criterion}\n${run}` : []));
+    const commands = tests.flatMap(({ criterion, run }) =>
+      isMember(criterion) ? `# ${criterion}\n${run}` : [],
+    );
     if (commands.length === 0) return [];
     return [`${heading}\n\n\`\`\`sh\n${limited(commands.join('\n'), COMMANDS_CHARACTERS_MAX)}\n\`\`\``];
   };
   return [
     'The acceptance tests of the project also run after your turn, in the root of a fresh checkout. A test passes with exit code 0. Read those of your criteria before you begin. Tests of later steps may fail.',
-    ...group('These must pass, because this step completes their criteria:', (id) => own.includes(id) && required.includes(id)),
+    ...group(
+      'These must pass, because this step completes their criteria:',
+      (id) => own.includes(id) && required.includes(id),
+    ),
     ...group('These pass now, and must still pass:', (id) => !own.includes(id) && required.includes(id)),
     ...group(
       'These also depend on other steps. Do your part of them. They must pass as soon as the other steps are merged:',
@@ -55,7 +60,9 @@ export function criteriaPrompt(
     ...(more.length === 0 ? [] : [`The tests of these criteria also fail: ${more.join(', ')}.`]),
     ...(heldBack.length === 0
       ? []
-      : [`Your changes to ${pathList(heldBack)} are not in the commit, so the tests ran without them. Undo them.`]),
+      : [
+          `Your changes to ${pathList(heldBack)} are not in the commit, so the tests ran without them. Undo them.`,
+        ]),
     `Change the product so that it meets each criterion, not only for the input of the test. ${PLAN_RULE}`,
   ].join('\n\n');
 }
@@ -73,7 +80,10 @@ export function environmentPrompt(
   const parts = [
     ...checks
       .filter(({ status }) => status === 'could_not_run' || (isFirst && status === 'failed_before'))
-      .map(({ name, note = '', output }) => `The check \`${name}\`:\n${marked('output', `${note}\n${output}`.trim())}`),
+      .map(
+        ({ name, note = '', output }) =>
+          `The check \`${name}\`:\n${marked('output', `${note}\n${output}`.trim())}`,
+      ),
     ...unmet
       .filter(({ status }) => status === 'could_not_run')
       .slice(0, 1)

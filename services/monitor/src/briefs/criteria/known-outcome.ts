@@ -26,7 +26,9 @@ export class KnownOutcomes {
     { steps }: StepsFacts,
   ): Promise<readonly acceptance.CriterionResult[] | undefined> {
     const digestOf = (commit: string) => this.#digests.get([commit], () => merging.findFilesDigest(commit));
-    for (const { commit, results } of await this.#listTestedHeads(steps.flatMap((step) => step.task_id ?? []))) {
+    for (const { commit, results } of await this.#listTestedHeads(
+      steps.flatMap((step) => step.task_id ?? []),
+    )) {
       if (!isComplete(plan, results) || results.some(({ status }) => status === 'could_not_run')) continue;
       const [own, other] = await Promise.all([digestOf(target.commit), digestOf(commit)]);
       if (own !== undefined && own === other) return results;
@@ -54,6 +56,9 @@ export class KnownOutcomes {
       .limit(HEADS_MAX)
       .execute();
     // Only results that the contract has validated are stored there.
-    return rows.map((row) => ({ commit: row.commit, results: row.acceptance as acceptance.CriterionResult[] }));
+    return rows.map((row) => ({
+      commit: row.commit,
+      results: row.acceptance as acceptance.CriterionResult[],
+    }));
   }
 }

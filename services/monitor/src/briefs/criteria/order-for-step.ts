@@ -1,6 +1,7 @@
 import { type acceptance, type project } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
+import { readSteps } from '../steps/read-steps.ts';
 import { criteriaOf, requiredCriteria, type StepState } from './domain/required.ts';
 import { presentResults } from './domain/tested.ts';
 import { findTestedPlan } from './store.ts';
@@ -24,10 +25,14 @@ export async function orderForStep(
   link: project.StepLink,
   steps: readonly StepState[],
 ): Promise<acceptance.AcceptanceOrder | undefined> {
-  return (await readDemands(db, link, steps))?.order;
+  return (await findDemands(db, link, steps))?.order;
 }
 
-export async function readDemands(
+export async function readDemands(db: Kysely<DB>, link: project.StepLink): Promise<Demands | undefined> {
+  return findDemands(db, link, await readSteps(db, { taskId: link.brief_id, attempt: link.brief_attempt }));
+}
+
+async function findDemands(
   db: Kysely<DB>,
   { brief_id: taskId, brief_attempt: attempt, step, kind }: project.StepLink,
   steps: readonly StepState[],

@@ -38,7 +38,8 @@ export async function testCriteria(deps: TestCriteriaDeps, situation: Situation)
   if (plan.tests.length === 0)
     return { needs: [], criteria: criterionViews(plan, null), testedCommit: null, isTesting: false };
   const ended = await takeEndedRun(deps, situation, await findTestState(deps.db, context.due));
-  const { tested, run } = ended.tested?.commit === target.commit ? ended : await testTip(deps, situation, ended);
+  const { tested, run } =
+    ended.tested?.commit === target.commit ? ended : await testTip(deps, situation, ended);
   const facts = { criteria: criterionViews(plan, tested), testedCommit: tested?.commit ?? null };
   if (tested?.commit === target.commit || run === null || !isWanted(context))
     return { ...facts, needs: [], isTesting: false };
@@ -50,14 +51,19 @@ export async function testCriteria(deps: TestCriteriaDeps, situation: Situation)
   };
 }
 
-async function takeEndedRun(deps: TestCriteriaDeps, situation: Situation, state: TestState): Promise<TestState> {
+async function takeEndedRun(
+  deps: TestCriteriaDeps,
+  situation: Situation,
+  state: TestState,
+): Promise<TestState> {
   const { tested, run } = state;
   if (run?.runId == null) return state;
   const found = await runs.find(deps.db, run.runId);
   if (found?.endedAt === null) return state;
   const hasProduct = situation.steps.steps.some(({ status }) => status === 'merged');
   const outcome = outcomeOfRun(run, found, hasProduct);
-  if (typeof outcome !== 'string') return saveOutcome(deps, situation, state, { commit: run.commit, results: outcome });
+  if (typeof outcome !== 'string')
+    return saveOutcome(deps, situation, state, { commit: run.commit, results: outcome });
   const failed = { tested, run: { ...run, runId: null, failure: { reason: outcome, at: deps.clock.now() } } };
   await saveTestState(deps.db, situation.context.due, failed);
   return failed;

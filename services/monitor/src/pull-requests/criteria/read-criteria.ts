@@ -35,7 +35,9 @@ export async function readCriteria(
   const told = (submitted ?? []).flatMap((result) => (result.is_required === true ? result.criterion : []));
   const isRunning = head !== newest && later?.checks === undefined;
   const tested = new Set(demands?.order.tests.map(({ criterion }) => criterion));
-  const outcome = (head === newest ? submitted : later?.acceptance)?.filter(({ criterion }) => tested.has(criterion));
+  const outcome = (head === newest ? submitted : later?.acceptance)?.filter(({ criterion }) =>
+    tested.has(criterion),
+  );
   const results = isRunning ? 'running' : (outcome ?? 'missing');
   const criteria: StepCriteria = {
     count: demands?.criteria.length ?? 0,
@@ -44,7 +46,11 @@ export async function readCriteria(
     results,
     planFiles: await readPlanFiles(context, pull, isRunning),
   };
-  const feedback = feedbackOfCriteria(criteria, { head, told: head === newest ? told : [] }, isoTime(clock.now()));
+  const feedback = feedbackOfCriteria(
+    criteria,
+    { head, told: head === newest ? told : [] },
+    isoTime(clock.now()),
+  );
   if (feedback === undefined || task.status !== 'in_review') return { criteria, found: [] };
   const state = repairState(head, await work.feedback(db, due), head === newest);
   return { criteria, found: state === 'due' ? [feedback] : [] };
@@ -54,7 +60,11 @@ export async function readCriteria(
 async function readRequired(
   { remote, shown }: PullContext,
   { headCommit, baseBranch }: PullRequest,
-  { required, told, results }: Pick<StepCriteria, 'required' | 'results'> & { readonly told: readonly string[] },
+  {
+    required,
+    told,
+    results,
+  }: Pick<StepCriteria, 'required' | 'results'> & { readonly told: readonly string[] },
 ): Promise<readonly string[]> {
   const { required: earlier = [], behind } = shown.value.criteria ?? {};
   const added = newlyUnmet(required, [...told, ...earlier], results);
@@ -63,7 +73,9 @@ async function readRequired(
   if (behind !== occasion) {
     const base = await remote.branches.findCommit(baseBranch);
     const isBehind = base !== undefined && (await remote.merging.listCommits(base, headCommit, 1)).length > 0;
-    await shown.save({ criteria: isBehind ? { required: earlier, behind: occasion } : { required: [...earlier, ...added] } });
+    await shown.save({
+      criteria: isBehind ? { required: earlier, behind: occasion } : { required: [...earlier, ...added] },
+    });
     if (!isBehind) return required;
   }
   return required.filter((id) => !added.includes(id));

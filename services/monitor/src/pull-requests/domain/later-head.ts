@@ -55,7 +55,8 @@ export function judgeRun(
   run: Pick<Run, 'reason' | 'report'> | undefined,
 ): Pick<StoredHead, 'checks' | 'acceptance' | 'mergedInto'> | undefined {
   const report = run?.report;
-  if (isAbout(report, commit)) return { checks: report.checks, acceptance: report.acceptance, mergedInto: report.merged_into ?? [] };
+  if (isAbout(report, commit))
+    return { checks: report.checks, acceptance: report.acceptance, mergedInto: report.merged_into ?? [] };
   if (runs < HEAD_RUNS_MAX) return undefined;
   const reason = report ? 'The agent host is too old to check this commit.' : run?.reason;
   const note = reason ?? 'The run was lost.';

@@ -57,7 +57,13 @@ export async function readLaterHead(
 export async function repeatChecks(db: Kysely<DB>, attempt: AttemptKey, commit: string): Promise<void> {
   const head = await heads.find(db, attempt);
   if (head?.commit === commit)
-    await heads.save(db, attempt, { ...head, checks: undefined, acceptance: undefined, runId: null, runs: 0 });
+    await heads.save(db, attempt, {
+      ...head,
+      checks: undefined,
+      acceptance: undefined,
+      runId: null,
+      runs: 0,
+    });
 }
 
 async function addHead(
@@ -82,11 +88,7 @@ async function addHead(
   return unchecked;
 }
 
-async function followRun(
-  deps: LaterHeadDeps,
-  context: HeadContext,
-  head: StoredHead,
-): Promise<StoredHead> {
+async function followRun(deps: LaterHeadDeps, context: HeadContext, head: StoredHead): Promise<StoredHead> {
   if (head.checks !== undefined) return head;
   const run = head.runId === null ? undefined : await runs.find(deps.db, head.runId);
   if (run?.endedAt === null) return head;

@@ -97,21 +97,23 @@ export function getWork(deps: Dependencies) {
       pull_request: current.pullRequest,
       feedback,
       rounds: shortenEarlier(
-        results.map(({ round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at }) => ({
-          round,
-          outcome,
-          head,
-          ...(title !== null && { title }),
-          summary,
-          checks: [...checks],
-          ...(proof && { proof }),
-          ...(acceptance && { acceptance: [...acceptance] }),
-          findings: [...findings],
-          ...(answers.length > 0 && {
-            answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
+        results.map(
+          ({ round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at }) => ({
+            round,
+            outcome,
+            head,
+            ...(title !== null && { title }),
+            summary,
+            checks: [...checks],
+            ...(proof && { proof }),
+            ...(acceptance && { acceptance: [...acceptance] }),
+            findings: [...findings],
+            ...(answers.length > 0 && {
+              answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
+            }),
+            submitted_at: new Date(at).toISOString(),
           }),
-          submitted_at: new Date(at).toISOString(),
-        })),
+        ),
       ),
     };
   };

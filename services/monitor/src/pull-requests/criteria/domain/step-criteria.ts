@@ -42,9 +42,15 @@ export function criteriaReasons(step: StepCriteria | undefined, style: Style): s
     ids.length === 0 ? [] : [(ids.length === 1 ? one : many).replace('%', () => names(ids, style))];
   return [
     ...about(failed, 'its criterion % fails', 'its criteria % fail'),
-    ...about(broken, 'the criterion % passed before and fails now', 'the criteria % passed before and fail now'),
+    ...about(
+      broken,
+      'the criterion % passed before and fails now',
+      'the criteria % passed before and fail now',
+    ),
     ...about(unknown, 'the criterion % is not tested', 'the criteria % are not tested'),
-    ...(step.planFiles.length === 0 ? [] : [`it changes a plan, which no step may do: ${names(step.planFiles, style)}`]),
+    ...(step.planFiles.length === 0
+      ? []
+      : [`it changes a plan, which no step may do: ${names(step.planFiles, style)}`]),
   ];
 }
 
@@ -56,11 +62,17 @@ export function criteriaVerdict(step: StepCriteria | undefined, style: Style): V
     ids.length === 0 ? [] : [`${style.strong(label)} ${names(ids, style)}`];
   const changed = line('Changes the plan:', planFiles);
   if (results === 'running')
-    return { state: changed.length > 0 ? 'failure' : 'pending', lines: ['No results for this commit yet', ...changed] };
+    return {
+      state: changed.length > 0 ? 'failure' : 'pending',
+      lines: ['No results for this commit yet', ...changed],
+    };
   const { failed, broken, unknown } = groupsOf(step);
   const state = [...failed, ...broken, ...unknown, ...planFiles].length > 0 ? 'failure' : 'success';
   if (results === 'missing') {
-    const lines = [`${style.strong('Unknown:')} the acceptance tests have not run on this commit`, ...changed];
+    const lines = [
+      `${style.strong('Unknown:')} the acceptance tests have not run on this commit`,
+      ...changed,
+    ];
     return { state: state === 'success' ? 'pending' : state, lines };
   }
   const passes = (id: string): boolean => statusOf(results, id) === 'passed';
@@ -74,7 +86,10 @@ export function criteriaVerdict(step: StepCriteria | undefined, style: Style): V
       ...line('Passed before, and failed now:', broken),
       ...line('Not tested:', unknown),
       ...line('Of this step, passed:', own.filter(passes)),
-      ...line('Of this step, open until other steps are in this branch:', own.filter((id) => !passes(id) && !required.includes(id))),
+      ...line(
+        'Of this step, open until other steps are in this branch:',
+        own.filter((id) => !passes(id) && !required.includes(id)),
+      ),
     ],
   };
 }
@@ -83,7 +98,8 @@ function groupsOf(step: StepCriteria): Record<'failed' | 'broken' | 'unknown', r
   const { own, required, results } = step;
   const failing = failedRequired(step).map(({ criterion }) => criterion);
   const isUnknown = (id: string): boolean =>
-    results === 'missing' || (results !== 'running' && (statusOf(results, id) ?? 'could_not_run') === 'could_not_run');
+    results === 'missing' ||
+    (results !== 'running' && (statusOf(results, id) ?? 'could_not_run') === 'could_not_run');
   return {
     failed: failing.filter((id) => own.includes(id)),
     broken: failing.filter((id) => !own.includes(id)),
