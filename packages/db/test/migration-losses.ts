@@ -31,6 +31,7 @@ export const LOST_WHEN_UNDONE: Losses = {
     'briefs.unread',
   ],
   63: ['repositories.claim_key', 'task_rounds'],
+  62: ['briefs.test_run', 'briefs.tested', 'later_heads.acceptance', 'task_results.acceptance'],
   61: [
     'briefs.project_branch',
     'briefs.project_label',

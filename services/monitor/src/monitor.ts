@@ -152,15 +152,6 @@ export async function wireSubjects(
     ciLimits: settings.ciLimits,
     pollIntervalMs: settings.pollIntervalMs,
   });
-  wireEnvironments(service, {
-    forge,
-    secrets,
-    installs: settings.installs,
-    onChecked: async (repositoryId, { commit, branch, base_branch: base }) =>
-      branch === base
-        ? briefs.listener.pushed?.(repositoryId, branch, commit)
-        : pullRequests.checked(repositoryId, commit),
-  });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
   const briefs = wireBriefs(service, {
     forge,
@@ -169,6 +160,8 @@ export async function wireSubjects(
     tokens,
     createsIssues: settings.createsIssues,
   });
+  const ends = { onChecked: pullRequests.checked, onTested: briefs.tested };
+  wireEnvironments(service, { forge, secrets, installs: settings.installs, ...ends });
   const isRequested = wireRequestedIssues(service, forge);
   wireSubmodules(service, { forge, isRequested });
   await wireTasks(service, {

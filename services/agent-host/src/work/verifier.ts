@@ -75,7 +75,8 @@ export class Verifier {
     const order = this.#step?.acceptance;
     const { present } = this;
     const isSound =
-      present?.results.every(({ status }) => status !== 'failed') &&
+      present !== undefined &&
+      present.results.every(({ status }) => status !== 'failed') &&
       unmet(present.head?.acceptance).length === 0;
     if (isSound && isDeepStrictEqual(order, this.#last?.order)) return present;
     const plan = await planOfChange(this.#round.git.repository, head, read, this.#step !== undefined);

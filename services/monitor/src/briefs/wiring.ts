@@ -17,6 +17,8 @@ type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'>;
 
 export interface BriefsSubject {
   readonly listener: ChangeListener;
+  /** A run of acceptance tests has ended. */
+  readonly tested: (repositoryId: string) => Promise<void>;
   readonly planning: ReturnType<typeof wirePlanning>;
   readonly steps: ReturnType<typeof wireSteps>;
 }
@@ -54,5 +56,5 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
     scanned: (repositoryId) => hint(repositoryId, 'all'),
     pushed: (repositoryId) => hint(repositoryId, 'watched'),
   };
-  return { listener, planning, steps };
+  return { tested: (repositoryId) => hint(repositoryId, 'watched'), listener, planning, steps };
 }

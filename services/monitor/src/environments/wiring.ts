@@ -18,12 +18,15 @@ interface Needs {
   readonly forge: Forge;
   readonly secrets: Pick<SecretStore, 'read'>;
   readonly installs: InstallSettings;
-  /** The run on this commit has ended. */
-  readonly onChecked: (repositoryId: string, head: environments.RunHead) => Promise<void>;
+  /** The checks of this head of a pull request have ended. */
+  readonly onChecked: (repositoryId: string, commit: string) => Promise<void>;
+  /** The acceptance tests on the branch of a project have ended. */
+  readonly onTested: (repositoryId: string) => Promise<void>;
 }
 
 /** Runs without a coding agent, and the archives of their installs. */
-export function wireEnvironments(service: Service, { forge, secrets, installs, onChecked }: Needs): void {
+export function wireEnvironments(service: Service, needs: Needs): void {
+  const { forge, secrets, installs, onChecked, onTested } = needs;
   const { bus, db, clock, every } = service;
   const [runs, repositories, archives] = [
     new RunStore(),
@@ -33,7 +36,8 @@ export function wireEnvironments(service: Service, { forge, secrets, installs, o
   const wake = new WakeSignal();
   const stores = { runs, repositories, archives, tasks: new TaskStore() };
   const onEnded = async ({ repositoryId, head }: RunWithoutReport): Promise<void> =>
-    head && onChecked(repositoryId, head);
+    head &&
+    (head.branch === head.base_branch ? onTested(repositoryId) : onChecked(repositoryId, head.commit));
   const deps = { ...service, ...stores, forge, secrets, onEnded, onChanged: () => wake.wake() };
 
   bus.serve(environments.startSetup, startSetup(deps));

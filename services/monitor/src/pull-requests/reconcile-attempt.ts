@@ -138,7 +138,15 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   await storeFeedback(deps, task, [...ci.found, ...found]);
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
-  const judged = await showReadiness(deps, context, { pull, checks, later, criteria, hasConflict, feedback, reviews });
+  const judged = await showReadiness(deps, context, {
+    pull,
+    checks,
+    later,
+    criteria,
+    hasConflict,
+    feedback,
+    reviews,
+  });
   await storePullRequest(deps, task, { ...judged, draftReason: draftReasonOf(judged.readiness) });
   const nextAt = clock.now() + ci.waitMs;
   return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged, reviews)) ?? nextAt);
