@@ -2,8 +2,11 @@
 export {
   agentSeat,
   agentView,
+  briefView,
   councilView,
+  criterionView,
   deploymentView,
+  stepView,
   taskView,
   taskWithBody,
   teamView,

@@ -1,5 +1,6 @@
 import { sha256Hex, truncateUtf8 } from '@whoosh/stdx';
 import { AgentSeat, AgentView } from '../agents.ts';
+import { BriefView, CriterionView, StepView } from '../briefs.ts';
 import { CouncilView } from '../councils.ts';
 import { DeploymentView } from '../deployments.ts';
 import { BODY_EXCERPT_BYTES_MAX, TaskView, TaskWithBody } from '../tasks.ts';
@@ -177,6 +178,57 @@ export function teamView(more: Partial<TeamView> = {}): TeamView {
     revision: 1,
     created_at: TIME,
     updated_at: TIME,
+    ...more,
+  });
+}
+
+/** A brief whose first council works. */
+export function briefView(more: Partial<BriefView> = {}): BriefView {
+  return BriefView.parse({
+    id: ID,
+    attempt: 1,
+    repository_id: ID,
+    repository: 'acme/orders',
+    number: 1,
+    title: 'Design Brief: Links',
+    url: null,
+    stage: 'planning',
+    text: 'the council works on the plan',
+    needs: [],
+    council_id: null,
+    council_activity: null,
+    question: null,
+    plan: null,
+    amendment: null,
+    project_branch: null,
+    result: null,
+    milestone_url: null,
+    steps: [],
+    criteria: [],
+    open: [],
+    tested_commit: null,
+    cost_usd: 0,
+    budget_usd: null,
+    revision: 1,
+    created_at: TIME,
+    updated_at: TIME,
+    ...more,
+  });
+}
+
+export function stepView(step: number, more: Partial<StepView> = {}): StepView {
+  const names = { step, id: `s${step}`, kind: 'planned', title: `Step ${step}` };
+  const work = { status: 'waiting', reason: null, issue: null, task_id: null, pull_request: null };
+  return StepView.parse({ ...names, depends_on: [], criteria: [], ...work, ...more });
+}
+
+export function criterionView(id: string, more: Partial<CriterionView> = {}): CriterionView {
+  return CriterionView.parse({
+    id,
+    text: `Text of ${id}`,
+    by_person: false,
+    status: 'unknown',
+    evidence: null,
     ...more,
   });
 }

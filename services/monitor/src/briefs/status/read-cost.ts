@@ -9,9 +9,13 @@ export async function readProjectCost(
   briefId: string,
 ): Promise<Cost> {
   try {
-    const summary = await bus.call(usage.usageSummary, { task_id: briefId, by: 'model' });
+    const summary = await bus.call(usage.usageSummary, { brief_id: briefId, by: 'model' });
     const { cost_usd: cost, estimated_usd: estimated = 0 } = summary;
-    return { cost_usd: cost, budget_usd: null, ...(estimated > 0 && { estimated_usd: estimated }) };
+    return {
+      cost_usd: cost,
+      budget_usd: summary.project_budget?.limit_usd ?? null,
+      ...(estimated > 0 && { estimated_usd: estimated }),
+    };
   } catch (error) {
     log.warn({ err: error, task: briefId }, 'cost of the project unknown');
     return UNKNOWN_COST;

@@ -94,7 +94,7 @@ async function save(
     const view = await unit.change(briefType, id, () => ({ content, at }), BY);
     if (view === undefined) await unit.create(briefType, { content, at }, BY);
   }
-  const reason = `${stage.replaceAll('_', ' ')}: ${text}`;
+  const reason = `the brief: ${stage.replaceAll('_', ' ')}, ${text}`;
   const input = { type: 'project', attempt, patch: { brief: summarize(content) }, reason, at } as const;
   await unit.change(taskType, { id }, () => input, BY);
   const key = { taskId: id, attempt };

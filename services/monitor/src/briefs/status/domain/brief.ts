@@ -27,6 +27,17 @@ export interface Place {
   readonly issue: number;
 }
 
+const STEP_CHANGES: Record<briefs.StepView['status'], string> = {
+  waiting: 'waits',
+  in_work: 'is in work',
+  in_review: 'is in review',
+  merged: 'is merged',
+  unchanged: 'has finished without a change',
+  skipped: 'is skipped',
+  failed: 'has failed',
+  dropped: 'is dropped from the plan',
+};
+
 export const UNKNOWN_COST: Cost = { cost_usd: null, budget_usd: null };
 
 export const NO_FACTS: BriefFacts = {
@@ -56,8 +67,27 @@ export function stepBrief(
   return {
     brief: { ...content, revision, created_at: before?.created_at ?? now, updated_at: now },
     event: isSameStage ? briefs.briefChanged : briefs.briefStageChanged,
-    change: { from: before?.stage ?? null, to: content.stage, reason: content.text },
+    change: {
+      from: before?.stage ?? null,
+      to: content.stage,
+      reason: describeChange(before?.attempt === content.attempt ? before : undefined, content),
+    },
   };
+}
+
+/** What is new, in plain text. Empty when only details have changed, such as the cost. */
+function describeChange(
+  before: briefs.BriefView | undefined,
+  { stage, text, steps, council_activity: activity }: Content,
+): string {
+  const moved = steps.filter(
+    ({ step, status }) => status !== (before?.steps.find((old) => old.step === step)?.status ?? 'waiting'),
+  );
+  return [
+    ...moved.map(({ step, title, status }) => `step ${step} "${title}" ${STEP_CHANGES[status]}`),
+    ...(activity === null || activity === text || activity === before?.council_activity ? [] : [activity]),
+    ...(stage === before?.stage && text === before.text ? [] : [text]),
+  ].join('; ');
 }
 
 export function isSame(view: briefs.BriefView, content: Content): boolean {

@@ -67,8 +67,9 @@ export function findEnd(task: BriefTask, attempt: number): string | undefined {
   return task.status === 'cancelled' ? COUNCIL_CANCELLED : undefined;
 }
 
-/** The steps of a numbered list do not depend on their brief. */
+/** The steps of a numbered list do not depend on their brief, and a merged result still gets its verdict. */
 function goesOnAfterEnd(build: BuildFacts | null): boolean {
+  if (build?.finish.state === 'verifying' && build.finish.result?.state === 'merged') return true;
   if (build?.project.plan.form !== 'list') return false;
   return build.steps.steps.some(
     (step) => step.kind === 'planned' && (step.status === 'waiting' || isRunning(step)),
@@ -78,9 +79,9 @@ function goesOnAfterEnd(build: BuildFacts | null): boolean {
 function attentionAfterEnd({ planning, build }: BriefFacts, task: BriefTask): Judgement['attention'] {
   const pulls = [planning.pullRequest, planning.amendment, build?.finish.result];
   const hasOpenPull = pulls.some((pull) => pull?.state === 'open' || pull?.state === 'draft');
-  if (hasOpenPull || build?.steps.steps.some(isRunning) || build?.criteria.isTesting) return 'watched';
+  if (hasOpenPull || build?.criteria.isTesting || build?.finish.state === 'verifying') return 'watched';
   // An issue that can be read again keeps its attempt.
-  return task.removedAt === null ? 'ended' : 'resting';
+  return task.removedAt !== null || build?.steps.steps.some(isRunning) ? 'resting' : 'ended';
 }
 
 function collectNeeds({ planning, planProblem, build }: BriefFacts): Need[] {
@@ -122,7 +123,7 @@ function buildStage(
   needs: readonly Need[],
 ): project.BriefStage {
   const waitsForMerge = steps.some(
-    ({ status, pull_request: pull }) => status === 'in_review' && pull?.draft_reason === undefined,
+    ({ status, pull_request: pull }) => status === 'in_review' && pull?.state === 'open',
   );
   if (finish.state !== 'open' && (isMoving || waitsForMerge || criteria.isTesting))
     return finish.state === 'verifying' ? 'verifying' : 'building';

@@ -33,6 +33,8 @@ const PULL_STATES = {
   merged: 'is merged',
   closed: 'is closed',
 } as const;
+const AFTER_CANCEL =
+  'No further step starts. A new plan starts when the issue is reopened, or gets its label again.';
 const NEEDS_BYTES_MAX = 4_000;
 
 /** @param hasFinalComment whether another comment lists the criteria */
@@ -55,6 +57,7 @@ export function statusText(
     isCancelled || stage === 'done' ? '' : label,
     (fit(LIST_BYTES_MAX, lists) ?? TOO_LONG).trim(),
     isCancelled ? openList(brief.open) : '',
+    isCancelled && brief.needs.length === 0 ? AFTER_CANCEL : '',
     (brief.cost_usd ?? 0) > 0 ? costLine(brief) : '',
   ];
   return parts.filter((part) => part !== '').join('\n\n');
@@ -88,7 +91,7 @@ function stepTable(steps: readonly briefs.StepView[], cut: Cut): string {
     const state = [
       STEP_STATES[status],
       pull === null ? '' : ` (#${pull.number})`,
-      reason === null || status === 'merged' ? '' : `: ${CELL.text(cut(reason))}`,
+      reason === null ? '' : `: ${CELL.text(cut(reason))}`,
     ].join('');
     const cells = [step, CELL.text(cut(title)), issue === null ? '' : `#${issue}`, after.join(', '), state];
     return `| ${cells.join(' | ')} |`;
