@@ -1,14 +1,15 @@
 /** `whoosh brief` and `whoosh task`: issues that start agents. */
 import { randomUUID } from 'node:crypto';
 import type { tasks } from '@whoosh/contracts';
-import { type Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
+import { briefText, type Until } from '../domain/brief-text.ts';
 import { fields, table } from '../domain/table.ts';
-import { holdOf, nameOf, queuedText } from '../domain/task-state.ts';
+import { holdOf, nameOf, queuedText, waitText } from '../domain/task-state.ts';
 import { TEMPLATES } from '../domain/templates.ts';
 import { ago, words } from '../domain/words.ts';
-import { findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
+import { findBrief, findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
 import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
@@ -38,6 +39,7 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     .option('--repo <owner/name>', 'the repository; not needed when there is only one');
   create.option('--body-file <file>', 'the text, `-` for standard input; otherwise your editor opens');
   create.option('-f, --follow', 'print what happens, until a person must act');
+  if (kind === 'brief') create.addOption(untilOption('with --follow; the default is plan'));
   run<NewOptions>(create, async (context, [title = ''], options) =>
     createIssue(context, { kind, title, ...options }),
   );
@@ -45,14 +47,25 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   const show = group.command('show').argument('<issue>').description(`show one ${noun}`);
   run(show, async (context, [issue = '']) => {
     const task = await findTask(context.rest, issue);
-    context.print(task, taskText(task));
+    const brief = await findBrief(context.rest, task);
+    if (brief === undefined) return context.print(task, taskText(task));
+    const wait = task.provider_wait ? `\n\nWaits for ${waitText(task.provider_wait)}` : '';
+    // Scripts read the fields of the task.
+    context.print({ ...task, brief }, briefText(brief, context.terminal) + wait);
   });
 
   const follow = group
     .command('follow')
     .argument('<issue>')
-    .description('print what happens, until a person must act');
-  run(follow, async (context, [issue = '']) => followTask(context, (await findTask(context.rest, issue)).id));
+    .description(
+      `print what happens, until ${kind === 'brief' ? 'it is done or needs you' : 'a person must act'}`,
+    );
+  if (kind === 'brief') follow.addOption(untilOption('the default is end, and plan with --json'));
+  run<{ until?: Until }>(follow, async (context, [issue = ''], { until }) => {
+    // Scripts of earlier releases wait for the plan, and merge it afterwards.
+    const usual = kind === 'brief' && !context.isJson ? 'end' : 'plan';
+    await followTask(context, (await findTask(context.rest, issue)).id, until ?? usual);
+  });
 
   if (kind === 'work') addReplyCommand(group, run);
 
@@ -68,6 +81,11 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   );
 }
 
+function untilOption(usual: string): Option {
+  const description = `stop when the plan waits for its review, or at the end of the project; ${usual}`;
+  return new Option('--until <point>', description).choices(['plan', 'end']);
+}
+
 async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: number): Promise<void> {
   const started = await rest.list<Task>('/api/v1/tasks', { kind, limit });
   // A blocked issue gets its kind only when its work starts.
@@ -75,7 +93,12 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
     (task) => task.is_blocked === true && isBrief(task) === (kind === 'brief'),
   );
   const items = [...blocked, ...started].slice(0, limit);
-  const rows = items.map((task) => [nameOf(task), stateOf(task), pullRequestOf(task), task.title]);
+  const rows = items.map((task) => [
+    nameOf(task),
+    stateOf(task),
+    pullRequestOf(task),
+    task.brief === undefined ? task.title : `${task.title} (${task.brief.text})`,
+  ]);
   const empty = `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
   print(
     items,
@@ -88,6 +111,7 @@ function isBrief({ labels }: Task): boolean {
 }
 
 function stateOf({
+  brief,
   stuck,
   queued,
   not_started: reason,
@@ -98,6 +122,7 @@ function stateOf({
 }: Task): string {
   if (stuck) return 'stuck';
   if (isBlocked) return 'blocked';
+  if (brief) return words(brief.stage);
   if (queued) return `queued (position ${queued.position})`;
   if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
   return reason && status === 'open' ? 'not started' : words(status);
@@ -134,11 +159,19 @@ interface NewOptions {
   readonly repo?: string;
   readonly bodyFile?: string;
   readonly follow?: true;
+  readonly until?: Until;
 }
 
 async function createIssue(
   context: Context,
-  { kind, title, repo, bodyFile, follow }: NewOptions & { readonly kind: Kind; readonly title: string },
+  {
+    kind,
+    title,
+    repo,
+    bodyFile,
+    follow,
+    until,
+  }: NewOptions & { readonly kind: Kind; readonly title: string },
 ): Promise<void> {
   const { rest, terminal, isJson, print } = context;
   const repository = await findRepository(rest, repo);
@@ -154,7 +187,7 @@ async function createIssue(
   );
   const name = `${repository.full_name}#${issue.number}`;
   const command = `whoosh ${kind === 'brief' ? 'brief' : 'task'} follow ${name}`;
-  if (follow === undefined) {
+  if (follow === undefined && until === undefined) {
     print(issue, `Created ${issue.url}\nFollow it with \`${command}\`.`);
     return;
   }
@@ -162,6 +195,7 @@ async function createIssue(
   await followTask(
     context,
     await waitForTask(context, { repository: repository.full_name, number: issue.number }),
+    until,
   );
 }
 
@@ -181,7 +215,14 @@ async function waitForTask(
 }
 
 async function stopWork({ rest, nowMs, print }: Context, issue: string, reason: string): Promise<void> {
-  const { council_id: council, assigned_team_id: team, ...task } = await findTask(rest, issue);
+  const task = await findTask(rest, issue);
+  const brief = await findBrief(rest, task);
+  const { assigned_team_id: team } = task;
+  const council = brief?.council_id ?? task.council_id;
+  if (brief?.plan && brief.council_activity === null) {
+    const advice = 'Close its issue to start no further step. `whoosh task stop` stops a running step.';
+    throw new CliError(EXIT.failed, `No council works on it (${words(brief.stage)}). ${advice}`);
+  }
   if (team === null && council === null)
     throw new CliError(
       EXIT.failed,

@@ -8,7 +8,7 @@ import { decisionText } from '../domain/decision-text.ts';
 import { parseReference } from '../domain/reference.ts';
 import { fields, table } from '../domain/table.ts';
 import { words } from '../domain/words.ts';
-import { findTask } from '../rest/find-entity.ts';
+import { findBrief, findTask } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
 
 type Council = councils.CouncilView;
@@ -108,7 +108,9 @@ async function readArtifacts(context: Context, [name = '', wanted]: readonly str
 async function findCouncil({ rest }: Context, name: string): Promise<Council> {
   const reference = parseReference(name);
   if (reference?.kind === 'id') return await rest.get<Council>(`/api/v1/councils/${reference.id}`);
-  const { council_id: id } = await findTask(rest, name);
+  const task = await findTask(rest, name);
+  // A revision or an amendment has a council of its own.
+  const id = (await findBrief(rest, task))?.council_id ?? task.council_id;
   if (id === null) throw new CliError(EXIT.notFound, `${name} has no council.`);
   return await rest.get<Council>(`/api/v1/councils/${id}`);
 }

@@ -7,7 +7,7 @@ import { type Context } from '../context.ts';
 import { diagnose } from '../domain/diagnose.ts';
 import { diagnosisText } from '../domain/diagnosis-text.ts';
 import { fields } from '../domain/table.ts';
-import { attentionOf, countTasks } from '../domain/task-state.ts';
+import { attentionOf, countTasks, stagesOf } from '../domain/task-state.ts';
 import { count } from '../domain/words.ts';
 import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
 import { type Run } from './command.ts';
@@ -40,6 +40,7 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
   const counts = countTasks(allTasks);
   const notStarted = counts.not_started === 0 ? '' : `; ${count(counts.not_started, 'issue')} not started`;
   const plans = allTasks.filter((task) => task.kind === 'brief' && task.pull_request?.state === 'open');
+  const briefs = stagesOf(allTasks);
   const attention = attentionOf(allTasks);
   const failing = Object.entries(readiness.failing ?? {}).map(([service, why]) => `${service}: ${why}`);
   const tempo = beat.connected
@@ -51,6 +52,7 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
       beat,
       agents: { online: online.length, working: working.length, simulated },
       tasks: { ...counts, plans_in_review: plans.length },
+      briefs,
       attention,
     },
     fields([
@@ -62,6 +64,7 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
         `${online.length} online, ${working.length} of them working${simulated === 0 ? '' : `, and ${simulated} simulated`}`,
       ],
       ['tasks', `${counts.open} open, ${counts.in_review} of them in review${notStarted}`],
+      ...briefs.map(({ issue, text }): [string, string] => ['brief', `${issue}: ${text}`]),
       ...attention.map(({ issue, reason }): [string, string] => ['attention', `${issue}: ${reason}`]),
       ['plans', plans.map(({ pull_request: pull }) => `review ${pull?.url}`).join('; ')],
     ]),
@@ -102,6 +105,7 @@ async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
     profiles,
     repositories: all.filter(({ removed_at: removedAt }) => removedAt === null),
     deadLetters: letters.length,
+    briefs: stagesOf(unfinished),
     stuck: attentionOf(unfinished),
     rights: connection?.checks ?? [],
     connection,

@@ -31,6 +31,7 @@ export interface Observed {
   readonly models: readonly gateway.ProfileCheck[] | string;
   readonly deadLetters: number;
   readonly stuck?: readonly { readonly issue: string; readonly reason: string }[];
+  readonly briefs?: readonly { readonly issue: string; readonly text: string }[];
 }
 
 export function diagnose(observed: Observed): Finding[] {
@@ -51,6 +52,9 @@ export function diagnose(observed: Observed): Finding[] {
     ...modelFindings(observed.models),
     ...otherProblems(health),
     ...deadLetterFinding(observed.deadLetters),
+    ...(observed.briefs ?? [])
+      .filter(({ issue }) => !observed.stuck?.some((held) => held.issue === issue))
+      .map(({ issue, text }): Finding => ({ check: issue, state: 'ok', text })),
     ...(observed.stuck ?? []).map(({ issue, reason }): Finding => ({
       check: issue,
       state: 'warning',

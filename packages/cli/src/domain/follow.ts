@@ -12,7 +12,7 @@ type Task = Pick<
 >;
 type Entry = Pick<history.HistoryEntry, 'entity' | 'to' | 'reason'>;
 
-/** Whether there is nothing more to follow: a person must act, or the work has ended. */
+/** Whether there is nothing more to follow: a person must act, or the work has ended. A brief is judged here only while it has no stage. */
 export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefined {
   const { status, kind, url, pull_request: pull, result } = task;
   if (task.stuck) return { isSuccess: false, text: `The work is stuck. ${task.stuck}` };
@@ -21,8 +21,9 @@ export function endOf(task: Task, newestFirst: readonly Entry[]): End | undefine
   if (status === 'completed') {
     const delivered = deliveredText(task);
     if (delivered !== undefined) return { isSuccess: true, text: `${delivered}: ${url ?? 'see the issue'}` };
-    if (kind !== 'brief' || pull?.state === 'merged')
-      return { isSuccess: true, text: 'The task is completed.' };
+    if (kind !== 'brief') return { isSuccess: true, text: 'The task is completed.' };
+    if (pull?.state === 'merged')
+      return { isSuccess: true, text: `The plan is merged. Its issue shows the steps: ${url ?? ''}` };
     if (pull) return { isSuccess: true, text: `The council's plan waits for your review: ${pull.url}` };
     // The monitor opens the pull request a moment after the end of the council, and only for a coding agent.
     const read = `Read it with \`whoosh councils read ${url ?? 'ISSUE'}\`.`;

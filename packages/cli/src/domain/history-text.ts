@@ -10,6 +10,7 @@ const NAMED = new Set(['deployment', 'agent', 'repository', 'scaling']);
 export function sentenceOf({ entity, name, from, to, reason }: Entry): string {
   const subject = NAMED.has(entity) ? `${SUBJECTS[entity] ?? words(entity)} ${name}` : `The ${words(entity)}`;
   const why = reason.trim().replace(/\.$/, '');
+  if (entity === 'brief') return from === to ? `${capitalize(why)}.` : `${capitalize(words(to))}: ${why}.`;
   if (from === to) return `${subject}: ${why}.`;
   return `${subject} is ${words(to)}${isSaid(why, to) ? '' : `: ${why}`}.`;
 }
@@ -21,14 +22,20 @@ const SUBJECTS: Readonly<Record<string, string>> = {
   scaling: 'The scaling of',
 };
 
+function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
 /** Whether the reason only repeats the state. */
 function isSaid(reason: string, to: string): boolean {
   return reason === '' || words(reason) === words(to);
 }
 
-/** Whether a change only repeats one of a team, council or deployment, which is in the same history. */
+/** Whether a change only repeats one of a brief, team, council or deployment, which is in the same history. */
 function isEcho({ entity, by, reason }: Entry): boolean {
-  if (entity === 'task') return by === 'composer' || by === 'council';
+  if (entity === 'task') return by === 'composer' || by === 'council' || reason.startsWith('the brief: ');
+  // Such a change has only touched details, such as the cost.
+  if (entity === 'brief') return reason === '';
   return entity === 'team' && / deployment is \w+$/.test(reason);
 }
 

@@ -1,6 +1,6 @@
 import { taskView } from '@whoosh/contracts/testing';
 import { expect, test } from 'vitest';
-import { attentionOf, countTasks, waitText } from './task-state.ts';
+import { attentionOf, countTasks, stagesOf, waitText } from './task-state.ts';
 
 const wait = {
   roles: ['eng-lead', 'qa-lead'],
@@ -38,4 +38,14 @@ test.each([
   expect(waitText({ ...wait, until }, 'Europe/Berlin')).toBe(
     `the model provider (eng-lead, qa-lead), since 2026-01-02 00:50, ${end}: Overloaded`,
   );
+});
+
+test('a brief is open until it is done, and needs attention when it needs a person', () => {
+  const briefs = (['building', 'needs_you', 'done'] as const).map((stage, number) => {
+    const brief = { stage, text: '1 of 2', needs: stage === 'needs_you' ? ['**Judge** C2.'] : [] };
+    return issue(number, { kind: 'brief', status: 'completed', brief });
+  });
+  expect(countTasks(briefs).open).toBe(2);
+  expect(stagesOf(briefs).map(({ text }) => text)).toEqual(['building: 1 of 2', 'needs you: 1 of 2']);
+  expect(attentionOf(briefs)).toEqual([{ issue: 'acme/orders#1', reason: 'Judge C2.' }]);
 });

@@ -1,6 +1,8 @@
 /** Why a task does not go on, and the numbers of `whoosh status`. */
 import type { tasks } from '@whoosh/contracts';
 import { unixMs } from '../unix-ms.ts';
+import { isOver, stageText } from './brief-text.ts';
+import { withoutMarkup } from './plain-text.ts';
 
 type Task = tasks.TaskView;
 
@@ -52,7 +54,27 @@ export function deliveredText({
 export function holdOf(task: Task): string | undefined {
   const { stuck, provider_wait: wait } = task;
   return (
-    stuck ?? notStartedText(task) ?? failureText(task) ?? (wait ? `Waits for ${waitText(wait)}` : undefined)
+    stuck ??
+    notStartedText(task) ??
+    failureText(task) ??
+    needsText(task) ??
+    (wait ? `Waits for ${waitText(wait)}` : undefined)
+  );
+}
+
+/** A plan that waits for its review is no problem, and `status` lists it by itself. */
+function needsText({ brief }: Task): string | undefined {
+  if (brief === undefined || isOver(brief) || brief.stage === 'plan_in_review') return undefined;
+  if (brief.needs.length === 0) return brief.stage === 'needs_you' ? `Needs you: ${brief.text}` : undefined;
+  return withoutMarkup(brief.needs.join(' ')).replaceAll(/\s+/g, ' ');
+}
+
+/** The briefs that are on their way, with their stages. */
+export function stagesOf(all: readonly Task[]): { readonly issue: string; readonly text: string }[] {
+  return all.flatMap((task) =>
+    task.brief === undefined || isOver(task.brief)
+      ? []
+      : [{ issue: nameOf(task), text: stageText(task.brief) }],
   );
 }
 
@@ -71,7 +93,8 @@ function isRefused({ not_started: reason, labels, is_blocked: isBlocked }: Task)
 
 export function countTasks(all: readonly Task[]): { open: number; in_review: number; not_started: number } {
   const open = all.filter(
-    ({ kind, status }) => kind !== 'other' && status !== 'completed' && status !== 'cancelled',
+    ({ kind, status, brief }) =>
+      kind !== 'other' && (brief ? !isOver(brief) : status !== 'completed' && status !== 'cancelled'),
   );
   return {
     open: open.length,

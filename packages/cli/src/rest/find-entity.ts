@@ -1,5 +1,5 @@
 /** Finds what a user names on the command line. */
-import type { agents, repositories, tasks } from '@whoosh/contracts';
+import type { agents, briefs, repositories, tasks } from '@whoosh/contracts';
 import { CliError, EXIT } from '../cli-error.ts';
 import { parseReference, type Reference } from '../domain/reference.ts';
 import { type RestClient } from './rest-client.ts';
@@ -43,6 +43,18 @@ export async function findTask(rest: RestClient, text: string): Promise<Task> {
     EXIT.notFound,
     `WHOOSH has no task for ${text}. A new one appears some seconds after its issue got the label.`,
   );
+}
+
+/** Undefined for other tasks, for a brief that has no stage, and with an older gateway. */
+export async function findBrief(
+  rest: RestClient,
+  { id, brief }: Task,
+): Promise<briefs.BriefView | undefined> {
+  if (brief === undefined) return undefined;
+  return await rest.get<briefs.BriefView>(`/api/v1/briefs/${id}`).catch((error: unknown) => {
+    if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
+    throw error;
+  });
 }
 
 /** The task of an issue, or the one whose pull request has this number. Undefined when there is none yet. */
