@@ -46,6 +46,7 @@ function nameOf(noun: string, view: Record<string, unknown>): string {
   const number = typeof view['number'] === 'number' ? `#${view['number']} ` : '';
   switch (noun) {
     case 'task':
+    case 'brief':
     case 'pull_request':
       return `${number}${text('title') ?? ''}`;
     case 'issue':

@@ -7,8 +7,12 @@ export const isActiveCouncil = ({ status }: Pick<Council, 'status'>): boolean =>
 export const isActiveTeam = ({ status }: Pick<Team, 'status'>): boolean =>
   !['completed', 'failed', 'cancelled'].includes(status);
 
-export const isOpenTask = ({ status, removed_at: removedAt }: Pick<Task, 'status' | 'removed_at'>): boolean =>
-  removedAt === null && status !== 'completed' && status !== 'cancelled';
+export const isOpenTask = ({
+  status,
+  brief,
+  removed_at: removedAt,
+}: Pick<Task, 'status' | 'brief' | 'removed_at'>): boolean =>
+  removedAt === null && !['completed', 'done', 'cancelled'].includes(brief?.stage ?? status);
 
 /** A profile is no agent, but the settings to start one. */
 export const isAgent = ({ source }: Pick<Agent, 'source'>): boolean => source !== 'profile';

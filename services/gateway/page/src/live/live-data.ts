@@ -1,6 +1,7 @@
 import type {
   agents,
   backbeat,
+  briefs,
   councils,
   deployments,
   gateway,
@@ -21,6 +22,8 @@ export type Council = councils.CouncilView;
 export type Artifact = councils.ArtifactView;
 export type Team = teams.TeamView;
 export type Task = tasks.TaskView;
+export type Brief = briefs.BriefView;
+export type BriefSummary = NonNullable<Task['brief']>;
 export type Agent = agents.AgentView;
 export type Deployment = deployments.DeploymentView;
 export type ScalingOperation = scaling.ScalingOperationView;
@@ -64,6 +67,8 @@ export class LiveData {
   readonly councils = new EntityMap<Council>();
   readonly teams = new EntityMap<Team>();
   readonly tasks = new EntityMap<Task>();
+  /** Only those that had an event or were shown. Each task has the summary of its brief. */
+  readonly briefs = new EntityMap<Brief>();
   readonly agents = new EntityMap<Agent>();
   readonly deployments = new EntityMap<Deployment>();
   /** Empty where WHOOSH starts no agents. */
@@ -218,6 +223,7 @@ export class LiveData {
     if (noun === 'council') this.councils.put([event.data as Council]);
     else if (noun === 'team') this.teams.put([event.data as Team]);
     else if (noun === 'task') this.tasks.put([event.data as Task]);
+    else if (noun === 'brief') this.briefs.put([event.data as Brief]);
     else if (noun === 'agent') this.agents.put([event.data as Agent]);
     else if (noun === 'deployment') this.deployments.put([event.data as Deployment]);
     else if (noun === 'scaling') this.scaling.put([event.data as ScalingOperation]);

@@ -8,6 +8,7 @@ import { Chip } from '../parts/chip.tsx';
 import { Cost } from '../parts/cost.tsx';
 import { inline } from '../parts/markdown.ts';
 import { ViewCount } from '../parts/view-count.tsx';
+import { followAddress } from './new-work/follow-work.tsx';
 import { ProviderWait } from './provider-wait.tsx';
 import { RepositoryProblems, RepositoryStatus } from './repository-status.tsx';
 import { IssueLink, PullRequestLink } from './task-links.tsx';
@@ -103,6 +104,12 @@ function TaskRow({ live, task }: { live: LiveData; task: Task }) {
         <IssueLink task={task} />
         {task.attempt > 1 && <small> attempt {task.attempt}</small>}
         {task.pull_request && <PullRequestLink {...task.pull_request} />}
+        {task.brief && task.repository_id !== null && task.number !== null && (
+          <small>
+            {' '}
+            <a href={`#${followAddress(task.repository_id, task.number)}`}>steps and criteria</a>
+          </small>
+        )}
         {agent && (
           <small>
             <AgentLink id={agent.agent_id}>

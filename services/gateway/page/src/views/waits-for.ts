@@ -1,5 +1,5 @@
-import { dayAndTime, plain } from '../live/format.ts';
-import type { Council, Task, Team } from '../live/live-data.ts';
+import { dayAndTime, plain, withoutEscapes } from '../live/format.ts';
+import type { BriefSummary, Council, Task, Team } from '../live/live-data.ts';
 
 /** The entities that belong to the current attempt of a task. */
 export interface TaskContext {
@@ -10,11 +10,14 @@ export interface TaskContext {
 /** Says what has to happen next before a task can go on, and who has to do it. Null for a task that has ended. */
 export function waitsFor(task: Task, { council, team }: TaskContext): string | null {
   if (task.stuck) return `you: ${task.stuck}`;
+  if (task.brief !== undefined) return waitsForBrief(task.brief);
   const plan = task.kind === 'brief' ? task.pull_request : null;
   if (task.status === 'completed' && plan?.state === 'open')
     return `you: read the plan in pull request #${plan.number}, and merge it if you agree.`;
   if (task.status === 'completed' || task.status === 'cancelled') return null;
   if (task.is_blocked) return `another issue. ${task.not_started ?? ''}`;
+  if (task.kind === 'other' && task.step && !task.not_started)
+    return 'its brief, which starts it after the steps before it';
   if (task.kind === 'other')
     return task.not_started ?? 'a label: `chorus-entrypoint` for a council, `bzzz-task` for a team';
   if (task.kind === 'brief') return council === undefined ? 'a council' : waitsForCouncil(council);
@@ -22,8 +25,9 @@ export function waitsFor(task: Task, { council, team }: TaskContext): string | n
 }
 
 /** The state that people read. */
-export function stateOf({ status, stuck, queued, result, pull_request: pull }: Task): string {
+export function stateOf({ status, stuck, queued, brief, result, pull_request: pull }: Task): string {
   if (stuck) return 'stuck';
+  if (brief) return brief.stage;
   if (queued) return 'queued';
   return status === 'completed' && result?.is_answer === true && !pull ? 'answered' : status;
 }
@@ -32,6 +36,18 @@ export function stateOf({ status, stuck, queued, result, pull_request: pull }: T
 export function waitText({ roles, since, until }: NonNullable<Task['provider_wait']>): string {
   const end = until === null ? 'end unknown' : `until ${dayAndTime(until)}`;
   return `the model provider (${roles.join(', ')}), since ${dayAndTime(since)}, ${end}:`;
+}
+
+/** The first paragraph of a need says what happened. */
+export function needText(need: string): string {
+  return withoutEscapes(need.split('\n\n', 1)[0] ?? '');
+}
+
+function waitsForBrief({ stage, text, needs: [need] }: BriefSummary): string | null {
+  if (stage === 'done' || stage === 'cancelled') return null;
+  if (need !== undefined) return `you: ${needText(need)}`;
+  if (stage === 'planning') return `its council: ${text}`;
+  return `${stage === 'building' || stage === 'verifying' ? 'its agents' : 'you'}: ${text}`;
 }
 
 function waitsForCouncil({ status, waiting_for: waiting }: Council): string {

@@ -185,3 +185,15 @@ test('a wait for the model provider shows with its reason as a quote, and its ag
   live.tasks.put([{ ...task!, provider_wait: null, revision: task!.revision + 1 }]);
   expect(attentionOf(live, NOW_MS)).toMatchObject([{ kind: 'agent late' }]);
 });
+
+test.each([
+  ['needs_you', ['Reopen step \\#5.\n\nDetails.'], ['brief needs you: Reopen step #5.']],
+  ['building', ['Merge #6.'], ['brief is building: Merge #6.']],
+  ['building', [], []],
+  ['done', [], []],
+] as const)('a brief in the stage %s with the needs %j shows %j', (stage, needs, expected) => {
+  const live = emptySystem();
+  const brief = { stage, text: '1 of 2 steps merged', needs: [...needs] };
+  live.tasks.put([taskView({ kind: 'brief', status: 'completed', brief })]);
+  expect(attentionOf(live, NOW_MS).map(({ kind, advice }) => `${kind}: ${advice}`)).toEqual(expected);
+});

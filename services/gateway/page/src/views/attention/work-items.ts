@@ -1,5 +1,13 @@
-import type { Council, Deployment, LiveData, ScalingOperation, Task, Team } from '../../live/live-data.ts';
-import { waitText } from '../waits-for.ts';
+import type {
+  BriefSummary,
+  Council,
+  Deployment,
+  LiveData,
+  ScalingOperation,
+  Task,
+  Team,
+} from '../../live/live-data.ts';
+import { needText, waitText } from '../waits-for.ts';
 import type { AttentionItem } from './attention.ts';
 
 const RESTART = 'To start again, remove the label of the issue and set it again, or mention @whoosh.';
@@ -24,8 +32,9 @@ export function workItems(live: LiveData): AttentionItem[] {
         : [
             ...notStarted(task),
             ...providerWait(task),
-            ...planOf(task),
-            ...councilOf(live.councils.value.get(task.council_id ?? ''), task),
+            ...(task.brief === undefined
+              ? [...planOf(task), ...councilOf(live.councils.value.get(task.council_id ?? ''), task)]
+              : needsOf(task, task.brief)),
             ...teamOf(live.teams.value.get(task.assigned_team_id ?? ''), task),
           ],
     ),
@@ -74,6 +83,22 @@ function providerWait(task: Task): AttentionItem[] {
       quote: wait.reason,
       advice: 'WHOOSH tries again by itself.',
       since: wait.since,
+    },
+  ];
+}
+
+function needsOf(task: Task, { stage, text, needs }: BriefSummary): AttentionItem[] {
+  if (stage === 'plan_in_review' && task.pull_request?.state === 'open') return planOf(task);
+  const isHeld = stage === 'needs_you' || stage === 'plan_in_review';
+  if (stage === 'cancelled' || (!isHeld && needs.length === 0)) return [];
+  return [
+    {
+      ...ofTask(task),
+      urgency: 'decision',
+      kind: isHeld ? 'brief needs you' : `brief is ${stage}`,
+      reason: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
+      advice: needs.map(needText).join(' ') || 'Its issue has the details.',
+      since: task.updated_at,
     },
   ];
 }

@@ -7,7 +7,8 @@ import { ProviderWait } from '../provider-wait.tsx';
 import { StopButton } from '../stop-button.tsx';
 import { IssueLink } from '../task-links.tsx';
 import { stateOf, waitsFor } from '../waits-for.ts';
-import { workSteps } from './work-steps.ts';
+import { BriefDetails, BriefNow } from './brief-details.tsx';
+import { briefSteps, workSteps } from './work-steps.ts';
 
 /** The address of the view that follows an issue. */
 export function followAddress(repositoryId: string, number: number): string {
@@ -27,13 +28,16 @@ export function FollowWork({
   const tasks = [...useObservable(live.tasks).values()];
   const task = tasks.find((one) => one.repository_id === repositoryId && one.number === number);
   const team = useObservable(live.teams).get(task?.assigned_team_id ?? '');
-  const council = useObservable(live.councils).get(task?.council_id ?? '');
+  const brief = useObservable(live.briefs).get(task?.id ?? '');
+  const council = useObservable(live.councils).get(brief?.council_id ?? task?.council_id ?? '');
   const deployments = [...useObservable(live.deployments).values()];
   const hasCodingAgent = [...useObservable(live.agents).values()].some(
     ({ source, status }) => source === 'profile' && status === 'online',
   );
   const agent = deployments.find(({ task_id: id, desired }) => id === task?.id && desired === 'present');
-  const steps = workSteps(task?.kind === 'brief' ? 'brief' : 'work', task, hasCodingAgent);
+  const steps = task?.brief
+    ? briefSteps(task.brief.stage, task.pull_request, brief?.steps)
+    : workSteps(task?.kind === 'brief' ? 'brief' : 'work', task, hasCodingAgent);
   return (
     <article class="card follow-work">
       <header>
@@ -54,6 +58,7 @@ export function FollowWork({
           <p>WHOOSH reads the issue …</p>
         )}
       </div>
+      {task?.brief && <BriefDetails live={live} id={task.id} />}
       <footer>
         {council && council.artifacts.length > 0 && <a href="#councils">Read what the council has written</a>}
         {agent && <AgentLink id={agent.agent_id}>Watch the {agent.role}</AgentLink>}
@@ -73,6 +78,7 @@ function Next({ task, text, hasCodingAgent }: { task: Task; text: string | null;
         Waits for <ProviderWait wait={task.provider_wait} />
       </p>
     );
+  if (task.brief) return <BriefNow task={task} summary={task.brief} />;
   if (status === 'in_review' && pull?.state === 'draft') {
     return (
       <p>
@@ -119,7 +125,7 @@ function Next({ task, text, hasCodingAgent }: { task: Task; text: string | null;
       </p>
     );
   }
-  if (status === 'completed') return <p>Done.</p>;
+  if (status === 'completed') return <p>{kind === 'brief' ? 'Its issue shows the steps.' : 'Done.'}</p>;
   if (status === 'cancelled') return <p>Stopped. To start again, set the label of the issue again.</p>;
   if (task.not_started) return <p>{inline(task.not_started)}</p>;
   return <p>Waits for {text}</p>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { workSteps } from './work-steps.ts';
+import { briefSteps, workSteps } from './work-steps.ts';
 
 const pull = { number: 2, url: '', state: 'open', checks: 'none' } as const;
 
@@ -24,3 +24,20 @@ test('the plan of a council is the last step without a coding agent', () => {
   const steps = workSteps('brief', { status: 'completed', pull_request: null }, false);
   expect(steps.every(({ state }) => state === 'done')).toBe(true);
 });
+
+test.each([
+  ['planning', null, [], 'planning'],
+  ['plan_in_review', 'open', [], 'plan in review'],
+  ['building', 'merged', [], 'building'],
+  ['needs_you', null, [], 'planning'],
+  ['needs_you', 'merged', [], 'building'],
+  ['needs_you', 'merged', [{ kind: 'trial' }], 'verifying'],
+  ['done', 'merged', [], undefined],
+] as const)(
+  'a brief in the stage %s with the plan %s and the steps %j is at %s',
+  (stage, state, all, now) => {
+    const steps = briefSteps(stage, state && { ...pull, state }, all);
+    expect(steps.find((step) => step.state === 'now')?.name).toBe(now);
+    expect(steps.at(-1)?.state).toBe(stage === 'done' ? 'done' : 'next');
+  },
+);

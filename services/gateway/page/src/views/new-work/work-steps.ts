@@ -1,4 +1,4 @@
-import type { Task } from '../../live/live-data.ts';
+import type { Brief, BriefSummary, Task } from '../../live/live-data.ts';
 
 export interface WorkStep {
   readonly name: string;
@@ -6,6 +6,8 @@ export interface WorkStep {
 }
 
 const TEAM_STEPS = ['issue', 'team', 'work', 'pull request', 'merge'] as const;
+const STAGES = ['issue', 'planning', 'plan in review', 'building', 'verifying', 'done'] as const;
+/** For a brief that has no stage. */
 const COUNCIL_STEPS = ['issue', 'council', 'plan', 'merge'] as const;
 
 type Progress = Pick<Task, 'status' | 'pull_request' | 'stuck'>;
@@ -22,7 +24,27 @@ export function workSteps(
   hasCodingAgent = true,
 ): WorkStep[] {
   const names: readonly string[] = kind === 'work' ? TEAM_STEPS : COUNCIL_STEPS;
-  const now = task === undefined ? 1 : positionOf(kind, task, hasCodingAgent);
+  return marked(names, task === undefined ? 1 : positionOf(kind, task, hasCodingAgent));
+}
+
+/** A brief that needs a person or is cancelled stays at the stage that it has reached. */
+export function briefSteps(
+  stage: BriefSummary['stage'],
+  plan: Task['pull_request'],
+  steps: readonly Pick<Brief['steps'][number], 'kind'>[] = [],
+): WorkStep[] {
+  if (stage === 'done') return marked(STAGES, STAGES.length);
+  const isTried = steps.some(({ kind }) => kind === 'trial');
+  const afterPlan = plan?.state !== 'merged' ? 'plan in review' : isTried ? 'verifying' : 'building';
+  const isHeld = stage === 'needs_you' || stage === 'cancelled';
+  const name = isHeld ? (plan ? afterPlan : 'planning') : stage.replaceAll('_', ' ');
+  return marked(
+    STAGES,
+    STAGES.findIndex((each) => each === name),
+  );
+}
+
+function marked(names: readonly string[], now: number): WorkStep[] {
   return names.map((name, index) => ({
     name,
     state: index < now ? 'done' : index === now ? 'now' : 'next',
