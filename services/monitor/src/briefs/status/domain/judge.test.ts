@@ -43,7 +43,7 @@ function built({ steps = [], isMoving = false, isTesting = false, needs = [], ..
     build: {
       project: { merged: MERGED, target, plan },
       steps: { needs, steps: steps.map((step, at) => stepView(at + 1, step)), milestoneUrl: null, isMoving },
-      criteria: { needs: [], criteria: [], testedCommit: null, isTesting },
+      criteria: { needs: isTesting ? needs : [], criteria: [], testedCommit: null, isTesting },
       finish: { ...finish, state: 'early', ...more.finish },
     },
   };
@@ -89,6 +89,7 @@ test.each<[string, BriefFacts, string]>([
   ['a council that amends', built({ needs: NEEDS, planning: { activity: 'writes' } }), 'planning watched'],
   ['an open amendment', built({ needs: NEEDS, planning: { amendment: PULL } }), 'plan_in_review watched'],
   ['a trial', built({ isMoving: true, finish: { state: 'verifying' } }), 'verifying watched'],
+  ['tests that cannot run', built({ isTesting: true, needs: NEEDS }), 'needs_you watched'],
   ['open criteria', built({ finish: { state: 'open' } }), 'needs_you watched'],
   ['criteria for a person', AWAITS, 'needs_you watched'],
   ['a verified product', built({ finish: { state: 'verified' } }), 'done ended'],

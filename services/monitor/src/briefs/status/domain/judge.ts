@@ -125,7 +125,8 @@ function buildStage(
   const waitsForMerge = steps.some(
     ({ status, pull_request: pull }) => status === 'in_review' && pull?.state === 'open',
   );
-  if (finish.state !== 'open' && (isMoving || waitsForMerge || criteria.isTesting))
+  const isTesting = criteria.isTesting && criteria.needs.length === 0;
+  if (finish.state !== 'open' && (isMoving || waitsForMerge || isTesting))
     return finish.state === 'verifying' ? 'verifying' : 'building';
   if (isOpen(question)) return 'needs_you';
   if (activity !== null) return 'planning';
