@@ -1,12 +1,14 @@
 /** The label that asks for a project branch. It counts only when a user with write access has set it. */
 import { briefs, tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type ForgeRepository, type Issue } from '@whoosh/forge';
+import { ForgeError, type ForgeRepository, type Issue } from '@whoosh/forge';
 import { canonicalJson, type Clock } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type StatusComments } from '../../../comments/status-comments.ts';
 import { labelEvents } from '../../../intake/triggers/domain/trigger.ts';
 import { type WriteAccess } from '../../../intake/triggers/write-access.ts';
+import { missingLabels } from '../../../repositories/domain/labels.ts';
 import { WorkStore } from '../../../tasks/work-store.ts';
 import { type BriefContext } from '../../parts.ts';
 import { labelSentence, refusalComment } from './domain/branch-text.ts';
@@ -16,6 +18,7 @@ import { readBranch, saveLabel } from './store.ts';
 export interface LabelDeps {
   readonly db: Kysely<DB>;
   readonly clock: Clock;
+  readonly log: Log;
   readonly access: WriteAccess;
   readonly comments: StatusComments;
 }
@@ -43,6 +46,7 @@ export async function readLabel(
 /** Stores and answers a change of the label, also before the plan is merged. */
 export async function followLabel(deps: LabelDeps, { due, task, remote }: BriefContext): Promise<void> {
   const { db, access, comments, clock } = deps;
+  if (task.brief === undefined && task.attempt === due.attempt) await offerLabel(deps, remote);
   const { label: stored, branch } = await readBranch(db, due);
   const isSet = task.attempt === due.attempt && tasks.hasLabel(task.labels, briefs.PROJECT_BRANCH_LABEL);
   if (isSet ? stored?.state === 'granted' : stored === null) return;
@@ -56,6 +60,19 @@ export async function followLabel(deps: LabelDeps, { due, task, remote }: BriefC
     if (branch !== null)
       await new WorkStore().pullRequestsDue(trx, due.repositoryId, branch.name, clock.now());
   });
+}
+
+/** A repository that an earlier release has added lacks the label. Its first brief brings it. */
+async function offerLabel({ log }: LabelDeps, { labels }: ForgeRepository): Promise<void> {
+  const findMissing = (present: readonly { readonly name: string }[]) =>
+    missingLabels(present.map(({ name }) => name)).find(({ name }) => name === briefs.PROJECT_BRANCH_LABEL);
+  try {
+    const missing = findMissing(await labels.list()) && findMissing(await labels.listInherited());
+    if (missing !== undefined) await labels.create(missing);
+  } catch (error) {
+    if (!(error instanceof ForgeError)) throw error;
+    log.warn({ err: error }, 'label for a project branch not created');
+  }
 }
 
 /** Says who merges the steps. Undefined for a brief that never had the label. */
