@@ -1,6 +1,7 @@
 import {
   type agents,
   type assignments,
+  type briefs,
   type councils,
   type environments,
   type ReplyOf,
@@ -168,6 +169,15 @@ export class Rest {
     report: { readonly outcome: 'done' | 'failed'; readonly summary: string },
   ): Promise<assignments.AssignmentView> {
     return this.#request('POST', `/assignments/${id}/complete`, { epoch, ...report });
+  }
+  planningInput(briefId: string): Promise<briefs.PlanningInput> {
+    return this.#request('GET', `/briefs/${briefId}/planning-input`);
+  }
+  askQuestion(
+    briefId: string,
+    question: Omit<RequestOf<typeof briefs.askQuestion>, 'id'>,
+  ): Promise<briefs.Question> {
+    return this.#request('POST', `/briefs/${briefId}/question`, question);
   }
   council(id: string): Promise<councils.CouncilWithRoles> {
     return this.#request('GET', `/councils/${id}`);

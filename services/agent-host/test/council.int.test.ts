@@ -1,57 +1,163 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { councils } from '@whoosh/contracts';
+import { planFiles, readGateTests, writeGateTests } from '@whoosh/plans';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { scriptedProfile, startHost } from './start-host.ts';
-import { TestCouncil } from './test-council.ts';
+import { FOLDER, TestCouncil, type TestCouncilOptions } from './test-council.ts';
 import { TestGateway } from './test-gateway.ts';
 
-const PATIENT = { timeoutMs: 60_000 };
 const NO_NATS = 'nats://127.0.0.1:1';
 const BRIEF = { title: 'Design Brief: shop', body: '## Goals\n- Sell tea\n' };
-const FILE = 'whoosh-council/test/gates/brief.feature';
+const TESTS = `${FOLDER}/acceptance`;
+const EARLIER = {
+  kickoff_manifest: '{"criteria": [{"id": "C1", "text": "Sell tea"}]}',
+  seminal_decision_record: '# Decision\n',
+  scaffold_plan: 'steps:\n  - {id: shop, title: Shop, description: Write shop.sh, criteria: [C1]}\n',
+};
+const GATES = [{ criterion: 'C1', run: `sh ${TESTS}/tea.sh` }];
+const ALL_YES = { votes: councils.ARTIFACT_KINDS.map((artifact) => ({ artifact, vote: 'yes' })) };
+const POINT = {
+  point: 4,
+  kind: 'comment',
+  author: 'dev',
+  body: 'Also green tea.',
+  path: null,
+  line: null,
+} as const;
 
-async function start(profile?: ReturnType<typeof scriptedProfile>) {
+type Prepare = (council: TestCouncil, gateway: TestGateway) => void;
+
+async function start(
+  options: TestCouncilOptions,
+  profile?: ReturnType<typeof scriptedProfile>,
+  prepare?: Prepare,
+) {
   await using resources = new AsyncDisposableStack();
   const gateway = resources.use(await TestGateway.start(BRIEF));
-  const council = new TestCouncil();
+  const council = new TestCouncil(options);
   gateway.council = council;
+  prepare?.(council, gateway);
   const host = resources.use(
-    await startHost(gateway, {
-      natsUrl: NO_NATS,
-      role: 'qa-lead',
-      ...(profile && { profile }),
-    }),
+    await startHost(gateway, { natsUrl: NO_NATS, role: options.role, ...(profile && { profile }) }),
   );
-  return { resources: resources.move(), gateway, council, host };
+  const reach = (isReached: () => boolean) =>
+    until(isReached, { timeoutMs: 60_000, describe: () => host.log().slice(-2_000) });
+  const all = resources.move();
+  return { gateway, council, host, reach, [Symbol.asyncDispose]: () => all.disposeAsync() };
 }
 
-test('the built-in agent works on the brief as it was ordered: it writes its artifact, answers each phase and votes', async () => {
-  const { resources, council, host } = await start();
-  await using _all = resources;
-  await until(() => council.votes.length > 0, { ...PATIENT, describe: () => host.log().slice(-2_000) });
-  expect(council.written).toMatchObject([{ kind: 'gate_tests', path: 'test/gates/brief.feature' }]);
-  expect(council.written[0]?.content).toContain('Sell tea');
-  expect(council.answers.map(({ phase }) => phase)).toEqual(['propose', 'critique', 'revise']);
-  expect(council.votes).toMatchObject([{ artifact_id: '0', vote: 'yes' }]);
+test('the qa-lead learns what is wrong with its tests, answers a point, and votes in its critique', async () => {
+  const profile = scriptedProfile([
+    {
+      files: { [`${FOLDER}/gate-tests.yaml`]: writeGateTests(GATES) },
+      run: `mkdir ${TESTS} && ln -s /etc/hostname ${TESTS}/tea.sh`,
+      says: 'Written.',
+    },
+    { run: `rm ${TESTS}/tea.sh && echo true > ${TESTS}/tea.sh && touch shop.sh`, says: 'Repaired.' },
+    {
+      files: { [`${TESTS}/tea.sh`]: 'sh shop.sh\n' },
+      says: { points: [4, 5].map((point) => ({ point, answer: 'declined', text: 'No green tea.' })) },
+    },
+    { says: ALL_YES },
+  ]);
+  await using run = await start({ role: 'qa-lead', documents: EARLIER, input: { points: [POINT] } }, profile);
+  const { council, host } = run;
+  await run.reach(() => council.isEnded && council.slots.at(-1) === false);
+  const [first, second, third, critique, ...more] = host.prompts();
+  expect(first).toContain('Also green tea.');
+  expect(second).toMatch(
+    /the plan has no such file[^]*is left out, because it is a link[^]*no answer yet: 4/,
+  );
+  expect(third).toContain('passes before any step is built');
+  expect([critique, more]).toEqual([expect.stringContaining('No green tea.'), []]);
+  expect(council.written).toMatchObject([{ kind: 'gate_tests', path: `${FOLDER}/gate-tests.yaml` }]);
+  expect(readGateTests(council.written[0]?.content).value.files).toEqual({ 'tea.sh': 'sh shop.sh\n' });
+  expect(council.answers).toMatchObject([
+    { phase: 'propose', text: 'Written.\n\nRepaired.\n\nReady.', points: [{ point: 4 }] },
+    { phase: 'critique', has_objection: false },
+  ]);
+  expect(council.votes.map(({ vote }) => vote)).toEqual(['yes', 'yes', 'yes', 'yes']);
 });
 
-test('a missing file is requested again, a link is not read, and an invalid vote is requested again', async () => {
-  const link = `mkdir -p whoosh-council/test/gates && ln -s /etc/hostname ${FILE}`;
-  const { resources, council, host } = await start(
-    scriptedProfile([
-      { run: link, says: 'Written.' },
-      { run: `rm ${FILE} && cat README.md > ${FILE}`, says: 'Written again.' },
-      { says: 'It has no scenario.' },
-      { says: 'No change.' },
-      { says: 'I like it.' },
-      { says: { votes: [{ artifact: 'gate_tests', vote: 'no', reason: 'It tests nothing.' }] } },
-    ]),
+test('the first author waits for its turn and a slot, asks, and writes again after the reply', async () => {
+  const script = `cat "$0" >> "$HOME/all"; printf '{"criteria": []}' > ${FOLDER}/kickoff-manifest.json; echo '{"question": {"text": "Which tea?", "proposal": "Black"}}'`;
+  const profile = scriptedProfile([], {
+    protocol: 'command',
+    command: ['sh', '-c', script, '{prompt_file}'],
+  });
+  await using run = await start({ role: 'product-manager', input: { may_ask: true } }, profile, (council) => {
+    council.isTurn = false;
+    council.hasFreeSlot = false;
+  });
+  const { council, gateway, host } = run;
+  const polls = () => gateway.requests.filter((line) => line.endsWith(council.id)).length;
+  await run.reach(() => polls() > 2);
+  expect(council.slots).toEqual([]);
+  council.isTurn = true;
+  await run.reach(() => council.slots.length > 1);
+  expect(council.written).toEqual([]);
+  council.hasFreeSlot = true;
+  await run.reach(() => council.slots.at(-1) === false);
+  expect(council.input?.question).toMatchObject({ text: 'Which tea?', proposal: 'Black' });
+  Object.assign(council.input?.question ?? {}, { state: 'answered', answer: 'Green' });
+  await run.reach(() => council.answers.length > 1);
+  const [, asked, again] = readFileSync(join(host.folder, 'home/all'), 'utf8').split(
+    'You are the product-manager',
   );
-  await using _all = resources;
-  await until(() => council.votes.length > 0, { ...PATIENT, describe: () => host.log().slice(-2_000) });
-  expect(council.written.map(({ content }) => content)).toEqual(['# Shop\n']);
-  expect(council.answers[1]).toMatchObject({ phase: 'critique', text: 'It has no scenario.' });
-  expect(council.votes).toEqual([{ artifact_id: '0', vote: 'no', reason: 'It tests nothing.' }]);
-  expect(host.prompts()[3]).toContain('It has no scenario.');
+  expect(asked).toContain('"may_ask":true');
+  expect(again).toMatch(/"may_ask":false.*"answer":"Green"/);
+  expect(again).not.toContain('# What happened since');
+});
+
+test('in a revision, an author whom no point concerns submits the edited plan without its agent', async () => {
+  const plan = { ...EARLIER, gate_tests: writeGateTests(GATES, { 'tea.sh': 'exit 1\n' }) };
+  const points = [{ ...POINT, kind: 'line_comment' as const, path: `${TESTS}/tea.sh`, line: 1 }];
+  const input = { plan_number: 2, branch: 'whoosh/7-kickoff', points };
+  const profile = scriptedProfile([{ says: ALL_YES }]);
+  await using run = await start({ role: 'eng-lead', input }, profile, (_council, gateway) => {
+    const files = planFiles(FOLDER, plan).map(({ path, content }) => [path, content]);
+    gateway.commit(input.branch, { ...Object.fromEntries(files), '.whoosh.yaml': 'checks: []\n' });
+  });
+  await run.reach(() => run.council.isEnded);
+  expect(run.council.written.map(({ content }) => content)).toEqual([
+    plan.seminal_decision_record,
+    plan.scaffold_plan,
+  ]);
+  expect(run.host.prompts()).toEqual([expect.stringMatching(/"has_rules_file":false[^]*now: criticise/)]);
+});
+
+test('with the released services, the built-in agent works on the brief as it was ordered, and votes in the phase for it', async () => {
+  await using run = await start({ role: 'product-manager' });
+  const { council } = run;
+  await run.reach(() => council.isEnded);
+  expect(council.written[0]?.content).toContain('Sell tea');
+  expect(council.answers.map(({ phase }) => phase)).toEqual(['propose', 'critique', 'revise']);
+  expect(council.votes).toMatchObject([{ kind: 'kickoff_manifest', vote: 'yes' }]);
+});
+
+test('the released forms of answers count, and a missing vote is requested again', async () => {
+  const no = {
+    votes: councils.ARTIFACT_KINDS.map((artifact) => ({ artifact, vote: 'no', reason: 'Thin.' })),
+  };
+  const profile = scriptedProfile([
+    { files: { [`${FOLDER}/gate-tests.yaml`]: 'Feature: Tea\n' }, says: 'Written.' },
+    { says: 'It has no scenario.' },
+    { says: 'No change.' },
+    { says: 'I like it.' },
+    { says: no },
+  ]);
+  await using run = await start({ role: 'qa-lead', documents: EARLIER, input: {} }, profile);
+  const { council, host } = run;
+  await run.reach(() => council.isEnded);
+  expect(council.written[0]).toMatchObject({
+    path: `${FOLDER}/gate-tests.feature`,
+    media_type: 'text/x-gherkin',
+  });
+  expect(council.answers[1]).toMatchObject({ text: 'It has no scenario.', has_objection: true });
+  expect(council.votes.at(-1)).toEqual({ kind: 'gate_tests', vote: 'no', reason: 'Thin.' });
+  expect(host.prompts()[2]).toContain('It has no scenario.');
 });
 
 test.each([
@@ -64,9 +170,10 @@ test.each([
     Array.from({ length: 4 }, () => ({ says })),
     command && { command },
   );
-  const { resources, council, host } = await start(profile);
-  await using _all = resources;
-  await until(() => council.failures.length > 0, { ...PATIENT, describe: () => host.log().slice(-2_000) });
+  await using run = await start({ role: 'product-manager', input: {} }, profile);
+  const { council, host } = run;
+  await run.reach(() => council.failures.length > 0);
   expect(council.failures).toEqual([expect.stringMatching(reason)]);
+  expect(council.slots.at(-1)).toBe(false);
   expect(host.child.exitCode).toBeNull();
 });

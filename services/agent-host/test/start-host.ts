@@ -18,7 +18,7 @@ const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
 export interface HostOptions {
   readonly natsUrl: string;
   readonly profile?: AgentProfile;
-  readonly role?: 'executor' | 'reviewer' | 'qa-lead';
+  readonly role?: string;
   readonly round?: number;
   /** To continue the work of an earlier process. */
   readonly workFolder?: string;

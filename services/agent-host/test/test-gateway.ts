@@ -273,8 +273,7 @@ export class TestGateway implements AsyncDisposable {
       this.reviews.push(work.submitReview.request.parse({ ...((await json(request)) as object), id }));
       return {};
     }
-    const isPost = route.startsWith('POST ');
-    return this.council?.answer(route, isPost ? await json(request) : undefined);
+    return this.council?.answer(route, route.startsWith('GET ') ? undefined : await json(request));
   }
 
   async #relayModelCall(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -1,47 +1,41 @@
-import { type councils, type tasks } from '@whoosh/contracts';
+import { type councils } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
+import { type Documents } from '@whoosh/plans';
 import { type Log } from '@whoosh/telemetry';
-import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { type Activity } from '../domain/activity.ts';
-import { answerKey, type Assignment, holdsSeat, nextAssignment } from '../domain/council/assignment.ts';
-import { type ArtifactKind, DOCUMENTS } from '../domain/council/documents.ts';
-import { councilPrompt, missingFilesPrompt, VOTES_PROMPT } from '../domain/council/prompts.ts';
-import { type CastVote, readVotes } from '../domain/council/votes.ts';
-import { limited } from '../domain/marked.ts';
-import { noResult } from '../domain/no-result.ts';
+import { type Assignment, holdsSeat, isVoter, nextAssignment } from '../domain/council/assignment.ts';
+import { type ArtifactKind, artifactOf } from '../domain/council/documents.ts';
+import { NO_OBJECTION, phaseAnswer, type Vote } from '../domain/council/member-answer.ts';
+import { mayAsk } from '../domain/council/prompts.ts';
 import { withRetry } from '../with-retry.ts';
-import { TurnLimit, type Turns } from '../work/turns.ts';
-import { readArtifact, writeArtifacts } from './council-folder.ts';
+import { type Input, readInput } from './planning-input.ts';
 import { type PollTimer } from './poll-timer.ts';
-
-const ANSWER_CHARACTERS_MAX = 15_000;
-const NO_VALID_VOTE = 'The agent gave no valid vote.';
+import { takeTurn, type Turn, type TurnResult } from './take-turn.ts';
+import { type Workplace } from './workplace.ts';
 
 export interface CouncilMemberOptions {
   readonly councilId: string;
-  readonly session: Pick<AgentSession, 'agentId' | 'role' | 'capabilities' | 'rest'>;
-  /** The brief as it was when a person with write access gave the order. */
-  readonly task: tasks.TaskOrder;
+  readonly session: Pick<AgentSession, 'agentId' | 'role' | 'capabilities' | 'rest' | 'taskId'>;
   readonly polls: PollTimer;
-  /** The coding agent in its checkout. */
-  readonly workplace: Promise<Workplace>;
+  readonly openWorkplace: (input: Input) => Promise<Workplace>;
   readonly report: (activity: Activity) => void;
   readonly signal: AbortSignal;
   readonly log: Log;
 }
 
-export interface Workplace {
-  readonly turns: Turns;
-  readonly checkout: string;
-  readonly hasFiles: boolean;
-}
+/** Then a second more or less does not matter, as during a long turn or a question. */
+const QUIET_AFTER_MS = 60_000;
+const NO_CHANGE: TurnResult = { text: 'No change.', votes: [], points: [], documents: {} };
 
-/** Holds one seat of a council: it lets the coding agent do what each phase asks for, and submits it. */
+/** Holds one seat of a council: on its turn, it lets the coding agent do what the phase asks for, and submits it. */
 export class CouncilMember {
   readonly #options: CouncilMemberOptions;
-  readonly #answered = new Set<string>();
-  readonly #voted = new Set<string>();
+  /** A turn is paid for once, also when the council has not accepted its result. */
+  readonly #taken = new Set<string>();
+  /** The votes of a critique by the id of their version, for a council service that takes votes only in the phase `vote`. */
+  readonly #early = new Map<string, Vote>();
   readonly #contents = new Map<string, string>();
+  #wantsSlot = false;
 
   constructor(options: CouncilMemberOptions) {
     this.#options = options;
@@ -49,159 +43,174 @@ export class CouncilMember {
 
   /** Resolves when the council has ended. */
   async run(): Promise<void> {
-    const { councilId, session, workplace, polls, report, signal, log } = this.#options;
+    const { councilId, session, polls, report, signal, log } = this.#options;
     const { rest, role, agentId } = session;
-    for (const answer of (await this.#request(() => rest.answers(councilId))).items) {
-      if (answer.role === role) this.#answered.add(answerKey(answer.phase, answer.round));
-    }
-    for (;;) {
-      const council = await this.#request(() => rest.council(councilId));
-      if (council.status !== 'forming' && council.status !== 'active') {
-        log.info({ council: councilId, status: council.status }, 'council ended');
-        return;
+    try {
+      for (;;) {
+        const council = await this.#request(() => rest.council(councilId));
+        if (council.status !== 'forming' && council.status !== 'active') {
+          log.info({ council: councilId, status: council.status }, 'council ended');
+          return;
+        }
+        const isSeated = holdsSeat(council, role, agentId);
+        const step = isSeated ? await this.#work(council) : await this.#claimSeat();
+        if (step !== 'queued') await this.#setSlot(false);
+        if (step === 'done') continue;
+        const state = council.round === null ? 'planning' : 'reviewing';
+        report({ state, notes: step === 'queued' ? 'waits for a free slot' : waitingNote(council) });
+        const isOwnTurn = council.turn?.includes(role) ?? true;
+        const isQuiet = Date.now() - Date.parse(council.updated_at) > QUIET_AFTER_MS;
+        await polls.next(signal, isSeated && !isOwnTurn && !isQuiet ? 'quick' : 'slow');
       }
-      if (!holdsSeat(council, role, agentId)) {
-        if (!(await this.#claimSeat())) await polls.next(signal);
-        continue;
-      }
-      const assignment = nextAssignment(council, role, {
-        answered: this.#answered,
-        voted: this.#voted,
-      });
-      if (assignment === undefined) {
-        report({ state: council.round === null ? 'planning' : 'reviewing', notes: waitingNote(council) });
-        await polls.next(signal);
-        continue;
-      }
-      await this.#work(council, assignment, await workplace);
+    } finally {
+      if (!signal.aborted) await this.#setSlot(false);
     }
   }
 
   /** A rejected claim is repeated: a reservation for another agent can expire. */
-  async #claimSeat(): Promise<boolean> {
+  async #claimSeat(): Promise<'done' | 'waits'> {
     const { councilId, session, log } = this.#options;
     const { rest, role, agentId, capabilities } = session;
     try {
       const seat = { agent_id: agentId, role, capabilities: [...capabilities] };
       await this.#request(() => rest.claimSeat(councilId, seat));
       log.info({ role, agent: agentId, council: councilId }, 'seat claimed');
-      return true;
+      return 'done';
     } catch (cause) {
       if (!(cause instanceof RestError)) throw cause;
       log.info({ err: cause, role, agent: agentId }, 'seat claim rejected');
-      return false;
+      return 'waits';
     }
   }
 
-  async #work(council: councils.CouncilWithRoles, assignment: Assignment, place: Workplace): Promise<void> {
-    const { councilId, session, task, log } = this.#options;
+  async #work(council: councils.CouncilWithRoles): Promise<'done' | 'waits' | 'queued'> {
+    const { councilId, session, openWorkplace, signal, log } = this.#options;
+    const { rest, role } = session;
+    const due = nextAssignment(council, role);
+    const assignment = due?.phase === 'vote' ? await this.#castEarlyVotes(council, due) : due;
+    if (assignment === undefined) return 'waits';
+    if (this.#wantsSlot && !(await this.#setSlot(true))) return 'queued';
     const { phase, round, kinds } = assignment;
-    const { items } = await this.#request(() => session.rest.answers(councilId));
-    const answers = items.filter((one) => one.round === round);
-    await writeArtifacts(place.checkout, await this.#readContents(council));
-    const { hasFiles } = place;
-    const prompt = councilPrompt({
-      assignment,
-      council,
-      role: session.role,
-      task,
-      answers,
-      hasFiles,
-    });
-    log.info({ phase, round }, 'phase begun');
-    const message = await this.#take(place, prompt);
-    if (phase === 'vote') {
-      await this.#vote(council, kinds, place, message);
-      return;
+    const { items: answers } = await this.#request(() => rest.answers(councilId));
+    const own = answers.filter((one) => one.round === round && one.phase === phase && one.role === role);
+    if (council.turn === undefined && own.length > 0) return 'waits';
+    const input = await readInput(session, council, signal, log);
+    if (input === undefined || (phase === 'propose' && input.question?.state === 'open')) return 'waits';
+    // The first author writes again after a reply.
+    const key = `${phase} ${round} ${input.question?.state === 'answered'} ${phase === 'vote' ? kinds.join() : ''}`;
+    if (this.#taken.has(key)) return 'waits';
+    const turn = { assignment, council, role, input, answers, artifacts: await this.#readContents(council) };
+    let result = NO_CHANGE;
+    if (needsAgent(turn)) {
+      if (!(await this.#setSlot(true))) return 'queued';
+      log.info({ phase, round }, 'turn begun');
+      await using place = await openWorkplace(input);
+      result = await takeTurn(place, turn);
     }
-    if (phase !== 'critique') await this.#submit(kinds, place, phase === 'propose');
-    const text = limited(message.trim(), ANSWER_CHARACTERS_MAX).replaceAll('\0', '') || 'No points.';
-    await this.#unlessLate(() => session.rest.answer(councilId, { round, phase, text }));
-    this.#answered.add(answerKey(phase, round));
+    await this.#submit(turn, result);
+    this.#taken.add(key);
+    return 'done';
   }
 
-  /** After a time limit, the files that exist still count. */
-  async #take({ turns }: Workplace, prompt: string): Promise<string> {
-    try {
-      return await turns.take(prompt);
-    } catch (cause) {
-      if (!(cause instanceof TurnLimit)) throw cause;
-      return cause.message;
+  /** Returns what is left for the coding agent. */
+  async #castEarlyVotes(council: councils.CouncilView, due: Assignment): Promise<Assignment | undefined> {
+    const left: ArtifactKind[] = [];
+    for (const { id, kind } of council.artifacts.filter((artifact) => due.kinds.includes(artifact.kind))) {
+      const early = this.#early.get(id);
+      if (early?.vote === 'yes') await this.#vote(id, early);
+      else left.push(kind);
     }
+    return left.length === 0 ? undefined : { ...due, kinds: left };
+  }
+
+  /** The answer comes last, because it ends the turn. */
+  async #submit(turn: Turn, result: TurnResult): Promise<void> {
+    const { councilId, session } = this.#options;
+    const { rest, taskId, role } = session;
+    const { assignment, council, input } = turn;
+    const { question, documents, votes } = result;
+    if (question !== undefined && mayAsk(turn))
+      await this.#unlessLate(() => rest.askQuestion(taskId, question));
+    const versions = new Map(council.artifacts.map(({ kind, id }) => [kind, id]));
+    for (const kind of assignment.kinds) {
+      const content = documents[kind];
+      const added = content === undefined ? undefined : await this.#addArtifact(turn, kind, content);
+      if (added !== undefined) versions.set(kind, added.id);
+    }
+    for (const vote of isVoter(council, role) ? votes : []) {
+      const id = versions.get(vote.artifact);
+      if (id === undefined) continue;
+      if (council.turn === undefined && assignment.phase !== 'vote') this.#early.set(id, vote);
+      else await this.#vote(id, vote);
+    }
+    const { phase, round } = assignment;
+    if (phase === 'vote') return;
+    const { text, ...more } = phaseAnswer(phase, result, input.points);
+    const answer = (fields: object) =>
+      this.#unlessLate(() => rest.answer(councilId, { round, phase, text, ...fields }));
+    // A council service or a gateway of an earlier version rejects the other fields.
+    await answer(council.turn === undefined ? {} : more).catch((cause: unknown) => {
+      if (!(cause instanceof RestError) || cause.code !== 'invalid_argument') throw cause;
+      return answer({});
+    });
+  }
+
+  async #addArtifact(
+    turn: Turn,
+    kind: ArtifactKind,
+    content: string,
+  ): Promise<councils.ArtifactView | undefined> {
+    const { councilId, session } = this.#options;
+    const artifact = artifactOf(turn.input.folder, kind, content);
+    const added = await this.#unlessLate(() => session.rest.addArtifact(councilId, artifact));
+    const newest = turn.council.artifacts.find((one) => one.kind === kind)?.version ?? 0;
+    // The content of an earlier version adds none, so going back to it needs a difference.
+    return added !== undefined && added.version < newest
+      ? await this.#addArtifact(turn, kind, `${content}\n`)
+      : added;
+  }
+
+  async #vote(id: string, { vote, reason }: Vote): Promise<void> {
+    const { councilId, session } = this.#options;
+    await this.#unlessLate(() =>
+      session.rest.vote(councilId, { artifact_id: id, vote, ...(reason && { reason }) }),
+    );
+  }
+
+  /** Only a member that works counts in the limit of agents. A gateway of an earlier version has no slots. */
+  async #setSlot(wanted: boolean): Promise<boolean> {
+    const { rest, agentId } = this.#options.session;
+    if (!wanted && !this.#wantsSlot) return false;
+    this.#wantsSlot = wanted;
+    return await this.#request(() => rest.requestSlot(agentId, wanted)).catch((cause: unknown) => {
+      if (cause instanceof RestError && cause.status === 404) return true;
+      throw cause;
+    });
   }
 
   /** The newest version of each artifact. Versions never change, so each is read once. */
-  async #readContents(council: councils.CouncilView): Promise<ReadonlyMap<ArtifactKind, string>> {
+  async #readContents(council: councils.CouncilView): Promise<Documents> {
     const { councilId, session } = this.#options;
-    const newest = new Map<ArtifactKind, string>();
+    const newest: Partial<Record<ArtifactKind, string>> = {};
     for (const { id, kind } of council.artifacts) {
       const content =
         this.#contents.get(id) ?? (await this.#request(() => session.rest.artifact(councilId, id))).content;
       this.#contents.set(id, content);
-      newest.set(kind, content);
+      newest[kind] = content;
     }
     return newest;
   }
 
-  async #submit(kinds: readonly ArtifactKind[], place: Workplace, isRequired: boolean): Promise<void> {
-    const missing = await this.#submitFiles(kinds, place);
-    if (missing.length === 0 || !isRequired) return;
-    const message = await this.#take(place, missingFilesPrompt(missing));
-    const left = await this.#submitFiles(missing, place);
-    if (left.length > 0) throw new AgentUnusable(place.turns.refusal ?? noResult(message.trim()));
-  }
-
-  /** Returns the kinds without a valid file. */
-  async #submitFiles(kinds: readonly ArtifactKind[], { checkout }: Workplace): Promise<ArtifactKind[]> {
-    const { councilId, session } = this.#options;
-    const missing: ArtifactKind[] = [];
-    for (const kind of kinds) {
-      const content = await readArtifact(checkout, kind);
-      if (content === undefined) {
-        missing.push(kind);
-        continue;
-      }
-      const { path, mediaType: media_type } = DOCUMENTS[kind];
-      await this.#unlessLate(() => session.rest.addArtifact(councilId, { kind, media_type, content, path }));
-    }
-    return missing;
-  }
-
-  async #vote(
-    council: councils.CouncilView,
-    kinds: readonly ArtifactKind[],
-    place: Workplace,
-    message: string,
-  ): Promise<void> {
-    const { councilId, session } = this.#options;
-    const votes = readVotes(message) ?? (await this.#requestVotes(place));
-    for (const { id, kind } of council.artifacts) {
-      if (!kinds.includes(kind)) continue;
-      const { vote, reason } = votes.find(({ artifact }) => artifact === kind) ?? {
-        vote: 'no' as const,
-        reason: NO_VALID_VOTE,
-      };
-      await this.#unlessLate(() => session.rest.vote(councilId, { artifact_id: id, vote, reason }));
-      this.#voted.add(id);
-    }
-  }
-
-  async #requestVotes(place: Workplace): Promise<readonly CastVote[]> {
-    const message = (await this.#take(place, VOTES_PROMPT)).trim();
-    const votes = readVotes(message);
-    if (votes === undefined) throw new AgentUnusable(place.turns.refusal ?? noResult(message));
-    return votes;
-  }
-
   /** The phase can end while the agent works, and a vote from before a restart counts. The next look at the council shows what to do. */
-  async #unlessLate(request: () => Promise<unknown>): Promise<void> {
+  async #unlessLate<Reply>(request: () => Promise<Reply>): Promise<Reply | undefined> {
     try {
-      await this.#request(request);
+      return await this.#request(request);
     } catch (cause) {
       const isLate =
         cause instanceof RestError && (cause.code === 'failed_precondition' || cause.code === 'taken');
       if (!isLate) throw cause;
       this.#options.log.info({ err: cause }, 'the council did not need this any more');
+      return undefined;
     }
   }
 
@@ -209,6 +218,14 @@ export class CouncilMember {
     const { signal, log } = this.#options;
     return withRetry(request, signal, log);
   }
+}
+
+/** A council service of an earlier version asks each author to revise, also without a point. */
+function needsAgent({ assignment, council, answers, artifacts }: Turn): boolean {
+  const { phase, round, kinds } = assignment;
+  if (phase !== 'revise' || council.turn !== undefined) return kinds.length > 0;
+  const critiques = answers.filter((one) => one.round === round && one.phase === 'critique');
+  return critiques.some(({ text }) => text !== NO_OBJECTION) || kinds.some((kind) => !(kind in artifacts));
 }
 
 function waitingNote({ round }: councils.CouncilView): string {

@@ -1,10 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Beat } from '@whoosh/backbeat-sdk';
 
-/** Used while beats are slow or missing. Far below the gateway's rate limit. */
-const POLL_AT_LEAST_EVERY_MS = 2_500;
+/** A turn can pass at any time. */
+const QUICK_POLL_MS = 1_000;
+/** Stays below the gateway's rate limit, also with two requests for each poll. */
+const SLOW_POLL_MS = 2_500;
 
-/** Waits until the council may have changed. Phases change at downbeats, and the council needs a moment to store the change. */
+/** Waits until the council may have changed. Some phases change at downbeats, and the council needs a moment to store the change. */
 export class PollTimer {
   #beat = new AbortController();
 
@@ -12,10 +14,12 @@ export class PollTimer {
     if (index === windowFrom + Math.min(1, barLength - 1)) this.#beat.abort();
   }
 
-  async next(signal: AbortSignal): Promise<void> {
+  async next(signal: AbortSignal, pace: 'quick' | 'slow' = 'slow'): Promise<void> {
     this.#beat = new AbortController();
     const either = AbortSignal.any([signal, this.#beat.signal]);
-    await wait(POLL_AT_LEAST_EVERY_MS, undefined, { signal: either }).catch(() => undefined);
+    await wait(pace === 'quick' ? QUICK_POLL_MS : SLOW_POLL_MS, undefined, { signal: either }).catch(
+      () => undefined,
+    );
     signal.throwIfAborted();
   }
 }

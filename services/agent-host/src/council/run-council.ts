@@ -1,25 +1,19 @@
-import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { councils, type tasks } from '@whoosh/contracts';
+import { councils } from '@whoosh/contracts';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
-import { openCache } from '../cache/cache.ts';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
-import { startAgent } from '../coding-agent/start-agent.ts';
 import { publishable } from '../domain/fit-submission.ts';
 import { limited } from '../domain/marked.ts';
-import { openRepository } from '../git/open-repository.ts';
 import { type HostWork } from '../agent-host.ts';
 import { Transcript } from '../transcript/transcript.ts';
 import { withRetry } from '../with-retry.ts';
 import { FolderLimit } from '../work/folder-limit.ts';
 import { RoundFolder } from '../work/round-folder.ts';
-import { Turns } from '../work/turns.ts';
 import { workingTimeOf } from '../work/working-time-of.ts';
-import { CouncilMember, type Workplace } from './council-member.ts';
-
-/** Then the member works without the files of the repository. */
-const CHECKOUT_WITHIN_MS = 300_000;
+import { CouncilMember } from './council-member.ts';
+import { type Input } from './planning-input.ts';
+import { Workplace } from './workplace.ts';
 
 /** A new start helps after a crash, but not against a rejected key, a missing program or an empty budget. */
 const STARTS_MAX = 2;
@@ -44,35 +38,13 @@ export async function runCouncil(options: HostWork): Promise<void> {
   await using transcript = new Transcript({ agentId, rest, log });
   try {
     const folder = await RoundFolder.open(env.WHOOSH_WORK_DIR, attempt, role);
-    const place = { env, session, folder, run, transcript, log };
-    const { turn_minutes: turnMinutes, task_minutes: taskMinutes } = env.WHOOSH_AGENT_PROFILE.limits;
     const workingTime = await workingTimeOf(session, signal, log);
-    const endPrograms = async () => void (await killProcessesWith('WHOOSH_RUN', run));
-    const begin = async (): Promise<Workplace> => {
-      const hasFiles = await checkOut(options, task, folder, run);
-      const turns = await Turns.start(
-        {
-          signal: AbortSignal.any([signal, limit.full]),
-          log,
-          report,
-          reportWait: (wait) => rest.reportWait(agentId, wait),
-          transcript,
-          workingTime,
-          endPrograms,
-          startAgent: (agent) => startAgent(place, agent),
-        },
-        { turnMinutes, taskMinutes },
-        { state: 'executing' },
-      );
-      return { turns, checkout: folder.checkout, hasFiles };
-    };
+    const place = { ...options, repository: task.repository, folder, run, transcript, workingTime };
+    const openWorkplace = (input: Input) =>
+      Workplace.open({ ...place, signal: AbortSignal.any([signal, limit.full]) }, input);
     for (let start = 1; ; start += 1) {
-      // Prepared while the council forms. The first phase waits for it.
-      const workplace = begin();
-      workplace.catch(() => undefined);
-      const common = { councilId, session, polls, workplace, report, signal, log };
       try {
-        await new CouncilMember({ ...common, task: task.order ?? task }).run();
+        await new CouncilMember({ councilId, session, polls, openWorkplace, report, signal, log }).run();
         return;
       } catch (cause) {
         if (signal.aborted || !(cause instanceof AgentUnusable)) throw cause;
@@ -83,48 +55,11 @@ export async function runCouncil(options: HostWork): Promise<void> {
           await withRetry(() => rest.reportFailure(councilId, reason), signal, log);
           return;
         }
-        await workplace.then(({ turns }) => turns[Symbol.asyncDispose]()).catch(() => undefined);
         await killProcessesWith('WHOOSH_RUN', run);
       }
     }
   } finally {
     await killProcessesWith('WHOOSH_RUN', run);
     report({ state: 'completed' });
-  }
-}
-
-/** Returns whether the checkout has the files of the repository. The member may read it, and the relay accepts no push from it. */
-async function checkOut(
-  { env, session, signal, log }: HostWork,
-  { repository: name }: Pick<tasks.TaskView, 'repository'>,
-  { checkout, path }: RoundFolder,
-  run: string,
-): Promise<boolean> {
-  await rm(checkout, { recursive: true, force: true });
-  await mkdir(checkout, { recursive: true, mode: 0o700 });
-  if (name === null) return false;
-  const remote = {
-    endpoint: env.WHOOSH_ENDPOINT ?? '',
-    repository: () => Promise.resolve(name),
-    token: () => session.token,
-  };
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(CHECKOUT_WITHIN_MS)]);
-  try {
-    await using git = await openRepository({
-      folder: path,
-      cache: openCache(env, log),
-      remote,
-      facts: undefined,
-      run,
-      signal: limit,
-      log,
-    });
-    const head = await git.repository.fetchDefault();
-    if (head !== undefined) await git.source.checkOut(checkout, head);
-    return head !== undefined;
-  } catch (cause) {
-    signal.throwIfAborted();
-    log.warn({ err: cause, repository: name }, 'repository not read, the member works without its files');
-    return false;
   }
 }

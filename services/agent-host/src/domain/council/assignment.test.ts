@@ -1,8 +1,14 @@
 import { type councils } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { answerKey, nextAssignment } from './assignment.ts';
+import { nextAssignment } from './assignment.ts';
 
-const artifact = (kind: councils.ArtifactView['kind'], ratified = false) => ({ id: kind, kind, ratified });
+const artifact = (kind: councils.ArtifactView['kind'], ratified = false) => ({
+  id: kind,
+  kind,
+  ratified,
+  votes_yes: 0,
+  votes_no: 0,
+});
 
 function council(phase: councils.RoundView['phase'], artifacts: readonly object[] = []) {
   return {
@@ -14,7 +20,6 @@ function council(phase: councils.RoundView['phase'], artifacts: readonly object[
   } as unknown as councils.CouncilView;
 }
 
-const NOTHING = { answered: new Set<string>(), voted: new Set<string>() };
 const PLAN = artifact('scaffold_plan');
 const RECORD = artifact('seminal_decision_record', true);
 
@@ -23,9 +28,10 @@ test.for([
     name: 'an author writes its artifacts',
     phase: 'propose',
     role: 'eng-lead',
-    artifacts: [],
+    artifacts: [artifact('kickoff_manifest')],
     kinds: ['seminal_decision_record', 'scaffold_plan'],
   },
+  { name: 'but only after the earlier author', phase: 'propose', role: 'eng-lead', artifacts: [] },
   { name: 'not the ratified ones', phase: 'revise', role: 'eng-lead', kinds: ['scaffold_plan'] },
   { name: 'an optional member writes nothing', phase: 'propose', role: 'ux-lead' },
   { name: 'but it criticises', phase: 'critique', role: 'ux-lead', kinds: ['scaffold_plan'] },
@@ -49,14 +55,19 @@ test.for([
     kinds?: readonly string[];
     artifacts?: readonly object[];
   }) => {
-    const next = nextAssignment(council(phase, artifacts ?? [PLAN, RECORD]), role, NOTHING);
+    const next = nextAssignment(council(phase, artifacts ?? [PLAN, RECORD]), role);
     expect(next?.kinds).toEqual(kinds);
   },
 );
 
-test('what the member has done already is not done again', () => {
-  const answered = new Set([answerKey('critique', 2)]);
-  expect(nextAssignment(council('critique', [PLAN]), 'eng-lead', { ...NOTHING, answered })).toBeUndefined();
-  const voted = new Set(['scaffold_plan']);
-  expect(nextAssignment(council('vote', [PLAN]), 'eng-lead', { ...NOTHING, voted })).toBeUndefined();
+test('a member works only on its turn', () => {
+  expect(nextAssignment({ ...council('critique', [PLAN]), turn: ['ux-lead'] }, 'eng-lead')).toBeUndefined();
+  expect(nextAssignment({ ...council('propose'), turn: ['eng-lead'] }, 'eng-lead')?.kinds).toHaveLength(2);
 });
+
+test.each([{ voted: ['eng-lead'] }, { problems: ['It has a cycle.'] }, { votes_yes: 1 }])(
+  'no vote is due on a version with %j',
+  (more) => {
+    expect(nextAssignment(council('vote', [{ ...PLAN, ...more }]), 'eng-lead')).toBeUndefined();
+  },
+);

@@ -1,5 +1,5 @@
-import { type councils } from '@whoosh/contracts';
-import { type ArtifactKind } from './documents.ts';
+import { councils } from '@whoosh/contracts';
+import { type ArtifactKind, AUTHORS } from './documents.ts';
 
 /** What a member of a council does in the present phase. */
 export interface Assignment {
@@ -9,43 +9,37 @@ export interface Assignment {
   readonly kinds: readonly ArtifactKind[];
 }
 
-/** What the member has done already, also before a restart. */
-export interface Done {
-  /** `phase#round` of its answers. */
-  readonly answered: ReadonlySet<string>;
-  /** Ids of the versions that it has voted on. */
-  readonly voted: ReadonlySet<string>;
-}
-
-const AUTHORS: Readonly<Record<string, readonly ArtifactKind[]>> = {
-  'product-manager': ['kickoff_manifest'],
-  'eng-lead': ['seminal_decision_record', 'scaffold_plan'],
-  'qa-lead': ['gate_tests'],
-};
-
 /** Undefined while the member waits for others. Optional members write and vote nothing, but they answer the critique. */
-export function nextAssignment(
-  council: councils.CouncilView,
-  role: string,
-  { answered, voted }: Done,
-): Assignment | undefined {
+export function nextAssignment(council: councils.CouncilView, role: string): Assignment | undefined {
   if (council.status !== 'active' || council.round === null) return undefined;
+  if (council.turn?.includes(role) === false) return undefined;
   const { phase, number: round } = council.round;
-  const open = council.artifacts.filter(({ ratified }) => !ratified);
-  if (phase === 'vote') {
-    const isVoter = council.core_agents.some((seat) => seat.role === role);
-    const kinds = open.filter(({ id }) => !voted.has(id)).map(({ kind }) => kind);
-    return isVoter && kinds.length > 0 ? { phase, round, kinds } : undefined;
-  }
-  if (answered.has(answerKey(phase, round))) return undefined;
-  if (phase === 'critique') return { phase, round, kinds: open.map(({ kind }) => kind) };
-  const ratified = new Set(council.artifacts.filter((one) => one.ratified).map(({ kind }) => kind));
-  const kinds = (AUTHORS[role] ?? []).filter((kind) => !ratified.has(kind));
-  return kinds.length > 0 ? { phase, round, kinds } : undefined;
+  const kinds = kindsOf(council, role, phase);
+  return kinds.length > 0 || phase === 'critique' ? { phase, round, kinds } : undefined;
 }
 
-export function answerKey(phase: string, round: number): string {
-  return `${phase}#${round}`;
+function kindsOf(council: councils.CouncilView, role: string, phase: Assignment['phase']): ArtifactKind[] {
+  const { artifacts, core_agents: voters } = council;
+  const open = artifacts.filter(({ ratified }) => !ratified);
+  if (phase === 'critique') return open.map(({ kind }) => kind);
+  if (phase === 'vote') {
+    const lacksVote = ({ votes_yes: yes, votes_no: no, voted, problems = [] }: councils.ArtifactView) =>
+      problems.length === 0 && (voted === undefined ? yes + no < voters.length : !voted.includes(role));
+    return isVoter(council, role) ? open.filter(lacksVote).map(({ kind }) => kind) : [];
+  }
+  const own = AUTHORS.get(role) ?? [];
+  const find = (kind: ArtifactKind) => artifacts.find((artifact) => artifact.kind === kind);
+  // A council service of an earlier version names no turn, so the authors keep their order by themselves.
+  const earlier = councils.ARTIFACT_KINDS.slice(
+    0,
+    councils.ARTIFACT_KINDS.indexOf(own[0] ?? 'kickoff_manifest'),
+  );
+  if (council.turn === undefined && phase === 'propose' && !earlier.every(find)) return [];
+  return own.filter((kind) => find(kind)?.ratified !== true);
+}
+
+export function isVoter({ core_agents: voters }: councils.CouncilView, role: string): boolean {
+  return voters.some((seat) => seat.role === role);
 }
 
 export function holdsSeat(council: councils.CouncilView, role: string, agentId: string): boolean {

@@ -1,17 +1,56 @@
-import { type councils } from '@whoosh/contracts';
+import { councils } from '@whoosh/contracts';
 import { councilView } from '@whoosh/contracts/testing';
+import { readPlan } from '@whoosh/plans';
+import { fencedBlocks } from '@whoosh/stdx';
 import { expect, test } from 'vitest';
-import { councilPrompt } from './prompts.ts';
+import { AUTHORS } from './documents.ts';
+import { formatOf } from './formats.ts';
+import { councilPrompt, type CouncilPrompt } from './prompts.ts';
 
-const promptWith = (roles: councils.CouncilWithRoles['roles']) =>
+const INPUT = {
+  attempt: 1,
+  plan_number: 1,
+  brief: { title: 'Design Brief: tea', body: 'Sell tea.' },
+  folder: 'docs/kickoff/7-tea',
+  branch: 'main',
+  points: [],
+  question: null,
+  may_ask: true,
+  steps: [],
+};
+
+const promptWith = (roles: councils.CouncilWithRoles['roles'], more: Partial<CouncilPrompt> = {}) =>
   councilPrompt({
     assignment: { phase: 'critique', round: 1, kinds: ['gate_tests'] },
     council: { ...councilView(), roles },
     role: 'qa-lead',
-    task: { title: 'Design Brief: tea', body: 'Sell tea.' },
+    input: INPUT,
+    points: [],
     answers: [],
-    hasFiles: false,
+    problems: [],
+    files: 'empty',
+    hasRulesFile: false,
+    isListOnly: false,
+    ...more,
   });
+
+test.each([false, true])('the examples form a valid plan, with a .whoosh.yaml: %s', (hasRulesFile) => {
+  const facts = { folder: INPUT.folder, hasRulesFile, isListOnly: false };
+  const examples = councils.ARTIFACT_KINDS.map((kind) => [
+    kind,
+    fencedBlocks(formatOf(kind, facts))[0]?.content,
+  ]);
+  const { plan, problems } = readPlan(Object.fromEntries(examples));
+  expect(problems).toEqual([]);
+  expect([plan.steps.length, plan.tests.length, plan.rulesFile === null]).toEqual([2, 1, hasRulesFile]);
+});
+
+test('only the first author may ask', () => {
+  const asking = [...AUTHORS].filter(([role, kinds]) =>
+    promptWith(undefined, { role, assignment: { phase: 'propose', round: 1, kinds } }).includes('"proposal"'),
+  );
+  expect(asking.map(([role]) => role)).toEqual(['product-manager']);
+});
 
 test('a member reads its own role before the brief', () => {
   const prompt = promptWith({

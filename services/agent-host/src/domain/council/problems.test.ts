@@ -1,0 +1,52 @@
+import { writeGateTests } from '@whoosh/plans';
+import { expect, test } from 'vitest';
+import { doubtAbout, findProblems } from './problems.ts';
+
+const folder = 'docs/kickoff/7-tea';
+const TESTS = `${folder}/acceptance`;
+const manifest = '{"criteria": [{"id": "C1", "text": "Tea"}]}';
+const stepsOf = (...ids: string[]) =>
+  JSON.stringify({ steps: ids.map((id) => ({ id, title: id, description: id, criteria: ['C1'] })) });
+
+test.each([
+  [`sh "./${TESTS}/a.sh" --data=${TESTS}/data`, undefined],
+  [`pytest ${TESTS}/a.sh::one ${TESTS}/*.py ${TESTS}/`, undefined],
+  [`cd ${folder} && sh acceptance/a.sh`, undefined],
+  [`sh ${TESTS}/b.sh`, 'no such file'],
+  ['sh acceptance/a.sh', 'in the root of the repository'],
+  [`./${TESTS}/a.sh`, 'executable bit'],
+])('the command %s has the problem: %s', (run, text) => {
+  const gates = writeGateTests([{ criterion: 'C1', run }], { 'a.sh': '', 'data/x': '' });
+  const problems = findProblems(
+    { kickoff_manifest: manifest, gate_tests: gates },
+    { folder, present: {}, steps: [] },
+  );
+  expect(problems).toEqual(text ? [{ kind: 'gate_tests', text: expect.stringContaining(text) }] : []);
+});
+
+test('an amendment keeps merged steps, but no failed step and no gap', () => {
+  const steps = [
+    { id: 'a', title: '', status: 'merged', reason: null } as const,
+    { id: 'b', title: '', status: 'failed', reason: null } as const,
+    { id: 'gap-1-1', title: '', status: 'merged', reason: null } as const,
+  ];
+  const context = { folder, present: { scaffold_plan: stepsOf('a', 'b') }, steps };
+  expect(findProblems({ kickoff_manifest: manifest, scaffold_plan: stepsOf('c') }, context)).toEqual([
+    { kind: 'scaffold_plan', text: expect.stringContaining('The step a is merged') },
+  ]);
+});
+
+test.each([
+  ['node a.mjs', 0, '', false, 'passes before'],
+  ['node a.mjs', 0, '', true, undefined],
+  ['node a.mjs', null, '', false, 'did not end'],
+  ['bats a.sh', 127, 'sh: 1: bats: not found', false, 'bats is not installed'],
+  ['./tea', 127, 'sh: 1: ./tea: not found', false, undefined],
+  ['sh a.sh', 127, 'a.sh: 1: tea: not found', false, undefined],
+  ['sh a.sh', 2, `${TESTS}/a.sh: 3: Syntax error: end of file unexpected`, false, 'syntax error'],
+  ['node a.mjs', 1, `SyntaxError: Unexpected end of JSON input\n at ${TESTS}/a.mjs`, false, undefined],
+])('%s with the exit code %s and the output %j', (run, exitCode, output, isBuilt, text) => {
+  expect(doubtAbout({ run, exitCode, output }, { folder, isBuilt })).toEqual(
+    text && expect.stringContaining(text),
+  );
+});
