@@ -17,7 +17,7 @@ help: ## Print this list
 run-dev: ## Start everything on this machine, send a Design Brief through it, stay until Ctrl-C
 	$(DEVKIT)/run-dev.ts
 
-demo: ## The same without a terminal; ends when the pull request of a task is merged (DEMO_DEADLINE_SECONDS=240)
+demo: ## The same without a terminal; ends when the brief is a verified program (DEMO_DEADLINE_SECONDS=240)
 	$(DEVKIT)/demo.ts
 
 status: ## What runs, whether it can work, and where it is

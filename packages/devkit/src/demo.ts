@@ -1,16 +1,20 @@
 /**
- * `make demo`: the main workflow without a terminal, from a Design Brief in an empty repository to its merged plan, and from a task to
+ * `make demo`: the main workflow without a terminal, from a Design Brief in an empty repository to a verified program, and from a task to
  * its merged pull request. The last line of standard output is one JSON object; everything else is for people.
  */
 import { join } from 'node:path';
-import { type tasks } from '@whoosh/contracts';
 import { giteaSignIn } from './dev/dev-file.ts';
 import { readDevSettings } from './dev/dev-settings.ts';
 import { printError } from './dev/print-error.ts';
 import { startDevRun, type DevRun } from './dev/start-dev-run.ts';
 import { deployedCouncilAgents, type BriefProgress } from './dev/brief-progress.ts';
 import { createEmptyRepository, sampleRepository } from './dev/sample-issues.ts';
-import { mergePlan, planProblem } from './dev/sample-plan.ts';
+import {
+  type FinishedProject,
+  projectProblems,
+  projectSummary,
+  runSampleProject,
+} from './dev/sample-project.ts';
 import { runSampleTask, type FinishedTask } from './dev/sample-task.ts';
 import { runMainWorkflow, type Finished } from './dev/watch-main-workflow.ts';
 import { giteaBinary } from './gitea/gitea-binary.ts';
@@ -29,7 +33,7 @@ const deadlineSeconds = Number(env['DEMO_DEADLINE_SECONDS'] || deadlineSecondsDe
 let run: DevRun | undefined;
 let finished: Finished | undefined;
 let task: FinishedTask | undefined;
-let brief: tasks.TaskView | undefined;
+let project: FinishedProject | undefined;
 let needsPlan = true;
 let failure: unknown;
 let directory = stateDirectory;
@@ -54,19 +58,19 @@ try {
   finished = await runMainWorkflow(file, repository, print, stopping);
   if (finished.report !== undefined) task = await runSampleTask(file, print, stopping);
   if (needsPlan && task?.status === 'completed')
-    brief = await mergePlan(file, { repository, number: finished.issue.number }, print, stopping);
+    project = await runSampleProject(file, finished.job.taskId ?? '', print, stopping);
 } catch (cause) {
   failure = cause;
 }
 const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
 await run?.[Symbol.asyncDispose]();
 
-const isDone = task?.status === 'completed' && (!needsPlan || brief?.pull_request?.state === 'merged');
+const isDone = task?.status === 'completed' && (!needsPlan || project?.brief?.stage === 'done');
 if (finished === undefined || !isDone) {
   if (failure !== undefined) printError(failure, join(directory, 'logs'), print);
   const why = interrupted.aborted ? 'interrupted' : `not done within ${deadlineSeconds} s`;
   for (const sentence of finished?.missing ?? []) print(`missing (${why}): ${sentence}`);
-  if (task?.status === 'completed') print(`missing (${why}): ${planProblem(brief)}`);
+  if (task?.status === 'completed') for (const line of projectProblems(project)) print(`missing: ${line}`);
   else if (task !== undefined)
     print(`missing (${why}): the task is ${task.status ?? 'unknown'}, not completed`);
 } else {
@@ -81,7 +85,7 @@ function summary({ issue, job, report }: Finished, done: FinishedTask | undefine
     roles: rolesOf(job),
     agents: deployedCouncilAgents(job),
     report,
-    plan: brief?.pull_request?.url,
+    ...projectSummary(project),
     task: `${sampleRepository}#${done?.issue.number}`,
     pull_request: done?.pullRequest?.url,
     seconds,

@@ -1,7 +1,8 @@
 /**
- * The built-in coding agent: it writes the file that the order names, with the content of its code block. Otherwise it asks a question. In a
- * council, it writes the artifacts from templates. It speaks the Agent Client Protocol over stdio, so the agent host runs it like every other coding agent. It calls no model.
+ * The built-in coding agent: it writes the file that the order names, with the content of its code block. Otherwise it asks a question. For the
+ * brief of the sample, it follows a script from the plan to the trial. It speaks the Agent Client Protocol over stdio, so the agent host runs it like every other coding agent. It calls no model.
  */
+import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { access, mkdir, readFile, realpath, writeFile } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
@@ -15,13 +16,17 @@ import {
   PROTOCOL_VERSION,
   RequestError,
   type RequestPermissionRequest,
+  type ToolCall,
 } from '@agentclientprotocol/sdk';
-import { type CouncilOrder } from './domain/council-order.ts';
 import { type Assignment, type FileOrder, readPrompt, verdictOn, writtenFile } from './domain/file-order.ts';
+import { type SampleStep, sampleStepIn } from './domain/sample/steps.ts';
+
+const TRIAL = 'You try a finished product as its first user';
+const TRY_WITHIN_MS = 30_000;
 
 interface Session {
   readonly folder: string;
-  /** Of the last prompt with an order. */
+  /** The last answer. */
   result?: object;
 }
 
@@ -43,11 +48,8 @@ const connection = agent({ name: 'whoosh-builtin' })
     const session = sessions.get(sessionId);
     if (session === undefined) throw RequestError.resourceNotFound(sessionId);
     const text = prompt.map((part) => (part.type === 'text' ? part.text : '')).join('\n');
-    const council = text.includes('<council-') ? (await councilOrders()).readCouncilOrder(text) : undefined;
-    const message =
-      council === undefined
-        ? `\`\`\`json\n${JSON.stringify(await work(client, sessionId, session, text))}\n\`\`\``
-        : await workInCouncil(client, sessionId, session.folder, council);
+    session.result = await work(client, sessionId, session, text);
+    const message = `\`\`\`json\n${JSON.stringify(session.result)}\n\`\`\``;
     await client.notify(methods.client.session.update, {
       sessionId,
       update: { sessionUpdate: 'agent_message_chunk', content: { type: 'text', text: message } },
@@ -62,24 +64,83 @@ flushCompileCache();
 await connection.closed;
 process.exit(0);
 
-/** Loaded only for councils: it takes as long as the rest of this program. */
-function councilOrders() {
-  return import('./domain/council-order.ts');
-}
-
-/** The result of a round of a team. */
 async function work(
   client: AgentContext,
   sessionId: string,
   session: Session,
   text: string,
 ): Promise<object> {
-  const assignment = readPrompt(text);
   const { folder, result } = session;
-  // A prompt about failed checks has no order of its own. This agent cannot repair anything.
-  if (!assignment.hasOrder && assignment.points.length === 0 && result !== undefined) return result;
-  session.result = await resultOf(client, sessionId, folder, assignment);
-  return session.result;
+  if (text.startsWith(TRIAL)) return await tryProduct(client, sessionId, folder, text);
+  const inCouncil = text.includes('<council-') && (await workInCouncil(client, sessionId, folder, text));
+  if (inCouncil) return inCouncil;
+  const assignment = readPrompt(text);
+  const { kind, order, points } = assignment;
+  // A prompt about failed checks or problems has no order of its own. This agent cannot repair anything.
+  if (order === undefined && points.length === 0 && result !== undefined) return result;
+  const step = points.length === 0 ? sampleStepIn(order ?? '') : undefined;
+  if (step === undefined) return await resultOf(client, sessionId, folder, assignment);
+  return kind === 'review'
+    ? await reviewStep(folder, step)
+    : await buildStep(client, sessionId, folder, step);
+}
+
+function filesOf({ files }: SampleStep): FileOrder[] {
+  return Object.entries(files).map(([path, content]: [string, string]) => ({ path, content }));
+}
+
+async function buildStep(
+  client: AgentContext,
+  sessionId: string,
+  folder: string,
+  step: SampleStep,
+): Promise<object> {
+  const changed: string[] = [];
+  for (const file of filesOf(step)) {
+    if ((await read(folder, file.path)) === file.content) continue;
+    if (!(await write(client, sessionId, folder, file)))
+      return { outcome: 'question', summary: `May I write ${file.path}? The permission was rejected.` };
+    changed.push(`\`${file.path}\``);
+  }
+  if (changed.length === 0) return { outcome: 'no_change', summary: 'The files of this step exist already.' };
+  const summary = `The built-in agent wrote ${changed.join(', ')} from its script, and did not run them.`;
+  return { outcome: 'done', kind: 'feature', title: step.title, summary };
+}
+
+async function reviewStep(folder: string, step: SampleStep): Promise<object> {
+  for (const file of filesOf(step)) {
+    const present = await read(folder, file.path);
+    if (present?.replaceAll('\r\n', '\n') !== file.content) return verdictOn(file, present);
+  }
+  return { outcome: 'approved', summary: 'The files are those of the script of the built-in agent.' };
+}
+
+/** The modules for trials and councils are loaded only when needed: they take as long as the rest of this program. */
+async function tryProduct(
+  client: AgentContext,
+  sessionId: string,
+  folder: string,
+  prompt: string,
+): Promise<object> {
+  const { criteriaToTry, TRIAL_FILE, trialReport } = await import('./domain/sample/trial.ts');
+  const criteria = criteriaToTry(prompt);
+  const canTry =
+    criteria.some(({ attempt }) => attempt) && (await write(client, sessionId, folder, TRIAL_FILE));
+  const run = (words: readonly string[]) => {
+    const command = `node ${words.join(' ')}`;
+    return useTool(client, sessionId, { title: command, kind: 'execute', rawInput: { command } }, () => {
+      const ended = spawnSync(process.execPath, words, {
+        cwd: folder,
+        encoding: 'utf8',
+        timeout: TRY_WITHIN_MS,
+      });
+      return Promise.resolve({ exitCode: ended.status, output: `${ended.stdout}${ended.stderr}` });
+    });
+  };
+  const tried = [];
+  for (const one of criteria)
+    tried.push({ ...one, result: canTry && one.attempt ? await run(one.attempt.words) : undefined });
+  return trialReport(tried);
 }
 
 async function resultOf(
@@ -105,22 +166,25 @@ async function resultOf(
   return { outcome: 'done', ...writtenFile(file.path, { isNew, fromPoint }), answers };
 }
 
-/** Writes, reads and judges the artifacts of a council. */
+/** Writes or judges the documents of a plan. Undefined when the prompt is not for a member of a council. */
 async function workInCouncil(
   client: AgentContext,
   sessionId: string,
   folder: string,
-  order: CouncilOrder,
-): Promise<string> {
-  const { councilAnswer, filesToWrite } = await councilOrders();
-  for (const file of filesToWrite(order)) await write(client, sessionId, folder, file);
-  const contents = await Promise.all(
-    order.kinds.map(async (kind) => {
-      const content = await readFile(join(folder, order.files[kind]), 'utf8').catch(() => '');
-      return [kind, content] as const;
-    }),
-  );
-  return councilAnswer(order, new Map(contents));
+  prompt: string,
+): Promise<object | undefined> {
+  const { councilTurn, readCouncilOrder } = await import('./domain/council-order.ts');
+  const order = readCouncilOrder(prompt);
+  if (order === undefined) return undefined;
+  const present: Record<string, string | undefined> = {};
+  for (const [kind, path] of Object.entries(order.files)) present[kind] = await read(folder, path);
+  const { files, answer } = councilTurn(order, present);
+  for (const file of files) await write(client, sessionId, folder, file);
+  return answer;
+}
+
+function read(folder: string, path: string): Promise<string | undefined> {
+  return readFile(join(folder, path), 'utf8').catch(() => undefined);
 }
 
 function answersTo({ points }: Assignment): object[] {
@@ -134,7 +198,7 @@ function answersTo({ points }: Assignment): object[] {
 }
 
 async function review(folder: string, file: FileOrder | undefined): Promise<object> {
-  return verdictOn(file, file && (await readFile(join(folder, file.path), 'utf8').catch(() => undefined)));
+  return verdictOn(file, file && (await read(folder, file.path)));
 }
 
 function question(): object {
@@ -152,14 +216,23 @@ async function write(
   folder: string,
   { path, content }: FileOrder,
 ): Promise<boolean> {
-  const toolCallId = randomUUID();
   const target = join(folder, path);
-  const toolCall = {
-    toolCallId,
-    title: `Write ${path}`,
-    kind: 'edit' as const,
-    locations: [{ path: target }],
-  };
+  const call = { title: `Write ${path}`, kind: 'edit' as const, locations: [{ path: target }] };
+  const isWritten = await useTool(client, sessionId, call, () =>
+    writeInside(folder, target, content).then(() => true),
+  );
+  return isWritten === true;
+}
+
+/** Announces a tool and asks for its permission. Undefined when the host rejects it. */
+async function useTool<Result>(
+  client: AgentContext,
+  sessionId: string,
+  call: Omit<ToolCall, 'toolCallId'>,
+  use: () => Promise<Result>,
+): Promise<Result | undefined> {
+  const toolCallId = randomUUID();
+  const toolCall = { toolCallId, ...call };
   await client.notify(methods.client.session.update, {
     sessionId,
     update: { sessionUpdate: 'tool_call', status: 'in_progress', ...toolCall },
@@ -168,18 +241,18 @@ async function write(
     sessionId,
     toolCall,
     options: [
-      { optionId: 'yes', name: 'Write it', kind: 'allow_once' },
-      { optionId: 'no', name: 'Do not write it', kind: 'reject_once' },
+      { optionId: 'yes', name: 'Allow it', kind: 'allow_once' },
+      { optionId: 'no', name: 'Reject it', kind: 'reject_once' },
     ],
   };
   const { outcome } = await client.request(methods.client.session.requestPermission, request);
   const isAllowed = outcome.outcome === 'selected' && outcome.optionId === 'yes';
-  if (isAllowed) await writeInside(folder, target, content);
+  const result = isAllowed ? await use() : undefined;
   await client.notify(methods.client.session.update, {
     sessionId,
     update: { sessionUpdate: 'tool_call_update', toolCallId, status: isAllowed ? 'completed' : 'failed' },
   });
-  return isAllowed;
+  return result;
 }
 
 /** A link in the repository must not lead out of it. */

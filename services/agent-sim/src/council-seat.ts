@@ -5,6 +5,7 @@ import { type Brief } from './domain/brief.ts';
 import { type CouncilAction, type CouncilMemberState, nextActions } from './domain/council-member.ts';
 import { isPollDue, type LastPoll } from './domain/poll-schedule.ts';
 import { isWanted, type Offer } from './domain/offered-seat.ts';
+import { declined } from './domain/review.ts';
 import { type Claim } from './domain/sim-agent.ts';
 import { type Rest, RestError } from '@whoosh/deployed-agent';
 
@@ -175,14 +176,25 @@ export class CouncilSeat {
     log.warn({ err: error, role, agent: agentId, holder }, 'seat claim rejected');
   }
 
+  /** One member answers what people have said. Without the monitor, their points stay open. */
+  async #declinePoints(): Promise<councils.PointAnswer[]> {
+    const { rest, taskId, role } = this.#options;
+    if (role !== 'product-manager' || this.#council?.turn === undefined) return [];
+    const input = await rest.planningInput(taskId).catch(() => undefined);
+    return declined(input?.points ?? []);
+  }
+
   async #take(action: CouncilAction): Promise<void> {
     const { rest, councilId } = this.#options;
     try {
       switch (action.type) {
         case 'hand_in': {
-          const { kind, mediaType: media_type, content, path } = action.draft;
-          await rest.addArtifact(councilId, { kind, media_type, content, path });
+          await rest.addArtifact(councilId, action.draft);
           this.#handedIn.add(action.key);
+          return;
+        }
+        case 'give_up': {
+          this.#council = await rest.reportFailure(councilId, action.reason);
           return;
         }
         case 'read': {
@@ -191,7 +203,11 @@ export class CouncilSeat {
           return;
         }
         case 'answer': {
-          this.#council = await rest.answer(councilId, action.answer);
+          const points = action.answer.phase === 'critique' ? await this.#declinePoints() : [];
+          this.#council = await rest.answer(councilId, {
+            ...action.answer,
+            ...(points.length > 0 && { points }),
+          });
           this.#answered.add(action.key);
           return;
         }

@@ -22,26 +22,22 @@ export interface Issue {
   readonly html_url: string;
 }
 
-const sampleTitle = 'Design Brief: order history for customers';
-const sampleBody = `## Goal
-Customers see every order they ever placed, with its state and its invoice, on web and phone.
+/** The built-in agent has a script for exactly these criteria: services/agent-sim/src/domain/sample. */
+export const sampleBrief = {
+  title: 'Design Brief: order history for customers',
+  body: `## Goal
+Support staff look up the orders of a customer in an exported JSON file, with a small program for Node that needs no packages.
 
-## Scope
-- A list, newest first, filtered by state and by year, in pages of 20.
-- The details of an order: lines, prices, payments, shipments, invoice as PDF.
-- Orders from before the last migration are included.
+## Acceptance criteria
+- \`node history.mjs list FILE\` prints one line for each order, newest first.
+- \`node history.mjs list FILE --state STATE\` prints only the orders in this state.
+- \`node history.mjs show FILE ID\` prints the items of one order and their total.
+- If FILE does not exist, the program names it and ends with exit code 2.
 
 ## Out of scope
-Returns and reclamations stay where they are.
-
-## Constraints
-- PostgreSQL stays the source of truth; the list answers within 200 ms (p95) at 50 requests per second.
-- Personal data: only the customer and support staff may see an order; access is logged.
-- Deployed with the existing pipeline, without downtime.
-
-## Quality
-Acceptance tests for filters, paging and access rules run in CI before every merge.
-`;
+Changing or cancelling an order.
+`,
+};
 
 /** Each run adds another file, so that there is something to do. */
 function sampleTask(now: Date): { title: string; body: string } {
@@ -97,12 +93,7 @@ export async function openSampleBrief(
   token: string,
   repository: string = sampleRepository,
 ): Promise<Issue> {
-  return await openIssue(gitea, token, {
-    repository,
-    title: sampleTitle,
-    body: sampleBody,
-    label: briefLabel,
-  });
+  return await openIssue(gitea, token, { repository, ...sampleBrief, label: briefLabel });
 }
 
 /** Opens a task that the built-in agent can do. */
@@ -112,6 +103,15 @@ export async function openSampleTask(
   repository: string = sampleRepository,
 ): Promise<Issue> {
   return await openIssue(gitea, token, { repository, ...sampleTask(new Date()), label: workLabel });
+}
+
+export async function addComment(
+  gitea: string,
+  token: string,
+  { repository, number }: IssueReference,
+  body: string,
+): Promise<void> {
+  await request(gitea, token, 'POST', `/repos/${repository}/issues/${number}/comments`, { body });
 }
 
 /** Merges a pull request. Gitea answers 405 while it still checks whether the branches have a conflict. */

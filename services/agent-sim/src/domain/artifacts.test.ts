@@ -1,8 +1,10 @@
 import { councils } from '@whoosh/contracts';
+import { readPlan } from '@whoosh/plans';
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
-import { type ArtifactKind, draft, kindsOf, type Workplace } from './artifacts.ts';
+import { expect, test } from 'vitest';
+import { type ArtifactKind, draft, kindsOf } from './artifacts.ts';
 import { type Brief, ITEM_CHARACTERS_MAX, ITEMS_MAX, readBrief } from './brief.ts';
+import { fileOrderIn } from './file-order.ts';
 import { review } from './review.ts';
 
 const body = `A small service that shortens links, so that our printed posters fit a code of 25 modules.
@@ -33,20 +35,12 @@ Answers within 50 ms for 95 % of requests. No cookie is set.
 Do we need expiry?
 `;
 const brief = readBrief('Design Brief: Link shortener', body);
-const place: Workplace = {
-  project: 'acme/links',
-  taskId: 't',
-  councilId: 'c',
-  seats: [{ role: 'qa-lead', agent_id: 'qa-lead-1' }],
-  revision: 1,
-  revisionReason: null,
-};
 
 test('reads goals, requirements and exclusions from the sections of a brief', () => {
   expect(brief).toEqual({
     title: 'Link shortener',
     summary: 'A small service that shortens links, so that our printed posters fit a code of 25 modules.',
-    goals: ['Shorten a link in one request', 'Count how often each one is used'],
+    goals: ['Shorten a link in **one** request', 'Count how often each one is used'],
     scope: [
       'A REST endpoint that takes a URL',
       'a page in React with the most used ones',
@@ -56,7 +50,6 @@ test('reads goals, requirements and exclusions from the sections of a brief', ()
     acceptance: ['A link that was shortened twice has one code', "The page shows yesterday's numbers"],
     outOfScope: ['Custom domains'],
     questions: ['Do we need expiry?'],
-    technologies: ['react', 'rest', 'postgresql'],
   } satisfies Brief);
 });
 
@@ -89,65 +82,42 @@ test('limits any text and removes control characters', () => {
   );
 });
 
-describe('each artifact', () => {
-  test.each(councils.ARTIFACT_KINDS)(
-    '%s is the same for the same brief, names its goals and passes the review',
-    (kind) => {
-      const made = draft(kind, brief, place);
-      expect(draft(kind, brief, place)).toEqual(made);
-      expect(made.kind).toBe(kind);
-      expect(review(made, brief)).toMatchObject({ vote: 'yes' });
-      expect(made.content).toContain('Link shortener');
-    },
+const planOf = (read: Brief, earlier = {}) => ({
+  ...Object.fromEntries(councils.ARTIFACT_KINDS.map((kind) => [kind, draft(kind, read, earlier)])),
+  ...earlier,
+});
+
+test('the plan for any brief is valid, has no test, and leaves each criterion to a person', () => {
+  const text = fc.string({ unit: 'grapheme', maxLength: 300 });
+  const section = fc.tuple(
+    fc.constantFrom('Goals', 'Scope', 'Acceptance', 'Constraints', 'Out of scope', 'Notes'),
+    fc.array(text, { maxLength: 6 }),
   );
+  fc.assert(
+    fc.property(text, fc.array(section, { maxLength: 6 }), (title, sections) => {
+      const written = sections.map(([name, items]) => `## ${name}\n${items.map((i) => `- ${i}`).join('\n')}`);
+      const { plan, problems } = readPlan(planOf(readBrief(title, written.join('\n\n'))));
+      expect([problems, plan.tests, plan.form]).toEqual([[], [], 'graph']);
+      expect(new Set(plan.criteria.map((one) => one.by_person))).toEqual(new Set([true]));
+      expect(fileOrderIn(plan.steps[0]?.description ?? '')?.path).toMatch(/acceptance\.md$/);
+    }),
+  );
+});
 
-  test.each(councils.ARTIFACT_KINDS)('%s about another brief is rejected with a reason', (kind) => {
-    const other = readBrief('Design Brief: Robots', '## Goals\n- Make it walk\n\n## Acceptance\n- It walks');
-    const verdict = review(draft(kind, other, place), brief);
-    expect(verdict.vote).toBe('no');
-    expect(verdict.reason).not.toBe('');
-  });
+test('the plan serves the criteria of the manifest of another agent, and claims no test for them', () => {
+  const { plan, problems } = readPlan(
+    planOf(brief, { kickoff_manifest: '{"criteria": [{"id": "X", "text": "x"}]}' }),
+  );
+  expect([problems, plan.tests, plan.steps[0]?.criteria]).toEqual([[], [], ['X']]);
+});
 
-  test.each([
-    ['kickoff_manifest', 'not JSON'],
-    ['kickoff_manifest', '[]'],
-    ['kickoff_manifest', 'null'],
-    ['seminal_decision_record', '# Seminal decision record\n\n## Context\n'],
-    ['scaffold_plan', '## Structure\n## Steps\n'],
-    ['gate_tests', 'Feature: x\n  Scenario: y\n    Given z\n'],
-    ['gate_tests', ''],
-  ] satisfies [ArtifactKind, string][])('%s is refused when it is %j', (kind, content) => {
-    expect(review({ kind, mediaType: 'text/plain', content }, brief).vote).toBe('no');
-  });
-
-  test('a revision differs from the first version and gives its reason', () => {
-    for (const kind of councils.ARTIFACT_KINDS) {
-      const revised = draft(kind, brief, { ...place, revision: 2, revisionReason: 'Two seats voted no.' });
-      expect(revised.content).not.toBe(draft(kind, brief, place).content);
-      expect(review(revised, brief).vote).toBe('yes');
-    }
-  });
-
-  test('artifacts for any brief pass the review and keep their size limit', () => {
-    const text = fc.string({ unit: 'grapheme', maxLength: 300 });
-    const section = fc.tuple(
-      fc.constantFrom('Goals', 'Scope', 'Acceptance', 'Constraints', 'Out of scope', 'Notes'),
-      fc.array(text, { maxLength: 6 }),
-    );
-    fc.assert(
-      fc.property(text, fc.array(section, { maxLength: 6 }), (title, sections) => {
-        const written = sections.map(
-          ([name, items]) => `## ${name}\n${items.map((i) => `- ${i}`).join('\n')}`,
-        );
-        const read = readBrief(title, written.join('\n\n'));
-        for (const kind of councils.ARTIFACT_KINDS) {
-          const made = draft(kind, read, place);
-          expect(review(made, read)).toMatchObject({ vote: 'yes' });
-          expect(Buffer.byteLength(made.content)).toBeLessThan(councils.ARTIFACT_BYTES_MAX);
-        }
-      }),
-    );
-  });
+test.each([
+  ['kickoff_manifest', '{"criteria": [1]}'],
+  ['scaffold_plan', '## Structure\n## Steps\n'],
+  ['gate_tests', ''],
+] satisfies [ArtifactKind, string][])('%s is refused when it is %j', (kind, content) => {
+  expect(review(kind, planOf(brief)).vote).toBe('yes');
+  expect(review(kind, { ...planOf(brief), [kind]: content }).vote).toBe('no');
 });
 
 test('every kind has exactly one author among the core roles', () => {

@@ -13,13 +13,11 @@ export interface Brief {
   readonly acceptance: readonly string[];
   readonly outOfScope: readonly string[];
   readonly questions: readonly string[];
-  /** Technologies in the text, in the order of {@link TECHNOLOGIES}. */
-  readonly technologies: readonly string[];
 }
 
 const BRIEF_CHARACTERS_MAX = 256 * 1024;
-export const ITEM_CHARACTERS_MAX = 240;
-export const ITEMS_MAX = 24;
+export const ITEM_CHARACTERS_MAX = 500;
+export const ITEMS_MAX = 50;
 const TITLE_CHARACTERS_MAX = 200;
 const SUMMARY_CHARACTERS_MAX = 1_200;
 
@@ -34,45 +32,6 @@ const HEADINGS: readonly (readonly [Topic, RegExp])[] = [
   ['goals', /\b(goal|objective|outcome|purpose|vision|why)/i],
   ['scope', /\b(scope|requirement|feature|functional|deliverable|what|user stor|capabilit)/i],
 ];
-
-const TECHNOLOGIES = [
-  'typescript',
-  'javascript',
-  'python',
-  'golang',
-  'rust',
-  'java',
-  'node',
-  'react',
-  'vue',
-  'svelte',
-  'express',
-  'fastify',
-  'django',
-  'flask',
-  'graphql',
-  'rest',
-  'grpc',
-  'websocket',
-  'nats',
-  'kafka',
-  'rabbitmq',
-  'redis',
-  'postgresql',
-  'postgres',
-  'mysql',
-  'sqlite',
-  'mongodb',
-  'docker',
-  'kubernetes',
-  'swarm',
-  'terraform',
-  'prometheus',
-  'opentelemetry',
-  'oauth',
-  'jwt',
-  'cli',
-] as const;
 
 interface Section {
   readonly topic: Topic | undefined;
@@ -99,7 +58,6 @@ export function readBrief(title: string, body: string): Brief {
     acceptance: of('acceptance'),
     outOfScope: of('outOfScope'),
     questions: unique([...of('questions'), ...asked]),
-    technologies: technologiesOf(`${title}\n${text}`),
   };
 }
 
@@ -162,25 +120,12 @@ function sentencesOf(text: string): string[] {
 }
 
 function unique(items: readonly string[]): string[] {
-  const tidy = items.map((item) =>
-    clip(
-      item
-        .replaceAll(/[*_`]{1,3}/g, '')
-        .replaceAll(/\s+/g, ' ')
-        .trim(),
-      ITEM_CHARACTERS_MAX,
-    ),
-  );
+  const tidy = items.map((item) => clip(item.replaceAll(/\s+/g, ' ').trim(), ITEM_CHARACTERS_MAX));
   return [...new Set(tidy)].filter((item) => item !== '').slice(0, ITEMS_MAX);
 }
 
 function firstOf(...lists: readonly (readonly string[])[]): readonly string[] {
   return lists.find((list) => list.length > 0) ?? [];
-}
-
-function technologiesOf(text: string): string[] {
-  const words = new Set(text.toLowerCase().match(/[a-z][a-z0-9+#]*/g) ?? []);
-  return TECHNOLOGIES.filter((name) => words.has(name));
 }
 
 function clip(text: string, charactersMax: number): string {

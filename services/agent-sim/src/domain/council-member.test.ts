@@ -1,18 +1,10 @@
 import { type councils } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import { draft, type Workplace } from './artifacts.ts';
+import { draft } from './artifacts.ts';
 import { readBrief } from './brief.ts';
 import { type CouncilAction, type CouncilMemberState, nextActions } from './council-member.ts';
 
 const brief = readBrief('Design Brief: Rocket', '## Goals\n- Reach orbit\n- Land again');
-const place: Workplace = {
-  project: 'p',
-  taskId: 't',
-  councilId: 'c',
-  seats: [],
-  revision: 1,
-  revisionReason: null,
-};
 const CORE = ['product-manager', 'eng-lead', 'qa-lead'];
 
 function council(over: Partial<councils.CouncilView> = {}): councils.CouncilView {
@@ -101,15 +93,24 @@ test('a stored artifact is not submitted again after a restart', () => {
   expect(typesOf(nextActions(part({ council: stored })).actions)).toEqual(['read', 'read']);
 });
 
-test('a rejected artifact is revised in the next round, a ratified one is not', () => {
+test('steps that do not fit the manifest of another agent are written again', () => {
   const artifacts = [
-    artifact('seminal_decision_record', { votes_no: 2, votes_yes: 1 }),
-    artifact('scaffold_plan', { ratified: true }),
+    artifact('kickoff_manifest'),
+    artifact('seminal_decision_record'),
+    artifact('scaffold_plan', { problems: ['No step serves the criterion X.'] }),
   ];
-  const actions = nextActions(part({ council: council({ round: inPhase('revise', 2), artifacts }) })).actions;
-  expect(actions).toHaveLength(1);
-  expect(actions[0]).toMatchObject({ type: 'hand_in', key: 'seminal_decision_record#2' });
-  expect(JSON.stringify(actions[0])).toContain('Version 1 got 1 yes and 2 no.');
+  const contents = new Map(artifacts.map(({ id, kind }) => [id, draft(kind, brief)]));
+  contents.set('kickoff_manifest-1', '{"criteria": [{"id": "X", "text": "x"}]}');
+  const { actions } = nextActions(
+    part({ contents, council: council({ round: inPhase('revise'), artifacts }) }),
+  );
+  expect(actions).toMatchObject([
+    { draft: { kind: 'scaffold_plan', content: expect.stringContaining('- X') } },
+  ]);
+});
+
+test('a simulated member does not replace a plan that people may have edited', () => {
+  expect(typesOf(nextActions(part({ council: council({ plan_number: 2 }) })).actions)).toEqual(['give_up']);
 });
 
 test('each member answers critique and revise once, after it has read the artifacts', () => {
@@ -117,35 +118,35 @@ test('each member answers critique and revise once, after it has read the artifa
     const open = council({ round: inPhase(phase), artifacts: [artifact('kickoff_manifest')] });
     return nextActions(part({ role: 'ux-lead', council: open, ...over })).actions;
   };
-  const contents = new Map([['kickoff_manifest-1', '{}']]);
+  const contents = new Map([['kickoff_manifest-1', '{"criteria": [1]}']]);
   expect(typesOf(at('critique'))).toEqual(['read']);
   const [points] = at('critique', { contents });
   expect(points).toMatchObject({
     type: 'answer',
-    key: 'critique#1',
-    answer: { round: 1, phase: 'critique', text: expect.stringContaining('leaves out the goal') as string },
+    key: 'answer#critique#1',
+    answer: { round: 1, phase: 'critique', text: expect.stringContaining('criteria[0]') as string },
   });
-  expect(at('revise', { contents })).toMatchObject([{ type: 'answer', key: 'revise#1' }]);
-  expect(at('revise', { contents, answered: new Set(['revise#1']) })).toEqual([]);
+  expect(at('revise', { contents })).toMatchObject([{ type: 'answer', key: 'answer#revise#1' }]);
+  expect(at('revise', { contents, answered: new Set(['answer#revise#1']) })).toEqual([]);
 });
 
 describe('voting', () => {
   const artifacts = [artifact('gate_tests'), artifact('kickoff_manifest')];
-  const good = draft('gate_tests', brief, place).content;
+  const good = draft('gate_tests', brief);
   const contents = new Map([
     ['gate_tests-1', good],
-    ['kickoff_manifest-1', '{}'],
+    ['kickoff_manifest-1', '{"criteria": [1]}'],
   ]);
   const voting = (over: Partial<CouncilMemberState>, phase: 'vote' | 'critique' = 'vote') =>
     nextActions(
       part({
-        handedIn: new Set(['seminal_decision_record#1', 'scaffold_plan#1']),
+        handedIn: new Set(['seminal_decision_record#critique#1', 'scaffold_plan#critique#1']),
         council: council({ round: inPhase(phase), artifacts }),
         ...over,
       }),
     );
 
-  test('is yes for a complete artifact, and no with a reason otherwise', () => {
+  test('is yes for a valid artifact, and no with a reason otherwise', () => {
     expect(voting({ contents }).actions).toEqual([
       {
         type: 'vote',
@@ -155,7 +156,7 @@ describe('voting', () => {
       {
         type: 'vote',
         artifactId: 'kickoff_manifest-1',
-        verdict: { vote: 'no', reason: expect.stringContaining('leaves out the goal') as string },
+        verdict: { vote: 'no', reason: expect.stringContaining('criteria[0]') as string },
       },
     ]);
   });

@@ -3,12 +3,11 @@
  * on the next beat.
  */
 import { type councils, type RequestOf } from '@whoosh/contracts';
-import { type ArtifactKind, draft, type Draft, kindsOf } from './artifacts.ts';
+import { type Documents, planFiles } from '@whoosh/plans';
+import { type ArtifactKind, draft, kindsOf } from './artifacts.ts';
 import { type Brief } from './brief.ts';
 import { review, type Verdict } from './review.ts';
 import { type Claim } from './sim-agent.ts';
-
-type RoundPhase = councils.RoundView['phase'];
 
 export interface CouncilMemberState {
   readonly role: string;
@@ -22,9 +21,9 @@ export interface CouncilMemberState {
   readonly contents: ReadonlyMap<string, string>;
   /** Ids of the versions that this agent has voted on. */
   readonly voted: ReadonlySet<string>;
-  /** `kind#revision` of the submitted artifacts. */
+  /** `kind#phase#round` of the submitted artifacts. */
   readonly handedIn: ReadonlySet<string>;
-  /** `phase#round` of the phases that it answered. */
+  /** `answer#phase#round` of the phases that it answered. */
   readonly answered: ReadonlySet<string>;
   /** Its last StatusClaim had the state `executing`. Only then it submits artifacts. */
   readonly isExecuting: boolean;
@@ -32,10 +31,12 @@ export interface CouncilMemberState {
   readonly age: number;
 }
 
+type Draft = Omit<RequestOf<typeof councils.addArtifact>, 'council_id'>;
 type PhaseAnswer = Pick<RequestOf<typeof councils.answer>, 'round' | 'phase' | 'text'>;
 
 export type CouncilAction =
   | { readonly type: 'hand_in'; readonly draft: Draft; readonly key: string }
+  | { readonly type: 'give_up'; readonly reason: string }
   | { readonly type: 'read'; readonly artifactId: string }
   | { readonly type: 'answer'; readonly answer: PhaseAnswer; readonly key: string }
   | { readonly type: 'vote'; readonly artifactId: string; readonly verdict: Verdict };
@@ -47,6 +48,14 @@ export interface NextActions {
 
 /** Beats until the first draft. */
 const DRAFTING_BEATS = 8;
+const MEDIA_TYPES: Readonly<Record<string, string>> = {
+  json: 'application/json',
+  md: 'text/markdown',
+  yaml: 'application/yaml',
+  feature: 'text/x-gherkin',
+};
+const NO_CHECKOUT =
+  'Simulated members cannot read the present plan, so they cannot change it. Edit its files, or configure a coding agent.';
 
 export function nextActions(part: CouncilMemberState): NextActions {
   const { council, seat, taskId, role } = part;
@@ -70,6 +79,8 @@ function drafting({ taskId, age, role }: CouncilMemberState): Claim {
 }
 
 function work(part: CouncilMemberState, council: councils.CouncilView): NextActions {
+  if ((council.plan_number ?? 1) > 1)
+    return { claim: drafting(part), actions: [{ type: 'give_up', reason: NO_CHECKOUT }] };
   const due = kindsOf(part.role).flatMap((kind) => dueDraft(part, council, kind));
   if (due.length > 0) {
     const made = due.map(({ kind }) => kind).join(', ');
@@ -79,8 +90,8 @@ function work(part: CouncilMemberState, council: councils.CouncilView): NextActi
     };
   }
   const open = council.artifacts.filter(({ ratified }) => !ratified);
-  const unread = open.filter(({ id }) => !part.contents.has(id));
-  const votes = council.round?.phase === 'vote' && isCore(part, council) ? votesOn(part, open) : [];
+  const unread = council.artifacts.filter(({ id }) => !part.contents.has(id));
+  const votes = council.round?.phase === 'vote' && isCore(part, council) ? votesOn(part, council, open) : [];
   const waiting = open.filter(({ id }) => !part.voted.has(id)).length;
   return {
     claim: {
@@ -92,63 +103,65 @@ function work(part: CouncilMemberState, council: councils.CouncilView): NextActi
     actions: [
       ...unread.map(({ id }) => ({ type: 'read' as const, artifactId: id })),
       ...(unread.length === 0 ? answersOf(part, council, open) : []),
-      ...votes,
+      ...(unread.length === 0 ? votes : []),
     ],
   };
 }
 
 function handIn(made: Draft, council: councils.CouncilView): CouncilAction {
-  return { type: 'hand_in', draft: made, key: keyOf(made.kind, revisionOf(council)) };
+  return { type: 'hand_in', draft: made, key: keyOf(made.kind, council) };
 }
 
-/** An artifact of this role that is missing, or was rejected and not revised yet. None during a vote. */
+function documentsOf({ contents }: CouncilMemberState, { artifacts }: councils.CouncilView): Documents {
+  return Object.fromEntries(artifacts.map(({ id, kind }) => [kind, contents.get(id)]));
+}
+
+/**
+ * An artifact of this role that is missing, or that does not fit the manifest of another agent. None during a vote. A template needs no earlier
+ * document, so it does not wait for its turn.
+ */
 function dueDraft(part: CouncilMemberState, council: councils.CouncilView, kind: ArtifactKind): Draft[] {
-  if (council.round?.phase === 'vote') return [];
-  const revision = revisionOf(council);
-  if (part.handedIn.has(keyOf(kind, revision))) return [];
+  if (council.round?.phase === 'vote' || part.handedIn.has(keyOf(kind, council))) return [];
   const newest = council.artifacts.find((artifact) => artifact.kind === kind);
-  if (newest !== undefined && (newest.ratified || newest.votes_yes + newest.votes_no === 0)) return [];
-  const place = {
-    project: council.project_name,
-    taskId: part.taskId,
-    councilId: council.id,
-    seats: [...council.core_agents, ...council.optional_agents].map(({ role, agent_id }) => ({
-      role,
-      agent_id,
-    })),
-    revision,
-    revisionReason:
-      newest === undefined
-        ? null
-        : `Version ${newest.version} got ${newest.votes_yes} yes and ${newest.votes_no} no.`,
-  };
-  return [draft(kind, part.brief, place)];
+  const documents = documentsOf(part, council);
+  const content = draft(kind, part.brief, documents);
+  if (newest !== undefined) {
+    const isRejected = !newest.ratified && newest.votes_no + (newest.problems?.length ?? 0) > 0;
+    const isRead = council.artifacts.every(({ id }) => part.contents.has(id));
+    if (!isRejected || !isRead || content === documents[kind]) return [];
+  }
+  const path = planFiles('kickoff', { [kind]: content })[0]?.path ?? kind;
+  return [{ kind, content, path, media_type: MEDIA_TYPES[path.split('.').at(-1) ?? ''] ?? 'text/plain' }];
 }
 
-function votesOn(part: CouncilMemberState, open: readonly councils.ArtifactView[]): CouncilAction[] {
-  return open.flatMap((artifact) => {
-    const content = part.contents.get(artifact.id);
-    if (content === undefined || part.voted.has(artifact.id)) return [];
-    const { id, kind, media_type: mediaType } = artifact;
-    return [{ type: 'vote', artifactId: id, verdict: review({ kind, mediaType, content }, part.brief) }];
-  });
-}
-
-/** Its points in the phase critique. It changes nothing in the phase revise: a rejected artifact gets a new version in the next round. */
-function answersOf(
+function votesOn(
   part: CouncilMemberState,
-  { round }: councils.CouncilView,
+  council: councils.CouncilView,
   open: readonly councils.ArtifactView[],
 ): CouncilAction[] {
-  if (round?.phase !== 'critique' && round?.phase !== 'revise') return [];
-  const { number, phase } = round;
-  const key = keyOf(phase, number);
-  if (part.answered.has(key)) return [];
-  const points = open.map(({ id, kind, media_type: mediaType }) => {
-    const content = part.contents.get(id) ?? '';
-    return `- ${kind}: ${review({ kind, mediaType, content }, part.brief).reason}`;
-  });
-  const text = phase === 'critique' ? points.join('\n') : 'No change.';
+  return open
+    .filter(({ id, problems = [] }) => !part.voted.has(id) && problems.length === 0)
+    .map(({ id, kind }) => ({
+      type: 'vote',
+      artifactId: id,
+      verdict: review(kind, documentsOf(part, council)),
+    }));
+}
+
+/** It answers as an outside agent of the first protocol does, so each phase lasts until a downbeat. */
+function answersOf(
+  part: CouncilMemberState,
+  council: councils.CouncilView,
+  open: readonly councils.ArtifactView[],
+): CouncilAction[] {
+  if (council.round === null) return [];
+  const { number, phase } = council.round;
+  const key = keyOf('answer', council);
+  // In the first round, its artifacts are its proposal.
+  const isOwed = phase !== 'propose' || (number > 1 && kindsOf(part.role).length > 0);
+  if (phase === 'vote' || !isOwed || part.answered.has(key)) return [];
+  const points = open.map(({ kind }) => `- ${kind}: ${review(kind, documentsOf(part, council)).reason}`);
+  const text = phase === 'critique' ? points.join('\n') : 'No further change.';
   return [{ type: 'answer', answer: { round: number, phase, text: text || 'No points.' }, key }];
 }
 
@@ -156,12 +169,8 @@ function isCore({ role, agentId }: CouncilMemberState, council: councils.Council
   return council.core_agents.some((seat) => seat.role === role && seat.agent_id === agentId);
 }
 
-function revisionOf({ round }: councils.CouncilView): number {
-  return round?.number ?? 1;
-}
-
-function keyOf(what: ArtifactKind | RoundPhase, round: number): string {
-  return `${what}#${round}`;
+function keyOf(what: ArtifactKind | 'answer', { round }: councils.CouncilView): string {
+  return `${what}#${round?.phase}#${round?.number}`;
 }
 
 function progressOf(council: councils.CouncilView, waiting: number): number {

@@ -42,7 +42,7 @@ describe('a prompt', () => {
     const prompt = `${order}\n${point(2, '```\nnew\n```')}\n${point(3, 'Nicer, please.')}`;
     expect(readPrompt(prompt)).toEqual({
       kind: 'write',
-      hasOrder: true,
+      order: expect.any(String),
       file: { path: 'a.md', content: 'new\n' },
       fromPoint: 2,
       points: [

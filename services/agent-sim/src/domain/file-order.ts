@@ -9,7 +9,8 @@ const PATH_CHARACTERS_MAX = 200;
 /** What a prompt of the agent host asks for. */
 export interface Assignment {
   readonly kind: 'write' | 'review';
-  readonly hasOrder: boolean;
+  /** Undefined in a further prompt of a session. */
+  readonly order: string | undefined;
   /** The newest text with a code block decides: a point of a review, or the order itself. */
   readonly file: FileOrder | undefined;
   /** The number of the point that has this file. Undefined when the order has it. */
@@ -34,7 +35,7 @@ export function readPrompt(prompt: string): Assignment {
   if (isReview) {
     return {
       kind: 'review',
-      hasOrder: order !== null,
+      order: order?.[2],
       file: fileToReview(rest, first),
       fromPoint: undefined,
       points: [],
@@ -42,7 +43,7 @@ export function readPrompt(prompt: string): Assignment {
   }
   return {
     kind: 'write',
-    hasOrder: order !== null,
+    order: order?.[2],
     // After a point without a file, the file of the order would undo the work of earlier rounds.
     file: newest?.file ?? (hasOnlyFailed || points.length === 0 ? first : undefined),
     fromPoint: newest?.number,
