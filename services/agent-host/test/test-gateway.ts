@@ -7,7 +7,7 @@ import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
-import { type RequestOf, type tasks, transcripts, work } from '@whoosh/contracts';
+import { environments, type RequestOf, type tasks, transcripts, work } from '@whoosh/contracts';
 import { RELAY_HEADERS } from '@whoosh/model-providers';
 import { type TestCouncil } from './test-council.ts';
 
@@ -21,6 +21,9 @@ type Review = RequestOf<typeof work.submitReview>;
 /** The gateway as an agent host sees it: the routes of its task, and git over HTTP for a real repository. */
 export class TestGateway implements AsyncDisposable {
   readonly results: Result[] = [];
+  /** Set for a host that carries out a run. */
+  run: environments.RunWork | undefined;
+  readonly runResults: RequestOf<typeof environments.submitRun>[] = [];
   readonly reviews: Review[] = [];
   readonly transcript: transcripts.TranscriptEntry[] = [];
   canStoreTranscripts = true;
@@ -242,6 +245,12 @@ export class TestGateway implements AsyncDisposable {
     if (writer !== undefined) {
       const part = { ...((await json(request)) as object), agent_id: writer };
       this.transcript.push(...transcripts.Transcript.parse(part).entries);
+      return {};
+    }
+    if (route === `GET /runs/${this.run?.id}/work`) return this.run;
+    if (route === `POST /runs/${this.run?.id}/result`) {
+      const result = { ...((await json(request)) as object), id: this.run?.id };
+      this.runResults.push(environments.submitRun.request.parse(result));
       return {};
     }
     if (route === `GET ${task}/work`) return this.task;
