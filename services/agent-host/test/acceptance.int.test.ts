@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { type acceptance, type project } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
+import { TestRepository } from './environment/test-repository.ts';
 import { playRound, TASK } from './play-round.ts';
 import { startHost } from './start-host.ts';
 import { TestGateway } from './test-gateway.ts';
@@ -122,7 +123,11 @@ test('the first step begins although the setup fails, and must make the checks w
 test('a step that brings the first manifest is tested with its environment', async () => {
   const rules = { '.whoosh.yaml': 'checks: ["true"]' };
   await using gateway = await startStep(orderOf({ C1: 'cat prepared.txt' }, ['C1']), rules);
-  const manifest = JSON.stringify({ name: 'tool', scripts: { prepare: 'echo x > prepared.txt' } });
+  const manifest = JSON.stringify({
+    name: 'tool',
+    workspaces: [],
+    scripts: { prepare: 'echo x > prepared.txt' },
+  });
   const round = await playRound(gateway, [`echo '${manifest}' > package.json`]);
   expect(statuses(round.acceptance)).toEqual({ C1: 'passed' });
 });
@@ -196,4 +201,10 @@ test('on the tip of the target only the tests run, and none when the setup fails
     status: 'could_not_run',
     output: expect.stringContaining(OWN_TEST),
   });
+});
+
+test('a command is stopped at its own time limit', async () => {
+  await using repository = new TestRepository({}, { 'a.txt': '' });
+  await using workspace = await repository.open();
+  expect(await workspace.run('hangs', 'sleep 5', { timeoutMs: 20 })).toMatchObject({ exitCode: null });
 });
