@@ -39,6 +39,7 @@ const DETAILS_OF_GITEA = [
 
 const LONG_WORK_OF_AGENTS = [
   ...integration('services/agent-host/test', [
+    'acceptance',
     'comments',
     'commits',
     'conflicts',

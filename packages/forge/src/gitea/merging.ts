@@ -49,7 +49,7 @@ export class GiteaMerging implements Merging {
     return this.#api.get(path, z.array(CommitDocument));
   }
 
-  /** Where the API has the id of a commit's tree, it gives the id of the commit. */
+  /** The hashes in the root folder cover all files. */
   async findFilesDigest(commit: string): Promise<string | undefined> {
     const entries = await readTree(this.#scope, commit).catch(recover(undefined, 'not_found', 'rejected'));
     return entries && sha256Hex(JSON.stringify([...entries.values()]));
