@@ -29,6 +29,7 @@ import {
   type IssuePage,
   type Label,
   type LineComment,
+  type Milestone,
   type MissingChecks,
   type NewReview,
   type MergeOutcome,
@@ -101,6 +102,7 @@ export interface ForgeRepository {
   readonly ci: Ci;
   readonly conflicts: Conflicts;
   readonly labels: Labels;
+  readonly milestones: Milestones;
   readonly pulls: PullRequests;
   readonly branches: Branches;
   readonly merging: Merging;
@@ -123,11 +125,22 @@ export interface Issues {
   find(number: number): Promise<Issue | undefined>;
   /** Newest first. Pages shift when an issue is created meanwhile, so an issue can come twice. */
   list(filter?: IssueFilter): AsyncIterable<IssuePage>;
-  create(issue: Pick<Issue, 'title' | 'body' | 'ref'>): Promise<{ number: number; url: string }>;
+  /** A milestone that does not exist is ignored. */
+  create(
+    issue: Pick<Issue, 'title' | 'body' | 'ref'> & { readonly milestone?: number },
+  ): Promise<{ number: number; url: string }>;
+  /** What is left out stays. */
+  update(
+    number: number,
+    change: Partial<Pick<Issue, 'title' | 'body' | 'ref'>> & { readonly state?: 'open' },
+  ): Promise<void>;
   /** Returns false when the issue stays open, because an open one blocks it. */
   close(number: number): Promise<boolean>;
   /** Empty when the repository has dependencies turned off. */
   listBlockers(number: number): Promise<Blocker[]>;
+  /** Both change nothing when they are repeated, when an issue is gone, and when the repository has dependencies turned off. */
+  addBlocker(number: number, blocker: number): Promise<void>;
+  removeBlocker(number: number, blocker: number): Promise<void>;
   /** Returns all labels that the issue has afterwards. A name that the repository does not have is ignored. */
   addLabel(number: number, name: string): Promise<string[]>;
   getTimeline(number: number): Promise<Timeline>;
@@ -155,6 +168,15 @@ export interface Labels {
     readonly description: string;
   }): Promise<void>;
   delete(id: number): Promise<void>;
+}
+
+export interface Milestones {
+  /** Also the closed ones. */
+  list(): Promise<Milestone[]>;
+  /** Two milestones can have the same title. */
+  create(milestone: Pick<Milestone, 'title' | 'description'>): Promise<Milestone>;
+  /** Succeeds also when the milestone is closed or gone. */
+  close(id: number): Promise<void>;
 }
 
 export interface NewPullRequest {

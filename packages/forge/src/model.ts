@@ -71,6 +71,14 @@ export interface Label {
   readonly name: string;
 }
 
+export interface Milestone {
+  readonly id: number;
+  readonly title: string;
+  readonly description: string;
+  readonly state: 'open' | 'closed';
+  readonly url: string;
+}
+
 export interface Attachment {
   readonly id: string;
   readonly name: string;

@@ -3,6 +3,7 @@ import { isUnavailableAfter } from '../src/index.ts';
 import { MemoryForge } from '../src/memory/index.ts';
 import { issueOf, numbersIn, testConformance } from './conformance.ts';
 import { testMerging } from './merging-conformance.ts';
+import { testPlanning } from './planning-conformance.ts';
 
 const openWorld = () => {
   const forge = new MemoryForge({ now: () => 1_800_000_000_500 });
@@ -10,6 +11,7 @@ const openWorld = () => {
 };
 testConformance(openWorld);
 testMerging(openWorld);
+testPlanning(openWorld);
 
 test('times follow the manual clock in whole seconds, and `since` includes its own second', async () => {
   let now = 10_900;

@@ -19,7 +19,7 @@ import { wireEnvironments } from './environments/wiring.ts';
 import { monitorHealth } from './health.ts';
 import { wireRequestedIssues } from './intake/requested-issues/wiring.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
-import { wireIntake } from './intake/wiring.ts';
+import { type IntakeSubject, wireIntake } from './intake/wiring.ts';
 import { wireKickoffs } from './kickoffs/wiring.ts';
 import { wireMergeQueue } from './merge-queue/wiring.ts';
 import { MonitorMetrics } from './metrics.ts';
@@ -149,16 +149,19 @@ export async function wireSubjects(
     installation,
     filesMax,
     mergeQueue,
+    onStepChanged: () => briefs.reconcileNow(),
     ciLimits: settings.ciLimits,
     pollIntervalMs: settings.pollIntervalMs,
   });
   const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
+  const intake = Promise.withResolvers<IntakeSubject['recordIssue']>();
   const briefs = wireBriefs(service, {
     forge,
     access,
     comments,
     tokens,
     createsIssues: settings.createsIssues,
+    recordIssue: async (id, number) => (await intake.promise)(id, number),
   });
   const ends = { onChecked: pullRequests.checked, onTested: briefs.tested };
   wireEnvironments(service, { forge, secrets, installs: settings.installs, ...ends });
@@ -175,7 +178,7 @@ export async function wireSubjects(
     addKickoff: kickoffs.add,
   });
   wireProviderWaits(service, comments);
-  const { problems, scanNow, beginGestures, endTasks } = await wireIntake(service, {
+  const { problems, scanNow, beginGestures, endTasks, recordIssue } = await wireIntake(service, {
     settings,
     inbox,
     outbox,
@@ -188,8 +191,9 @@ export async function wireSubjects(
     webhooks: giteaWebhooks,
     readPullRequest: pullRequests.read,
     listeners: [pullRequests, kickoffs, briefs.listener],
-    ownTriggers: [kickoffs.isOwnTrigger, isRequested],
+    ownTriggers: [briefs.steps.isOwnTrigger, isRequested],
   });
+  intake.resolve(recordIssue);
   const { webhook, checkIntervalMs } = settings;
   wireRepositories(service, { forge, webhook, checkIntervalMs, scanNow, beginGestures, endTasks });
   bus.serve(

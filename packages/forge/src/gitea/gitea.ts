@@ -14,6 +14,7 @@ import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
 import { GiteaIssues, readIssuePages } from './issues.ts';
 import { GiteaLabels } from './labels.ts';
 import { GiteaMerging } from './merging.ts';
+import { giteaMilestones } from './milestones.ts';
 import { findOwnAuthor } from './own-author.ts';
 import { GiteaPullRequests } from './pull-requests.ts';
 import { listPushedRepositories } from './pushes.ts';
@@ -131,6 +132,7 @@ class Gitea implements Forge {
       ci: new GiteaCi(scope),
       conflicts: new GiteaConflicts(scope),
       labels: new GiteaLabels(scope),
+      milestones: giteaMilestones(scope),
       pulls: new GiteaPullRequests(scope, getOwnUser),
       branches: new GiteaBranches(scope, getOwnUser),
       statuses: giteaStatuses(scope),

@@ -13,7 +13,7 @@ import {
   type ReactionTarget,
   type Timeline,
 } from '../model.ts';
-import { readBlockers } from './dependencies.ts';
+import { readBlockers, setDependency } from './dependencies.ts';
 import { encodePath } from './domain/address.ts';
 import { closedIssues } from './domain/closing-words.ts';
 import {
@@ -144,10 +144,24 @@ export class GiteaIssues implements Issues {
     }
   }
 
-  async create({ title, body, ref }: Pick<Issue, 'title' | 'body' | 'ref'>): ReturnType<Issues['create']> {
-    const response = await this.#api.send('POST', await this.#scope.path('issues'), { title, body, ref });
+  async create({
+    title,
+    body,
+    ref,
+    milestone,
+  }: Parameters<Issues['create']>[0]): ReturnType<Issues['create']> {
+    const response = await this.#api.send('POST', await this.#scope.path('issues'), {
+      title,
+      body,
+      ref,
+      milestone,
+    });
     const { number, html_url: url } = parse(z.object({ number: z.number(), html_url: z.string() }), response);
     return { number, url };
+  }
+
+  async update(number: number, change: Parameters<Issues['update']>[1]): Promise<void> {
+    await this.#api.send('PATCH', await this.#scope.path(`issues/${number}`), change);
   }
 
   async close(number: number): Promise<boolean> {
@@ -162,6 +176,14 @@ export class GiteaIssues implements Issues {
 
   async listBlockers(number: number): Promise<Blocker[]> {
     return readBlockers(this.#api, await this.#scope.path(`issues/${number}/dependencies`));
+  }
+
+  addBlocker(number: number, blocker: number): Promise<void> {
+    return setDependency(this.#scope, { number, blocker }, true);
+  }
+
+  removeBlocker(number: number, blocker: number): Promise<void> {
+    return setDependency(this.#scope, { number, blocker }, false);
   }
 
   async addLabel(number: number, name: string): Promise<string[]> {

@@ -17,7 +17,7 @@ import {
   type StoredRepository,
 } from './state.ts';
 
-type StoredPull = Required<StoredIssue>;
+type StoredPull = StoredIssue & Required<Pick<StoredIssue, 'pull'>>;
 
 export function commit(
   repository: StoredRepository,

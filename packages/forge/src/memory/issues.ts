@@ -1,6 +1,7 @@
 import { type Issues, type Labels } from '../forge.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
 import { type Issue, type IssueFilter, type IssuePage, type Timeline } from '../model.ts';
+import { memoryBlockers } from './planning.ts';
 import {
   type Context,
   refuse,
@@ -68,7 +69,7 @@ function issueView(
 }
 
 function timelineView(repository: StoredRepository, number: number, serverTime: number): Timeline {
-  const { events, comments, closer } = storedIssue(repository, number);
+  const { events, comments, closer, dependencies } = storedIssue(repository, number);
   const closing = repository.issues.filter((each) =>
     issueView(repository, each).pullRequest?.closes.includes(number),
   );
@@ -82,7 +83,7 @@ function timelineView(repository: StoredRepository, number: number, serverTime: 
       body,
       updatedAt: at,
     })),
-    hasDependencies: false,
+    hasDependencies: dependencies !== undefined,
     newestEntry: Math.max(events.at(-1)?.entry ?? 0, comments.at(-1)?.id ?? 0),
     closedBy: closing.map(({ issue }) => issue.number),
     closer,
@@ -94,8 +95,15 @@ function findComment({ issues }: StoredRepository, id: number) {
   return issues.flatMap(({ comments }) => comments).find((each) => each.id === id);
 }
 
+function edit(context: Context, number: number, change: Partial<Issue>): StoredIssue {
+  const stored = storedIssue(context.open('write'), number);
+  Object.assign(stored.issue, change, { updatedAt: context.now() });
+  return stored;
+}
+
 export function memoryIssues(context: Context): Issues {
   const { user } = context;
+  const blockers = memoryBlockers(context);
   const methods = remote<Omit<Issues, 'list'>>({
     find(number) {
       const repository = context.open();
@@ -107,13 +115,13 @@ export function memoryIssues(context: Context): Issues {
       const { number, url } = addIssue(context, wanted).issue;
       return { number, url: url ?? '' };
     },
+    update: (number, change) => void edit(context, number, change),
     close(number) {
-      const stored = storedIssue(context.open('write'), number);
-      Object.assign(stored.issue, { state: 'closed', updatedAt: context.now() });
-      stored.closer = context.user.login;
+      if (blockers.listBlockers(number).length > 0) return false;
+      edit(context, number, { state: 'closed' }).closer = context.user.login;
       return true;
     },
-    listBlockers: (number) => storedIssue(context.open(), number) && [],
+    ...blockers,
     addLabel(number, name) {
       const repository = context.open('write');
       const { issue, events } = storedIssue(repository, number);

@@ -6,13 +6,14 @@ import { memoryCi, memoryConflicts } from './ci.ts';
 import { commit, memoryBranches, memoryPulls } from './code.ts';
 import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
 import { memoryMerging } from './merging.ts';
+import { memoryMilestones } from './planning.ts';
 import { type Context, refuse, remote, type StoredRepository } from './state.ts';
 
 type Facts = Partial<Pick<Repository, 'fullName' | 'isArchived' | 'hasIssues' | 'hasPullRequests'>>;
 
 /**
  * A forge for tests that need speed or a manual clock. People act through {@link as}; the other methods do what the interface does not
- * offer. All repositories are public. It has no organizations, merges, submodules, assignments, dependencies, signatures, comments on lines, attachments of issues or deliveries.
+ * offer. All repositories are public. It has no organizations, merges, submodules, assignments, signatures, comments on lines, attachments of issues or deliveries.
  */
 export class MemoryForge {
   /** While it is set, every call fails with this kind. */
@@ -35,6 +36,7 @@ export class MemoryForge {
       roles: new Map([[fullName.replace(/\/.*/, ''), 'admin']]),
       issues: [],
       labels: new Map(),
+      milestones: new Map(),
       webhooks: new Map(),
       branches: new Map(),
       checks: new Map(),
@@ -177,6 +179,7 @@ function openRepository(context: Context): ForgeRepository {
     ci: memoryCi(context),
     conflicts: memoryConflicts(context),
     labels: memoryLabels(context),
+    milestones: memoryMilestones(context),
     pulls: memoryPulls(context),
     branches: memoryBranches(context),
     merging: memoryMerging(context),

@@ -11,6 +11,8 @@ export interface StoredIssue {
   comments: Mutable<model.Comment>[];
   /** The login of the user who has closed it last. */
   closer: string | null;
+  /** The issues that it depends on. Missing while it has never had one. */
+  dependencies?: Set<number>;
   /** Only a pull request has it. */
   pull?: {
     base: string;
@@ -34,6 +36,7 @@ export interface StoredRepository {
   readonly roles: Map<string, 'write' | 'admin'>;
   readonly issues: StoredIssue[];
   readonly labels: Map<number, model.Label>;
+  readonly milestones: Map<number, model.Milestone>;
   readonly webhooks: Map<number, model.Webhook>;
   readonly branches: Map<string, StoredBranch>;
   /** By commit and name. */

@@ -3,6 +3,7 @@ import { filesPrompt, type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { orderText } from './order.ts';
 import { earlierPointsPrompt } from './points.ts';
+import { projectPrompt } from './project-prompt.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { templatePrompt } from './pull-request-template.ts';
 import { rulesPrompt, type Surroundings } from './rules-prompt.ts';
@@ -79,6 +80,7 @@ function orderPrompt(
   return [
     `You are a software engineer. You work alone on one issue of the repository ${task.repository}. The current folder is its checkout.`,
     orderOf(task, files),
+    ...projectPrompt(task),
     ...earlierPointsPrompt(task.feedback, feedback),
     ...earlierResult(last),
     ...(hasCommits
@@ -148,6 +150,7 @@ function correctionPrompt(
   return [
     `You are a software engineer. You continue your work on one issue of the repository ${task.repository}. The current folder is a checkout of your branch. Its pull request exists already.`,
     orderOf(task, files),
+    ...projectPrompt(task),
     ...earlierPointsPrompt(task.feedback, feedback),
     `# Your last result\n\n${marked('result', limited(last.summary, SUMMARY_CHARACTERS_MAX))}`,
     'A "title" in your result replaces that of the pull request. Leave it out unless the title has to change.',

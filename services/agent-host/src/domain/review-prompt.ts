@@ -2,6 +2,7 @@ import { type proof, work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierPointsPrompt, quoteOf } from './points.ts';
+import { projectPrompt } from './project-prompt.ts';
 import { findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { onlyReadingPrompt } from './request-prompts.ts';
@@ -22,6 +23,9 @@ const PROOF_WORDS: Readonly<Record<proof.Proof['verdict'], string>> = {
   no_test: 'The change has no new or changed test.',
   unknown: 'WHOOSH could not find out whether the tests need the change.',
 };
+
+const ONLY_THE_STEP =
+  'Judge this step, not the whole brief. What belongs to another step is no finding. A change that contradicts the brief or a decision, or that only imitates what a test expects, is a blocking finding.';
 
 export interface ReviewSubject {
   readonly task: work.TaskWork;
@@ -60,6 +64,8 @@ export function reviewPrompt({
   return [
     `You are a reviewer of the repository ${task.repository}. ${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
+    ...projectPrompt(task),
+    ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
     ...earlierPointsPrompt(wishes, []),
     ...declinedWishes(wishes, task.rounds),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,

@@ -27,6 +27,8 @@ export interface PartNeeds {
   readonly tokens: () => readonly string[];
   /** Off by `WHOOSH_COUNCIL_CREATE_ISSUES=false`. */
   readonly createsIssues: boolean;
+  /** Reads an issue, and brings its task up to date. */
+  readonly recordIssue: (repositoryId: string, number: number) => Promise<void>;
   /** Starts the job, after a brief was made due. */
   readonly reconcileNow: () => void;
 }

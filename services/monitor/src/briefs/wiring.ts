@@ -17,6 +17,7 @@ type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'>;
 
 export interface BriefsSubject {
   readonly listener: ChangeListener;
+  readonly reconcileNow: () => void;
   /** A run of acceptance tests has ended. */
   readonly tested: (repositoryId: string) => Promise<void>;
   readonly planning: ReturnType<typeof wirePlanning>;
@@ -56,5 +57,11 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
     scanned: (repositoryId) => hint(repositoryId, 'all'),
     pushed: (repositoryId) => hint(repositoryId, 'watched'),
   };
-  return { tested: (repositoryId) => hint(repositoryId, 'watched'), listener, planning, steps };
+  return {
+    tested: (repositoryId) => hint(repositoryId, 'watched'),
+    listener,
+    reconcileNow: needs.reconcileNow,
+    planning,
+    steps,
+  };
 }

@@ -54,6 +54,7 @@ interface Needs extends Pick<IssueRecorderDeps, 'forge' | 'comments' | 'readPull
 export interface IntakeSubject {
   readonly problems: IssueProblems;
   readonly scanNow: () => void;
+  readonly recordIssue: (repositoryId: string, number: number) => Promise<void>;
   readonly beginGestures: (repository: Repository) => Promise<void>;
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
 }
@@ -141,6 +142,8 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   every('gestures', SCHEDULE_INTERVAL_MS, () => checkDue(gestureChecks), gestureSignal);
   return {
     problems,
+    recordIssue: async (id, number) =>
+      void (await recorder.recordNumber(await repositories.get(db, id), number, 'poll')),
     scanNow: () => scanSignal.wake(),
     beginGestures: (repository) => hints.gestures.added(repository),
     endTasks: (repository, reason) => endTasks(scanning, repository, reason),

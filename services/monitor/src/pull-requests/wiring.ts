@@ -9,7 +9,7 @@ import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
 import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
-import { taskType } from '../tasks/entity.ts';
+import { type TaskType, taskType } from '../tasks/entity.ts';
 import { stuckSetter } from '../tasks/set-stuck.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { type DueAttempt, WorkStore } from '../tasks/work-store.ts';
@@ -29,6 +29,8 @@ interface Needs {
   readonly installation: string;
   readonly filesMax: number;
   readonly mergeQueue: MergeQueue;
+  /** The steps that depend on a merged one start at once. */
+  readonly onStepChanged: () => void;
   readonly ciLimits: CiLimits;
   readonly pollIntervalMs: number;
 }
@@ -49,7 +51,8 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
     conflicts: new ConflictReader({ ...needs, clock, log }),
   };
   const ciFeedback = new CiFeedback({ ...needs, ...readers });
-  const writing = { writer, clock, taskType: taskType(tasks) };
+  const onTransition: TaskType['onTransition'] = ({ state }) => state.step && needs.onStepChanged();
+  const writing = { writer, clock, taskType: { ...taskType(tasks), onTransition } };
   const feedbackReader = new FeedbackReader({ ...needs, ...writing, db, work, log });
   const setStuck = stuckSetter(writing);
   const deps = {

@@ -1,22 +1,20 @@
 import { type DB } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { findStartedStep } from '../briefs/steps/store.ts';
 import { type OwnTrigger } from '../intake/triggers/trigger-checker.ts';
-import { isStepTrigger } from '../kickoffs/domain/plan-steps.ts';
-import { type KickoffStore } from '../kickoffs/store.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { type Starter } from './domain/refusal.ts';
 
 export interface StarterDeps {
   readonly db: Kysely<DB>;
-  readonly kickoffs: KickoffStore;
   /** Whether WHOOSH has set the label because an administrator requested the issue. */
   readonly isRequested: OwnTrigger;
 }
 
 /** Who started the present attempt. The timeline has the present login, also after a user was renamed. */
 export async function findStarter(
-  { db, kickoffs, isRequested }: StarterDeps,
+  { db, isRequested }: StarterDeps,
   { issues, pulls }: ForgeRepository,
   task: Task,
 ): Promise<Starter> {
@@ -28,10 +26,11 @@ export async function findStarter(
   if (request !== undefined && request.gesture !== 'label') return { kind: 'user', login: request.by };
   const { events } = await issues.getTimeline(number);
   const login = events.find(({ entry }) => entry === triggerEntry)?.user ?? null;
-  if (login === null) return unknown;
-  if (await isRequested(repositoryId, task, login)) return { kind: 'administrator' };
-  const step = await kickoffs.startedStep(db, repositoryId, number);
-  if (step === undefined || !isStepTrigger(task, login, step)) return { kind: 'user', login };
+  if (login !== null && (await isRequested(repositoryId, task, login))) return { kind: 'administrator' };
+  // WHOOSH's own user is the author of a step, and starts a changed step again without an entry in the timeline.
+  const isOwn = request?.by === null || (login !== null && login === task.author);
+  const step = isOwn ? await findStartedStep(db, repositoryId, number) : undefined;
+  if (step === undefined) return { kind: 'user', login };
   // The merge of a plan starts its steps.
   const plan = step.pullRequest === null ? undefined : await pulls.find(step.pullRequest);
   return { kind: 'user', login: plan?.mergedBy?.login ?? null };

@@ -1,7 +1,6 @@
 import { git } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { type OwnTrigger } from '../intake/triggers/trigger-checker.ts';
-import { KickoffStore } from '../kickoffs/store.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { type Service } from '../shared/service.ts';
 import { TaskStore } from '../tasks/store.ts';
@@ -13,10 +12,6 @@ interface Needs {
 }
 
 export function wireSubmodules({ bus, db, clock }: Service, needs: Needs): void {
-  const stores = {
-    repositories: new RepositoryStore(),
-    tasks: new TaskStore(),
-    kickoffs: new KickoffStore(),
-  };
+  const stores = { repositories: new RepositoryStore(), tasks: new TaskStore() };
   bus.serve(git.getSubmodule, getSubmodule({ ...needs, ...stores, db, clock }));
 }

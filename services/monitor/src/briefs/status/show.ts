@@ -8,6 +8,7 @@ import { type Service } from '../../shared/service.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { type BriefFacts } from '../domain/facts.ts';
 import { type BriefContext, type PartNeeds } from '../parts.ts';
+import { closeMilestone } from '../steps/milestone.ts';
 import { type DueBrief } from '../store.ts';
 import {
   type Content,
@@ -43,6 +44,7 @@ export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFa
   const { finish } = facts.build ?? {};
   const isFinal = finish?.state === 'open' && judgement.stage !== 'cancelled';
   const finalKeys = isFinal ? finish.needs.map(({ key }) => key) : [];
+  if (judgement.stage === 'done') await closeMilestone(db, context.remote, due);
   return await writer.transaction(async (unit) => {
     const present = await taskType.lock(unit.trx, { id: task.id });
     // The change of the task has made the brief due, and the next reconciliation has the facts that fit.

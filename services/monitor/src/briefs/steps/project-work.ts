@@ -3,6 +3,7 @@ import { type project } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 import { orderForStep } from '../criteria/order-for-step.ts';
+import { readBriefText } from '../planning/brief-text.ts';
 import { type BriefKey, findPlan } from '../store.ts';
 import { type JudgedStep } from './domain/progress.ts';
 import { readJudgedSteps } from './read-steps.ts';
@@ -14,10 +15,11 @@ const SUMMARY_CHARACTERS_MAX = 1_200;
 
 export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): Promise<project.ProjectWork> {
   const key = { taskId: link.brief_id, attempt: link.brief_attempt };
-  const [{ plan }, steps, { folder, number, title, body }] = await Promise.all([
+  const [{ plan }, steps, { folder, number }, { title, body }] = await Promise.all([
     findPlan(db, key),
     readJudgedSteps(db, key),
     readBrief(db, key),
+    readBriefText(db, key),
   ]);
   const others = steps.filter(({ step, kind }) => step !== link.step && kind !== 'trial');
   const [summaries, acceptance] = await Promise.all([
@@ -48,10 +50,7 @@ function readBrief(db: Kysely<DB>, { taskId, attempt }: BriefKey) {
   return db
     .selectFrom('briefs as brief')
     .innerJoin('tasks as task', 'task.id', 'brief.task_id')
-    .innerJoin('task_attempts as text', (join) =>
-      join.onRef('text.task_id', '=', 'brief.task_id').onRef('text.attempt', '=', 'brief.attempt'),
-    )
-    .select(['brief.folder', 'task.number', 'text.title', 'text.body'])
+    .select(['brief.folder', 'task.number'])
     .where('brief.task_id', '=', taskId)
     .where('brief.attempt', '=', attempt)
     .executeTakeFirstOrThrow();

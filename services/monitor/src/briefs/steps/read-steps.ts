@@ -35,7 +35,7 @@ function readRows(db: Connection, { taskId, attempt }: BriefKey) {
     .leftJoin('task_attempts as work', 'work.task_id', 'task.id')
     .selectAll('step')
     .select(['task.id', 'task.attempt', 'task.kind as task_kind', 'task.status', 'task.issue_state'])
-    .select(['task.not_started', 'task.stuck', 'task.queued', 'task.step as link'])
+    .select(['task.not_started', 'task.stuck', 'task.removed_at', 'task.queued', 'task.step as link'])
     .select([...WORK_COLUMNS, 'work.attempt as work_attempt', 'work.team_state', 'work.merge_refusal'])
     .where('kickoff.task_id', '=', taskId)
     .where('kickoff.attempt', '=', attempt)
@@ -82,6 +82,7 @@ function stepTask(row: Row, isQuestion: boolean): StepTask | undefined {
     queued: (row.queued as tasks.Queued | null) ?? undefined,
     step: (row.link as project.StepLink | null) ?? undefined,
     isQuestion,
+    isRemoved: row.removed_at !== null,
   };
 }
 

@@ -23,6 +23,8 @@ export type CommentTopic =
   | `approval_${string}`
   | 'kickoff'
   | 'kickoff_steps'
+  | 'step_closed'
+  | `step_changed_${string}`
   | `provider_wait_${number}`
   | `long_${string}`
   | `reply_${string}`

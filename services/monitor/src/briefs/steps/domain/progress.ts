@@ -61,10 +61,10 @@ function judgeStep(step: StoredStep): Progress {
   return step.kind === 'gap' || isDropped ? { ...progress, next: 'person' } : progress;
 }
 
-function mergedProgress({ marks: { mergedByPerson, isChangedAfterMerge } }: StoredStep): Progress {
+function mergedProgress({ merged, marks: { mergedByPerson, changedAfterMerge } }: StoredStep): Progress {
   const notes = [
     ...(mergedByPerson === undefined ? [] : [`A person has done it in #${mergedByPerson}.`]),
-    ...(isChangedAfterMerge === true ? ['The plan has changed it after its merge.'] : []),
+    ...(changedAfterMerge === (merged?.attempt ?? 0) ? ['The plan has changed it after its merge.'] : []),
   ];
   return ended('merged', notes.join(' ') || null);
 }
@@ -141,6 +141,11 @@ function needsPerson(status: project.StepStatus, reason: string): Progress {
 
 function ended(status: project.StepStatus, reason: string | null): Progress {
   return { status, next: 'nothing', reason };
+}
+
+/** Whether agents have begun, and feedback would reach them. */
+export function isRunning({ work, status, next }: JudgedStep): boolean {
+  return work !== undefined && status !== 'failed' && !['start', 'dependencies', 'nothing'].includes(next);
 }
 
 export function stepViews(steps: readonly JudgedStep[]): briefs.StepView[] {

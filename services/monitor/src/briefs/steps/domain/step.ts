@@ -27,7 +27,12 @@ export interface Marks {
   readonly startedAttempt?: number;
   /** The plan has changed the step after this attempt had failed. */
   readonly outdatedAttempt?: number;
-  readonly isChangedAfterMerge?: boolean;
+  /** The council knows that this attempt has failed. */
+  readonly reportedAttempt?: number;
+  /** The open amendment that a failed attempt waits for. */
+  readonly amendment?: { readonly pull: number; readonly attempt: number } | null;
+  /** The plan has changed its text after the merge of this attempt. 0 stands for the pull request of a person. */
+  readonly changedAfterMerge?: number;
   /** WHOOSH closes an issue once for each attempt, so that a person can reopen it. */
   readonly closedAttempt?: number;
   readonly isClosedAsDropped?: boolean;
@@ -44,6 +49,7 @@ export type StepTask = Pick<
 > & {
   /** An agent has got a question about the step, and no order. */
   readonly isQuestion: boolean;
+  readonly isRemoved: boolean;
 };
 
 /** An attempt in which agents work on the step itself. */
