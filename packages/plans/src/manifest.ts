@@ -7,6 +7,8 @@ import { duplicates, listOf, readStructured } from './structured.ts';
 export type Manifest = Pick<Plan, 'criteria' | 'assumptions' | 'openQuestions'>;
 
 const NOTES_MAX = 100;
+/** In JSON or YAML. Prose such as "Acceptance criteria:" does not match. */
+const CRITERIA_KEY = /["']criteria["']\s*:|(^|[{,])[\uFEFF \t]*criteria[ \t]*:/m;
 const EMPTY: Manifest = { criteria: [], assumptions: [], openQuestions: [] };
 
 const Note = z.unknown().transform((note) => (typeof note === 'string' ? note : JSON.stringify(note)));
@@ -24,7 +26,7 @@ const File = z.object({
 /** A manifest without the key `criteria` may have any form, because outside agents write their own. */
 export function readManifest(source = ''): Reading<Manifest> {
   const { value, problems } = readStructured(source, File);
-  if (value === undefined) return { value: EMPTY, problems: /\bcriteria"?\s*:/.test(source) ? problems : [] };
+  if (value === undefined) return { value: EMPTY, problems: CRITERIA_KEY.test(source) ? problems : [] };
   const { criteria, assumptions, open_questions: openQuestions } = value;
   return {
     value: { criteria, assumptions, openQuestions },

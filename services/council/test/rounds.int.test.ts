@@ -30,10 +30,11 @@ const addAll = async (running: RunningCouncil, councilId: string) => {
     await running.add(councilId, kind, author, `# ${kind}\n\nof ${councilId}`);
 };
 
-/** Sorts what the database returns in any order. */
+/** Sorts what the database returns in any order. The history has no texts of answers. */
 const comparable = (council: Council | undefined) =>
   council && {
     ...council,
+    answers: council.answers.map((answer) => ({ ...answer, text: '' })),
     artifacts: council.artifacts.toSorted((a, b) => (a.id < b.id ? -1 : 1)),
     votes: council.votes.toSorted((a, b) => (a.artifactId + a.role < b.artifactId + b.role ? -1 : 1)),
   };
@@ -283,12 +284,12 @@ test('councils are listed newest first, page by page', async () => {
   });
 });
 
-test('an overdue phase goes on while the task shows a wait for the model provider', async () => {
+test('an overdue turn goes on while the task shows a wait for the model provider', async () => {
   await using running = await RunningCouncil.start({ pulse: true });
   const wait = { reason: 'Overloaded', since: '2026-01-01T00:00:00Z', until: null, roles: ['eng-lead'] };
   const task = await running.brief({ provider_wait: wait });
   await running.activate(await running.formed(task));
-  expect((await running.nextPhase(task.id)).round?.phase).toBe('propose');
+  expect((await running.nextPhase(task.id)).turn).toEqual(['product-manager']);
   running.tasks.set(task.id, { ...task, provider_wait: null, provider_wait_ended_at: wait.since });
-  expect((await running.nextPhase(task.id)).round?.phase).toBe('critique');
+  expect((await running.nextPhase(task.id)).turn).toEqual(['eng-lead']);
 });

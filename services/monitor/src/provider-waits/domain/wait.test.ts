@@ -1,6 +1,7 @@
 import { tasks } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
-import { cleanReason, hasExpired, summarize, type Wait } from './wait.ts';
+import { type Task } from '../../tasks/domain/task.ts';
+import { cleanReason, hasExpired, isWorkedOn, summarize, type Wait } from './wait.ts';
 
 const wait = (role: string, since: number, until: number | null): Wait => ({
   seatId: role,
@@ -41,4 +42,14 @@ test('a report expires after its limit, also when the clock was set back', () =>
     true,
     true,
   ]);
+});
+
+test('a further council works on a brief that is completed and whose plan is merged', () => {
+  const work = { pullRequest: { state: 'merged' } };
+  const planned = { status: 'completed', issueState: 'open', councilId: 'first', work } as Task;
+  const amended = { ...planned, planRequest: { plan_number: 2, kind: 'amendment' } } as const;
+  expect(isWorkedOn(amended, { owner_id: 'second' })).toBe(true);
+  expect(isWorkedOn(amended, { owner_id: 'first' })).toBe(false);
+  expect(isWorkedOn(planned, { owner_id: 'second' })).toBe(false);
+  expect(isWorkedOn({ ...amended, issueState: 'closed' }, { owner_id: 'second' })).toBe(false);
 });

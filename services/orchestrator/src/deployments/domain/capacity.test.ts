@@ -140,8 +140,8 @@ test('a slot that is being granted counts already', () => {
 
 test('a member of a further council starts when the one before in its role has stopped', () => {
   const further = newDeployment({ ...wantedSeat, id: 'b', agentId: 'b', ownerId: `${wantedSeat.ownerId}2` });
-  expect(stepsOf([member('a'), further], 9)).toEqual({});
-  expect(Object.keys(stepsOf([member('a', INPUTS['unwanted']!), further], 9))).toEqual(['a']);
+  for (const before of [member('a'), member('a', INPUTS['unwanted']!)])
+    expect(stepsOf([before, further], 9)).toMatchObject({ b: [{ type: 'hold' }] });
   expect(stepsOf([further], 9)).toEqual({ b: [{ type: 'begin' }] });
 });
 

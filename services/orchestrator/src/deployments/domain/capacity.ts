@@ -36,7 +36,8 @@ export class Capacity {
       const { id, ownerKind, ownerId, role, profileAgentId, status, turn } = deployment;
       if (ownerKind === 'team' && status === 'draining') this.#stopping.add(ownerId);
       const isRunning = status === 'draining' || isUnderWay({ status }) || busy.has(id);
-      const hasTurn = turn === 'working' || (wantsSlot(deployment) && busy.has(id));
+      // A slot may be on its way to a busy member, and a failed one may have left its coding agent behind.
+      const hasTurn = turn === 'working' || (busy.has(id) && (wantsSlot(deployment) || status === 'failed'));
       // The agents of a pool come in addition: without work, they use no model.
       const profileId = {
         council: hasTurn ? profileAgentId : undefined,
@@ -52,12 +53,9 @@ export class Capacity {
     }
   }
 
-  /** An agent starts when the one before has stopped, in its team or in the council before of its task: both use the same checkout. */
-  hasPredecessor({ ownerKind, ownerId, taskId, role }: Deployment): boolean {
-    if (ownerKind !== 'council') return this.#stopping.has(ownerId);
-    return this.#members.some(
-      (other) => other.taskId === taskId && other.role === role && other.ownerId < ownerId,
-    );
+  /** The next agent of a team starts when the one before has stopped: both use the same checkout. */
+  isTeamStopping({ ownerId }: Deployment): boolean {
+    return this.#stopping.has(ownerId);
   }
 
   /** Reserves a slot for the turn of a council's member. Returns the reason when it has to wait. */
@@ -74,11 +72,19 @@ export class Capacity {
     if (ownerKind === 'pool') return this.#missingProfile(deployment);
     if (ownerKind === 'run') return this.#takeOfRuns(deployment);
     if (ownerKind === 'team') return this.#takeOfProfile(deployment);
+    if (this.#hasPredecessor(deployment)) return 'the member of the council before has not stopped yet';
     if ((this.#starting.get(ownerId) ?? 0) >= COUNCIL_STARTING_MAX) {
       return `${COUNCIL_STARTING_MAX} agents of its council start now. It starts when one of them is healthy`;
     }
     add(this.#starting, ownerId);
     return undefined;
+  }
+
+  /** The councils of a task use one checkout per role. Ids begin with their time. */
+  #hasPredecessor({ ownerId, taskId, role }: Deployment): boolean {
+    return this.#members.some(
+      (other) => other.taskId === taskId && other.role === role && other.ownerId < ownerId,
+    );
   }
 
   #takeOfRuns({ role }: Deployment): string | undefined {

@@ -180,7 +180,7 @@ function present(deployment: Deployment, current: Observed, situation: Situation
 
 function beginnings(deployment: Deployment, situation: Situation): PlanStep[] {
   const { capacity, outage, now } = situation;
-  if (capacity.hasPredecessor(deployment)) return [];
+  if (capacity.isTeamStopping(deployment)) return [];
   if (!isBeginnable(deployment, now)) {
     // After the runtime had no room, the deployment keeps its position until its next start.
     const { reason, queuePosition } = deployment;

@@ -14,6 +14,14 @@ test.each([
   expect(isExpired(1, task, NOW - DAY_MS)).toBe(expected);
 });
 
+test.each([
+  ['building', false],
+  ['done', true],
+] as const)('the folder of a completed brief in the stage %s is expired: %s', (stage, expected) => {
+  const task = { status: 'completed', attempt: 1, updatedAt: 0 } as const;
+  expect(isExpired(1, { ...task, brief: { stage, text: '', needs: [] } }, NOW)).toBe(expected);
+});
+
 test('the folder of an unknown task is expired', () => {
   expect(isExpired(1, undefined, NOW)).toBe(true);
 });
