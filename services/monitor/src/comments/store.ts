@@ -145,6 +145,7 @@ export class CommentStore {
         .where('task.number', 'is not', null)
         .where('task.removed_at', 'is', null)
         .orderBy('comment.created_at')
+        .orderBy('comment.milestone')
         .limit(limit)
     );
   }
