@@ -1,6 +1,6 @@
 /**
  * Starts the test provider for the coding agent pi until Ctrl-C, and prints how to start `make demo` with both. So a real coding agent can
- * be tried without a key. It adds a line to `hello.txt` for each issue, and writes short artifacts for a council.
+ * be tried without a key. It adds a line to `hello.txt` for each issue, and writes a short plan for a council.
  */
 import { once } from 'node:events';
 import { installCodingAgent } from './coding-agents.ts';
@@ -10,12 +10,12 @@ const KEY = 'sk-test-provider';
 
 const json = (value: object): Answer => ({ text: `\`\`\`json\n${JSON.stringify(value)}\n\`\`\`` });
 
-/** The files that the prompt of a council names. */
-const ARTIFACTS = `mkdir -p whoosh-council && cd whoosh-council && mkdir -p kickoff docs/decisions test/gates
-echo '{"project": "hello", "summary": "A greeting", "goals": ["Greet"], "milestones": []}' > kickoff/manifest.json
-printf '# Greeting\\n\\n## Context\\nNobody greets.\\n\\n## Decision\\nA text file.\\n\\n## Alternatives\\nNone.\\n\\n## Consequences\\nPeople are greeted.\\n' > docs/decisions/0001-seminal.md
-printf '# Plan\\n\\n## Structure\\n- hello.txt\\n\\n## Steps\\n1. Add a line to hello.txt\\n' > docs/scaffold-plan.md
-printf 'Feature: Greeting\\n  Scenario: The file greets\\n    Given a checkout\\n    When I read hello.txt\\n    Then it has a line\\n' > test/gates/brief.feature`;
+/** The files of the plan, in the folder that the prompt of a council names. */
+const plan = (folder: string) => `cd ${folder}
+echo '{"criteria": [{"id": "C1", "text": "hello.txt has a line."}]}' > kickoff-manifest.json
+printf '# Greeting\\n\\n## Decision\\nA text file.\\n' > seminal-decision-record.md
+echo 'steps: [{id: hello, title: Greet, description: Add a line to hello.txt, criteria: [C1]}]' > scaffold-plan.yaml
+echo 'tests: [{criterion: C1, run: test -s hello.txt}]' > gate-tests.yaml`;
 
 const KINDS = ['kickoff_manifest', 'seminal_decision_record', 'scaffold_plan', 'gate_tests'];
 
@@ -23,10 +23,15 @@ function answer({ prompt, hasNewResult }: ProviderCall): Answer {
   if (prompt.includes('You are a reviewer')) {
     return json({ outcome: 'approved', summary: 'The file has one more line.' });
   }
-  if (prompt.includes('What to do now: vote')) {
+  if (/What to do now: (vote|criticise)/.test(prompt)) {
     return json({ votes: KINDS.map((artifact) => ({ artifact, vote: 'yes', reason: 'It is enough.' })) });
   }
-  if (!hasNewResult && prompt.includes('What to do now: write')) return { shell: ARTIFACTS };
+  if (prompt.includes('You try a finished product')) {
+    const criteria = [{ criterion: 'C1', verdict: 'met', evidence: 'Ran `cat hello.txt`.' }];
+    return hasNewResult ? json({ criteria }) : { shell: 'cat hello.txt' };
+  }
+  const folder = /docs\/kickoff\/[\w.-]+/.exec(prompt)?.[0];
+  if (!hasNewResult && folder && prompt.includes('What to do now: write')) return { shell: plan(folder) };
   if (!hasNewResult && prompt.includes('You are a software engineer')) return { shell: 'date >> hello.txt' };
   return json({ outcome: 'done', title: 'Greet again', summary: 'Added a line to `hello.txt`.' });
 }

@@ -32,7 +32,7 @@ function steps({ hasRulesFile }: FormatFacts): string {
   tools: [python=3.12]
   checks: [python -m unittest discover]
 `;
-  return `Few steps, each one pull request by an agent that gets the brief, the decisions and its description. Steps run in parallel branches once their "depends_on" are merged, so let them own different files, and depend only on what they need. Each leaves the checks passing. Each criterion needs a step, and its tests must pass with the last step that names it. A title has at most ${acceptance.STEP_TITLE_CHARACTERS_MAX} characters. ${hasRulesFile ? 'The repository has a .whoosh.yaml with its tools and checks, which stays: propose no "environment".' : ENVIRONMENT}
+  return `Few steps, each one pull request by an agent that gets the brief, the decisions and its description. Steps run in parallel branches once their "depends_on" are merged, so let them own different files, and depend only on what they need. Each leaves the checks passing, and none changes .whoosh.yaml or a CI workflow. Each criterion needs a step, and its tests must pass with the last step that names it. A title has at most ${acceptance.STEP_TITLE_CHARACTERS_MAX} characters. ${hasRulesFile ? 'The repository has a .whoosh.yaml with its tools and checks, which stays: propose no "environment".' : ENVIRONMENT}
 
 ${block(
   'yaml',
@@ -51,7 +51,7 @@ ${block(
 }
 
 function tests({ folder }: FormatFacts): string {
-  return `At least one test for each criterion without "by_person". A test is a command for \`sh -c\` in the repository's root, and passes with exit code 0. Write its files as plain text into \`${folder}/${TESTS_FOLDER}/\`, without "test" or "spec" in their names, so that the project's own test runner skips them. No step can change them. So use the product from outside, only through interfaces that the decisions fix, with the tools of the plan's or the repository's environment. A test is deterministic, uses no network, writes only temporary files, and says what it expected. It fails now, and passes once the steps that name its criterion and their dependencies are merged.
+  return `At least one test for each criterion without "by_person". A test is a command for \`sh -c\` in the repository's root, and passes with exit code 0. Write its files as plain text into \`${folder}/${TESTS_FOLDER}/\`, without "test" or "spec" in their names, so that the project's own test runner skips them. No step can change them, so they must pass the project's linters. Use the product from outside, only through interfaces that the decisions fix, with the tools of the plan's or the repository's environment. A test is deterministic, uses no network, writes only temporary files, and says what it expected. It fails now, and passes once the steps that name its criterion and their dependencies are merged.
 
 ${block(
   'yaml',
