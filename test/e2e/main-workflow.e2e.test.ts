@@ -116,15 +116,15 @@ test('every window has exactly one BarReport, and one of them counts the deploye
   );
 });
 
-test('the issue has one comment per milestone', async () => {
-  await until(async () => (await whoosh.gitea.comments(REPOSITORY, brief)).length >= 4, {
+test('the issue has its status comment, and one that asks for the review of the plan', async () => {
+  await until(async () => (await whoosh.gitea.comments(REPOSITORY, brief)).length >= 2, {
     timeoutMs: 60_000,
-    describe: 'four milestone comments on the brief',
+    describe: 'two comments on the brief',
   });
   const comments = (await whoosh.gitea.comments(REPOSITORY, brief)).map(
     ({ body }) => /whoosh:[^:]+:\d+:(\w+)/.exec(body)?.[1],
   );
-  expect(comments.toSorted()).toEqual(['council_finished', 'council_formed', 'council_forming', 'kickoff']);
+  expect(comments).toEqual(['brief_status', 'need_plan_review_1']);
 });
 
 /** Prepares one webhook delivery about the brief. Each call of the result sends it. */

@@ -69,7 +69,8 @@ async function settled(whoosh: RunningWhoosh, councilId: string): Promise<void> 
     { timeoutMs: 90_000, everyMs: 100, describe: 'the monitor has read that the issue is closed' },
   );
   await until(
-    async () => (await count("select count(*) from issue_comments where milestone = 'kickoff'")) === 1,
+    async () =>
+      (await count("select count(*) from issue_comments where milestone like 'need_plan_review_%'")) === 1,
     { timeoutMs: 60_000, describe: "a comment about the pull request with the council's plan" },
   );
   await until(

@@ -125,8 +125,8 @@ const TABLES: readonly TableQuery[] = [
   },
 ];
 
-/** Agents follow processes, and sync states follow Gitea's errors. Events about issues and pull requests repeat what Gitea says, once or several times. */
-const LIVES_LEFT_OUT = new Set(['agent', 'repository', 'issue', 'pull_request']);
+/** Agents follow processes, and sync states follow Gitea's errors. Events about issues and pull requests repeat what Gitea says, once or several times. A brief shows the states that its reconciliations have met. */
+const LIVES_LEFT_OUT = new Set(['agent', 'repository', 'issue', 'pull_request', 'brief']);
 /** Changes that can repeat: after an attempt that a kill interrupted (`creating>creating`), or once for several changes together. */
 const HAPPENED_AGAIN = new Set([
   'deployment.creating',

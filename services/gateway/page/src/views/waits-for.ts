@@ -38,15 +38,15 @@ export function waitText({ roles, since, until }: NonNullable<Task['provider_wai
   return `the model provider (${roles.join(', ')}), since ${dayAndTime(since)}, ${end}:`;
 }
 
-/** The first paragraph of a need says what happened. */
+/** The first paragraph of a need says what happened. A list after it belongs to it. */
 export function needText(need: string): string {
-  return withoutEscapes(need.split('\n\n', 1)[0] ?? '');
+  return withoutEscapes(need.split(/\n\n(?!- )/, 1)[0] ?? '');
 }
 
 function waitsForBrief({ stage, text, needs: [need] }: BriefSummary): string | null {
   if (stage === 'done' || stage === 'cancelled') return null;
   if (need !== undefined) return `you: ${needText(need)}`;
-  if (stage === 'planning') return `its council: ${text}`;
+  if (stage === 'planning') return text.replace(/^the council /i, 'the council, which ');
   return `${stage === 'building' || stage === 'verifying' ? 'its agents' : 'you'}: ${text}`;
 }
 

@@ -39,6 +39,11 @@ test('a need gets one comment, which is settled when the need is gone', () => {
   expect(isSettled(written.get('need_plan_review_2') ?? '')).toBe(true);
 });
 
+test('the status comment keeps the list that belongs to a need', () => {
+  const needs = [{ key: 'merge', text: 'Merge these.\n\n- #5\n- #6\n\nDetails.' }];
+  expect(statusOf({}, { needs })).toMatch(/- Merge these\.\s+- #5\n  - #6$/);
+});
+
 test('the status comment has the steps, their dependencies and the cost', () => {
   const steps = [stepView(1, { status: 'merged', issue: 3 }), stepView(2, { issue: 4, depends_on: [1] })];
   const body = statusOf({ stage: 'building', text: '1 of 2', steps, cost_usd: 1.5, budget_usd: 50 });

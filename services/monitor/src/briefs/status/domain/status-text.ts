@@ -50,7 +50,7 @@ export function statusText(
   const isCancelled = stage === 'cancelled';
   const parts = [
     `**${STAGES[stage]}**: ${CELL.text(text).replace(/\.$/, '')}.`,
-    activity === null || activity === text ? '' : `The council: ${CELL.text(activity).replace(/\.$/, '')}.`,
+    activity === null || activity === text ? '' : `${CELL.text(activity).replace(/\.$/, '')}.`,
     wait === null ? '' : waitComment(0, wait).body,
     needsList(brief.needs),
     links(brief),
@@ -63,11 +63,11 @@ export function statusText(
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-/** Each need has a comment of its own, so its first paragraph is enough here. */
+/** Each need has a comment of its own, so its first paragraph is enough here, with the list that follows it. */
 function needsList(needs: readonly string[]): string {
   if (needs.length === 0) return '';
   const list = needs.map(
-    (need) => `- ${need.split(/\n\n|\n(?= *(?:```|~~~))/, 1)[0]?.replaceAll('\n', '\n  ')}`,
+    (need) => `- ${need.split(/\n\n(?!- )|\n(?= *(?:```|~~~))/, 1)[0]?.replaceAll('\n', '\n  ')}`,
   );
   return `**For you**\n\n${fit(NEEDS_BYTES_MAX, () => list.join('\n')) ?? 'The comments below say what to do.'}`;
 }
