@@ -147,6 +147,9 @@ function writingTask(prompt: CouncilPrompt): string {
     ]
       .filter(Boolean)
       .join(' '),
+    phase === 'propose' &&
+      assignment.round > 1 &&
+      'The council has rejected them. Its votes are final for this version, so a file can pass only after a change.',
     ...kinds.map((kind) => `\`${fileOf(folder, kind)}\`: ${formatOf(kind, { ...prompt, folder })}`),
     problemsOf(prompt),
     points.length > 0 &&
