@@ -231,12 +231,16 @@ export interface Branches {
   create(name: string, from: string, commit: Commit): Promise<void>;
   /** Starts a branch at an existing commit. Rejects with `conflict` when the name is taken. */
   createAt(name: string, commit: string): Promise<void>;
+  /** Adds a commit to an existing branch. */
+  commit(name: string, commit: Commit): Promise<void>;
   /** In an empty repository, creates the default branch with this commit and returns true. Otherwise changes nothing. */
   ensureDefault(commit: Commit): Promise<boolean>;
   /** Closes the pull request of this branch too. */
   delete(name: string): Promise<void>;
   /** @param ref a branch or a commit */
   findFile(path: string, ref: string): Promise<string | undefined>;
+  /** The paths of all files below a folder, from the root of the repository. Empty when the folder does not exist. */
+  listFiles(folder: string, ref: string): Promise<string[]>;
   /** The commit that a submodule at this path points to. */
   findSubmodule(path: string, ref: string): Promise<string | undefined>;
   /** Whether a protection rule covers this existing branch, also when the token may push to it. */

@@ -340,6 +340,10 @@ export interface Commit {
   readonly message: string;
   /** A file must exist if it has `replaces`, and must not exist otherwise. */
   readonly files: readonly { readonly path: string; readonly content: string; readonly replaces?: boolean }[];
+  /** The paths of files to delete. Each must exist. */
+  readonly removes?: readonly string[];
+  /** The commit that the author has read. If a file to replace or to delete has changed since, the forge rejects the commit. */
+  readonly basedOn?: string;
 }
 
 /** `busy`: the same request can succeed later. The reason is the forge's own text. */

@@ -46,6 +46,7 @@ export const MonitorEnv = z.object({
   WHOOSH_BRANCH_PREFIX: BranchPrefix.default(BRANCH_PREFIX_DEFAULT),
   WHOOSH_PULL_REQUEST_FILES_MAX: integer(work.FILES_MAX_DEFAULT, { min: 1, max: 100_000 }),
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
+  WHOOSH_COUNCIL_QUESTION_WAIT: duration('30m'),
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
   WHOOSH_CI_START_TIMEOUT: duration('15m'),
   WHOOSH_CI_RUN_TIMEOUT: duration('3h'),
@@ -109,6 +110,8 @@ export interface MonitorSettings {
   readonly filesMax: number;
   /** Whether the steps of a merged plan become issues. */
   readonly createsIssues: boolean;
+  /** How long a council waits for the reply to its question. */
+  readonly questionWaitMs: number;
   /** The address of WHOOSH's page for people, for links in comments. */
   readonly publicUrl?: string | undefined;
   readonly ciLimits: CiLimits;
@@ -147,6 +150,7 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     branchPrefix: env.WHOOSH_BRANCH_PREFIX,
     filesMax: env.WHOOSH_PULL_REQUEST_FILES_MAX,
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,
+    questionWaitMs: env.WHOOSH_COUNCIL_QUESTION_WAIT,
     publicUrl: env.WHOOSH_PUBLIC_URL,
     ciLimits: { startMs: env.WHOOSH_CI_START_TIMEOUT, runMs: env.WHOOSH_CI_RUN_TIMEOUT },
     pollIntervalMs: env.WHOOSH_MONITOR_POLL_INTERVAL,

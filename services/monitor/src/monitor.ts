@@ -20,7 +20,6 @@ import { monitorHealth } from './health.ts';
 import { wireRequestedIssues } from './intake/requested-issues/wiring.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
 import { type IntakeSubject, wireIntake } from './intake/wiring.ts';
-import { wireKickoffs } from './kickoffs/wiring.ts';
 import { wireMergeQueue } from './merge-queue/wiring.ts';
 import { MonitorMetrics } from './metrics.ts';
 import { wireProposals } from './proposals/wiring.ts';
@@ -125,12 +124,9 @@ export async function wireSubjects(
 
   const secrets = wireSecrets(service, settings.gitea.secretKeys);
   wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
-  const { filesMax } = settings;
-  const comments = wireComments(service, { forge, installation, isEnabled: settings.commenting });
-  bus.serve(
-    proof.attachScreenshot,
-    attachScreenshot({ db, forge, installation, mayComment: settings.commenting }),
-  );
+  const { filesMax, createsIssues, questionWaitMs, commenting: isCommenting } = settings;
+  const comments = wireComments(service, { forge, installation, isEnabled: isCommenting });
+  bus.serve(proof.attachScreenshot, attachScreenshot({ db, forge, installation, mayComment: isCommenting }));
   const reconcileNow = (): void => pullRequests.reconcileNow();
   const mergeQueue = wireMergeQueue(service, {
     forge,
@@ -153,14 +149,15 @@ export async function wireSubjects(
     ciLimits: settings.ciLimits,
     pollIntervalMs: settings.pollIntervalMs,
   });
-  const kickoffs = wireKickoffs(service, { forge, comments, tokens, createsIssues: settings.createsIssues });
   const intake = Promise.withResolvers<IntakeSubject['recordIssue']>();
   const briefs = wireBriefs(service, {
     forge,
     access,
     comments,
     tokens,
-    createsIssues: settings.createsIssues,
+    createsIssues,
+    isCommenting,
+    questionWaitMs,
     recordIssue: async (id, number) => (await intake.promise)(id, number),
   });
   const ends = { onChecked: pullRequests.checked, onTested: briefs.tested };
@@ -175,7 +172,7 @@ export async function wireSubjects(
     publicUrl: settings.publicUrl,
     filesMax,
     reconcileNow: pullRequests.reconcileNow,
-    addKickoff: kickoffs.add,
+    councilChanged: briefs.planning.councilChanged,
   });
   wireProviderWaits(service, comments);
   const { problems, scanNow, beginGestures, endTasks, recordIssue } = await wireIntake(service, {
@@ -190,7 +187,7 @@ export async function wireSubjects(
     isConnected,
     webhooks: giteaWebhooks,
     readPullRequest: pullRequests.read,
-    listeners: [pullRequests, kickoffs, briefs.listener],
+    listeners: [pullRequests, briefs.listener],
     ownTriggers: [briefs.steps.isOwnTrigger, isRequested],
   });
   intake.resolve(recordIssue);

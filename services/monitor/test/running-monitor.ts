@@ -138,6 +138,7 @@ export interface MonitorTestOptions {
   readonly checkIntervalMs?: number;
   readonly ciLimits?: MonitorSettings['ciLimits'];
   readonly commenting?: boolean;
+  readonly questionWaitMs?: number;
   readonly publicUrl?: string;
   readonly filesMax?: number;
   readonly branchPrefix?: string;
@@ -205,6 +206,7 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     branchPrefix: addresses.branchPrefix ?? 'whoosh/',
     filesMax: addresses.filesMax ?? 200,
     createsIssues: true,
+    questionWaitMs: addresses.questionWaitMs ?? 1_800_000,
     publicUrl: addresses.publicUrl,
     triggers: { bots: ['renovate'], acceptOwnUser: false, account: 'auto', ...addresses.triggers },
     pollIntervalMs: addresses.pollIntervalMs ?? 100,

@@ -3,8 +3,9 @@ import { type DB } from '@whoosh/db';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import { sql, type Kysely, type Transaction } from 'kysely';
+import { ensureBrief } from '../src/briefs/planning/store.ts';
+import { listDue, makeRepositoryDue, reconcileFailed } from '../src/briefs/store.ts';
 import { CommentStore } from '../src/comments/store.ts';
-import { KickoffStore } from '../src/kickoffs/store.ts';
 import { TriggerCheckStore } from '../src/intake/triggers/trigger-check-store.ts';
 import { RepositoryStore } from '../src/repositories/store.ts';
 import { RequestedIssueStore } from '../src/intake/requested-issues/store.ts';
@@ -145,28 +146,27 @@ async function newAttempt() {
 
 test('a scan wakes work that waits after a failure', async () => {
   const { repositoryId, key } = await newAttempt();
-  const [work, kickoffs] = [new WorkStore(), new KickoffStore()];
+  const work = new WorkStore();
   const at = Date.now();
-  const councilId = '018f0000-0000-7000-8000-0000000000c1';
-  await kickoffs.add(db as Transaction<DB>, { councilId, ...key, branch: 'b', baseBranch: 'main', at });
+  await ensureBrief(db, key, at);
   await work.reconcileFailed(db, key, 'no', at + 5_000);
-  await kickoffs.reconcileFailed(db, councilId, 'no', at + 5_000);
-  const due = async () => [(await work.due(db, at, 5)).length, (await kickoffs.due(db, at, 5)).length];
+  await reconcileFailed(db, key, 'no', at + 5_000);
+  const due = async () => [(await work.due(db, at, 5)).length, (await listDue(db, at, 5)).length];
   expect(await due()).toEqual([0, 0]);
   await work.reconcileWaiting(db, repositoryId, at);
-  await kickoffs.reconcileWaiting(db, repositoryId, at);
+  await makeRepositoryDue(db, repositoryId, 'all', at);
   expect(await due()).toEqual([1, 1]);
 });
 
 test('planned work does not wait an hour longer when the clock is set back by an hour', async () => {
   const { repositoryId, key } = await newAttempt();
-  const [work, comments, kickoffs] = [new WorkStore(), new CommentStore(), new KickoffStore()];
+  const [work, comments] = [new WorkStore(), new CommentStore()];
   const [checks, requests] = [new TriggerCheckStore(), new RequestedIssueStore()];
   const at = Date.now();
   await work.dueNow(db, key, at);
   const councilId = '018f0000-0000-7000-8000-0000000000c1';
   const trx = db as Transaction<DB>;
-  await kickoffs.add(trx, { councilId, ...key, branch: 'b', baseBranch: 'main', at });
+  await ensureBrief(db, key, at);
   await comments.want(trx, { ...key, topic: 'council', body: 'Hello', at });
   const [comment] = await comments.unposted(db, at, 5);
   await comments.failed(db, comment!, { reason: 'no', retryAt: at });
@@ -183,7 +183,7 @@ test('planned work does not wait an hour longer when the clock is set back by an
 
   const dueAt = async (now: number) => [
     (await work.due(db, now, 5)).length,
-    (await kickoffs.due(db, now, 5)).length,
+    (await listDue(db, now, 5)).length,
     (await comments.unposted(db, now, 5)).length,
     (await checks.takeDue(db, now)) === undefined ? 0 : 1,
     (await requests.takeDue(db, now)) === undefined ? 0 : 1,

@@ -20,7 +20,7 @@ const setPullRequests = (isOn: boolean) =>
 /** Skips the pauses between the retries of the monitor. */
 async function untilRetried<T>(predicate: () => Promise<T>, describe: string) {
   const retry = async () => {
-    for (const table of ['kickoffs', 'task_attempts'])
+    for (const table of ['briefs', 'task_attempts'])
       await on.environment.sql.query(
         `update ${table} set due_at = now() where due_at > now() + interval '1 s'`,
       );

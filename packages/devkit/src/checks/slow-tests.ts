@@ -21,7 +21,6 @@ const DETAILS_OF_GITEA = [
     'comments',
     'gesture-delivery',
     'gitea-connection',
-    'kickoffs',
     'merge-queue',
     'one-bad-object',
     'proposals',

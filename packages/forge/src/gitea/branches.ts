@@ -20,6 +20,13 @@ import { type RepositoryScope } from './scope.ts';
 
 /** In base64. Larger files cannot be read. */
 const FILE_BYTES_MAX = 8 * 1_048_576;
+/** Each folder costs a request. */
+const FOLDERS_MAX = 500;
+/** For the path of a file, Gitea returns an object. */
+const FolderDocument = z.union([
+  z.array(z.object({ path: z.string(), type: z.string() })),
+  z.object({}).transform(() => []),
+]);
 
 /** Editors on Windows write a byte order mark, and PowerShell writes UTF-16. The decoder removes the mark. */
 function decode(bytes: Buffer): string {
@@ -62,6 +69,10 @@ export class GiteaBranches implements Branches {
     });
   }
 
+  async commit(name: string, commit: Commit): Promise<void> {
+    await this.#commit({ branch: name }, commit);
+  }
+
   async ensureDefault(commit: Commit): Promise<boolean> {
     const { isEmpty, defaultBranch } = await this.#scope.reload();
     // Gitea still calls a repository empty for a moment after its first push.
@@ -78,6 +89,17 @@ export class GiteaBranches implements Branches {
   async findFile(path: string, ref: string): Promise<string | undefined> {
     const file = await this.#findEntry(path, ref, z.object({ content: Text }));
     return file && decode(Buffer.from(file.content, 'base64'));
+  }
+
+  async listFiles(folder: string, ref: string): Promise<string[]> {
+    const [files, folders] = [[] as string[], [folder]];
+    for (const next of folders) {
+      if (folders.length > FOLDERS_MAX)
+        throw new ForgeError('too_large', `${folder} has more than ${FOLDERS_MAX} folders.`);
+      for (const { path, type } of (await this.#findEntry(next, ref, FolderDocument)) ?? [])
+        (type === 'dir' ? folders : files).push(path);
+    }
+    return files;
   }
 
   async findSubmodule(path: string, ref: string): Promise<string | undefined> {
@@ -130,18 +152,21 @@ export class GiteaBranches implements Branches {
 
   async #commit(
     branches: { branch: string; new_branch?: string },
-    { message, files }: Commit,
+    { message, files, removes = [], basedOn = branches.branch }: Commit,
   ): Promise<void> {
-    const changes = await Promise.all(
-      files.map(async ({ path, content, replaces }) => {
-        const change = { path, content: Buffer.from(content).toString('base64') };
-        if (!replaces) return { ...change, operation: 'create' };
-        const present = await this.#findEntry(path, branches.branch, z.object({ sha: z.string() }));
-        if (present === undefined)
-          throw new ForgeError('rejected', `${branches.branch} has no file ${path}.`);
-        return { ...change, operation: 'update', sha: present.sha };
-      }),
-    );
+    const blobOf = async (path: string): Promise<string> => {
+      const present = await this.#findEntry(path, basedOn, z.object({ sha: z.string() }));
+      if (present === undefined) throw new ForgeError('rejected', `${branches.branch} has no file ${path}.`);
+      return present.sha;
+    };
+    const changes = await Promise.all([
+      ...removes.map(async (path) => ({ path, operation: 'delete', sha: await blobOf(path) })),
+      ...files.map(async ({ path, content, replaces }) => ({
+        path,
+        content: Buffer.from(content).toString('base64'),
+        ...(replaces ? { operation: 'update', sha: await blobOf(path) } : { operation: 'create' }),
+      })),
+    ]);
     await this.#api.send('POST', await this.#scope.path('contents'), {
       ...branches,
       message,

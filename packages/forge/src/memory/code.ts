@@ -22,21 +22,25 @@ type StoredPull = StoredIssue & Required<Pick<StoredIssue, 'pull'>>;
 export function commit(
   repository: StoredRepository,
   name: string,
-  { message, files }: Commit,
+  { message, files, removes = [], basedOn }: Commit,
   from?: string,
 ): void {
   const parent = from === undefined ? undefined : branch(repository, from);
+  const read = parent?.history.find(({ id }) => id === (basedOn ?? parent.commit))?.files;
+  const isStale = (path: string) => read?.has(path) !== true || read.get(path) !== parent?.files.get(path);
   if (
-    repository.branches.has(name) ||
+    (name !== from && repository.branches.has(name)) ||
+    [...removes, ...files.flatMap(({ path, replaces }) => (replaces ? path : []))].some(isStale) ||
     files.some(({ path, replaces = false }) => replaces !== (parent?.files.has(path) ?? false))
   )
     refuse('rejected', 'The branch or a new file exists, or a file to replace does not.');
-  const id = sha256Hex(JSON.stringify([parent?.commit, message, files])).slice(0, 40);
+  const id = sha256Hex(JSON.stringify([parent?.commit, message, files, removes])).slice(0, 40);
   const parents = parent === undefined ? [] : [parent.commit];
   const all = new Map([
     ...(parent?.files ?? []),
     ...files.map(({ path, content }) => [path, content] as const),
   ]);
+  for (const path of removes) all.delete(path);
   repository.branches.set(name, {
     commit: id,
     history: [{ id, parents, files: all }, ...(parent?.history ?? [])],
@@ -55,10 +59,20 @@ function storedPulls({ issues }: StoredRepository): StoredPull[] {
 export function memoryBranches(context: Context): Branches {
   const findBlockingRule = (name: string) =>
     blockingRule(context.open().protections, name, context.user.login);
+  const filesAt = (ref: string) => {
+    const { branches } = context.open();
+    const commits = branches.values().flatMap(({ history }) => history);
+    return (branches.get(ref) ?? commits.find(({ id }) => id === ref))?.files;
+  };
   return remote<Branches>({
     exists: (name) => context.open().branches.has(name),
     findCommit: (name) => context.open().branches.get(name)?.commit,
+    commit(name, wanted) {
+      if (findBlockingRule(name) !== undefined) refuse('forbidden', `The branch ${name} is protected.`);
+      commit(context.open('write'), name, wanted, name);
+    },
     create(name, from, wanted) {
+      if (name === from) refuse('rejected', `The branch ${name} exists.`);
       if (findBlockingRule(name) !== undefined) refuse('forbidden', `The branch ${name} is protected.`);
       commit(context.open('write'), name, wanted, from);
     },
@@ -82,10 +96,9 @@ export function memoryBranches(context: Context): Branches {
       repository.branches.delete(name);
       for (const { issue, pull } of storedPulls(repository)) if (pull.head === name) issue.state = 'closed';
     },
-    findFile(path, ref) {
-      const { branches } = context.open();
-      return (branches.get(ref) ?? branches.values().find((each) => each.commit === ref))?.files.get(path);
-    },
+    findFile: (path, ref) => filesAt(ref)?.get(path),
+    listFiles: (folder, ref) =>
+      [...(filesAt(ref)?.keys() ?? [])].filter((path) => path.startsWith(`${folder}/`)),
     findSubmodule: () => void context.open(),
     isProtected(name) {
       const { branches, protections } = context.open();

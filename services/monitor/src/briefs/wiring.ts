@@ -7,13 +7,13 @@ import { TaskStore } from '../tasks/store.ts';
 import { wireCriteria } from './criteria/wiring.ts';
 import { wireFinish } from './finish/wiring.ts';
 import { type PartNeeds } from './parts.ts';
-import { wirePlanning } from './planning/wiring.ts';
+import { type PlanningSettings, wirePlanning } from './planning/wiring.ts';
 import { reconcileBrief } from './reconcile-brief.ts';
 import { wireStatus } from './status/wiring.ts';
 import { wireSteps } from './steps/wiring.ts';
 import { type DueBrief, listDue, makeRepositoryDue, reconciled, reconcileFailed } from './store.ts';
 
-type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'>;
+type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'> & PlanningSettings;
 
 export interface BriefsSubject {
   readonly listener: ChangeListener;
@@ -39,7 +39,10 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
     ...status,
   };
   const reconciler: Reconciler<DueBrief> = {
-    due: (now, limit) => listDue(db, now, limit),
+    async due(now, limit) {
+      await planning.adopt();
+      return listDue(db, now, limit);
+    },
     reconcile: (due) => reconcileBrief({ ...given, db, clock, parts }, due),
     reconciled: (due, nextAt) => reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => reconcileFailed(db, due, reason, retryAt),
@@ -52,9 +55,15 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
     if ((await makeRepositoryDue(db, repositoryId, which, clock.now())) > 0) wake.wake();
   };
   const listener: ChangeListener = {
-    changed: async (repositoryId, numbers) =>
-      numbers.length === 0 ? undefined : hint(repositoryId, 'watched'),
-    scanned: (repositoryId) => hint(repositoryId, 'all'),
+    async changed(repositoryId, numbers) {
+      if (numbers.length === 0) return;
+      await planning.hint(repositoryId, numbers);
+      await hint(repositoryId, 'watched');
+    },
+    async scanned(repositoryId) {
+      await planning.hint(repositoryId, 'all');
+      await hint(repositoryId, 'all');
+    },
     pushed: (repositoryId) => hint(repositoryId, 'watched'),
   };
   return {

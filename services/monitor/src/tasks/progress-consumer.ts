@@ -27,8 +27,8 @@ export interface ProgressDeps {
   /** Starts the job that creates and updates pull requests. */
   readonly reconcileNow: () => void;
   readonly comments: StatusComments;
-  /** Plans the pull request with the artifacts of a completed council. */
-  readonly addKickoff: (unit: UnitOfWork, task: Task, councilId: string) => Promise<void>;
+  /** Tells a brief what a council of its present attempt does. */
+  readonly councilChanged: (unit: UnitOfWork, task: Task, council: councils.CouncilView) => Promise<void>;
   readonly clock: Clock;
 }
 
@@ -60,7 +60,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
       const input = COUNCIL.has(happened) ? (happened as CouncilHappened) : council.status;
       await apply(
         deps,
-        { taskId: council.task_id },
+        { taskId: council.task_id, council },
         {
           type: 'council',
           happened: input,
@@ -142,7 +142,11 @@ type WithoutTime<Input> = Input extends unknown ? Omit<Input, 'at'> : never;
 
 async function apply(
   deps: ProgressDeps,
-  { taskId, team }: { readonly taskId: string; readonly team?: teams.TeamView },
+  {
+    taskId,
+    team,
+    council,
+  }: { readonly taskId: string; readonly team?: teams.TeamView; readonly council?: councils.CouncilView },
   input: WithoutTime<OwnerInput>,
   message: InboxMessage,
   commentOn: (task: Task) => PlacedComment | undefined,
@@ -168,8 +172,9 @@ async function apply(
       }
       if (isCurrent && !isKnown)
         await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));
-      if (input.happened === 'completed' && input.type === 'council' && isCurrent)
-        await deps.addKickoff(unit, task, input.councilId);
+      if (council !== undefined && isCurrent) await deps.councilChanged(unit, task, council);
+      // The status of a brief follows only its first council.
+      if ((council?.plan_number ?? 1) > 1) return;
       if (team !== undefined && isCurrent) await followTeam(deps, unit, task, team);
       const by = input.type === 'council' ? 'council' : 'composer';
       const actor = { by, causationId: message.eventId };

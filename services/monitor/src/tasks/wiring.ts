@@ -20,7 +20,7 @@ import { type ProgressDeps, onProgress } from './progress-consumer.ts';
 import { TaskStore } from './store.ts';
 import { WorkStore } from './work-store.ts';
 
-interface Needs extends Pick<ProgressDeps, 'comments' | 'addKickoff' | 'publicUrl'> {
+interface Needs extends Pick<ProgressDeps, 'comments' | 'councilChanged' | 'publicUrl'> {
   readonly inbox: Inbox;
   readonly forge: Forge;
   readonly access: WriteAccess;
@@ -31,7 +31,7 @@ interface Needs extends Pick<ProgressDeps, 'comments' | 'addKickoff' | 'publicUr
 
 export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   const { bus, db, writer, clock, newId } = service;
-  const { inbox, forge, access, comments, reconcileNow, addKickoff, publicUrl } = needs;
+  const { inbox, forge, access, comments, reconcileNow, councilChanged, publicUrl } = needs;
   const tasks = new TaskStore();
   const work = new WorkStore();
   const reading = { bus, db, tasks, work, repositories: new RepositoryStore() };
@@ -51,6 +51,6 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(workContract.submitReview, submitReview({ ...writing, work, comments, reconcileNow }));
   await inbox.consume(
     CONSUMERS['monitor-milestones'],
-    onProgress({ ...writing, tasks, work, reconcileNow, comments, addKickoff, publicUrl }),
+    onProgress({ ...writing, tasks, work, reconcileNow, comments, councilChanged, publicUrl }),
   );
 }

@@ -1,9 +1,9 @@
 import { type briefs } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, sql } from 'kysely';
+import { sql } from 'kysely';
 import { type BriefKey, makeDue } from '../store.ts';
 import { pointBody } from './domain/point.ts';
+import { type Connection } from './store.ts';
 
 export interface NewPoint extends Partial<Pick<briefs.Point, 'author' | 'path' | 'line'>> {
   /** The same key again adds nothing. */
@@ -20,7 +20,7 @@ export interface NewPoint extends Partial<Pick<briefs.Point, 'author' | 'path' |
  * step, only up to `AUTOMATIC_AMENDMENTS_MAX` times. Only the reconciliation of this brief may call it. Returns whether the point is new.
  */
 export async function addPoint(
-  db: Kysely<DB>,
+  db: Connection,
   brief: BriefKey,
   { key, kind, body, author = null, path = null, line = null, number }: NewPoint,
   now: Instant,

@@ -21,8 +21,8 @@ export type CommentTopic =
   | 'secret_found'
   | 'merge_queue'
   | `approval_${string}`
-  | 'kickoff'
   | 'kickoff_steps'
+  | `plan_${string}`
   | 'step_closed'
   | `step_changed_${string}`
   | `provider_wait_${number}`

@@ -12,7 +12,8 @@ export function whyNoAgent(
   team: Pick<TeamState, 'feedback'> | undefined,
 ): string | undefined {
   const pull = work?.pullRequest;
-  if (kind === 'brief') return 'A council plans this task, and takes no messages.';
+  if (kind === 'brief')
+    return 'This task is a Design Brief. Comment on its issue, and its council gets the comment.';
   if (pull?.state === 'merged') return `Its pull request #${pull.number} is merged.`;
   if (!isOpenForWork({ issueState, status, work }))
     return 'Its issue is closed. Reopen it to start a new attempt, and mention @whoosh if it has no label.';

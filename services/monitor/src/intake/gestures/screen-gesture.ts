@@ -21,12 +21,13 @@ import {
   type Wish,
 } from './domain/wish.ts';
 import { type Discussion } from './read-discussion.ts';
-import { type JudgedGesture } from './store.ts';
+import { type GestureStore, type JudgedGesture } from './store.ts';
 
 export interface ScreenDeps {
   readonly db: Kysely<DB>;
   readonly access: WriteAccess;
   readonly issueTexts: IssueTextStore;
+  readonly gestures: GestureStore;
 }
 
 export interface ScreenedWish extends Wish {
@@ -54,9 +55,10 @@ export class GestureScreen {
     known: JudgedGesture | undefined,
     { task, attempt }: { readonly task: Task | undefined; readonly attempt: Attempt | undefined },
   ): Promise<Screened> {
-    const { issue, names, ownPull, repository } = this.#discussion;
+    const { issue, names, ownPull, repository, key } = this.#discussion;
     const isMention = gesture.kind === 'mention';
-    if (isMention && ownPull === 'followed') return 'ignored';
+    const isPlanned = task?.kind === 'brief' && (await this.#deps.gestures.isReadByBrief(this.#deps.db, key));
+    if (isMention && (ownPull === 'followed' || isPlanned)) return 'ignored';
     const refusal = await this.refusalOf(gesture.user);
     // An answer to a bot could begin an endless exchange.
     if (refusal === 'bot' || refusal === 'unknown_user') return 'ignored';
@@ -66,6 +68,8 @@ export class GestureScreen {
     const problem = refusal ?? ((await this.#isEdited(gesture, known)) ? 'edited' : undefined);
     if (problem !== undefined) return isMention && takesFeedback(attempt) ? 'ignored' : problem;
     if (ownPull !== undefined) return 'own_pull_request';
+    if (isPlanned) return 'planned_brief';
+    if (task?.brief?.stage === 'done') return 'done_brief';
     if (task?.kind === 'brief' || toContent(issue, repository).kind === 'brief') return 'brief';
     const intent = intentOfGesture(gesture, issue.title, names);
     if (issue.state === 'closed' && intent !== 'question')

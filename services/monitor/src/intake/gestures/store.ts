@@ -102,7 +102,7 @@ export class GestureStore {
   }
 
   /**
-   * Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt reads its comments.
+   * Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt or of a brief reads its comments.
    *
    * @param branch finds a new pull request, whose number its attempt does not have yet
    */
@@ -111,6 +111,7 @@ export class GestureStore {
     { repositoryId, number }: IssueKey,
     branch?: string,
   ): Promise<'followed' | 'left' | undefined> {
+    if (branch === undefined && (await this.isReadByBrief(db, { repositoryId, number }))) return 'followed';
     const row = await db
       .selectFrom('task_attempts as work')
       .innerJoin('tasks as task', 'task.id', 'work.task_id')
@@ -125,6 +126,23 @@ export class GestureStore {
       .executeTakeFirst();
     if (row === undefined) return undefined;
     return row.kind === 'work' && row.attempt === row.current && !isFinal(row.status) ? 'followed' : 'left';
+  }
+
+  /** Whether this is the issue of a brief whose project goes on, or a pull request with its plan or an amendment. */
+  async isReadByBrief(db: Connection, { repositoryId, number }: IssueKey): Promise<boolean> {
+    const row = await db
+      .selectFrom('briefs as brief')
+      .innerJoin('tasks as task', (join) =>
+        join.onRef('task.id', '=', 'brief.task_id').onRef('task.attempt', '=', 'brief.attempt'),
+      )
+      .select('task.id')
+      .where('task.repository_id', '=', repositoryId)
+      .where('task.kind', '=', 'brief')
+      .where('task.issue_state', '=', 'open')
+      .where('brief.ended_at', 'is', null)
+      .where(sql<boolean>`(task.number = ${number} or ${number} = any(brief.pulls))`)
+      .executeTakeFirst();
+    return row !== undefined;
   }
 
   /** The comments and reviews that the agents of an attempt have got, as `kind:id`. */

@@ -5,7 +5,7 @@ import { type Forge, type ForgeRepository, isForgeError, type PullRequest, type 
 import { readRulesFile } from '@whoosh/repository-rules';
 import { code } from '../../comments/domain/status-comment.ts';
 import { sanitizeLine } from '../../comments/domain/sanitize.ts';
-import { kickoffBranch } from '../../kickoffs/domain/kickoff.ts';
+import { kickoffBranch } from '../../briefs/planning/domain/plan-files.ts';
 import { signingWarning } from '../../pull-requests/domain/signatures.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
 import { ensureDefaultBranch } from '../../repositories/ensure-default-branch.ts';

@@ -1,6 +1,6 @@
 /** The sentences that say why a gesture starts nothing. */
 import { code } from '../../../comments/domain/status-comment.ts';
-import { WORK_LABEL } from '../../../repositories/domain/labels.ts';
+import { BRIEF_LABEL, WORK_LABEL } from '../../../repositories/domain/labels.ts';
 import { describeObstacle, UNKNOWN_ACCESS } from '../../triggers/domain/trigger-text.ts';
 import { type RefusalReason, type Trigger } from '../../triggers/domain/trigger.ts';
 import { type Gesture } from './gesture.ts';
@@ -10,6 +10,8 @@ export type GestureRefusal =
   | 'edited'
   | 'closed'
   | 'brief'
+  | 'planned_brief'
+  | 'done_brief'
   | 'own_pull_request'
   | 'head_unknown';
 
@@ -41,8 +43,11 @@ export function refusalSentence(
     text_changed: `the author of this ${noun} has no write access and may have edited it after the request, so read it again and ${AGAIN[kind]}.`,
     edited: `the text that mentions WHOOSH was edited, and Gitea does not tell by whom, so ${AGAIN.mention}.`,
     closed: `this ${noun} is closed, and WHOOSH only answers questions there, so ${isPull ? 'ask on an open one' : `reopen it and ${AGAIN[kind]}`}.`,
-    brief:
-      'this issue is a Design Brief, which belongs to a council, so open another issue for a task or a question.',
+    brief: `this issue is a Design Brief on which no council works at present. A council reads the comments when the label ${code(BRIEF_LABEL)} starts it. For a single task or a question, open another issue.`,
+    planned_brief:
+      'this issue is a Design Brief, and its project is under way. To direct it, mention WHOOSH in a comment here.',
+    done_brief:
+      'this project is done. Open a new issue for further work, or remove the label and set it again for a new plan.',
     own_pull_request:
       "WHOOSH's own pull requests are no new tasks, so mention WHOOSH in a comment on the issue, or open a new issue.",
     head_unknown: `WHOOSH cannot tell which commit you meant, because Gitea does not show when the last commits were pushed, so look at the commits and ${AGAIN[kind]}.`,

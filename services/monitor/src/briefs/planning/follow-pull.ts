@@ -1,0 +1,57 @@
+/** Stores what has happened to a pull request of the plan: a push, its merge, its closing. */
+import { type PullRequest } from '@whoosh/forge';
+import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
+import { describeAgain, describedState } from './describe-pull.ts';
+import { isOpen, type PlanPull } from './domain/planning.ts';
+import { changeKickoff } from './kickoff-store.ts';
+import { type Run } from './run.ts';
+
+/** Returns undefined when somebody has deleted the pull request. */
+export async function followPull(run: Run, before: PlanPull): Promise<PullRequest | undefined> {
+  const { record, remote } = run;
+  const pull = await remote.pulls.find(before.view.number);
+  if (before.view.state === 'merged') return pull;
+  const view =
+    pull === undefined
+      ? ({ ...before.view, state: 'closed' } as const)
+      : pullRequestView({ pull, checks: await remote.branches.getChecks(pull.headCommit) });
+  const stored = {
+    ...before,
+    view,
+    baseBranch: pull?.baseBranch ?? before.baseBranch,
+    closedAt: pull?.closedAt ?? null,
+    timesClosed: before.timesClosed + Number(isOpen(before) && view.state === 'closed'),
+  };
+  const { kickoff } = run;
+  if (view.state === 'merged' && kickoff !== undefined && kickoff.mergedAt !== null) {
+    const { planPath } = stored;
+    await record.change({ pulls: record.withPull(stored) }, (trx) =>
+      changeKickoff(trx, kickoff.councilId, { plan_path: planPath }),
+    );
+    run.kickoff = { ...kickoff, planPath };
+  } else await record.change({ pulls: record.withPull(stored) });
+  if (pull?.state === 'open' && stored.described !== describedState(run, pull.headCommit, pull.baseBranch))
+    await describeAgain(run, stored, pull, pull.headCommit);
+  return pull;
+}
+
+/** Stores the merge of the plan, and lets the task of the brief show its pull request. */
+export async function storePlanState(run: Run): Promise<void> {
+  const { clock, db, due, kickoff, record, taskType, task, writer } = run;
+  const [first] = record.state.pulls;
+  if (first === undefined || kickoff === undefined) return;
+  const { view: pullRequest, baseBranch, planPath } = first;
+  if (pullRequest.state === 'merged' && kickoff.mergedAt === null) {
+    const mergedAt = clock.now();
+    await changeKickoff(db, kickoff.councilId, {
+      merged_at: new Date(mergedAt),
+      base_branch: baseBranch,
+      plan_path: planPath,
+    });
+    run.kickoff = { ...kickoff, mergedAt, baseBranch, planPath };
+  }
+  const { state, checks } = task.plan ?? {};
+  if (task.attempt !== due.attempt || (state === pullRequest.state && checks === pullRequest.checks)) return;
+  const input = { type: 'plan', pullRequest, attempt: due.attempt, at: clock.now() } as const;
+  await writer.transaction((unit) => unit.change(taskType, { id: task.id }, () => input, { by: 'monitor' }));
+}
