@@ -116,7 +116,8 @@ describe('revise', () => {
 
   test('lasts until the answer, and a new version needs new votes', () => {
     const yes = (agent: string) => ({ ...voteInput('scaffold_plan-two', agent), beat: 12 });
-    const written = after(against, version('scaffold_plan', 'eng'), yes('eng'), downbeat(12));
+    const outvoted = criticised(...votes('qa', 'scaffold_plan'), done('qa', 'critique'));
+    const written = after(outvoted, version('scaffold_plan', 'eng'), yes('eng'), downbeat(12));
     expect([written.round?.phase, turn(written)]).toEqual(['revise', ['eng']]);
     const voting = next(written, done('eng', 'revise'));
     expect(turn(voting)).toEqual(['pm', 'qa']);
