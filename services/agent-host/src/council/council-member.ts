@@ -96,8 +96,8 @@ export class CouncilMember {
     if (council.turn === undefined && own.length > 0) return 'waits';
     const input = await readInput(session, council, signal, log);
     if (input === undefined || (phase === 'propose' && input.question?.state === 'open')) return 'waits';
-    // The first author writes again after a reply.
-    const key = `${phase} ${round} ${input.question?.state === 'answered'} ${phase === 'vote' ? kinds.join() : ''}`;
+    // The first author writes again after a reply, also when the council learns of the reply only after its answer.
+    const key = `${phase} ${round} ${input.question?.state === 'answered'} ${own.length} ${phase === 'vote' ? kinds.join() : ''}`;
     if (this.#taken.has(key)) return 'waits';
     const turn = { assignment, council, role, input, answers, artifacts: await this.#readContents(council) };
     let result = NO_CHANGE;
