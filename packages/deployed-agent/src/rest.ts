@@ -2,6 +2,7 @@ import {
   type agents,
   type assignments,
   type briefs,
+  type claimedWork,
   type councils,
   type environments,
   type ReplyOf,
@@ -109,6 +110,11 @@ export class Rest {
   async feedback(taskId: string, after: number): Promise<work.Feedback[]> {
     const path = `/tasks/${taskId}/feedback?after=${after}`;
     return (await this.#request<ReplyOf<typeof work.listFeedback>>('GET', path)).items;
+  }
+  /** The other tasks of the repository whose running agents had changed a file before this one did. */
+  async overlaps(taskId: string): Promise<claimedWork.Overlap[]> {
+    const path = `/tasks/${taskId}/overlaps`;
+    return (await this.#request<ReplyOf<typeof claimedWork.listOverlaps>>('GET', path)).items;
   }
   /** How a check has ended on a base commit of the task's repository. Null when it is unknown. */
   async baseResult({ id, commit, digest }: RequestOf<typeof work.getBaseResult>): Promise<string | null> {

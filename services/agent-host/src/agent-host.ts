@@ -1,12 +1,12 @@
-import { type Agent } from '@whoosh/backbeat-sdk';
 import { AgentSession, isPoolAgent, stopSelf } from '@whoosh/deployed-agent';
 import { type ServiceContext, supervise } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Env, type StartEnv } from './config.ts';
 import { PollTimer } from './council/poll-timer.ts';
-import { type Activity, claimOf } from './domain/activity.ts';
+import { type Activity } from './domain/activity.ts';
 import { sendHeartbeats } from './heartbeats.ts';
+import { StatusClaims } from './status-claims.ts';
 
 /** What every kind of work needs. */
 export interface HostWork {
@@ -30,12 +30,8 @@ export async function startAgentHost(ctx: ServiceContext<StartEnv>): Promise<voi
   ]);
   const { WHOOSH_AGENT_RUN_ID: runId } = env;
   const taskId = runId === undefined ? env.CHORUS_TASK_ID : `run:${runId}`;
-  let activity: Activity = { state: taskId === undefined ? 'idle' : 'planning' };
-  let agent: Agent | undefined;
-  const claim = (tempoBpm: number) => claimOf(activity, { taskId, tempoBpm, nowMs: performance.now() });
-  const report = (next: Activity) => {
-    activity = next;
-  };
+  const claims = new StatusClaims(taskId, log);
+  const report = (activity: Activity) => claims.report(activity);
   const polls = new PollTimer();
   const working = work({ session, report, signal: stopping, log, polls }).catch((cause: unknown) => {
     if (stopping.aborted) return;
@@ -45,23 +41,13 @@ export async function startAgentHost(ctx: ServiceContext<StartEnv>): Promise<voi
   });
   // The process can be stopped while it still waits for NATS.
   resources.defer(() => working);
-  agent = await session.join(async () => claim(agent?.currentBeat()?.tempoBpm ?? 0));
+  const agent = await session.join(async () => claims.claim());
   // Closed first: the work ends before the last StatusClaim reports it.
   resources.defer(() => working);
-  const send = (tempoBpm: number): void => {
-    agent
-      ?.emitStatusClaim(claim(tempoBpm))
-      .catch((cause: unknown) => log.warn({ err: cause }, 'StatusClaim lost'));
-  };
-  // The first StatusClaim belongs to the current beat. At a slow tempo, the next one is half a minute away.
-  const current = agent.currentBeat();
-  if (current !== undefined) send(current.tempoBpm);
-  const heartbeats = { session, beats: agent, activity: () => activity, log };
+  claims.start(agent);
+  const heartbeats = { session, beats: agent, activity: () => claims.activity, log };
   resources.use(supervise('heartbeats', (signal) => sendHeartbeats(heartbeats, signal), { log }));
-  agent.onBeat((beat) => {
-    polls.onBeat(beat);
-    send(beat.tempoBpm);
-  });
+  agent.onBeat((beat) => polls.onBeat(beat));
 }
 
 /** Most modules of this program belong to the work. They are loaded while the gateway registers the agent. */

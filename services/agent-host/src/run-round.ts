@@ -29,6 +29,7 @@ import { reasonOf } from './work/reason-of.ts';
 import { FolderLimit } from './work/folder-limit.ts';
 import { type Round } from './work/round.ts';
 import { RoundFolder } from './work/round-folder.ts';
+import { roundReport } from './work/round-report.ts';
 import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
 
@@ -185,6 +186,7 @@ async function openRound(
   const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_ENDPOINT: endpoint } = env;
   assert(endpoint, 'checked when the environment was read');
   const { task, transcript, signal, log } = known;
+  const reports = roundReport(task.claims, report);
   // Left by a host that was killed: it would change the same checkout.
   await killProcessesWith('WHOOSH_RUN', run);
   const attempt = `${task.task_id}.${task.attempt}`;
@@ -226,7 +228,7 @@ async function openRound(
     readTask,
     readAttachment: (id) => readAttachment(access, id, { signal, log }),
     uploadScreenshot: (name, content) => uploadScreenshot(access, name, content, { signal, log }),
-    report,
+    ...reports,
     reportWait: (wait) => session.rest.reportWait(session.agentId, wait),
   };
 }

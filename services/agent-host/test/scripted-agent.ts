@@ -73,6 +73,13 @@ const connection = agent({ name: 'scripted' })
       }
       if (!isAnswered) return { stopReason: 'end_turn' };
     }
+    if (step.plan !== undefined) {
+      const entries = step.plan.map((status) => ({ content: 'A part', priority: 'medium' as const, status }));
+      await client.notify(methods.client.session.update, {
+        sessionId,
+        update: { sessionUpdate: 'plan', entries },
+      });
+    }
     for (const [path, content] of Object.entries(step.files ?? {})) {
       const target = join(folder, path);
       mkdirSync(dirname(target), { recursive: true });

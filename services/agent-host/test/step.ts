@@ -2,6 +2,8 @@
 export interface Step {
   /** Files to write; null deletes one. */
   readonly files?: Readonly<Record<string, string | null>>;
+  /** Sends a plan whose entries have these states. */
+  readonly plan?: readonly ('pending' | 'in_progress' | 'completed')[];
   /** A command to run in the checkout. */
   readonly run?: string;
   /** Requests permission for a command, and stores the answer in the file `permission` of the home folder. */

@@ -7,7 +7,14 @@ import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
-import { environments, type RequestOf, type tasks, transcripts, work } from '@whoosh/contracts';
+import {
+  type claimedWork,
+  environments,
+  type RequestOf,
+  type tasks,
+  transcripts,
+  work,
+} from '@whoosh/contracts';
 import { RELAY_HEADERS } from '@whoosh/model-providers';
 import { type TestCouncil } from './test-council.ts';
 
@@ -49,6 +56,7 @@ export class TestGateway implements AsyncDisposable {
   isBudgetExhausted = () => false;
   /** The reported waits for the model provider. */
   readonly waits: (tasks.ProviderWait | null)[] = [];
+  overlaps = (): claimedWork.Overlap[] => [];
   /** The valid one. */
   #token = AGENT_TOKEN;
   /** Of the hosts before the present one. */
@@ -254,6 +262,7 @@ export class TestGateway implements AsyncDisposable {
       return {};
     }
     if (route === `GET ${task}/work`) return this.task;
+    if (route === `GET ${task}/overlaps`) return { items: this.overlaps() };
     const [, after] = route.split(`GET ${task}/feedback?after=`);
     if (after !== undefined) {
       const later = this.task.feedback.filter(({ number }) => number > Number(after));

@@ -1,5 +1,5 @@
 import { type Bus } from '@whoosh/bus';
-import { agents, backbeat, type Principal } from '@whoosh/contracts';
+import { agents, backbeat, claimedWork, type Principal } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
 import { until } from '@whoosh/testkit';
 import { encodeWire } from 'hlc-ts';
@@ -171,6 +171,44 @@ describe('StatusClaims', () => {
     claim('claim-1', { state: 'completed', task_id: 't' });
     await until(async () => (await get('claim-1')).activity === 'idle');
     expect(await eventsOf('claim-1')).toEqual(['registered']);
+  });
+
+  test('an agent is shown as late and quiet, and the names of its files are in no view, row or event', async () => {
+    const works = (agentId: string, more: object) =>
+      claim(agentId, {
+        state: 'executing',
+        task_id: agentId,
+        metadata: { repository: 'shop-key', files: ['cart.ts', `${agentId}.ts`], ...more },
+      });
+    await register('files-1');
+    await register('files-2');
+    // The return of an agent is stored in the history together with its claim.
+    await caller.call(
+      agents.setAgentStatus,
+      { agent_id: 'files-1', status: 'offline' },
+      { principal: SERVICE },
+    );
+    works('files-2', {});
+    const view = await until(async () => {
+      works('files-1', { due_beat: 0, quiet_seconds: 660, files_omitted: 3 });
+      const one = await get('files-1');
+      return one.status === 'online' && one;
+    });
+    expect(view.last_claim).toMatchObject({
+      is_late: true,
+      is_quiet: true,
+      quiet_seconds: 660,
+      files_changed: 5,
+    });
+    const asked = { agent_id: 'files-1', others: ['files-2'] };
+    const { items } = await caller.call(claimedWork.listSharedFiles, asked);
+    expect(items).toMatchObject([{ agent_id: 'files-2', files: ['cart.ts'] }]);
+    const tables = ['agents', 'orchestrator_history', 'orchestrator_outbox'] as const;
+    const rows = await Promise.all(
+      tables.map((table) => environment.db.selectFrom(table).selectAll().execute()),
+    );
+    expect(JSON.stringify(rows[1])).toContain('quietSeconds');
+    expect(JSON.stringify([view, rows])).not.toMatch(/cart\.ts|shop-key/);
   });
 
   test('a claim that breaks the contract or comes from another agent changes nothing', async () => {

@@ -1,9 +1,10 @@
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import { backbeat } from '@whoosh/contracts';
+import { backbeat, claimedWork } from '@whoosh/contracts';
 import * as z from 'zod';
 import { ClaimScanner } from './claim-scanner.ts';
 import { type StreamPosition, readMarker, readRotation } from './control-decoder.ts';
-import { type ClaimFacts, type StreamEntry } from './domain/entry.ts';
+import { type ClaimFacts, type StreamEntry, type WorkFacts } from './domain/entry.ts';
+import { writeFileList } from './domain/file-lists.ts';
 
 /** A claim with the synonyms of states that the schema accepts. */
 type ClaimOnWire = z.input<typeof backbeat.StatusClaim>;
@@ -64,7 +65,8 @@ export function readEntry(
 
 function factsOf(body: ClaimOnWire): ClaimFacts {
   const { hlc, state } = body;
-  return {
+  const work = claimedWork.readWorkMetadata(body.metadata);
+  const facts = {
     // Not the token of the subject, because a part of a string keeps the whole string in memory.
     agent: body.agent_id,
     beat: body.beat_index,
@@ -76,6 +78,16 @@ function factsOf(body: ClaimOnWire): ClaimFacts {
     beatsLeft: body.beats_left,
     isComplete: body.progress === 1,
     hlc: Number.parseInt(hlc.slice(0, 4) + hlc.slice(5, 9) + hlc.slice(10), 16),
+  };
+  return work === undefined ? facts : { ...facts, work: workFactsOf(work) };
+}
+
+function workFactsOf(work: claimedWork.WorkMetadata): WorkFacts {
+  const { due_beat: dueBeat, quiet_seconds: quietSeconds = 0, repository, files } = work;
+  return {
+    dueBeat,
+    isQuiet: quietSeconds >= claimedWork.QUIET_AFTER_SECONDS,
+    files: repository === undefined || files === undefined ? undefined : writeFileList(repository, files),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { agents, deployments } from '@whoosh/contracts';
 import { type Command } from 'commander';
 import { type Context } from '../context.ts';
-import { brokenPromise, lateStart } from '../domain/promises.ts';
+import { brokenPromise, lateStart, openPromise, workText } from '../domain/promises.ts';
 import { table } from '../domain/table.ts';
 import { type Run } from './command.ts';
 
@@ -14,12 +14,17 @@ interface Row {
   readonly agent: string;
   readonly state: string;
   readonly promise: string | undefined;
+  /** What it says when the agent is not late. */
+  readonly open: string;
+  readonly isQuiet: boolean;
   readonly view: Agent | deployments.DeploymentView;
 }
 
 export function addAgentCommand(program: Command, run: Run): void {
   const command = program.command('agents').description('list agents, and those that break a promise');
-  command.option('--late', 'only agents that are late').option('--all', 'also agents that are offline');
+  command
+    .option('--late', 'only agents that are late or quiet')
+    .option('--all', 'also agents that are offline');
   run(command, listAgents);
 }
 
@@ -41,31 +46,29 @@ async function listAgents(
       agent: view.agent_id,
       state: `deployment ${view.status}`,
       promise: lateStart(view, atMs),
+      open: '–',
+      isQuiet: false,
       view,
     })),
     ...views
       .filter(({ source, status }) => source !== 'profile' && (all || status !== 'offline'))
       .map((view) => ({
         agent: view.agent_id,
-        state: stateOf(view),
+        state: workText(view),
         promise: brokenPromise(view, atMs),
+        open: openPromise(view),
+        isQuiet: view.status === 'online' && view.last_claim?.is_quiet === true,
         view,
       })),
-  ].filter(({ promise }) => !late || promise !== undefined);
-  const lines = rows.map(({ agent, state, promise }) => [
+  ].filter(({ promise, isQuiet }) => !late || isQuiet || promise !== undefined);
+  const lines = rows.map(({ agent, state, promise, open }) => [
     agent,
     state,
-    promise === undefined ? 'on time' : `LATE: ${promise}`,
+    promise === undefined ? open : `LATE: ${promise}`,
   ]);
   const empty = late ? 'No agent is late.' : 'No agent runs. A task or brief starts some.';
   print(
     rows.map(({ view, promise }) => ({ ...view, broken_promise: promise ?? null })),
     rows.length === 0 ? empty : table(['AGENT', 'STATE', 'PROMISE'], lines, terminal),
   );
-}
-
-function stateOf({ status, last_claim: claim }: Agent): string {
-  if (status !== 'online' || claim === null) return status;
-  const left = claim.beats_left === null ? '' : `, ${claim.beats_left} beats left`;
-  return `${claim.state}${left}`;
 }

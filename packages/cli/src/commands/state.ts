@@ -43,9 +43,7 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
   const briefs = stagesOf(allTasks);
   const attention = attentionOf(allTasks);
   const failing = Object.entries(readiness.failing ?? {}).map(([service, why]) => `${service}: ${why}`);
-  const tempo = beat.connected
-    ? `beat ${beat.beat_index} at ${beat.target_bpm} BPM, ${beat.phase}`
-    : 'no beat arrives';
+  const tempo = beat.connected ? `beat ${beat.beat_index} at ${beat.target_bpm} BPM` : 'no beat arrives';
   print(
     {
       readiness,

@@ -1,6 +1,6 @@
 import type { agents } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import { brokenPromise, lateStart } from './promises.ts';
+import { brokenPromise, lateStart, openPromise, workText } from './promises.ts';
 
 const AT = '2026-01-01T00:00:00Z';
 const NOW_MS = Date.parse('2026-01-01T00:00:20Z');
@@ -24,7 +24,7 @@ describe('an agent', () => {
       'promised a result by beat 108, 2 beats ago',
     ],
     ['is on time until then', { last_claim: { ...claim, beat_index: 108 } }, undefined],
-    ['is on time without a promise', { last_claim: { ...claim, due_beat: null } }, undefined],
+    ['is not late without a promise', { last_claim: { ...claim, due_beat: null } }, undefined],
     ['owes nothing before its first StatusClaim', { last_claim: null }, undefined],
     [
       'is late when it is silent',
@@ -35,6 +35,19 @@ describe('an agent', () => {
   ])('%s', (_name, change, expected) => {
     expect(brokenPromise(agent(change), NOW_MS)).toBe(expected);
   });
+});
+
+test.each<[Partial<agents.LastClaim>, string, string]>([
+  [{ beat_index: 100, files_changed: 2 }, 'executing, 50 % done, 2 files changed', 'on time, 8 beats left'],
+  [
+    { due_beat: null, progress: null, quiet_seconds: 660, is_quiet: true },
+    'executing, quiet for 11 min',
+    'no estimate',
+  ],
+  [{ state: 'completed', due_beat: null, progress: 1 }, 'completed', '–'],
+])('the claim %o reads "%s" and "%s"', (change, work, promise) => {
+  const view = agent({ last_claim: { ...claim, ...change } });
+  expect([workText(view), openPromise(view)]).toEqual([work, promise]);
 });
 
 describe('a deployment', () => {

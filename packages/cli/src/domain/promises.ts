@@ -1,4 +1,4 @@
-/** Finds the promises that agents have not kept. */
+/** Describes the work of agents, and finds the promises that they have not kept. */
 import type { agents, deployments } from '@whoosh/contracts';
 import { unixMs } from '../unix-ms.ts';
 import { count, duration } from './words.ts';
@@ -7,7 +7,7 @@ type Agent = Pick<agents.AgentView, 'agent_id' | 'status' | 'last_seen' | 'last_
 type Deployment = Pick<deployments.DeploymentView, 'agent_id' | 'status' | 'desired' | 'healthy_deadline_at'>;
 
 /**
- * The promise that an agent has not kept, as a sentence. Undefined when it is on time. The beat of its last StatusClaim counts, not the
+ * The promise that an agent has not kept, as a sentence. Undefined when it is not late. The beat of its last StatusClaim counts, not the
  * current beat: the agent may have finished since then.
  */
 export function brokenPromise(
@@ -20,6 +20,28 @@ export function brokenPromise(
   const due = claim?.due_beat ?? null;
   if (claim === null || due === null || claim.beat_index <= due) return undefined;
   return `promised a result by beat ${due}, ${count(claim.beat_index - due, 'beat')} ago`;
+}
+
+const AT_REST: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
+
+/** Such as "executing, 40 % done, 3 files changed, quiet for 11 min". */
+export function workText({ status, last_claim: claim }: Agent): string {
+  if (status !== 'online' || claim === null) return status;
+  if (AT_REST.has(claim.state)) return claim.state;
+  const { progress, files_changed: files = 0, quiet_seconds: quietSeconds = 0 } = claim;
+  return [
+    claim.state,
+    ...(progress === null ? [] : [`${Math.floor(progress * 100 + 1e-6)} % done`]),
+    ...(files === 0 ? [] : [`${count(files, 'file')} changed`]),
+    ...(claim.is_quiet === true ? [`quiet for ${duration(quietSeconds * 1_000)}`] : []),
+  ].join(', ');
+}
+
+/** For an agent that is not late. Without a promise, nobody knows whether it is on time. */
+export function openPromise({ status, last_claim: claim }: Agent): string {
+  if (status !== 'online' || claim === null || AT_REST.has(claim.state)) return '–';
+  if (claim.due_beat === null) return 'no estimate';
+  return `on time, ${count(claim.due_beat - claim.beat_index, 'beat')} left`;
 }
 
 /** Agents that were started and have not reported in time. They are not in the list of agents yet. */

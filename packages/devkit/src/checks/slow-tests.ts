@@ -43,6 +43,7 @@ const LONG_WORK_OF_AGENTS = [
     'commits',
     'conflicts',
     'council',
+    'overlaps',
     'proof',
     'proof-rounds',
     'requests',

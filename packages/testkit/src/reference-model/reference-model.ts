@@ -11,6 +11,7 @@ import { ReferenceRotations } from './reference-rotations.ts';
 import { NO_SIGNATURES, type SignatureRules, verdictOf } from './signature-verdict.ts';
 import { kindOf, parse, type StoredMessage } from './stored-message.ts';
 import { type Claim, ReferencePromises } from './reference-promises.ts';
+import { referenceWork } from './reference-work.ts';
 
 /** The defined part of a report: numbers, and the categories and counts of its issues in their order. */
 export type ReportNumbers = Omit<backbeat.BarReport, 'issues' | 'type'> & {
@@ -111,6 +112,7 @@ export class ReferenceModel {
       ['missed_windows', marker.missed_windows],
       ['missed_beats', marker.missed_beats],
       ['broken_promises', sums.broken],
+      ...referenceWork(members),
       ['late_claims', this.#late],
       ['silent_agents', silent],
       ...REFUSALS.map((reason): [string, number] => [`invalid_claims_${reason}`, this.#refused[reason] ?? 0]),

@@ -1,4 +1,4 @@
-import { type backbeat } from '@whoosh/contracts';
+import { type backbeat, claimedWork } from '@whoosh/contracts';
 import { type StoredMessage } from './stored-message.ts';
 
 export interface Claim {
@@ -18,6 +18,13 @@ export interface WindowSums {
 }
 
 const PROMISE_BEATS_MAX = 64;
+
+/** A stated beat is a promise only during its last 64 beats. */
+function dueOf({ beat_index: beat, beats_left: left, metadata }: backbeat.StatusClaim): number | undefined {
+  const stated = claimedWork.readWorkMetadata(metadata)?.due_beat;
+  if (stated === undefined) return left === undefined ? undefined : beat + Math.min(PROMISE_BEATS_MAX, left);
+  return stated < beat || stated - beat > PROMISE_BEATS_MAX ? undefined : stated;
+}
 
 /** Reviews and promises across windows. */
 export class ReferencePromises {
@@ -45,11 +52,11 @@ export class ReferencePromises {
           if (body.state === 'failed' || body.beat_index > due) broken += 1;
           else if (isHelp) helped.add(work);
         }
-      } else if (body.state !== 'idle' && body.beats_left !== undefined) {
+      } else if (body.state !== 'idle') {
         const isHelp = body.state === 'helping';
         const key = `${work} ${isHelp ? 'help' : 'own'}`;
-        const due = body.beat_index + Math.min(PROMISE_BEATS_MAX, body.beats_left);
-        if (!this.#open.has(key)) this.#open.set(key, { due, isHelp });
+        const due = dueOf(body);
+        if (due !== undefined && !this.#open.has(key)) this.#open.set(key, { due, isHelp });
       }
     }
     for (const [key, { due }] of this.#open) {

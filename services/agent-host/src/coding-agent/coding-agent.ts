@@ -16,6 +16,8 @@ export interface TurnEnd {
 export interface AgentEvent {
   /** The title of the tool that runs now. Undefined while the agent thinks or writes. */
   readonly tool: string | undefined;
+  /** Set when the agent has sent its plan: the finished share, or null for an empty plan. */
+  readonly progress?: number | null;
 }
 
 /** A running coding agent with one session. */

@@ -43,6 +43,7 @@ export class CommandAgent implements CodingAgent {
       onEvent({ tool });
       onUpdate({ sessionUpdate: 'agent_message_chunk', content: { type: 'text', text: chunk } });
     });
+    program.child.stderr.on('data', () => onEvent({ tool }));
     const { promise: stopped, resolve } = Promise.withResolvers<undefined>();
     const stop = () => {
       program.child.kill('SIGTERM');

@@ -1,4 +1,11 @@
-import { backbeat } from '@whoosh/contracts';
+import { backbeat, claimedWork } from '@whoosh/contracts';
+
+/** The paths that an agent has changed in its round. */
+export interface FilesInWork {
+  /** As `TaskWork.claims` names it. */
+  readonly repository: string;
+  readonly paths: readonly string[];
+}
 
 /** What the host does at this moment. The StatusClaims report it. */
 export interface Activity {
@@ -7,8 +14,25 @@ export interface Activity {
   readonly taskId?: string;
   /** Such as the tool that the coding agent uses. */
   readonly notes?: string;
-  /** When the present turn ends at the latest, in monotonic time: the clock of the machine can be changed during the turn. */
-  readonly deadlineAtMs?: number;
+  /** The finished share of the coding agent's own plan. Null when it has no plan. */
+  readonly progress?: number | null | undefined;
+  /** The time since the last activity of the coding agent. Undefined while it has no turn. */
+  readonly quietMs?: () => number | undefined;
+  /** When the round should end, in monotonic time: the clock of the machine can be changed during the round. */
+  readonly dueAtMs?: number | undefined;
+  readonly files?: FilesInWork | undefined;
+}
+
+interface Beat {
+  readonly index: number;
+  readonly tempoBpm: number;
+}
+
+/** A promise in beats, and what it was computed from. */
+export interface BeatPromise {
+  readonly dueAtMs: number;
+  readonly beat: Beat;
+  readonly dueBeat: number;
 }
 
 type Claim = Omit<backbeat.StatusClaim, 'type' | 'agent_id' | 'beat_index' | 'hlc'>;
@@ -16,16 +40,29 @@ type Claim = Omit<backbeat.StatusClaim, 'type' | 'agent_id' | 'beat_index' | 'hl
 const NOTES_CHARACTERS_MAX = 200;
 const MINUTE_MS = 60_000;
 
-/** The StatusClaim of an activity. The promise is the time limit of the turn, because nobody knows when the agent will be ready. */
+/** The due beat stays fixed. It is computed again only when beats get another meaning: at a new tempo, and when the pulse begins again at 0. */
+export function promiseOf(
+  { dueAtMs }: Activity,
+  {
+    before,
+    beat,
+    nowMs,
+  }: { readonly before: BeatPromise | undefined; readonly beat: Beat; readonly nowMs: number },
+): BeatPromise | undefined {
+  if (dueAtMs === undefined) return undefined;
+  const isSameCount = before?.dueAtMs === dueAtMs && before.beat.index <= beat.index;
+  if (isSameCount && (before.beat.tempoBpm === beat.tempoBpm || before.dueBeat < beat.index))
+    return { ...before, beat };
+  const beats = Math.ceil(((dueAtMs - nowMs) * beat.tempoBpm) / MINUTE_MS);
+  return { dueAtMs, beat, dueBeat: Math.max(0, beat.index + beats) };
+}
+
+/** The StatusClaim of an activity. It has no promise without an estimate, and no progress without a plan. */
 export function claimOf(
   activity: Activity,
-  {
-    taskId,
-    tempoBpm,
-    nowMs,
-  }: { readonly taskId: string | undefined; readonly tempoBpm: number; readonly nowMs: number },
+  { taskId, promise }: { readonly taskId: string | undefined; readonly promise: BeatPromise | undefined },
 ): Claim {
-  const { state, notes, deadlineAtMs } = activity;
+  const { state, notes, progress, files } = activity;
   if (state === 'idle') return { state };
   const common = {
     state,
@@ -33,8 +70,18 @@ export function claimOf(
     ...(notes && { notes: notes.slice(0, NOTES_CHARACTERS_MAX) }),
   };
   if (state === 'completed') return { ...common, progress: 1, beats_left: 0 };
-  if (deadlineAtMs === undefined) return common;
-  const beats = Math.ceil((Math.max(0, deadlineAtMs - nowMs) * tempoBpm) / MINUTE_MS);
-  // A later beat gives the promise.
-  return beats > backbeat.BEATS_LEFT_MAX ? common : { ...common, beats_left: beats };
+  const beatsLeft = promise && Math.max(0, promise.dueBeat - promise.beat.index);
+  const quietMs = activity.quietMs?.();
+  const metadata = {
+    ...(promise && { due_beat: promise.dueBeat }),
+    ...(quietMs !== undefined && { quiet_seconds: Math.floor(quietMs / 1_000) }),
+    ...(files && { repository: files.repository, ...claimedWork.fitFiles(files.paths) }),
+  } satisfies claimedWork.WorkMetadata;
+  return {
+    ...common,
+    ...(typeof progress === 'number' && { progress }),
+    // At a fast tempo, only `due_beat` can name a promise that is many minutes away.
+    ...(beatsLeft !== undefined && beatsLeft <= backbeat.BEATS_LEFT_MAX && { beats_left: beatsLeft }),
+    ...(Object.keys(metadata).length > 0 && { metadata }),
+  };
 }

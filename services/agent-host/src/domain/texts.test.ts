@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { claimOf } from './activity.ts';
 import { fill } from './fill.ts';
 import { sanitizeCommitText } from './sanitize-commit-text.ts';
 import { limited, marked } from './marked.ts';
@@ -31,23 +30,4 @@ test('a long text says how much is missing', () => {
 
 test('only known names in braces are replaced', () => {
   expect(fill('{"url": "{model_url}", "a": {b}}', { model_url: 'u' })).toBe('{"url": "u", "a": {b}}');
-});
-
-test('the promise of a StatusClaim is the time limit of the turn', () => {
-  const now = { taskId: 't', tempoBpm: 2, nowMs: 60_000 };
-  const activity = { state: 'executing', notes: 'npm test', deadlineAtMs: 360_001 } as const;
-  expect(claimOf(activity, now)).toEqual({
-    state: 'executing',
-    task_id: 't',
-    notes: 'npm test',
-    beats_left: 11,
-  });
-  expect(claimOf({ state: 'completed' }, now)).toMatchObject({ progress: 1, beats_left: 0 });
-});
-
-test('a StatusClaim has no promise while the limit is more beats away than a promise can have', () => {
-  const activity = { state: 'executing', deadlineAtMs: 30 * 60_000 } as const;
-  const now = { taskId: 't', tempoBpm: 120, nowMs: 0 };
-  expect(claimOf(activity, now)).toEqual({ state: 'executing', task_id: 't' });
-  expect(claimOf(activity, { ...now, nowMs: 25 * 60_000 })).toMatchObject({ beats_left: 600 });
 });

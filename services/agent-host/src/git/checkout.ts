@@ -64,6 +64,9 @@ export class Checkout {
   /** For snapshots, which leave the index of the agent as it is. */
   readonly #index: Readonly<Record<'GIT_INDEX_FILE', string>>;
 
+  /** The tree in the index of {@link changedSince}. */
+  #compared: string | undefined;
+
   constructor(folder: string, branches: Branches, parts: CheckoutParts) {
     this.folder = folder;
     this.#branches = branches;
@@ -102,6 +105,23 @@ export class Checkout {
     const all = await this.#run(['commit-tree', '--no-gpg-sign', tree, ...parents], { input: 'snapshot' });
     await this.#parts.repository.take(this.folder, all.trim());
     return { head, mergeHead, tree };
+  }
+
+  /**
+   * The paths that differ from a tree, without ignored files. It may run while the agent works: it has an index of its own, writes no
+   * objects, and reads only the files whose size or time has changed.
+   */
+  async changedSince(tree: string): Promise<readonly string[]> {
+    const env = { GIT_INDEX_FILE: `${this.folder}.watched` };
+    if (this.#compared !== tree) {
+      this.#compared = undefined;
+      await this.#copyIndex(env.GIT_INDEX_FILE);
+      await this.#run(['read-tree', '--reset', tree], { env });
+      this.#compared = tree;
+    }
+    await this.#run(['update-index', '-q', '--ignore-submodules', '--refresh'], { env, accept: [0, 1] });
+    const args = ['ls-files', '--modified', '--others', '--exclude-standard', '-z'];
+    return (await this.#run(args, { env, hasPaths: true })).split('\0').slice(0, -1);
   }
 
   /** Files and folders of the last snapshot that only the list of well-known caches excludes. */
@@ -260,19 +280,22 @@ export class Checkout {
 
   async #stage(): Promise<string> {
     const env = this.#index;
-    const own = join(this.#gitFolder, 'index');
-    await rm(env.GIT_INDEX_FILE, { force: true });
-    await rm(`${env.GIT_INDEX_FILE}.lock`, { force: true });
-    if (existsSync(own)) {
-      // Git compares the content of files that are as new as the index.
-      const { atime, mtime } = await stat(own);
-      await copyFile(own, env.GIT_INDEX_FILE);
-      await utimes(env.GIT_INDEX_FILE, atime, mtime);
-    }
+    await this.#copyIndex(env.GIT_INDEX_FILE);
     const run = (args: readonly string[], options?: GitOptions) => this.#run(args, { ...options, env });
     await addNestedRepositories(this.folder, await this.submodules.paths(), run);
     await run(['add', '--all', '.']);
     return (await run(['write-tree', '--missing-ok'])).trim();
+  }
+
+  async #copyIndex(copy: string): Promise<void> {
+    const own = join(this.#gitFolder, 'index');
+    await rm(copy, { force: true });
+    await rm(`${copy}.lock`, { force: true });
+    if (!existsSync(own)) return;
+    // Git compares the content of files that are as new as the index.
+    const { atime, mtime } = await stat(own);
+    await copyFile(own, copy);
+    await utimes(copy, atime, mtime);
   }
 
   async #find(name: string): Promise<string | undefined> {

@@ -5,7 +5,7 @@ import { type Log } from '@whoosh/telemetry';
 import { type Cache } from '../cache/cache.ts';
 import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
 import { type Env } from '../config.ts';
-import { type Activity } from '../domain/activity.ts';
+import { type Activity, type FilesInWork } from '../domain/activity.ts';
 import { type TrustedInstalls } from '../environment/types.ts';
 import { type OpenRepository } from '../git/open-repository.ts';
 import { type Transcript } from '../transcript/transcript.ts';
@@ -42,6 +42,7 @@ export interface Round {
   /** Returns the id of the attachment. */
   readonly uploadScreenshot: (name: string, content: Uint8Array) => Promise<string>;
   readonly report: (activity: Activity) => void;
+  readonly reportFiles: (files: FilesInWork) => void;
   readonly reportWait: ReportWait;
   /** For people who watch the agent. */
   readonly transcript: Transcript;

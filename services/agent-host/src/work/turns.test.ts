@@ -1,6 +1,7 @@
 import { quietLog } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
+import { type Activity } from '../domain/activity.ts';
 import { Turns } from './turns.ts';
 import { WorkingTime } from './working-time.ts';
 
@@ -31,7 +32,7 @@ async function startTurns({
   const workingTime = await WorkingTime.open((ownMs) => Promise.resolve(ownMs));
   const round = {
     signal: new AbortController().signal,
-    report: () => undefined,
+    report: vi.fn<(activity: Activity) => void>(),
     reportWait: vi.fn<(wait: unknown) => Promise<void>>(() => Promise.resolve()),
     log: quietLog(),
     endPrograms: () => Promise.resolve(),
@@ -47,6 +48,8 @@ async function startTurns({
     turns,
     workingTime,
     reportWait: round.reportWait,
+    activity: () => round.report.mock.lastCall?.[0],
+    onEvent: round.startAgent.mock.calls[0]?.[0].onEvent,
     watcher: round.startAgent.mock.calls[0]?.[0].watcher,
   };
 }
@@ -134,4 +137,59 @@ test('an answer that was cut off is continued, but not without end', async () =>
   expect(await turns.take('Work.')).toBe('whole');
   expect(prompt.mock.lastCall?.[0]).toContain('was cut off');
   await expect(turns.take('Work.')).rejects.toThrow('5 answers in a row were cut off');
+});
+
+test('an agent is quiet since its last event or model call, but not while it waits for the provider', async () => {
+  const { turns, activity, onEvent, watcher } = await startTurns({ hasOpenCall: false });
+  await using _turns = turns;
+  void turns.take('Work.').catch(() => undefined);
+  const quietAfter = async (minutes: number) => {
+    await vi.advanceTimersByTimeAsync(minutes * MINUTE_MS);
+    return Math.round((activity()?.quietMs?.() ?? Number.NaN) / MINUTE_MS);
+  };
+  // The program of a `command:` profile counts as a running tool.
+  onEvent?.({ tool: 'aider' });
+  expect(await quietAfter(11)).toBe(11);
+  watcher?.onServed();
+  expect(await quietAfter(2)).toBe(2);
+  watcher?.onAnswer(OVERLOAD);
+  expect(await quietAfter(6)).toBe(0);
+});
+
+test('an agent is not quiet during a model call, nor after its turn', async () => {
+  const { promise: ended, resolve } = Promise.withResolvers<{ stop: 'ended'; message: string }>();
+  const { turns, activity } = await startTurns({ hasOpenCall: true, prompt: () => ended });
+  await using _turns = turns;
+  const turn = turns.take('Work.');
+  await vi.advanceTimersByTimeAsync(6 * MINUTE_MS);
+  expect(activity()?.quietMs?.()).toBe(0);
+  resolve({ stop: 'ended', message: '' });
+  await turn;
+  expect(activity()?.quietMs?.()).toBeUndefined();
+});
+
+test('the progress of a plan ends with its prompt', async () => {
+  const prompt = vi.fn<CodingAgent['prompt']>().mockResolvedValue({ stop: 'ended', message: '' });
+  const { turns, activity, onEvent } = await startTurns({ hasOpenCall: false, prompt });
+  await using _turns = turns;
+  const turn = turns.take('Work.');
+  onEvent?.({ tool: undefined, progress: 0.5 });
+  onEvent?.({ tool: 'npm test' });
+  await turn;
+  expect(activity()).toMatchObject({ progress: 0.5, notes: 'npm test' });
+  await turns.take('Repair the check.');
+  expect(activity()?.progress).toBeNull();
+});
+
+test.each([
+  ['accepts it during its turn', () => Promise.resolve(true), ['Next.', 'Last.']],
+  ['refuses it during its turn', () => Promise.resolve(false), ['Next.\n\nA note.', 'Last.']],
+  ['cannot be steered', undefined, ['Next.\n\nA note.', 'Last.']],
+])('a note reaches an agent once and costs no turn when it %s', async (_, steer, prompts) => {
+  const prompt = vi.fn<CodingAgent['prompt']>().mockResolvedValue({ stop: 'ended', message: '' });
+  await using turns = (await startTurns({ hasOpenCall: false, prompt, steer })).turns;
+  await turns.tell('A note.');
+  await turns.take('Next.');
+  await turns.take('Last.');
+  expect(prompt.mock.calls.map(([text]) => text)).toEqual(prompts);
 });

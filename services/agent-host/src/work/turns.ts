@@ -41,12 +41,20 @@ export class Turns implements AsyncDisposable {
   readonly #state: Activity['state'];
   readonly #awake = new AwakeTime();
   readonly #wait: ProviderWait;
+  readonly #closing = new AbortController();
+  /** What the agent could not be told during a turn. */
+  readonly #untold: string[] = [];
   #agent: CodingAgent | undefined;
   #firstPrompt: string | undefined;
-  /** This and the time of the last event are in `#workMs`. */
+  /** This and the times of the last event and the last activity are in `#workMs`. */
   #turnEndsAtMs = 0;
   #tool: string | undefined;
   #lastEventMs = 0;
+  /** Unlike an event, a model call and a changed file count too. */
+  #activeAtMs = 0;
+  #progress: number | null = null;
+  #begun = 0;
+  #isInTurn = false;
   #refusal: string | undefined;
 
   private constructor(round: TurnsOptions, limits: TurnLimits, state: Activity['state']) {
@@ -92,12 +100,34 @@ export class Turns implements AsyncDisposable {
     return (await this.#agent?.steer?.(text)) ?? false;
   }
 
+  /** The number of the turn that runs now. */
+  get running(): number | undefined {
+    return this.#isInTurn ? this.#begun : undefined;
+  }
+
+  /** Aborts when the agent gets no further turn. */
+  get closed(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  /** Gives the agent a note that needs no answer: during its turn if possible, otherwise with its next prompt. It never causes a turn. */
+  async tell(note: string): Promise<void> {
+    if (!(await this.steer(note))) this.#untold.push(note);
+  }
+
+  noteActivity(): void {
+    this.#activeAtMs = this.#workMs;
+  }
+
   /**
    * Returns the agent's last message. Rejects with {@link TurnLimit} after a time limit. When the provider interrupts the agent, the turn
    * continues after a wait. This time counts as no work.
    */
-  async take(prompt: string): Promise<string> {
+  async take(request: string): Promise<string> {
+    const prompt = [request, ...this.#untold.splice(0)].join('\n\n');
     this.#firstPrompt ??= prompt;
+    // The plan of an earlier prompt says nothing about this one.
+    this.#progress = null;
     try {
       for (let next = prompt, cut = 0; cut < CUT_ANSWERS_MAX;) {
         try {
@@ -122,7 +152,16 @@ export class Turns implements AsyncDisposable {
   async #start(resume: string | undefined): Promise<void> {
     this.#agent = await this.#round.startAgent({
       resume,
-      watcher: this.#wait,
+      watcher: {
+        onAnswer: (failure) => {
+          this.#wait.onAnswer(failure);
+          this.noteActivity();
+        },
+        onServed: () => {
+          this.#wait.onServed();
+          this.noteActivity();
+        },
+      },
       onEvent: (event) => this.#onEvent(event),
     });
   }
@@ -164,6 +203,8 @@ export class Turns implements AsyncDisposable {
     if (ms === 0) throw new TurnLimit(tooLong);
     this.#turnEndsAtMs = this.#workMs + ms;
     const waitedBeforeMs = this.#wait.totalMs;
+    this.#begun += 1;
+    this.#isInTurn = true;
     this.#onEvent({ tool: undefined });
     const startedMs = performance.now();
     const limit = new AbortController();
@@ -193,11 +234,13 @@ export class Turns implements AsyncDisposable {
       if (stop === 'refused') throw new AgentUnusable('The model refused to work on this issue.');
       return { stop, message };
     } finally {
+      this.#isInTurn = false;
       clearInterval(watch);
     }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#closing.abort();
     this.#awake[Symbol.dispose]();
     this.#wait[Symbol.dispose]();
     await this.#agent?.[Symbol.asyncDispose]();
@@ -208,15 +251,25 @@ export class Turns implements AsyncDisposable {
     return this.#awake.ms - this.#wait.totalMs;
   }
 
-  #onEvent({ tool }: AgentEvent): void {
-    const nowMs = this.#workMs;
-    this.#lastEventMs = nowMs;
+  #onEvent({ tool, progress }: AgentEvent): void {
+    this.#lastEventMs = this.#activeAtMs = this.#workMs;
     this.#tool = tool;
+    if (progress !== undefined) this.#progress = progress;
+    // A late message of an agent must not hide what the host does now.
+    if (!this.#isInTurn) return;
     this.#round.report({
       state: this.#state,
-      deadlineAtMs: performance.now() + this.#turnEndsAtMs - nowMs,
+      progress: this.#progress,
+      quietMs: () => this.#quietMs(),
       ...(tool && { notes: tool }),
     });
+  }
+
+  /** An agent that waits for its model is not quiet. A tool without output is, because it may hang. */
+  #quietMs(): number | undefined {
+    if (!this.#isInTurn) return undefined;
+    if (this.#agent?.hasOpenModelCall === true || this.#wait.failure !== undefined) this.noteActivity();
+    return Math.max(0, this.#workMs - this.#activeAtMs);
   }
 
   #isSilent(): boolean {

@@ -1,4 +1,4 @@
-import { CONSUMERS, git, tasks as contract, work as workContract } from '@whoosh/contracts';
+import { claimedWork, CONSUMERS, git, tasks as contract, work as workContract } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { type Inbox } from '@whoosh/outbox';
 import { listFeedback } from '../feedback/calls/list-feedback.ts';
@@ -6,6 +6,7 @@ import { replyToTask } from '../feedback/calls/reply-to-task.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { getPushRefusal } from '../requests/get-push-refusal.ts';
+import { listOverlaps } from '../rounds/list-overlaps.ts';
 import { type Service } from '../shared/service.ts';
 import { getBaseResult, storeBaseResult } from './calls/base-results.ts';
 import { cancelTask } from './calls/cancel-task.ts';
@@ -40,9 +41,13 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.getTask, getTask(reading));
   bus.serve(contract.cancelTask, cancelTask(reading));
   bus.serve(contract.ingestTask, ingestTask(writing));
-  bus.serve(workContract.getWork, getWork({ ...reading, forge, access, comments, filesMax: needs.filesMax }));
+  bus.serve(
+    workContract.getWork,
+    getWork({ ...reading, clock, forge, access, comments, filesMax: needs.filesMax }),
+  );
   bus.serve(workContract.getPreferredProfile, getPreferredProfile({ ...reading, forge }));
   bus.serve(workContract.listFeedback, listFeedback(reading));
+  bus.serve(claimedWork.listOverlaps, listOverlaps(reading));
   bus.serve(workContract.replyToTask, replyToTask({ ...writing, work, comments, reconcileNow }));
   bus.serve(git.getPushRefusal, getPushRefusal({ ...reading, forge }));
   bus.serve(workContract.getBaseResult, getBaseResult({ ...reading, clock }));

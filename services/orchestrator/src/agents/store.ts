@@ -245,12 +245,16 @@ interface ClaimRow {
   readonly beats_left: number | null;
   readonly due_beat: number | null;
   readonly progress: number | null;
+  readonly quiet_seconds?: number | undefined;
+  readonly files_changed?: number | undefined;
   readonly at: string;
 }
 
-function claimRow({ beatIndex, taskId, beatsLeft, dueBeat, at, ...rest }: ReceivedClaim): ClaimRow {
+function claimRow(claim: ReceivedClaim): ClaimRow {
+  const { beatIndex, state, taskId, beatsLeft, dueBeat, progress, quietSeconds, filesChanged, at } = claim;
   const numbers = { beat_index: beatIndex, beats_left: beatsLeft, due_beat: dueBeat ?? null };
-  return { ...rest, ...numbers, task_id: taskId, at: toText(at) };
+  const work = { progress, quiet_seconds: quietSeconds, files_changed: filesChanged };
+  return { state, ...numbers, ...work, task_id: taskId, at: toText(at) };
 }
 
 function claimFromRow(row: ClaimRow): ReceivedClaim {
@@ -261,6 +265,8 @@ function claimFromRow(row: ClaimRow): ReceivedClaim {
     beatsLeft: row.beats_left,
     dueBeat: row.due_beat,
     progress: row.progress,
+    ...(row.quiet_seconds !== undefined && { quietSeconds: row.quiet_seconds }),
+    ...(row.files_changed !== undefined && { filesChanged: row.files_changed }),
     at: Date.parse(row.at),
   };
 }

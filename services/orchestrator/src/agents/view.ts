@@ -1,5 +1,6 @@
-import { type agents } from '@whoosh/contracts';
+import { type agents, claimedWork } from '@whoosh/contracts';
 import { type Agent, type ReceivedClaim } from './domain/agent.ts';
+import { isAtRest } from './domain/promised-beat.ts';
 import { toText } from '../time/convert.ts';
 
 export function agentView(agent: Agent): agents.AgentView {
@@ -28,13 +29,19 @@ export function agentView(agent: Agent): agents.AgentView {
 }
 
 function claimView(claim: ReceivedClaim): NonNullable<agents.AgentView['last_claim']> {
+  const { beatIndex, dueBeat, quietSeconds, filesChanged } = claim;
+  const isQuiet = !isAtRest(claim.state) && (quietSeconds ?? 0) >= claimedWork.QUIET_AFTER_SECONDS;
   return {
-    beat_index: claim.beatIndex,
+    beat_index: beatIndex,
     state: claim.state,
     task_id: claim.taskId,
     beats_left: claim.beatsLeft,
-    due_beat: claim.dueBeat ?? null,
+    due_beat: dueBeat ?? null,
+    ...(beatIndex > (dueBeat ?? beatIndex) && { is_late: true }),
     progress: claim.progress,
+    ...(quietSeconds !== undefined && { quiet_seconds: quietSeconds }),
+    ...(isQuiet && { is_quiet: true }),
+    ...(filesChanged !== undefined && { files_changed: filesChanged }),
     at: toText(claim.at),
   };
 }

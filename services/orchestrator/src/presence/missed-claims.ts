@@ -4,7 +4,7 @@ import { backbeat, STREAMS } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type ClaimVerifier, type ClaimMessage } from './claim-verifier.ts';
 import { type ReceivedClaim } from '../agents/domain/agent.ts';
-import { receivedClaim, readStatusClaim } from './status-claim.ts';
+import { readStatusClaim, receivedClaim, withoutFiles } from './status-claim.ts';
 
 /** An agent sends 1,200 claims in ten minutes at 120 BPM. The oldest are read first. */
 const CLAIMS_EACH_MAX = 2_000;
@@ -56,7 +56,7 @@ async function readClaims(consumer: Consumer, agentId: string, count: number): P
       const { data: payload, headers } = message;
       messages.push({
         agentId,
-        claim: receivedClaim(claim, storedAt),
+        claim: withoutFiles(receivedClaim(claim, storedAt)),
         receivedAt: storedAt,
         payload,
         headers,

@@ -1,17 +1,24 @@
-import { agents as contract } from '@whoosh/contracts';
+import { agents as contract, type claimedWork } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { pause, Semaphore } from '@whoosh/lifecycle';
 import { type Clock, type Instant, LogThrottle } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { type Agent, type AgentInput, type ReceivedClaim } from '../agents/domain/agent.ts';
+import {
+  type Agent,
+  type AgentInput,
+  type ClaimWithFiles,
+  type ReceivedClaim,
+} from '../agents/domain/agent.ts';
 import { changesAgent } from './domain/claim-age.ts';
 import { CLOCK_DIFFERENCE_MS_MAX, limitMs } from '../time/domain/limits.ts';
+import { FilesInWork } from './domain/files-in-work.ts';
 import { TrackedAgents } from './domain/tracked-agents.ts';
 import { UnknownAgents } from './domain/unknown-agents.ts';
 import { isWorthVerifying } from './domain/worth-verifying.ts';
 import { changeDeployment } from '../deployments/entity.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type PresenceMetrics } from './metrics.ts';
+import { withoutFiles } from './status-claim.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 import { type TimeGaps } from '../time/time-gaps.ts';
@@ -59,6 +66,7 @@ const ACTOR = { by: 'orchestrator' };
 export class Presence {
   readonly #options: PresenceOptions;
   readonly #tracked = new TrackedAgents();
+  readonly #files = new FilesInWork();
   readonly #unknown = new UnknownAgents(UNKNOWN_AGENTS_MAX);
   /** Agents with a change that is being stored. */
   readonly #changing = new Set<string>();
@@ -83,10 +91,17 @@ export class Presence {
     this.#options.metrics.agentsTracked.set(this.#tracked.size);
   }
 
-  receiveClaim(agentId: string, claim: ReceivedClaim): void {
+  receiveClaim(agentId: string, received: ClaimWithFiles): void {
+    const claim = withoutFiles(received);
     const result = this.#tracked.receive(agentId, claim);
+    if (result === 'kept' || result === 'changes') this.#files.receive(agentId, claim, received.files);
     if (result === 'unknown') this.#unknown.receive(agentId, claim);
     else if (result === 'changes') this.#storeChange(agentId, claim);
+  }
+
+  sharedFiles(agentId: string, others: readonly string[]): claimedWork.SharedFiles[] {
+    const { clock, beatMs } = this.#options;
+    return this.#files.shared(agentId, others, clock.now() - limitMs(contract.STALE_AFTER, beatMs()));
   }
 
   isWorthVerifying(agentId: string, claim: ReceivedClaim): boolean {

@@ -2,6 +2,7 @@ import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { beatMsOf } from '@whoosh/beat-rules';
 import { type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
+import { claimedWork } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
 import { type Registry } from '@whoosh/telemetry';
 import { TimeGaps } from '../time/time-gaps.ts';
@@ -45,6 +46,9 @@ export function startPresence(options: StartPresenceOptions, resources: AsyncDis
   );
   resources.use(
     new ClaimSubscriber({ ...options, metrics, verifier, presence, currentBeat: () => currentBeat(beat) }),
+  );
+  bus.serve(claimedWork.listSharedFiles, ({ agent_id: agentId, others }) =>
+    Promise.resolve({ items: presence.sharedFiles(agentId, others) }),
   );
   return presence;
 }

@@ -1,6 +1,6 @@
-import { backbeat } from '@whoosh/contracts';
+import { backbeat, claimedWork } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type ReceivedClaim } from '../agents/domain/agent.ts';
+import { type ClaimWithFiles, type ReceivedClaim } from '../agents/domain/agent.ts';
 
 /** Returns undefined for bytes that are no valid StatusClaim. */
 export function readStatusClaim(bytes: Uint8Array): backbeat.StatusClaim | undefined {
@@ -12,9 +12,9 @@ export function readStatusClaim(bytes: Uint8Array): backbeat.StatusClaim | undef
   }
 }
 
-/** The part of a claim that the registry stores. */
-export function receivedClaim(claim: backbeat.StatusClaim, at: Instant): ReceivedClaim {
-  return {
+/** The part of a claim that the orchestrator needs. */
+export function receivedClaim(claim: backbeat.StatusClaim, at: Instant): ClaimWithFiles {
+  const received = {
     beatIndex: claim.beat_index,
     state: claim.state,
     taskId: claim.task_id ?? null,
@@ -22,4 +22,19 @@ export function receivedClaim(claim: backbeat.StatusClaim, at: Instant): Receive
     progress: claim.progress ?? null,
     at,
   };
+  const work = claimedWork.readWorkMetadata(claim.metadata);
+  if (work === undefined) return received;
+  const { due_beat: due, quiet_seconds: quietSeconds, files, files_omitted: omitted = 0 } = work;
+  return {
+    ...received,
+    ...(due !== undefined && { statedDueBeat: due }),
+    ...(quietSeconds !== undefined && { quietSeconds }),
+    ...(files && { files, filesChanged: files.length + omitted }),
+  };
+}
+
+export function withoutFiles(claim: ClaimWithFiles): ReceivedClaim {
+  if (claim.files === undefined) return claim;
+  const { files: _, ...rest } = claim;
+  return rest;
 }

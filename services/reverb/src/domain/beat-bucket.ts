@@ -1,4 +1,5 @@
 import { type ClaimFacts } from './entry.ts';
+import { type FileLists } from './file-lists.ts';
 
 /** Different claims of one agent for one beat. Limits the memory per agent and beat. */
 const CLAIMS_PER_AGENT_BEAT_MAX = 16;
@@ -14,12 +15,14 @@ export type AddResult = 'added' | 'copy' | 'flood';
 /** The claims of one beat by agent, in the order of the stream. */
 export class BeatBucket {
   readonly byAgent = new Map<string, KeptClaim>();
+  /** One entry for each claim that holds a list. */
+  readonly heldLists: string[] = [];
   claims = 0;
 
-  add(facts: ClaimFacts, storedAtMs: number): AddResult {
+  add(facts: ClaimFacts, storedAtMs: number, lists: FileLists): AddResult {
     const first = this.byAgent.get(facts.agent);
     if (first === undefined) {
-      this.byAgent.set(facts.agent, kept(facts, storedAtMs));
+      this.byAgent.set(facts.agent, this.#keep(facts, storedAtMs, lists));
       this.claims += 1;
       return 'added';
     }
@@ -31,9 +34,19 @@ export class BeatBucket {
       length += 1;
     }
     if (length > CLAIMS_PER_AGENT_BEAT_MAX) return 'flood';
-    last.next = kept(facts, storedAtMs);
+    last.next = this.#keep(facts, storedAtMs, lists);
     this.claims += 1;
     return 'added';
+  }
+
+  #keep(facts: ClaimFacts, storedAtMs: number, lists: FileLists): KeptClaim {
+    const claim = kept(facts, storedAtMs);
+    const { work } = facts;
+    if (work === undefined) return claim;
+    if (typeof work.files !== 'string') return { ...claim, work };
+    const files = lists.hold(work.files) ?? null;
+    if (files !== null) this.heldLists.push(files);
+    return { ...claim, work: { ...work, files } };
   }
 }
 

@@ -1,13 +1,23 @@
 import { backbeat } from '@whoosh/contracts';
 import { type BeatBucket, type KeptClaim } from './beat-bucket.ts';
-import { type ClaimFacts } from './entry.ts';
+import { type ClaimFacts, type WorkFacts } from './entry.ts';
 import { type WindowGrid } from './horizon.ts';
 import { type OpenPromise } from './promise-tracker.ts';
 import { type InvalidCounts } from './report.ts';
 import { type AwaitedRotation } from './rotation-tracker.ts';
 
-/** A claim as a row: agent, beat, stored at, state, task, beats left, complete, hlc. */
-export type ClaimRow = readonly [string, number, number, number, string, number | null, 0 | 1, number];
+/** A claim as a row: agent, beat, stored at, state, task, beats left, complete, hlc, work. */
+export type ClaimRow = readonly [
+  string,
+  number,
+  number,
+  number,
+  string,
+  number | null,
+  0 | 1,
+  number,
+  WorkFacts?,
+];
 
 /** The state after a marker. Reading continues behind `sequence`. */
 export interface BookCheckpoint {
@@ -27,7 +37,7 @@ export function rowsOf(beat: number, bucket: BeatBucket): ClaimRow[] {
   for (const [agent, first] of bucket.byAgent) {
     for (let claim: KeptClaim | undefined = first; claim !== undefined; claim = claim.next) {
       const state = backbeat.CLAIM_STATES.indexOf(claim.state);
-      rows.push([
+      const row = [
         agent,
         beat,
         claim.storedAtMs,
@@ -36,14 +46,15 @@ export function rowsOf(beat: number, bucket: BeatBucket): ClaimRow[] {
         claim.beatsLeft ?? null,
         claim.isComplete ? 1 : 0,
         claim.hlc,
-      ]);
+      ] as const;
+      rows.push(claim.work === undefined ? row : [...row, claim.work]);
     }
   }
   return rows;
 }
 
 export function claimFromRow(row: ClaimRow): { facts: ClaimFacts; storedAtMs: number } {
-  const [agent, beat, storedAtMs, state, task, beatsLeft, complete, hlc] = row;
+  const [agent, beat, storedAtMs, state, task, beatsLeft, complete, hlc, work] = row;
   const facts: ClaimFacts = {
     agent,
     beat,
@@ -52,6 +63,7 @@ export function claimFromRow(row: ClaimRow): { facts: ClaimFacts; storedAtMs: nu
     beatsLeft: beatsLeft ?? undefined,
     isComplete: complete === 1,
     hlc,
+    ...(work && { work }),
   };
   return { facts, storedAtMs };
 }

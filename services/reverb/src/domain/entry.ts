@@ -30,6 +30,14 @@ export type InvalidMessage = {
   };
 }[InvalidMessageKind];
 
+/** The parts of `metadata` that reports need. Checkpoints store this object as it is. */
+export interface WorkFacts {
+  readonly dueBeat?: number | undefined;
+  readonly isQuiet?: boolean | undefined;
+  /** A text of `writeFileList`. Null when reverb had no room for it. */
+  readonly files?: string | null | undefined;
+}
+
 /** The parts of a StatusClaim that reports need. */
 export interface ClaimFacts {
   readonly agent: string;
@@ -42,6 +50,8 @@ export interface ClaimFacts {
   readonly isComplete: boolean;
   /** The wire timestamp as a number of 48 bits. Detects copies; do not use it to compare times. */
   readonly hlc: number;
+  /** Missing in most claims, so that they need no memory for it. */
+  readonly work?: WorkFacts;
 }
 
 interface Stored {

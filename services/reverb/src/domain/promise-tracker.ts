@@ -1,4 +1,5 @@
 import { type backbeat } from '@whoosh/contracts';
+import { type WorkFacts } from './entry.ts';
 
 /** A promise covers at most this many beats. */
 const PROMISE_BEATS_MAX = 64;
@@ -17,6 +18,7 @@ interface Claimed {
   readonly task: string;
   readonly state: backbeat.ClaimState;
   readonly beatsLeft: number | undefined;
+  readonly work?: WorkFacts;
 }
 
 /** The effect of one claim on the promises of its agent and task. */
@@ -83,13 +85,15 @@ export class PromiseTracker {
     this.#size = 0;
   }
 
-  #promise(agent: string, beat: number, { task, state, beatsLeft }: Claimed): void {
-    if (beatsLeft === undefined || this.#size >= PROMISES_MAX) return;
+  #promise(agent: string, beat: number, claim: Claimed): void {
+    const { task, state } = claim;
+    const dueBeat = dueBeatOf(claim, beat);
+    if (dueBeat === undefined || this.#size >= PROMISES_MAX) return;
     const isHelp = state === 'helping';
     const known = this.#byAgent.get(agent);
     if (known !== undefined)
       for (const open of known) if (open.task === task && open.isHelp === isHelp) return;
-    this.#add({ agent, task, isHelp, dueBeat: beat + Math.min(beatsLeft, PROMISE_BEATS_MAX) }, known);
+    this.#add({ agent, task, isHelp, dueBeat }, known);
   }
 
   #settle(agent: string, beat: number, task: string, isDone: boolean): PromiseOutcome {
@@ -122,6 +126,16 @@ export class PromiseTracker {
     if (left.length === 0) this.#byAgent.delete(agent);
     else if (left.length < before.length) this.#byAgent.set(agent, left);
   }
+}
+
+/**
+ * A promise with `metadata.due_beat` is not shortened: it is followed from 64 beats before its end. After its end it is no new promise,
+ * so it breaks only once.
+ */
+function dueBeatOf({ beatsLeft, work }: Claimed, beat: number): number | undefined {
+  const stated = work?.dueBeat;
+  if (stated !== undefined) return stated >= beat && stated <= beat + PROMISE_BEATS_MAX ? stated : undefined;
+  return beatsLeft === undefined ? undefined : beat + Math.min(beatsLeft, PROMISE_BEATS_MAX);
 }
 
 function isAnyDue(promises: readonly OpenPromise[], throughBeat: number): boolean {

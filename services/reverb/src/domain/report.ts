@@ -1,6 +1,10 @@
-import { backbeat } from '@whoosh/contracts';
+import { backbeat, claimedWork } from '@whoosh/contracts';
 import { INVALID_REASONS, type InvalidReason } from './entry.ts';
 import { type RollUp } from './roll-up.ts';
+import { type WorkSums } from './window-work.ts';
+
+/** The contract allows 500. The rest is for the number of agents that are not named. */
+const NAMING_CHARACTERS_MAX = 480;
 
 export type InvalidCounts = Readonly<Partial<Record<InvalidReason, number>>>;
 
@@ -62,6 +66,7 @@ function issuesOf({
       'beats of the window, or the next downbeat, without a live frame',
     ),
     issue('warning', 'broken_promises', rollUp.broken, 'promises that were not kept in time'),
+    ...workIssues(rollUp.work),
     issue('warning', 'late_claims', late, 'claims stored after their window was closed'),
     issue('info', 'silent_agents', silent, 'agents of the window before that did not report'),
     ...INVALID_REASONS.map((reason) =>
@@ -74,6 +79,40 @@ function issuesOf({
     ),
   ];
   return candidates.filter(({ count }) => count > 0);
+}
+
+/** Every agent can read a report. So these issues name agents, but no task, file or repository. */
+function workIssues({ late, quiet, overlapping, sharedFiles, uncompared }: WorkSums): backbeat.ReportIssue[] {
+  const files = sharedFiles === 1 ? '1 file' : `${sharedFiles} files`;
+  const minutes = claimedWork.QUIET_AFTER_SECONDS / 60;
+  return [
+    agentsIssue(
+      'overlapping_work',
+      overlapping,
+      `agents that change the same files as another one (${files})`,
+    ),
+    agentsIssue('late_agents', late, 'agents that still work after their promised beat'),
+    agentsIssue('quiet_agents', quiet, `agents that are quiet for ${minutes} min or more`),
+    issue(
+      'info',
+      'files_not_compared',
+      uncompared,
+      'agents whose files were beyond the limit of all open windows',
+    ),
+  ];
+}
+
+function agentsIssue(category: string, agents: readonly string[], text: string): backbeat.ReportIssue {
+  let description = `${text}:`;
+  for (const [index, agent] of agents.entries()) {
+    const longer = `${description}${index === 0 ? '' : ','} ${agent}`;
+    if (longer.length > NAMING_CHARACTERS_MAX) {
+      description += ` and ${agents.length - index} more`;
+      break;
+    }
+    description = longer;
+  }
+  return issue('warning', category, agents.length, description);
 }
 
 const REASON_TEXTS: Readonly<Record<InvalidReason, string>> = {

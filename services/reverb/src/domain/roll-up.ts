@@ -2,6 +2,7 @@ import { type backbeat } from '@whoosh/contracts';
 import { type BeatBucket, type KeptClaim } from './beat-bucket.ts';
 import { isAheadWithin, type WindowGrid } from './horizon.ts';
 import { type PromiseTracker } from './promise-tracker.ts';
+import { WindowWork, type WorkSums } from './window-work.ts';
 import { WorkSet } from './work-set.ts';
 
 /** The work of one agent in a window, for the API. */
@@ -19,6 +20,7 @@ export interface RollUp {
   readonly helpKept: number;
   readonly broken: number;
   readonly ahead: number;
+  readonly work: WorkSums;
 }
 
 export interface RollUpInput {
@@ -36,6 +38,7 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpI
   const agents = new Map<string, AgentDetail>();
   const reviewed = new WorkSet();
   const helped = new WorkSet();
+  const work = new WindowWork();
   let claims = 0;
   let broken = 0;
   let ahead = 0;
@@ -48,6 +51,7 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpI
         }
         claims += 1;
         note(agents, agent, beat, claim);
+        work.take(agent, beat, claim);
         if (isReviewed(claim) && claim.storedAtMs <= onTimeUntilMs) reviewed.add(agent, claim.task);
         const outcome = promises.take(agent, beat, claim);
         broken += outcome.broken;
@@ -56,7 +60,15 @@ export function rollUp({ beats, grid, onTimeUntilMs, toBeat, promises }: RollUpI
     }
   }
   broken += promises.expire(toBeat);
-  return { agents, claims, onTimeReviews: reviewed.size, helpKept: helped.size, broken, ahead };
+  return {
+    agents,
+    claims,
+    onTimeReviews: reviewed.size,
+    helpKept: helped.size,
+    broken,
+    ahead,
+    work: work.sums(),
+  };
 }
 
 function isReviewed({ state, isComplete }: KeptClaim): boolean {

@@ -2,6 +2,7 @@ import { type backbeat } from '@whoosh/contracts';
 import { BeatBucket } from './beat-bucket.ts';
 import { type BookCheckpoint, claimFromRow, type ClaimRow, rowsOf } from './checkpoint.ts';
 import { type InvalidMessage, type ClaimFacts, type InvalidReason, type StreamEntry } from './entry.ts';
+import { FileLists } from './file-lists.ts';
 import { beatHorizon, gridOf, type WindowGrid } from './horizon.ts';
 import { isPlausible } from './marker-rule.ts';
 import { type OpenPromise, PromiseTracker } from './promise-tracker.ts';
@@ -52,6 +53,7 @@ interface LateClaim {
  */
 export class WindowAggregator {
   readonly #beats = new Map<number, BeatBucket>();
+  readonly #lists = new FileLists();
   #pending = 0;
   #late: LateClaim[] = [];
   #lateBeyond = 0;
@@ -139,7 +141,7 @@ export class WindowAggregator {
 
   #claim(facts: ClaimFacts, storedAtMs: number): Applied {
     if (this.#closed !== undefined && facts.beat <= this.#closed.to) {
-      if (this.#late.length < LATE_KEPT_MAX) this.#late.push({ facts, storedAtMs });
+      if (this.#late.length < LATE_KEPT_MAX) this.#late.push({ facts: withoutFiles(facts), storedAtMs });
       else this.#lateBeyond += 1;
       return { kind: 'late' };
     }
@@ -156,7 +158,7 @@ export class WindowAggregator {
       if (this.#beats.size > 2 * PENDING_BEATS_MAX) this.#thinOut();
       if (!this.#beats.has(facts.beat)) return this.#refuse('ahead');
     }
-    const added = bucket.add(facts, storedAtMs);
+    const added = bucket.add(facts, storedAtMs, this.#lists);
     if (added === 'flood') return this.#refuse('flood');
     if (added === 'added') this.#pending += 1;
     return { kind: added };
@@ -285,6 +287,12 @@ export class WindowAggregator {
     const bucket = this.#beats.get(beat) ?? new BeatBucket();
     this.#beats.delete(beat);
     this.#pending -= bucket.claims;
+    for (const list of bucket.heldLists) this.#lists.release(list);
     return bucket;
   }
+}
+
+/** The limit of late claims counts claims, not bytes. */
+function withoutFiles(facts: ClaimFacts): ClaimFacts {
+  return facts.work?.files === undefined ? facts : { ...facts, work: { ...facts.work, files: null } };
 }

@@ -1,4 +1,4 @@
-import { type SessionUpdate } from '@agentclientprotocol/sdk';
+import { type Plan, type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type CodingAgentOptions } from '../coding-agent.ts';
 
 const MESSAGE_CHARACTERS_MAX = 200_000;
@@ -43,7 +43,9 @@ export class UpdateReader {
       else this.#tools.set(toolCallId, update.title ?? this.#tools.get(toolCallId) ?? 'tool');
       this.#isNewMessage = true;
     }
-    this.#options.onEvent({ tool: [...this.#tools.values()].at(-1) });
+    const tool = [...this.#tools.values()].at(-1);
+    const hasPlan = update.sessionUpdate === 'plan' && !this.#isLoading;
+    this.#options.onEvent({ tool, ...(hasPlan && { progress: progressOf(update) }) });
   }
 
   /** A text after a tool call is a new message. */
@@ -51,4 +53,11 @@ export class UpdateReader {
     this.#message = (this.#isNewMessage ? text : this.#message + text).slice(-MESSAGE_CHARACTERS_MAX);
     this.#isNewMessage = false;
   }
+}
+
+/** Each update has the whole plan. Rounded down, so that 1 means that all entries are done. */
+function progressOf({ entries }: Plan): number | null {
+  if (entries.length === 0) return null;
+  const done = entries.filter(({ status }) => status === 'completed').length;
+  return Math.floor((done * 100) / entries.length) / 100;
 }

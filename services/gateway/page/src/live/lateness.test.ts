@@ -1,6 +1,6 @@
 import { agentView, deploymentView } from '@whoosh/contracts/testing';
 import { expect, test } from 'vitest';
-import { lateStart, latenessOf } from './lateness.ts';
+import { lateStart, latenessOf, openPromise, quietText } from './lateness.ts';
 
 const AT = '2026-01-01T00:00:00.000Z';
 const now = { nowMs: Date.parse(AT) + 20_000, beatMs: 500 };
@@ -32,6 +32,17 @@ test.each([
 ] as const)('an agent %s', (_name, change, expected) => {
   const late = latenessOf(agentView({ status: 'online', ...change }), now);
   expect(late && { by: late.by, promise: late.promise }).toEqual(expected);
+});
+
+test('an agent without a promise has no estimate, and one without activity is quiet', () => {
+  const quiet = { ...claim, due_beat: null, quiet_seconds: 660, is_quiet: true };
+  const agent = agentView({ status: 'online', last_claim: quiet });
+  expect([openPromise(agent, 500), quietText(agent)]).toEqual(['no estimate', 'quiet for 11 min']);
+  const active = agentView({ status: 'online', last_claim: { ...claim, beat_index: 861, quiet_seconds: 9 } });
+  expect([openPromise(active, 500), quietText(active)]).toEqual([
+    'result by beat 1,100, in 2 min',
+    undefined,
+  ]);
 });
 
 test.each([

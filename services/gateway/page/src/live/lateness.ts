@@ -10,7 +10,7 @@ export interface Lateness {
 }
 
 /**
- * The promise that an agent has not kept, and by how much it is late. Undefined when it is on time. The beat of its last StatusClaim
+ * The promise that an agent has not kept, and by how much it is late. Undefined when it is not late. The beat of its last StatusClaim
  * counts: the page reads agents every few seconds, and meanwhile the agent may have finished.
  */
 export function latenessOf(
@@ -30,6 +30,29 @@ export function latenessOf(
     by: `${plural(beats, 'beat')} late (${duration(beats * beatMs)})`,
     promise: `a result by beat ${due.toLocaleString('en')}`,
   };
+}
+
+/** Such as "quiet for 11 min". Undefined for an agent that was active in the last five minutes. */
+export function quietText({
+  status,
+  last_claim: claim,
+}: Pick<Agent, 'status' | 'last_claim'>): string | undefined {
+  if (status !== 'online' || claim?.is_quiet !== true) return undefined;
+  return `quiet for ${duration((claim.quiet_seconds ?? 0) * 1_000)}`;
+}
+
+const AT_REST: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
+
+/** The promise of an agent that is not late. Undefined when it owes no result. */
+export function openPromise(
+  { status, last_claim: claim }: Pick<Agent, 'status' | 'last_claim'>,
+  beatMs: number,
+): string | undefined {
+  if (status === 'offline' || claim === null || AT_REST.has(claim.state)) return undefined;
+  if (claim.due_beat === null) return 'no estimate';
+  const beats = claim.due_beat - claim.beat_index;
+  if (beats < 0) return undefined;
+  return `result by beat ${claim.due_beat.toLocaleString('en')}, in ${duration((beats + 1) * beatMs)}`;
 }
 
 /** An agent that was started and has not reported in time. */

@@ -28,16 +28,12 @@ export function BeatBand({ live }: { live: LiveData }) {
           <dt>Bar</dt>
           <dd>{last ? <BarDots beats={beats} last={last} /> : '–'}</dd>
         </div>
-        <div class="phase">
-          <dt>Phase</dt>
-          <dd class={last?.frame.phase}>{hasNoBeat ? '–' : (last?.frame.phase ?? '–')}</dd>
-        </div>
         <div class="leads">
           <dt>Leader</dt>
           <dd>{last?.frame.metadata?.node ?? '–'}</dd>
         </div>
         <div class="state">
-          <dt>State</dt>
+          <dt>Pulse</dt>
           <dd>
             {last === undefined
               ? 'connecting'

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { isAgent, isConnectedAgent } from '../live/counts.ts';
 import { percent, plural } from '../live/format.ts';
-import { type Lateness, latenessOf } from '../live/lateness.ts';
+import { type Lateness, latenessOf, openPromise, quietText } from '../live/lateness.ts';
 import type { Agent, LiveData } from '../live/live-data.ts';
 import { useNow, useObservable } from '../live/observable.ts';
 import { beatMsOfTempo } from '../live/received-beats.ts';
@@ -22,6 +22,11 @@ export function AgentsView({ live }: { live: LiveData }) {
     .map((agent) => ({ agent, late: latenessOf(agent, { nowMs, beatMs }) }))
     .toSorted(latestFirst);
   const lateCount = rows.filter(({ late }) => late !== undefined).length;
+  const quietCount = rows.filter(({ agent }) => quietText(agent) !== undefined).length;
+  const troubles = [
+    ...(lateCount > 0 ? [`${plural(lateCount, 'agent')} late`] : []),
+    ...(quietCount > 0 ? [`${plural(quietCount, 'agent')} quiet`] : []),
+  ].join(', ');
   if (known.length === 0) {
     return (
       <EmptyList live={live} part="agents" title="No agents yet">
@@ -35,9 +40,7 @@ export function AgentsView({ live }: { live: LiveData }) {
       <header>
         <div>
           <ViewCount live={live} view="agents" />
-          <p class={lateCount > 0 ? 'lateness' : 'hint'}>
-            {lateCount > 0 ? `${plural(lateCount, 'agent')} late` : 'No agent is late.'}
-          </p>
+          <p class={troubles === '' ? 'hint' : 'lateness'}>{troubles || 'No agent is late.'}</p>
         </div>
         <label class="switch">
           <input
@@ -68,7 +71,7 @@ export function AgentsView({ live }: { live: LiveData }) {
         </thead>
         <tbody>
           {rows.map(({ agent, late }) => (
-            <AgentRow key={agent.id} agent={agent} late={late} />
+            <AgentRow key={agent.id} agent={agent} late={late} beatMs={beatMs} />
           ))}
         </tbody>
       </table>
@@ -87,12 +90,14 @@ function latestFirst(a: Row, b: Row): number {
   return (
     (RANK[a.agent.status] ?? 2) - (RANK[b.agent.status] ?? 2) ||
     (b.late?.lateMs ?? -1) - (a.late?.lateMs ?? -1) ||
+    Number(quietText(b.agent) !== undefined) - Number(quietText(a.agent) !== undefined) ||
     a.agent.agent_id.localeCompare(b.agent.agent_id)
   );
 }
 
-function AgentRow({ agent, late }: Row) {
+function AgentRow({ agent, late, beatMs }: Row & { readonly beatMs: number }) {
   const { last_claim: claim } = agent;
+  const quiet = quietText(agent);
   return (
     <tr>
       <td class="main">
@@ -100,7 +105,8 @@ function AgentRow({ agent, late }: Row) {
         <small>{descriptionOf(agent)}</small>
       </td>
       <td data-label="State">
-        <Chip state={agent.status === 'online' && claim ? claim.state : agent.status} />
+        <Chip state={agent.status === 'online' && claim ? claim.state : agent.status} />{' '}
+        {quiet && <b class="lateness">{quiet}</b>}
       </td>
       <td data-label="Promise" class="promise">
         {late ? (
@@ -108,7 +114,7 @@ function AgentRow({ agent, late }: Row) {
             <b class="lateness">{late.by}</b> <small>promised {late.promise}</small>
           </span>
         ) : (
-          promiseText(agent)
+          (openPromise(agent, beatMs) ?? '–')
         )}
       </td>
       <td data-label="Progress">
@@ -128,11 +134,6 @@ function AgentRow({ agent, late }: Row) {
       </td>
     </tr>
   );
-}
-
-function promiseText({ status, last_claim: claim }: Agent): string {
-  if (status === 'offline' || typeof claim?.due_beat !== 'number') return '–';
-  return `result by beat ${claim.due_beat.toLocaleString('en')}`;
 }
 
 function descriptionOf(agent: Agent): string {

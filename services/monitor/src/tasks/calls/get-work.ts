@@ -2,7 +2,7 @@ import { type Bus, type CallContext } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
-import { assert } from '@whoosh/stdx';
+import { assert, type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { findStepBase } from '../../briefs/finish/branch/step-base.ts';
 import { readProjectWork } from '../../briefs/steps/project-work.ts';
@@ -10,6 +10,7 @@ import { type StatusComments } from '../../comments/status-comments.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { withConversation } from '../../requests/read-conversation.ts';
+import { beginRound } from '../../rounds/begin-round.ts';
 import { isTruncatedBody } from '../domain/content.ts';
 import { shortenEarlier } from '../domain/earlier-rounds.ts';
 import { leftOutComment } from '../domain/issue-context.ts';
@@ -20,6 +21,7 @@ import { type WorkStore } from '../work-store.ts';
 interface Dependencies extends IssueContextDeps {
   readonly bus: Bus;
   readonly db: Kysely<DB>;
+  readonly clock: Clock;
   readonly repositories: RepositoryStore;
   readonly tasks: TaskStore;
   readonly work: WorkStore;
@@ -31,7 +33,8 @@ interface Dependencies extends IssueContextDeps {
 export function getWork(deps: Dependencies) {
   const { bus, db, forge, access, repositories, tasks, work, comments: statusComments, filesMax } = deps;
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
-    if (principal?.kind === 'agent' && (await taskOf(bus, principal)) !== id)
+    const seat = principal?.kind === 'agent' ? await seatOf(bus, principal) : undefined;
+    if (principal?.kind === 'agent' && seat?.task_id !== id)
       throw new CallError('permission_denied', 'This agent works on another task.');
     const task = await tasks.get(db, id);
     const { attempt, work: current, repository, repositoryId, number } = task;
@@ -41,12 +44,13 @@ export function getWork(deps: Dependencies) {
         `No agent may work on task ${id}: it has no open issue with the label for a team.`,
       );
     const key = { taskId: id, attempt };
-    const [instructions, stored, feedback, results, project] = await Promise.all([
+    const [instructions, stored, feedback, results, project, claims] = await Promise.all([
       work.instructions(db, key),
       work.context(db, key),
       work.feedback(db, key),
       work.results(db, key),
       task.step && readProjectWork(db, task.step),
+      beginRound(deps, { ...key, repositoryId, request: current.request, step: task.step }, seat),
     ]);
     assert(instructions, 'stored together with the work');
     const home = await repositories.get(db, repositoryId);
@@ -92,6 +96,7 @@ export function getWork(deps: Dependencies) {
         : await findStepBase(db, task, current.baseBranch),
       branch: current.branch,
       ...(context.git && { git: { ...context.git, default_branch: home.defaultBranch } }),
+      ...(claims && { claims }),
       files_max: filesMax,
       ...(project && { project }),
       pull_request: current.pullRequest,
@@ -125,7 +130,7 @@ function ignoreForgeError(error: unknown): undefined {
 }
 
 /** Undefined for agents without a seat in a council or team. */
-async function taskOf(bus: Bus, principal: Principal): Promise<string | null | undefined> {
+async function seatOf(bus: Bus, principal: Principal): Promise<agents.AgentSeat | undefined> {
   const id = seatIdOf(principal);
-  return id === undefined ? undefined : (await bus.call(agents.getSeat, { id })).task_id;
+  return id === undefined ? undefined : await bus.call(agents.getSeat, { id });
 }

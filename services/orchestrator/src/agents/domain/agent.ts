@@ -17,8 +17,17 @@ export interface ReceivedClaim {
   readonly beatsLeft: number | null;
   /** The beat by which the agent promised its result. {@link withPromise} adds it. */
   readonly dueBeat?: number | null;
+  /** From `metadata.due_beat`. */
+  readonly statedDueBeat?: number;
   readonly progress: number | null;
+  readonly quietSeconds?: number;
+  readonly filesChanged?: number;
   readonly at: Instant;
+}
+
+/** A claim with the names of its files. They must not reach a row or the history, which agents of other repositories may read. */
+export interface ClaimWithFiles extends ReceivedClaim {
+  readonly files?: readonly string[];
 }
 
 /** What an agent reports about itself when it registers. */

@@ -4,15 +4,23 @@ import { type ReceivedClaim } from './agent.ts';
 /** In these states an agent owes no result. */
 const AT_REST: ReadonlySet<backbeat.ClaimState> = new Set(['idle', 'completed', 'failed']);
 
+export function isAtRest(state: backbeat.ClaimState): boolean {
+  return AT_REST.has(state);
+}
+
 /**
  * Adds the beat by which the agent promised its result. As in the BarReports, the first promise for a task counts: a later, longer one
- * does not change it. Help for a task is another promise than work on it.
+ * does not change it. Help for a task is another promise than work on it. A stated beat counts as it is, because an agent converts
+ * its promise when the tempo changes.
  */
 export function withPromise(claim: ReceivedClaim, before: ReceivedClaim | null | undefined): ReceivedClaim {
   const { beatIndex, beatsLeft, state } = claim;
-  if (AT_REST.has(state)) return { ...claim, dueBeat: null };
+  if (isAtRest(state)) return { ...claim, dueBeat: null };
   const first = before && isSameWork(before, claim) ? before.dueBeat : undefined;
-  return { ...claim, dueBeat: first ?? (beatsLeft === null ? null : beatIndex + beatsLeft) };
+  return {
+    ...claim,
+    dueBeat: claim.statedDueBeat ?? first ?? (beatsLeft === null ? null : beatIndex + beatsLeft),
+  };
 }
 
 /** The pulse can begin again at 0. Then an earlier promise means nothing. */

@@ -1,13 +1,12 @@
 import { useEffect, useState } from 'preact/hooks';
 import { messageOf } from '../../live/api.ts';
-import { compact, dollars, duration, plural, profileName } from '../../live/format.ts';
-import { latenessOf } from '../../live/lateness.ts';
+import { compact, dollars, duration, percent, profileName } from '../../live/format.ts';
+import { latenessOf, openPromise, quietText } from '../../live/lateness.ts';
 import type { Agent, Deployment, LiveData } from '../../live/live-data.ts';
 import { useNow, useObservable } from '../../live/observable.ts';
 import { beatMsOfTempo } from '../../live/received-beats.ts';
 import { tokensOf, useUsage } from '../../live/usage.ts';
 import { AgentLink } from '../../parts/agent-link.tsx';
-import { beatMsOf } from '../../parts/beat-marks.ts';
 import { Ago, Empty } from '../../parts/bits.tsx';
 import { Chip } from '../../parts/chip.tsx';
 import { Cost } from '../../parts/cost.tsx';
@@ -137,12 +136,24 @@ function Stop({ live, deployment: { owner_id: id } }: { live: LiveData; deployme
   );
 }
 
-/** The last StatusClaim: state and promise. */
+/** The last StatusClaim: state, promise, progress and activity. */
 function State({ live, agent }: { live: LiveData; agent: Agent }) {
-  const beat = useObservable(live.beats).at(-1);
+  const beatMs = beatMsOfTempo(useObservable(live.beats));
   const { last_claim: claim } = agent;
   if (claim === null) return null;
-  const { beats_left: beats } = claim;
+  const { progress, quiet_seconds: quietSeconds, files_changed: files = 0 } = claim;
+  const quiet = quietText(agent);
+  const facts = {
+    Promise: openPromise(agent, beatMs),
+    Progress: progress !== null && percent(progress),
+    'Last activity':
+      quiet === undefined ? (
+        quietSeconds !== undefined && `${duration(quietSeconds * 1_000)} before its last state`
+      ) : (
+        <b class="lateness">{quiet}</b>
+      ),
+    'Files changed': files > 0 && String(files),
+  };
   const isWorking = agent.status !== 'offline' && claim.state !== 'completed';
   return (
     <>
@@ -152,14 +163,14 @@ function State({ live, agent }: { live: LiveData; agent: Agent }) {
           <Chip state={claim.state} /> <small>{<Ago at={claim.at} />}</small>
         </dd>
       </div>
-      {isWorking && beats !== null && (
-        <div>
-          <dt>Promise</dt>
-          <dd>
-            ready within {plural(beats, 'beat')}
-            {beat && <small> (at most {duration(beats * beatMsOf(beat))})</small>}
-          </dd>
-        </div>
+      {Object.entries(isWorking ? facts : {}).map(
+        ([name, value]) =>
+          value && (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </div>
+          ),
       )}
     </>
   );

@@ -1,6 +1,6 @@
 import { beatMsOfTempo } from '../../live/received-beats.ts';
 import type { Agent, LiveData } from '../../live/live-data.ts';
-import { latenessOf } from '../../live/lateness.ts';
+import { type Lateness, latenessOf, quietText } from '../../live/lateness.ts';
 import { agentAddress } from '../../parts/agent-link.tsx';
 import type { AttentionItem } from './attention.ts';
 
@@ -8,7 +8,7 @@ import type { AttentionItem } from './attention.ts';
 const LATE_MS_MIN = 10_000;
 const LISTED_MAX = 20;
 
-/** Agents that have broken a promise for longer than a moment. */
+/** Agents that have broken a promise for longer than a moment, and quiet ones. */
 export function agentItems(live: LiveData, nowMs: number): AttentionItem[] {
   const beatMs = beatMsOfTempo(live.beats.value);
   const late = [...live.agents.value.values()].flatMap((agent) => {
@@ -16,19 +16,13 @@ export function agentItems(live: LiveData, nowMs: number): AttentionItem[] {
     const isWaiting = live.tasks.value.get(agent.last_claim?.task_id ?? '')?.provider_wait;
     if (isWaiting && agent.status === 'online') return [];
     const lateness = latenessOf(agent, { nowMs, beatMs });
-    return lateness !== undefined && lateness.lateMs >= LATE_MS_MIN ? [{ agent, lateness }] : [];
+    if (lateness !== undefined && lateness.lateMs >= LATE_MS_MIN) return [{ agent, lateness }];
+    return quietText(agent) === undefined ? [] : [{ agent, lateness: undefined }];
   });
-  const listed = late.toSorted((a, b) => b.lateness.lateMs - a.lateness.lateMs).slice(0, LISTED_MAX);
-  const items = listed.map(({ agent, lateness: { by, promise } }): AttentionItem => ({
-    key: agent.id,
-    urgency: 'late',
-    kind: agent.status === 'stale' ? 'agent not responding' : 'agent late',
-    name: agent.agent_id,
-    reason: `${by}. It promised ${promise}.`,
-    advice: adviceFor(agent),
-    link: { text: 'Watch or stop the agent', href: agentAddress(agent.agent_id) },
-    since: agent.last_seen,
-  }));
+  const items = late
+    .toSorted((a, b) => (b.lateness?.lateMs ?? 0) - (a.lateness?.lateMs ?? 0))
+    .slice(0, LISTED_MAX)
+    .map(({ agent, lateness }) => itemOf(agent, lateness));
   if (late.length <= LISTED_MAX) return items;
   return [
     ...items,
@@ -37,7 +31,7 @@ export function agentItems(live: LiveData, nowMs: number): AttentionItem[] {
       urgency: 'late',
       kind: 'agents late',
       name: `${late.length - LISTED_MAX} more`,
-      reason: 'More agents have broken a promise.',
+      reason: 'More agents have broken a promise or are quiet.',
       advice: 'Check the machines and the network of these agents.',
       link: { text: 'Show agents', href: '#agents' },
       since: null,
@@ -45,7 +39,24 @@ export function agentItems(live: LiveData, nowMs: number): AttentionItem[] {
   ];
 }
 
-function adviceFor({ deployment_id: deployment, team_id: team, council_id: council }: Agent): string {
+function itemOf(agent: Agent, late: Lateness | undefined): AttentionItem {
+  const quiet = quietText(agent);
+  const reasons = [late && `${late.by}. It promised ${late.promise}.`, quiet && `It is ${quiet}.`];
+  return {
+    key: agent.id,
+    urgency: 'late',
+    kind: agent.status === 'stale' ? 'agent not responding' : late ? 'agent late' : 'agent quiet',
+    name: agent.agent_id,
+    reason: reasons.filter(Boolean).join(' '),
+    advice: adviceFor(agent),
+    link: { text: 'Watch or stop the agent', href: agentAddress(agent.agent_id) },
+    since: agent.last_seen,
+  };
+}
+
+function adviceFor({ status, deployment_id: deployment, team_id: team, council_id: council }: Agent): string {
+  if (deployment !== null && status === 'online')
+    return 'Its transcript shows what it does. It goes on until its time limit, unless you stop it.';
   if (deployment !== null) return 'WHOOSH replaces an agent that stays silent. You can also stop its work.';
   if (team !== null || council !== null) return 'Check that its process runs.';
   return 'Check its process. It has no work from WHOOSH.';

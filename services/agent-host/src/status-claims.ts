@@ -1,0 +1,61 @@
+import { type Agent } from '@whoosh/backbeat-sdk';
+import { type Log } from '@whoosh/telemetry';
+import { type Activity, type BeatPromise, claimOf, promiseOf } from './domain/activity.ts';
+
+/** Reverb accepts 16 claims of an agent in one beat. */
+const EXTRA_CLAIMS_PER_BEAT_MAX = 8;
+
+/** Reports the present activity in each beat. A change of the files is reported at once, because a beat can last half a minute. */
+export class StatusClaims {
+  readonly #taskId: string | undefined;
+  readonly #log: Log;
+  #activity: Activity;
+  #promise: BeatPromise | undefined;
+  #agent: Agent | undefined;
+  #extraClaims = 0;
+
+  /** @param taskId undefined for an agent that gets one task after another */
+  constructor(taskId: string | undefined, log: Log) {
+    this.#taskId = taskId;
+    this.#log = log;
+    this.#activity = { state: taskId === undefined ? 'idle' : 'planning' };
+  }
+
+  get activity(): Activity {
+    return this.#activity;
+  }
+
+  report(activity: Activity): void {
+    const hasNewFiles = activity.files !== undefined && activity.files !== this.#activity.files;
+    this.#activity = activity;
+    if (!hasNewFiles || this.#extraClaims >= EXTRA_CLAIMS_PER_BEAT_MAX) return;
+    this.#extraClaims += 1;
+    this.#send();
+  }
+
+  /** The first claim belongs to the current beat, and does not wait for the next one. */
+  start(agent: Agent): void {
+    this.#agent = agent;
+    this.#send();
+    agent.onBeat(() => {
+      this.#extraClaims = 0;
+      this.#send();
+    });
+  }
+
+  claim(): ReturnType<typeof claimOf> {
+    const beat = this.#agent?.currentBeat();
+    const before = this.#promise;
+    this.#promise = beat && promiseOf(this.#activity, { before, beat, nowMs: performance.now() });
+    return claimOf(this.#activity, { taskId: this.#taskId, promise: this.#promise });
+  }
+
+  #send(): void {
+    if (this.#agent?.currentBeat() === undefined) return;
+    // A claim that waits for its moment in the beat could arrive after one with newer files.
+    const immediately = this.#activity.files !== undefined;
+    this.#agent
+      .emitStatusClaim(this.claim(), { immediately })
+      .catch((cause: unknown) => this.#log.warn({ err: cause }, 'StatusClaim lost'));
+  }
+}

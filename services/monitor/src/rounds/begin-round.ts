@@ -1,0 +1,45 @@
+import { type agents, type claimedWork, type tasks } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { estimateSeconds, roundKind } from './domain/estimate.ts';
+import { sharesFiles } from './domain/overlaps.ts';
+import { RoundStore } from './store.ts';
+
+interface BegunTask {
+  readonly taskId: string;
+  readonly attempt: number;
+  readonly repositoryId: string;
+  readonly request: tasks.TaskRequest | undefined;
+  readonly step: { readonly kind: string } | null | undefined;
+}
+
+/**
+ * Stores when the agent of a seat has begun, and returns what its StatusClaims need. The estimate is made once, so a host that starts
+ * again keeps its promise. Undefined for a seat without a running round.
+ */
+export async function beginRound(
+  { db, clock }: { readonly db: Kysely<DB>; readonly clock: Clock },
+  { request, step, ...task }: BegunTask,
+  seat: agents.AgentSeat | undefined,
+): Promise<claimedWork.ClaimBasis | undefined> {
+  if (seat?.owner_kind !== 'team' || seat.has_ended) return undefined;
+  const store = new RoundStore(db);
+  const kind = roundKind(seat.role, request?.goal, step?.kind);
+  const round = { ...task, kind, round: seat.round, agentId: seat.agent_id };
+  const [known, repository] = await Promise.all([
+    store.find(round),
+    kind === 'change' && sharesFiles(request) ? store.claimKey(task.repositoryId) : undefined,
+  ]);
+  const { beganAt, estimateSeconds: seconds } =
+    known ??
+    (await store.begin(round, {
+      beganAt: clock.now(),
+      estimateSeconds: estimateSeconds(await store.ended(round)),
+    }));
+  const passedSeconds = Math.floor(Math.max(0, clock.now() - beganAt) / 1_000);
+  return {
+    ...(repository !== undefined && { repository }),
+    seconds_left: seconds === null ? null : seconds - passedSeconds,
+  };
+}
