@@ -24,7 +24,7 @@ export interface QueuedPull {
 }
 
 /** The answer of the agent host of a run. Null: the run breaks. */
-type PlayedRun = Partial<Pick<environments.RunReport, 'checks' | 'merged_into'>> | null;
+type PlayedRun = Partial<Pick<environments.RunReport, 'checks' | 'merged_into' | 'acceptance'>> | null;
 
 /** Plays the orchestrator, the teams and the agent hosts around a monitor. */
 export class RunningQueue {
@@ -68,7 +68,7 @@ export class RunningQueue {
     const head = await gitea.as('whoosh').commit(REPO, { branch, files });
     const round = { id: task.id, attempt: task.attempt, round: 1, agent: 'claude', feedback: 0 };
     const result = { outcome: 'done' as const, head, summary: 'Done.', notices: [], answers: [] };
-    const principal = this.#seated({ task_id: task.id, round: 1, role: 'executor' });
+    const principal = this.seated({ task_id: task.id, round: 1, role: 'executor' });
     await bus.call(
       work.submitResult,
       { ...round, ...result, checks: [PASSED], has_checks: true, proof: PROOF },
@@ -137,7 +137,7 @@ export class RunningQueue {
     return { [`file-${this.#files}.txt`]: 'text\n' };
   }
 
-  #seated(seat: Parameters<typeof agentSeat>[0]): Principal {
+  seated(seat: Parameters<typeof agentSeat>[0]): Principal {
     const id = randomUUID();
     this.#seats.set(id, agentSeat(seat));
     return { kind: 'agent', id: 'agent', role: 'agent', deployment_id: id, generation: 1 };
@@ -145,7 +145,7 @@ export class RunningQueue {
 
   async #host(id: string): Promise<void> {
     const { bus } = this.#environment;
-    const principal = { ...this.#seated({ owner_kind: 'run', owner_id: id, task_id: null }), run_id: id };
+    const principal = { ...this.seated({ owner_kind: 'run', owner_id: id, task_id: null }), run_id: id };
     const { commit } = (await bus.call(environments.getRunWork, { id }, { principal })).head!;
     this.checked.push(commit);
     const merged: string[] = [];

@@ -88,7 +88,7 @@ async function advance(
   const decision = decide({
     plan,
     steps,
-    tests,
+    tests: { ...tests, isTesting: plan.tests.length > 0 && tests.testedCommit !== target.commit },
     basis,
     trial,
     isAmending: planning.amendment !== null || planning.activity !== null,

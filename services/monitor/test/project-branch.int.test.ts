@@ -1,0 +1,110 @@
+import { briefs } from '@whoosh/contracts';
+import { expect, test } from 'vitest';
+import { openIntakeEnvironment, REPO } from './running-monitor.ts';
+import { RunningProject } from './running-project.ts';
+import { playTeam } from './running-team.ts';
+
+const LABEL = briefs.PROJECT_BRANCH_LABEL;
+const BRANCH = 'whoosh/brief_1/project';
+
+test('steps are merged into the project branch, and the project is done when a person has merged the result', async () => {
+  await using on = await openIntakeEnvironment();
+  const project = new RunningProject(on);
+  await using _monitor = await on.startMonitor();
+  await project.openBrief([LABEL]);
+  await project.untilComment(1, 'WHOOSH merges the steps into a project branch');
+  await project.mergePlan({ steps: { a: [], b: [], c: ['a', 'b'] }, hasCriterionForPerson: true });
+  const main = await project.tipOf('main');
+
+  const [a] = await Promise.all([project.build('a'), project.build('b')]);
+  await project.build('c');
+  await project.tryProduct('trial:1');
+
+  const { result, stage } = await project.untilNeed('Please review and merge');
+  expect([stage, await project.tipOf('main')]).toEqual(['needs_you', main]);
+  expect(await project.send('GET', `issues/${a.task.number}`)).toMatchObject({ state: 'closed' });
+  expect(await project.untilComment(a.task.number!, '**Pull request')).toContain(
+    `WHOOSH merges it into \`${BRANCH}\``,
+  );
+  expect(await project.send('GET', `pulls/${result?.number}`)).toMatchObject({
+    title: 'Project: Notes',
+    base: { ref: 'main' },
+    requested_reviewers: [{ login: 'dev' }],
+    body: expect.stringMatching(/Only a person can judge `P`[^]*Ran c\.[^]*Cost: \$1\.50/),
+  });
+
+  await on.dev.setStatus(REPO, await project.tipOf(BRANCH), 'ci/build', 'failure');
+  await project.pushToBase({ 'c.txt': 'other' });
+  await project.untilNeed('CI fails on the result');
+  await project.untilNeed('conflicts with `main`** in `c.txt`');
+  await on.dev.commit(REPO, { branch: 'main', files: { 'c.txt': 'c' } });
+  await on.dev.merge(REPO, result!.number);
+
+  expect(await project.untilBrief((brief) => brief.stage === 'done' && brief)).toMatchObject({
+    tested_commit: await project.tipOf('main'),
+    result: { state: 'merged' },
+    criteria: [{}, {}, {}, { status: 'passed', evidence: expect.stringContaining('dev has accepted it') }],
+  });
+});
+
+test("only a maintainer's present label merges, only into the project branch, and not against a request for changes", async () => {
+  await using on = await openIntakeEnvironment();
+  const project = new RunningProject(on);
+  await using _monitor = await on.startMonitor();
+  const bot = await on.gitea.createUser('renovate');
+  await on.admin.addCollaborator(REPO, 'renovate');
+  await project.openBrief();
+  await bot.addLabels(REPO, 1, [LABEL]);
+  await project.untilComment(1, '**WHOOSH merges no step**: `renovate`');
+  await on.dev.removeLabel(REPO, 1, LABEL);
+  await project.mergePlan({ steps: { a: [], b: [], c: [], d: [], e: [] } });
+  const main = await project.tipOf('main');
+  const a = await project.build('a');
+  await project.untilComment(a.task.number!, 'is ready for review');
+
+  await on.dev.addLabels(REPO, 1, [LABEL]);
+  await project.untilStep('a', 'merged');
+
+  const [b, c, d] = await Promise.all(['b', 'c', 'd'].map((id) => project.build(id, undefined, false)));
+  await project.send('PATCH', `pulls/${b!.number}`, { base: 'main' });
+  await bot.commit(REPO, { branch: c!.branch, files: { 'extra.txt': 'text' } });
+  await on.dev.review(REPO, d!.number, { event: 'REQUEST_CHANGES', body: 'Explain it.' });
+  await project.untilBrief(async () => (await project.feedback(d!)).length > 0);
+  await project.submit(d!.task, { round: 2, feedback: 1 });
+  for (const { task } of [b!, c!]) await playTeam(on, task, { round: 1 });
+  await project.untilNeed(`#${b!.number}** (step 2), because its base is not the project branch`);
+  await project.untilNeed(`#${c!.number}** (step 3), because \`renovate\` has pushed`);
+  await project.untilNeed(`#${d!.number}** (step 4), because \`dev\` requests changes`);
+  await project.approve(d!);
+  await project.untilStep('d', 'merged');
+
+  const { playRun } = project;
+  const e = await project.build('e', undefined, false);
+  const moved = await on.dev.commit(REPO, { branch: BRANCH, files: { 'by-hand.txt': 'text' } });
+  project.playRun = async (commit) => {
+    if (commit === (await project.tipOf(e.branch))) await on.dev.removeLabel(REPO, 1, LABEL);
+    return playRun(commit);
+  };
+  await playTeam(on, e.task, { round: 1 });
+  expect((await project.until(e, 'removed')).reason).toContain('no longer has the label');
+  await project.untilComment(1, `a person merges each step into \`${BRANCH}\``);
+  expect([await project.tipOf(BRANCH), await project.tipOf('main')]).toEqual([moved, main]);
+});
+
+test('a deleted project branch starts nothing until a person gives it up', async () => {
+  await using on = await openIntakeEnvironment();
+  const project = new RunningProject(on);
+  await using _monitor = await on.startMonitor();
+  await project.openBrief([LABEL]);
+  await project.mergePlan({ steps: { a: [], b: ['a'] } });
+  const { number } = await project.untilStarted('a');
+
+  await project.send('DELETE', `branches/${BRANCH}`);
+  await project.send('PATCH', `issues/${number}`, { state: 'closed' });
+
+  await project.untilStep('a', 'skipped');
+  expect((await project.untilNeed('is gone')).steps[1]).toMatchObject({ status: 'waiting' });
+  await on.dev.removeLabel(REPO, 1, LABEL);
+  await project.send('PATCH', `issues/${number}`, { state: 'open' });
+  expect(await project.pull(await project.build('a'))).toMatchObject({ base: { ref: 'main' } });
+});
