@@ -20,6 +20,18 @@ export const LOST_WHEN_UNDONE: Losses = {
     'councils.question_state',
     'deployments.turn',
   ],
+  66: [
+    'briefs.milestone',
+    'kickoff_steps.criteria',
+    'kickoff_steps.depends_on',
+    'kickoff_steps.dropped_at',
+    'kickoff_steps.kind',
+    'kickoff_steps.marks',
+    'kickoff_steps.step_id',
+    'model_budgets.refused',
+    'model_calls.brief_id',
+    'model_calls.plan_number',
+  ],
   65: ['brief_views'],
   64: [
     'brief_points',

@@ -118,6 +118,31 @@ test.each(['total', 'day', 'repository', 'task'] as const)(
   },
 );
 
+test('councils and steps share the budget of their project, and each council has that of a task', async () => {
+  const [briefId, stepId] = [newId(), newId()];
+  const limits = { task: 100, project: 250 };
+  const ledger = new UsageLedger(db, limits);
+  const read = (more: BudgetLimits = {}, filter = {}) =>
+    readSummary(db, { ...limits, ...more }, { brief_id: briefId, by: 'task', ...filter }, NOW);
+  for (const planNumber of [undefined, 2]) {
+    const call = { ...newCall(briefId, 100), briefId, planNumber };
+    await ledger.reserve(call, NOW);
+    await ledger.settle(call.id, costing(90), NOW);
+  }
+  await expect(ledger.reserve({ ...newCall(briefId, 20), briefId, planNumber: 2 }, NOW)).rejects.toThrow(
+    '_TASK',
+  );
+  expect((await read()).project_budget?.is_used_up).toBe(false);
+  await expect(ledger.reserve({ ...newCall(stepId, 80), briefId }, NOW)).rejects.toThrow(
+    'WHOOSH_BUDGET_PROJECT',
+  );
+  const { cost_usd: cost, budgets, project_budget: budget } = await read();
+  expect([cost, budgets.map(({ scope }) => scope)]).toEqual([0.00018, ['total', 'day']]);
+  expect(budget).toEqual({ spent_usd: 0.00018, reserved_usd: 0, limit_usd: 0.00025, is_used_up: true });
+  expect((await read({ project: 260 })).project_budget?.is_used_up).toBe(false);
+  expect(await read({}, { task_id: newId() })).not.toHaveProperty('project_budget');
+});
+
 test('repeated requests reserve and settle once', async () => {
   const taskId = newId();
   const ledger = new UsageLedger(db, NO_LIMITS);

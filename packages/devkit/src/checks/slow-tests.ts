@@ -14,7 +14,7 @@ const KILLS_AND_OUTAGES = [
 ];
 
 const DETAILS_OF_GITEA = [
-  ...integration('packages/forge/test', ['ci', 'gitea', 'merging', 'settings', 'versions']),
+  ...integration('packages/forge/test', ['ci', 'gitea', 'merging', 'planning', 'settings', 'versions']),
   ...integration('services/monitor/test', [
     'branch-rules',
     'ci',
@@ -32,6 +32,7 @@ const DETAILS_OF_GITEA = [
     'requests',
     'screenshots',
     'server-settings',
+    'step-changes',
     'stuck',
   ]),
 ];

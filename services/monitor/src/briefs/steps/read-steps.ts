@@ -34,7 +34,7 @@ function readRows(db: Connection, { taskId, attempt }: BriefKey) {
     )
     .leftJoin('task_attempts as work', 'work.task_id', 'task.id')
     .selectAll('step')
-    .select(['task.id', 'task.attempt', 'task.kind as task_kind', 'task.status', 'task.issue_state'])
+    .select(['task.id', 'task.attempt', 'task.status', 'task.issue_state'])
     .select(['task.not_started', 'task.stuck', 'task.removed_at', 'task.queued', 'task.step as link'])
     .select([...WORK_COLUMNS, 'work.attempt as work_attempt', 'work.team_state', 'work.merge_refusal'])
     .where('kickoff.task_id', '=', taskId)
@@ -74,7 +74,6 @@ function stepTask(row: Row, isQuestion: boolean): StepTask | undefined {
   return {
     id: row.id,
     attempt: row.attempt,
-    kind: row.task_kind as StepTask['kind'],
     status: row.status as StepTask['status'],
     issueState: row.issue_state as StepTask['issueState'],
     notStarted: row.not_started,

@@ -8,6 +8,7 @@ import { RETRY_DELAY } from '../../shared/domain/planned-time.ts';
 import { type Service } from '../../shared/service.ts';
 import { type Need, type Project } from '../domain/facts.ts';
 import { type BriefContext, type PartNeeds } from '../parts.ts';
+import { findEnd } from '../status/domain/judge.ts';
 import { type Origin } from './domain/issue-text.ts';
 import { stuckNeed } from './domain/needs.ts';
 import { type JudgedStep } from './domain/progress.ts';
@@ -40,8 +41,7 @@ export class StepRun {
   /** Whether new work may begin. A plan in the form of a list has always gone on without its brief. */
   get isActive(): boolean {
     const { task, due } = this.context;
-    const isWanted = task.attempt === due.attempt && task.kind === 'brief' && task.issueState === 'open';
-    return isWanted || this.project.plan.form === 'list';
+    return findEnd(task, due.attempt) === undefined || this.project.plan.form === 'list';
   }
 
   get origin(): Origin {

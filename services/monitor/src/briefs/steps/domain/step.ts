@@ -45,7 +45,7 @@ export interface Marks {
 
 export type StepTask = Pick<
   Task,
-  'id' | 'attempt' | 'kind' | 'status' | 'issueState' | 'notStarted' | 'stuck' | 'queued' | 'step'
+  'id' | 'attempt' | 'status' | 'issueState' | 'notStarted' | 'stuck' | 'queued' | 'step'
 > & {
   /** An agent has got a question about the step, and no order. */
   readonly isQuestion: boolean;
