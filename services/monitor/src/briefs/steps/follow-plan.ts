@@ -42,7 +42,7 @@ export async function updateIssues(run: StepRun): Promise<void> {
 
   const isBack = ({ isDropped, marks }: TrackedStep) => !isDropped && marks.isClosedAsDropped === true;
   await run.each(run.tracked.filter(isBack), async (step) => {
-    await remote.issues.update(step.issue, { state: 'open' });
+    if (step.status === 'skipped') await remote.issues.update(step.issue, { state: 'open' });
     await run.deps.recordIssue(run.context.due.repositoryId, step.issue);
     await run.mark(step, { isClosedAsDropped: false });
   });

@@ -1,6 +1,6 @@
 /** One reconciliation of the steps of a brief. */
 import { isDependencyUnavailable } from '@whoosh/failures';
-import { ForgeError, isUnavailableAfter } from '@whoosh/forge';
+import { ForgeError, isForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
 import { isLasting } from '../../shared/domain/blocked.ts';
@@ -77,13 +77,16 @@ export class StepRun {
     await this.read();
   }
 
-  async #fail({ step }: JudgedStep, error: unknown): Promise<void> {
-    const { forge, log } = this.deps;
+  async #fail({ step, issue }: JudgedStep, error: unknown): Promise<void> {
+    const { forge, log, recordIssue } = this.deps;
     const isOutage =
       error instanceof ForgeError ? await isUnavailableAfter(forge, error) : isDependencyUnavailable(error);
     if (isOutage) throw error;
     log.warn({ err: error, task: this.context.task.id, step }, 'step not reconciled, trying again later');
     this.#errors.set(step, error);
+    // Without a webhook, only the next sweep would find that its issue is deleted.
+    if (issue !== null && isForgeError(error, 'not_found'))
+      await recordIssue(this.context.due.repositoryId, issue);
   }
 
   /** Counts the failures of this run. People learn of those that last. */

@@ -10,6 +10,8 @@ import { type Marks, type StoredStep } from './step.ts';
 const TITLE_CHARACTERS_MAX = 200;
 const PATH_CHARACTERS_MAX = 300;
 const DIGEST_CHARACTERS = 16;
+const HOW_TO_SKIP =
+  ' WHOOSH starts this step by itself. To skip it, remove the dependencies of this issue and close it.';
 
 export interface Origin {
   /** The issue of the Design Brief. */
@@ -39,7 +41,7 @@ export function issueText(step: StoredStep, { brief, folder, plan }: Origin): Is
   const parts = [
     sanitizeMarkdown(step.description),
     ...(criteria.length === 0 ? [] : [`**The criteria that this step serves**\n\n${criteria.join('\n')}`]),
-    `---\n${origin} The whole plan is in ${codeSpan(folder, PATH_CHARACTERS_MAX)}. WHOOSH starts this step by itself. To skip it, remove the dependencies of this issue and close it.`,
+    `---\n${origin} The whole plan is in ${codeSpan(folder, PATH_CHARACTERS_MAX)}.${step.kind === 'trial' ? '' : HOW_TO_SKIP}`,
     stepMarker(step),
   ];
   return {

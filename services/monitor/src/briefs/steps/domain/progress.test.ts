@@ -122,7 +122,7 @@ test.each<[string, Partial<StoredStep>, string]>([
   ['a dropped step that runs', { ...RUNNING, isDropped: true }, 'dropped nothing'],
   [
     'a dropped step that a person has reopened',
-    { ...RUNNING, isDropped: true, marks: { closedAttempt: 0 } },
+    { ...RUNNING, isDropped: true, marks: { closedAttempt: 0, isClosedAsDropped: true } },
     'in_work agents',
   ],
 ])('%s is judged', (_, more, expected) => {

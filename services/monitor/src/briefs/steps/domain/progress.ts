@@ -47,7 +47,7 @@ function judgeStep(step: StoredStep): Progress {
   const isMerged = merged !== undefined || marks.mergedByPerson !== undefined;
   if (isMerged && (isClosed || work === undefined || work === merged)) return mergedProgress(step);
   // A person can reopen a dropped step, and let agents work on it.
-  const isWanted = !isClosed && work !== undefined && work.attempt > (marks.closedAttempt ?? Infinity);
+  const isWanted = !isClosed && marks.isClosedAsDropped && (work?.attempt ?? 0) > (marks.closedAttempt ?? 0);
   if (isDropped && !isWanted) return DROPPED;
   if (isClosed && hasChangedNothing(work)) return unchanged(work);
   if (isClosed) return ended('skipped', 'Its issue was closed or deleted without a merge.');
@@ -63,7 +63,9 @@ function judgeStep(step: StoredStep): Progress {
 
 function mergedProgress({ merged, marks: { mergedByPerson, changedAfterMerge } }: StoredStep): Progress {
   const notes = [
-    ...(mergedByPerson === undefined ? [] : [`A person has done it in #${mergedByPerson}.`]),
+    ...(mergedByPerson === undefined || merged !== undefined
+      ? []
+      : [`A person has done it in #${mergedByPerson}.`]),
     ...(changedAfterMerge === (merged?.attempt ?? 0) ? ['The plan has changed it after its merge.'] : []),
   ];
   return ended('merged', notes.join(' ') || null);
@@ -90,13 +92,13 @@ function duringWork(task: StepTask, work: StepWork): Progress {
   if (task.stuck !== null) return needsPerson('in_work', task.stuck);
   if (team.feedback === null && task.status === 'waiting') return failed(team.reason);
   if (!team.isAtRest || work.feedback > (team.feedback ?? Infinity) || (result?.round ?? 0) > team.round)
-    return inWork(task.queued ? `It is queued: ${task.queued.reason}` : null);
+    return inWork(task);
   if (result?.round !== team.round)
     return needsPerson('in_work', `Its last round has ended without a result: ${team.reason ?? 'no reason'}`);
   if (result.outcome === 'failed') return failed(result.reason, team.isReviewRound);
   if (result.outcome === 'question') return asks(result.reason);
   if (pull !== null) return inReview(pull, work.mergeRefusal);
-  return hasChangedNothing(work) ? unchanged(work) : inWork(null);
+  return hasChangedNothing(work) ? unchanged(work) : inWork(task);
 }
 
 function inReview(
@@ -131,7 +133,9 @@ function asks(question: string | null): Progress {
   return { status: 'in_work', next: 'answer', reason: `Its agent asks: ${question ?? ''}` };
 }
 
-function inWork(reason: string | null): Progress {
+function inWork({ queued, status }: StepTask): Progress {
+  const waiting = status === 'waiting' ? 'It waits for an agent.' : null;
+  const reason = queued === undefined ? waiting : `It is queued: ${queued.reason}`;
   return { status: 'in_work', next: 'agents', reason };
 }
 
@@ -144,8 +148,8 @@ function ended(status: project.StepStatus, reason: string | null): Progress {
 }
 
 /** Whether agents have begun, and feedback would reach them. */
-export function isRunning({ work, status, next }: JudgedStep): boolean {
-  return work !== undefined && status !== 'failed' && !['start', 'dependencies', 'nothing'].includes(next);
+export function isRunning({ status, next }: JudgedStep): boolean {
+  return status === 'in_work' || status === 'in_review' || next === 'budget';
 }
 
 export function stepViews(steps: readonly JudgedStep[]): briefs.StepView[] {
