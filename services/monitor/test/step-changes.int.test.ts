@@ -77,6 +77,10 @@ test('a budget that is used up starts nothing, and the work goes on after it is 
     needs: [expect.stringContaining('can raise')],
   });
 
+  // A task also ends while its repository cannot be read.
+  await on.environment.sql.query(
+    "update tasks set removed_at = now(), issue_state = 'closed' where number = 5",
+  );
   project.budget = { ...project.budget, is_used_up: false };
   await reconcile();
   await project.untilSteps({ a: 'in_work', c: 'in_work' });

@@ -47,3 +47,14 @@ export async function findPeoplesMerges(run: StepRun): Promise<void> {
     });
   });
 }
+
+/** All tasks of a repository end when WHOOSH cannot read it for a while. A later scan may find only the issues that have a label. */
+export async function confirmRemovals(run: StepRun): Promise<void> {
+  const unconfirmed = run.steps.filter(
+    ({ task, marks }) => task?.removedAt != null && task.removedAt !== marks.confirmedRemoval,
+  );
+  await run.each(unconfirmed, async (step) => {
+    await run.deps.recordIssue(run.context.due.repositoryId, step.issue ?? 0);
+    await run.mark(step, { confirmedRemoval: step.task?.removedAt ?? 0 });
+  });
+}

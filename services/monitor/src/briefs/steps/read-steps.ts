@@ -81,7 +81,7 @@ function stepTask(row: Row, isQuestion: boolean): StepTask | undefined {
     queued: (row.queued as tasks.Queued | null) ?? undefined,
     step: (row.link as project.StepLink | null) ?? undefined,
     isQuestion,
-    isRemoved: row.removed_at !== null,
+    removedAt: row.removed_at?.getTime() ?? null,
   };
 }
 

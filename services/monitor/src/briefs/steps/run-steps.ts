@@ -5,7 +5,7 @@ import { findHolds, openAmendment, reportFailures } from './amendments.ts';
 import { createIssues, linkTasks } from './create-issues.ts';
 import { stepNeeds } from './domain/needs.ts';
 import { type JudgedStep, stepViews } from './domain/progress.ts';
-import { closeEndedSteps, findPeoplesMerges } from './end-steps.ts';
+import { closeEndedSteps, confirmRemovals, findPeoplesMerges } from './end-steps.ts';
 import { addBlockers, removeBlockers, storePlanSteps, updateIssues } from './follow-plan.ts';
 import { findMilestone } from './milestone.ts';
 import { startSteps } from './start-steps.ts';
@@ -54,6 +54,7 @@ async function advance(run: StepRun, planning: PlanningFacts): Promise<Advance> 
   if (run.isActive) await storePlanSteps(run);
   if (mayStart) await createIssues(run);
   await linkTasks(run);
+  if (run.isActive) await confirmRemovals(run);
   await findPeoplesMerges(run);
   if (mayStart) await updateIssues(run);
   await closeEndedSteps(run);

@@ -22,7 +22,7 @@ export type TrackedStep = JudgedStep & { readonly issue: number; readonly task: 
 
 /** Whether its issue exists, and has a task. */
 export function isTracked(step: JudgedStep): step is TrackedStep {
-  return step.issue !== null && step.task?.isRemoved === false;
+  return step.issue !== null && step.task?.removedAt === null;
 }
 
 export class StepRun {

@@ -22,7 +22,7 @@ const taskWith = (more: Partial<StepTask> = {}): StepTask => ({
   notStarted: null,
   stuck: null,
   isQuestion: false,
-  isRemoved: false,
+  removedAt: null,
   ...more,
 });
 const stepOf = (step: number, more: Partial<StoredStep> = {}): StoredStep => ({

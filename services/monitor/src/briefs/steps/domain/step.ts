@@ -39,17 +39,18 @@ export interface Marks {
   /** WHOOSH has looked for a person's pull request that has closed the issue in this attempt. */
   readonly searchedAttempt?: number;
   readonly mergedByPerson?: number;
+  /** The `removedAt` of its task for which Gitea has confirmed that the issue is deleted. */
+  readonly confirmedRemoval?: number;
   /** In a row. */
   readonly failures?: number;
 }
 
 export type StepTask = Pick<
   Task,
-  'id' | 'attempt' | 'status' | 'issueState' | 'notStarted' | 'stuck' | 'queued' | 'step'
+  'id' | 'attempt' | 'status' | 'issueState' | 'removedAt' | 'notStarted' | 'stuck' | 'queued' | 'step'
 > & {
   /** An agent has got a question about the step, and no order. */
   readonly isQuestion: boolean;
-  readonly isRemoved: boolean;
 };
 
 /** An attempt in which agents work on the step itself. */
