@@ -70,8 +70,8 @@ export async function mergePlan(
   const { id } = await until(on.task, { describe: 'the brief' });
   const councilId = randomUUID();
   await sql.query(
-    `insert into kickoffs (council_id, task_id, attempt, branch, base_branch, plan_path, pull_request, created_at)
-     values ($1, $2, 1, $3, 'main', $4, 2, now())`,
+    `insert into kickoffs (council_id, task_id, attempt, branch, base_branch, plan_path, pull_request, merged_at, created_at)
+     values ($1, $2, 1, $3, 'main', $4, 2, now(), now())`,
     [councilId, id, head, Object.keys(files)[0]],
   );
   await beforeItIsDue(councilId);

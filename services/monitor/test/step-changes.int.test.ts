@@ -125,8 +125,7 @@ test('the steps of an earlier release go on in their order, also without depende
       await gitea.as('whoosh').createIssue(REPO, { title, body: 'Old' });
     await on.as('dev', 'PATCH', '/issues/3', { state: 'closed' });
     await sql.query(
-      `with merged as (update kickoffs set merged_at = now())
-       insert into kickoff_steps (council_id, step, title, body, issue, closed_at) values
+      `insert into kickoff_steps (council_id, step, title, body, issue, closed_at) values
        ($1, 1, 'Write a', 'Write \`a\`.', 3, now()), ($1, 2, 'Write main.py', 'Write \`__main__.py\`.', 4, null),
        ($1, 3, 'Write c', 'Write \`c\`.', null, null)`,
       [councilId],
