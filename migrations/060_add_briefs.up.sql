@@ -29,7 +29,7 @@ FROM kickoffs
 ON CONFLICT DO NOTHING;
 
 INSERT INTO briefs (task_id, attempt, due_at, ended_at, created_at)
-SELECT id, attempt, CASE WHEN status IN ('open', 'forming', 'in_progress') THEN now() END,
+SELECT id, attempt, CASE WHEN status IN ('open', 'forming', 'in_progress') THEN date_trunc('milliseconds', now()) END,
        CASE WHEN status NOT IN ('open', 'forming', 'in_progress') THEN now() END, created_at
 FROM tasks WHERE kind = 'brief' AND number IS NOT NULL
 ON CONFLICT DO NOTHING;

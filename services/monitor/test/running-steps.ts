@@ -6,6 +6,7 @@ import { type WorkEnvironment } from './running-work.ts';
 
 export const FOLDER = 'docs/kickoff/1-links';
 export const PLAN_FILE = `${FOLDER}/scaffold-plan.yaml`;
+export const MAKE_DUE = "update briefs set due_at = date_trunc('milliseconds', now())";
 
 export interface PlayedProject {
   /** What the orchestrator reports. */
@@ -75,7 +76,7 @@ export async function mergePlan(
     [councilId, id, head, Object.keys(files)[0]],
   );
   await beforeItIsDue(councilId);
-  await sql.query('update briefs set due_at = now()');
+  await sql.query(MAKE_DUE);
   return Object.assign(played, { councilId, id }, playSteps(on, id));
 }
 

@@ -3,7 +3,7 @@ import { git, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { REPO, untilInGitea } from './running-monitor.ts';
-import { FOLDER, mergePlan, PLAN_FILE, planText } from './running-steps.ts';
+import { FOLDER, MAKE_DUE, mergePlan, PLAN_FILE, planText } from './running-steps.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => on[Symbol.asyncDispose]());
 
-const reconcile = () => on.environment.sql.query('update briefs set due_at = now()');
+const reconcile = () => on.environment.sql.query(MAKE_DUE);
 const untilComment = (number: number, text: string) =>
   untilInGitea(async () => (await on.comments(number)).some((body) => body.includes(text)), {
     describe: text,

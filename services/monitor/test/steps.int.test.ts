@@ -2,7 +2,7 @@ import { work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
-import { mergePlan, PLAN_FILE, planText } from './running-steps.ts';
+import { MAKE_DUE, mergePlan, PLAN_FILE, planText } from './running-steps.ts';
 import { openWorkEnvironment } from './running-work.ts';
 
 test('steps run as a graph in a milestone, a skipped one never counts as done, and agents learn of the others', async () => {
@@ -13,9 +13,7 @@ test('steps run as a graph in a milestone, a skipped one never counts as done, a
   const project = await mergePlan(on, { [PLAN_FILE]: planText(['a', 'b', 'c:a', 'd:b,c']) }, () =>
     proxy.setFaults({ ...lost, path: `/repos/${REPO}/issues` }, { ...lost, path: '*/milestones' }),
   );
-  await until(
-    async () => (await sql.query('update briefs set due_at = now() where failures > 0')).rowCount === 1,
-  );
+  await until(async () => (await sql.query(`${MAKE_DUE} where failures > 0`)).rowCount === 1);
   await project.untilSteps({ a: 'in_work', b: 'in_work', c: 'waiting', d: 'waiting' });
   expect((await dev.issues(REPO)).map(({ title }) => title).slice(1)).toEqual([
     'Step a',

@@ -33,6 +33,7 @@ const DETAILS_OF_GITEA = [
     'screenshots',
     'server-settings',
     'step-changes',
+    'step-holds',
     'stuck',
   ]),
 ];

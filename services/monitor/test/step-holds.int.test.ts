@@ -1,0 +1,142 @@
+/** Runs only the part for the steps, so that a test decides what the planning and the target say. */
+import { Secret } from '@whoosh/config';
+import { openGitea } from '@whoosh/forge/gitea';
+import { readPlan } from '@whoosh/plans';
+import { startGiteaProxy, until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
+import { type PlanningFacts, type Target } from '../src/briefs/domain/facts.ts';
+import { addPoint } from '../src/briefs/planning/add-point.ts';
+import { closeMilestone } from '../src/briefs/steps/milestone.ts';
+import { wireSteps } from '../src/briefs/steps/wiring.ts';
+import { wireComments } from '../src/comments/wiring.ts';
+import { WriteAccess } from '../src/intake/triggers/write-access.ts';
+import { openService } from '../src/monitor.ts';
+import { taskType } from '../src/tasks/entity.ts';
+import { TaskStore } from '../src/tasks/store.ts';
+import { INSTALLATION, openIntakeEnvironment, openMonitorOptions, REPO } from './running-monitor.ts';
+import { FOLDER, PLAN_FILE, planText } from './running-steps.ts';
+import { playTeam } from './running-team.ts';
+
+const COUNCIL = '018f0000-0000-7000-8000-0000000000c1';
+
+async function openPart(resources: AsyncDisposableStack) {
+  const environment = resources.use(await openIntakeEnvironment());
+  const { nats, databaseUrl: database, gitea, token, dev, giteaId, sql } = environment;
+  // The monitor has the other proxy, so this one counts only the requests of the part.
+  const proxy = resources.use(await startGiteaProxy(gitea.url));
+  const { options } = resources.use(
+    await openMonitorOptions({ nats: nats.url, database, gitea: proxy.url, token }),
+  );
+  const service = openService(options, resources, new AbortController().signal);
+  const { db, clock, log } = service;
+  await service.lockFor('monitor-kickoffs').tryAcquire();
+  resources.use(await environment.startMonitor());
+  const repositoryId = await environment.addRepository();
+  await dev.createIssue(REPO, { title: 'Design Brief: Links', labels: ['chorus-entrypoint'] });
+  const { id: taskId } = await until(
+    async () => (await sql.query<{ id: string }>('select id from tasks')).rows[0],
+  );
+  await db
+    .insertInto('kickoffs')
+    .values({
+      council_id: COUNCIL,
+      task_id: taskId,
+      attempt: 1,
+      branch: 'plan',
+      base_branch: 'main',
+      created_at: new Date(),
+    })
+    .execute();
+
+  const connection = { current: { baseUrl: proxy.url, token: new Secret(token) } };
+  const forge = openGitea({ connection, retriesMax: 0, retryDelayMs: 1, debugUrls: false, log });
+  const { runSteps } = wireSteps(service, {
+    ...options.settings,
+    forge,
+    comments: wireComments(service, { forge, installation: INSTALLATION, isEnabled: false }),
+    access: new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false }),
+    taskType: taskType(new TaskStore()),
+    tokens: () => [],
+    reconcileNow: () => {},
+    // A poll has at most two pages here, so one has begun and ended by then.
+    recordIssue: () => environment.untilPolled(4),
+  });
+  const due = {
+    taskId,
+    attempt: 1,
+    repositoryId,
+    giteaId,
+    defaultBranch: 'main',
+    issue: 1,
+    pullRequest: null,
+    failures: 0,
+    dueAt: 0,
+  };
+  const merged = {
+    councilId: COUNCIL,
+    baseBranch: 'main',
+    folder: FOLDER,
+    planPath: PLAN_FILE,
+    at: clock.now(),
+  };
+  const nothing = { councilId: null, activity: null, question: null, pullRequest: null, amendment: null };
+  const { plan } = readPlan({ scaffold_plan: planText(['a', 'b', 'c']) });
+  const run = async (planning: Partial<PlanningFacts> = {}, target: Partial<Target> = {}) =>
+    runSteps(
+      { due, task: await new TaskStore().get(db, taskId), remote: forge.repository(giteaId) },
+      { merged, plan, target: { needs: [], branch: 'main', commit: '', isProjectBranch: false, ...target } },
+      { state: 'merged', needs: [], merged, ...nothing, ...planning },
+    );
+  return { environment, proxy, db, due, run, remote: forge.repository(giteaId) };
+}
+
+test('steps wait for an amendment that concerns them, follow their target, and one bad step stops no other', async () => {
+  await using resources = new AsyncDisposableStack();
+  const { environment, proxy, db, due, run, remote } = await openPart(resources);
+  const { dev, sql } = environment;
+  await addPoint(db, due, { key: 'edit', kind: 'changed_brief', body: 'New' }, Date.now());
+  const held = await run({ activity: 'the council amends the plan' });
+  expect(held.steps.map(({ reason }) => reason)).toEqual(
+    Array(3).fill('It waits while the council amends the plan.'),
+  );
+  expect(held).toMatchObject({ isMoving: false, milestoneUrl: expect.stringContaining('/milestone/') });
+
+  await dev.commit(REPO, {
+    branch: 'amendment',
+    files: { [PLAN_FILE]: planText(['a', 'b', 'c'], { b: 'Other.' }) },
+  });
+  const { number } = await dev.createPull(REPO, { head: 'amendment', title: 'Amend' });
+  const amendment = { number, url: '', state: 'open', checks: 'none' } as const;
+  const target = { branch: 'amendment' };
+  proxy.setFaults({ path: '*/issues/4/labels', status: 422 });
+  expect(await run({ amendment }, target)).toMatchObject({
+    steps: [{ status: 'in_work' }, { reason: expect.stringContaining(`#${number}`) }, { status: 'waiting' }],
+    needs: [],
+    dueAt: expect.any(Number),
+  });
+  await run({ amendment }, target);
+  expect((await run({ amendment }, target)).needs).toMatchObject([{ key: 'steps_stuck_3' }]);
+  proxy.setFaults();
+  const { steps } = await run({}, target);
+  expect(steps.map(({ status }) => status)).toEqual(Array(3).fill('in_work'));
+  expect(
+    (await sql.query('select distinct base_branch from task_attempts where branch is not null')).rows,
+  ).toEqual([{ base_branch: 'amendment' }]);
+  const requests = proxy.requests.length;
+  expect(await run({}, target)).toMatchObject({ steps, needs: [], isMoving: true });
+  expect(proxy.requests).toHaveLength(requests);
+
+  // The amendment leaves the failed step as it is, and may have repaired a file of its tests.
+  await playTeam(
+    environment,
+    { id: steps[0]!.task_id!, attempt: 1 },
+    { round: 1, status: 'failed', reason: 'It crashed' },
+  );
+  await run({ amendment }, target);
+  await dev.merge(REPO, number);
+  expect((await run({}, target)).steps[0]).toMatchObject({ status: 'in_work' });
+  expect(await new TaskStore().get(db, steps[0]!.task_id!)).toMatchObject({ attempt: 2 });
+
+  await closeMilestone(db, remote, due);
+  expect(await remote.milestones.list()).toMatchObject([{ state: 'closed' }]);
+});
