@@ -19,6 +19,7 @@ const DETAILS_OF_GITEA = [
     'branch-rules',
     'ci',
     'comments',
+    'criteria',
     'gesture-delivery',
     'gitea-connection',
     'merge-queue',
