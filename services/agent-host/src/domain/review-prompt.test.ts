@@ -103,3 +103,11 @@ test('a finding with a missing or impossible place still counts', () => {
     { path: 'a.ts', line: null },
   ]);
 });
+
+test('the reviewer of a step learns which criteria pass, and which must', () => {
+  const acceptance = [
+    { criterion: 'C1', status: 'passed', output: '', is_required: true } as const,
+    { criterion: 'C2', status: 'failed', output: '' } as const,
+  ];
+  expect(promptFor([record(1, { acceptance })])).toContain('- C1: passed (required)\n- C2: failed\n');
+});

@@ -1,4 +1,5 @@
 import { type proof, work } from '@whoosh/contracts';
+import { outcomesPrompt } from '../acceptance/domain/prompts.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierPointsPrompt, quoteOf } from './points.ts';
@@ -110,7 +111,8 @@ function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.
 }
 
 /** What WHOOSH has found out by itself. Names of checks and tests come from the repository, so they are marked as data. */
-function hostResults({ head, checks, proof: found }: work.RoundRecord, reviewed: string): string[] {
+function hostResults(record: work.RoundRecord, reviewed: string): string[] {
+  const { head, checks, acceptance = [], proof: found } = record;
   const about = head === reviewed ? '' : ` The results are about the earlier commit ${head}.`;
   const rows = checks.map(({ name, status, new_failures: failures = [] }) =>
     [`- \`${name}\`: ${STATUS_WORDS[status]}`, ...failures.map((test) => `  - fails: ${test}`)].join('\n'),
@@ -121,6 +123,7 @@ function hostResults({ head, checks, proof: found }: work.RoundRecord, reviewed:
       : [
           `# The checks\n\nWHOOSH has run them.${about}\n\n${marked('checks', limited(rows.join('\n'), SUMMARY_CHARACTERS_MAX))}`,
         ];
+  parts.push(...outcomesPrompt(acceptance, about));
   if (found === undefined) return parts;
   const details = [
     ...found.tests.map((test) => `- fails before, passes now: ${test}`),

@@ -96,3 +96,19 @@ export function environmentPrompt(
     'If the project lacks something for it, such as a manifest, a lock file, a script or a first test, add that, even if the base commit lacks it too. If the cause is outside of the repository, say so in the summary.',
   ].join('\n\n');
 }
+
+/**
+ * For the reviewer. Empty without results.
+ *
+ * @param about a sentence that limits what the results say
+ */
+export function outcomesPrompt(results: readonly acceptance.CriterionResult[], about: string): string[] {
+  if (results.length === 0) return [];
+  const rows = results.map(
+    ({ criterion, status, is_required: isRequired }) =>
+      `- ${criterion}: ${status.replaceAll('_', ' ')}${isRequired === true ? ' (required)' : ''}`,
+  );
+  return [
+    `# The acceptance tests\n\nWHOOSH has run them.${about} Only required criteria must pass in this step. Code that only serves the input of a test is a defect.\n\n${rows.join('\n')}`,
+  ];
+}

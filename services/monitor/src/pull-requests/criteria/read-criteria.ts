@@ -33,6 +33,7 @@ export async function readCriteria(
   const newest = rounds.findLast(isDone)?.head;
   const submitted = rounds.findLast((round) => round.head === newest && round.acceptance)?.acceptance;
   const told = (submitted ?? []).flatMap((result) => (result.is_required === true ? result.criterion : []));
+  const met = (submitted ?? []).flatMap((result) => (result.status === 'passed' ? result.criterion : []));
   const isRunning = head !== newest && later?.checks === undefined;
   const tested = new Set(demands?.order.tests.map(({ criterion }) => criterion));
   const outcome = (head === newest ? submitted : later?.acceptance)?.filter(({ criterion }) =>
@@ -42,7 +43,11 @@ export async function readCriteria(
   const criteria: StepCriteria = {
     count: demands?.criteria.length ?? 0,
     own: demands?.own.filter((id) => tested.has(id)) ?? [],
-    required: await readRequired(context, pull, { required: demands?.order.required ?? [], told, results }),
+    required: await readRequired(context, pull, {
+      required: demands?.order.required ?? [],
+      known: [...told, ...met],
+      results,
+    }),
     results,
     planFiles: await readPlanFiles(context, pull, isRunning),
   };
@@ -56,18 +61,18 @@ export async function readCriteria(
   return { criteria, found: state === 'due' ? [feedback] : [] };
 }
 
-/** What was required of a head stays required of the later ones, as long as the project demands it. */
+/** What a head had to meet or has met stays required of the later ones, as long as the project demands it. */
 async function readRequired(
   { remote, shown }: PullContext,
   { headCommit, baseBranch }: PullRequest,
   {
     required,
-    told,
+    known,
     results,
-  }: Pick<StepCriteria, 'required' | 'results'> & { readonly told: readonly string[] },
+  }: Pick<StepCriteria, 'required' | 'results'> & { readonly known: readonly string[] },
 ): Promise<readonly string[]> {
   const { required: earlier = [], behind } = shown.value.criteria ?? {};
-  const added = newlyUnmet(required, [...told, ...earlier], results);
+  const added = newlyUnmet(required, [...known, ...earlier], results);
   if (added.length === 0) return required;
   const occasion = `${headCommit} ${baseBranch}`;
   if (behind !== occasion) {
