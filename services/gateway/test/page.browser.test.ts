@@ -230,7 +230,9 @@ describe('in a browser', () => {
     const { page, complaints } = opened;
     await page.setViewportSize({ width: 390, height: 800 });
     await page.locator('.tabs a[href="#/agents"]').click();
+    await page.locator('tr', { hasText: /quiet for 11 min.*no estimate/ }).waitFor();
     await page.getByRole('link', { name: AGENT }).click();
+    await page.locator('.facts', { hasText: /no estimate.*quiet for 11 min/ }).waitFor();
     await page.locator('.entry.message', { hasText: HOSTILE }).waitFor();
     await page.locator('.facts', { hasText: '$1.50 ($0.50 estimated) of $5.00' }).waitFor();
     await say([
@@ -279,7 +281,10 @@ function serveAgents({ other }: RunningGateway, decisions: string[]): void {
     operation = { ...operation, status: 'running', reason: 'accepted by user:ada', revision: 4 };
     return Promise.resolve(operation);
   });
-  const agent = agentView({ agent_id: AGENT, source: 'deployed' });
+  const claim = { beat_index: 9, task_id: null, beats_left: null, due_beat: null, progress: 0.4 };
+  const quiet = { quiet_seconds: 660, is_quiet: true, files_changed: 2, at: '2026-03-01T09:30:00.000Z' };
+  const last_claim = { ...claim, ...quiet, state: 'executing' } as const;
+  const agent = agentView({ agent_id: AGENT, source: 'deployed', status: 'online', last_claim });
   const deployment = deploymentView({ agent_id: AGENT, slot: 1, status: 'healthy' });
   other.serve(agents.listAgents, async () =>
     Promise.resolve({ items: [agent], next_cursor: null, discovered_count: 1 }),

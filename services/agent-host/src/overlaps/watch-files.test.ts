@@ -2,10 +2,8 @@ import { quietLog } from '@whoosh/testkit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { type FileWatch, watchFiles } from './watch-files.ts';
 
-// The fake timers do not reach `node:timers/promises`.
-vi.mock('@whoosh/lifecycle', () => ({
-  pause: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)),
-}));
+// The fake timers do not reach the pause of `@whoosh/lifecycle`.
+const pause = (ms: number) => new Promise<void>((resolve) => void setTimeout(resolve, ms));
 afterEach(() => void vi.useRealTimers());
 
 test('the agent is told once about each task, although a request fails and the overlap lasts', async () => {
@@ -22,7 +20,7 @@ test('the agent is told once about each task, although a request fails and the o
   const files = { read: () => Promise.resolve(paths) };
   const closing = new AbortController();
   const watching = watchFiles(
-    { files, turns, report, readOverlaps, transcript: { add }, log: quietLog() },
+    { files, turns, report, readOverlaps, transcript: { add }, pause, log: quietLog() },
     closing.signal,
   );
   await vi.advanceTimersByTimeAsync(60_000);

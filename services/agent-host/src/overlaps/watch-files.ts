@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type claimedWork } from '@whoosh/contracts';
-import { pause } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/telemetry';
 import { type Transcript } from '../transcript/transcript.ts';
 import { type Turns } from '../work/turns.ts';
@@ -23,12 +22,14 @@ export interface FileWatch {
   readonly report: (paths: readonly string[]) => void;
   readonly readOverlaps: () => Promise<readonly claimedWork.Overlap[]>;
   readonly transcript: Pick<Transcript, 'add'>;
+  /** Ends early when the signal is aborted. */
+  readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly log: Log;
 }
 
 /** Reports the files in work until the signal, and tells the agent once about each task that changed them first. Never rejects. */
 export async function watchFiles(watch: FileWatch, signal: AbortSignal): Promise<void> {
-  const { files, turns, report, log } = watch;
+  const { files, turns, report, pause, log } = watch;
   const toldTasks = new Set<string>();
   let paths: readonly string[] = [];
   let pauseMs = READ_INTERVAL_MS;

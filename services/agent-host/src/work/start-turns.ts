@@ -1,3 +1,4 @@
+import { pause } from '@whoosh/lifecycle';
 import { ChangedFiles } from '../overlaps/changed-files.ts';
 import { watchFiles } from '../overlaps/watch-files.ts';
 import { type Prepared } from './prepare.ts';
@@ -41,6 +42,7 @@ async function watchOverlaps(
       report: (paths) => reportFiles({ repository, paths }),
       readOverlaps: () => session.rest.overlaps(session.taskId),
       transcript,
+      pause,
       log,
     },
     turns.closed,
