@@ -105,8 +105,10 @@ function AgentRow({ agent, late, beatMs }: Row & { readonly beatMs: number }) {
         <small>{descriptionOf(agent)}</small>
       </td>
       <td data-label="State">
-        <Chip state={agent.status === 'online' && claim ? claim.state : agent.status} />{' '}
-        {quiet && <b class="lateness">{quiet}</b>}
+        <span>
+          <Chip state={agent.status === 'online' && claim ? claim.state : agent.status} />{' '}
+          {quiet && <b class="lateness">{quiet}</b>}
+        </span>
       </td>
       <td data-label="Promise" class="promise">
         {late ? (
