@@ -93,6 +93,8 @@ test('an early label waits for the dependencies, a question does not block a ste
   await project.untilSteps({ a: 'in_work', d: 'waiting' });
   await dev.addLabels(REPO, 4, ['bzzz-task']);
   await untilComment(4, 'blocked by #3');
+  await on.environment.gitea.as('whoosh').addLabels(REPO, 6, ['bzzz-task']);
+  await untilComment(6, 'Not started');
   await dev.comment(REPO, 5, '@whoosh Why is this needed?');
   await until(async () => (await project.task('c')).goal === 'answer');
   await project.submit('c', { outcome: 'no_change', summary: 'For the list.' });
