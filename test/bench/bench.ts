@@ -25,6 +25,7 @@ import { initialScan } from './intake-row.ts';
 import { largeRepository } from './large-repository-row.ts';
 import { taskToTeam, webhookToCouncil } from './main-workflow-rows.ts';
 import { pageLoad } from './page-row.ts';
+import { projectGraph } from './project-row.ts';
 import { issueToPullRequest } from './pull-request-row.ts';
 import { type Figures, type Measured, type Row } from './row.ts';
 import { restRequests } from './rest-row.ts';
@@ -44,6 +45,7 @@ const ROWS: readonly Row[] = [
   eventReaders,
   pageLoad,
   largeRepository,
+  projectGraph,
   killedLeader,
   takeOver,
   frozenLeader,

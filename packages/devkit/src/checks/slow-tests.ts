@@ -74,6 +74,8 @@ const END_TO_END = [
   'backup',
   'claimed-seats',
   'command-line',
+  'project-kills',
+  'projects',
   'repository-secrets',
   'rest-fuzz',
   'reviewer',

@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest';
+import { until } from '@whoosh/testkit';
+import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { criteriaOf, SCRIPTED_AGENT, ScriptedProject, stepOf } from '../projects/scripted-project.ts';
+
+const SERVICES = /^(gateway|monitor|composer|council|orchestrator|pulse.*|reverb)$/;
+
+/** Kills each service with SIGKILL. `meanwhile` happens while they are down. */
+async function killServices(whoosh: RunningWhoosh, meanwhile: () => Promise<unknown>): Promise<void> {
+  const services = () => whoosh.run.supervisor.processes.filter(({ spec }) => SERVICES.test(spec.name));
+  const pids = await until(
+    () =>
+      services().every(({ state }) => state === 'running') && services().map(({ identity }) => identity?.pid),
+    { timeoutMs: 120_000, describe: 'all services are ready' },
+  );
+  expect(pids).toHaveLength(7);
+  for (const { spec } of services()) whoosh.kill(spec.name);
+  await meanwhile();
+  await until(
+    () => services().every(({ identity, state }) => state === 'running' && !pids.includes(identity?.pid)),
+    {
+      timeoutMs: 120_000,
+      describe: 'all services run again',
+    },
+  );
+}
+
+test('each service is killed in each stage of a project, and nothing is lost or done twice', async () => {
+  await using whoosh = await startWhoosh({ env: SCRIPTED_AGENT });
+  const project = await ScriptedProject.create(whoosh, 'killed');
+  await project.open(
+    {
+      criteria: { C1: 'grep -qx a a.txt', C2: 'grep -qx b b.txt' },
+      steps: [
+        { id: 'a', criteria: ['C1'], sh: 'echo a > a.txt' },
+        { id: 'b', depends_on: ['a'], criteria: ['C2'], sh: `${project.hold('b')}; echo b > b.txt` },
+      ],
+      question: { text: 'Text or JSON?', proposal: 'Text.' },
+      before: { council: project.hold('council'), trial: project.hold('trial') },
+    },
+    { hasProjectBranch: true },
+  );
+
+  await project.when('a council works', ({ stage, council_id: id }) => stage === 'planning' && id);
+  await killServices(whoosh, () => project.release('council'));
+  await project.when('the question', ({ stage, question }) => stage === 'needs_you' && question);
+  await killServices(whoosh, () => project.say(project.issue, 'Text, with one line per file.'));
+  const { plan } = await project.inStage('plan_in_review');
+  await killServices(whoosh, () => project.merge(plan!.number));
+  await project.when(
+    'b is in work',
+    (brief) => brief.stage === 'building' && stepOf(brief, 'b')?.status === 'in_work',
+  );
+  await killServices(whoosh, () => project.release('b'));
+  await project.inStage('verifying');
+  await killServices(whoosh, () => project.release('trial'));
+  const { result } = await project.when('a result', (brief) => brief.result?.state === 'open');
+  await project.merge(result!.number);
+  await project.inStage('done');
+  await killServices(whoosh, async () => undefined);
+
+  const done = await project.inStage('done');
+  expect(criteriaOf(done)).toEqual({ C1: 'passed', C2: 'passed' });
+  expect(done.question).toMatchObject({ state: 'answered', answer: 'Text, with one line per file.' });
+  expect((await project.pulls()).map(({ merged }) => merged)).toEqual([true, true, true, true]);
+  const issues = await project.repository.api<{ title: string }[]>('GET', '/issues?state=all&type=issues');
+  expect(issues.map(({ title }) => title).toSorted()).toEqual([
+    'Build a',
+    'Build b',
+    'Design Brief: files',
+    'Try the product',
+  ]);
+  expect(await project.repository.api('GET', '/milestones?state=all')).toHaveLength(1);
+  const comments = await project.said(project.issue, /brief_done/);
+  const topics = comments.map((body) => /<!-- whoosh:[^:]+:\d+:(\w+)/.exec(body)?.[1]);
+  expect(topics).toEqual([...new Set(topics)]);
+  const work = (await project.turns()).filter(({ kind }) => !kind.includes('/'));
+  expect(work.map(({ kind }) => kind)).toEqual(['executor', 'reviewer', 'executor', 'reviewer', 'trial']);
+}, 900_000);

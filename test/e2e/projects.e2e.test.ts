@@ -1,0 +1,121 @@
+/** Briefs that end as verified projects, and those that must not. A script takes the place of the model. */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { criteriaOf, SCRIPTED_AGENT, ScriptedProject, stepOf } from '../projects/scripted-project.ts';
+
+let whoosh: RunningWhoosh;
+
+beforeAll(async () => {
+  whoosh = await startWhoosh({ env: SCRIPTED_AGENT });
+});
+afterAll(async () => {
+  await whoosh?.[Symbol.asyncDispose]();
+});
+
+const A = { id: 'a', criteria: ['C1'], sh: 'echo a > a.txt' };
+const B = { id: 'b', criteria: ['C2'], sh: 'echo b > b.txt' };
+const CRITERIA = { C1: 'grep -qx a a.txt', C2: 'grep -qx b b.txt' };
+
+describe.concurrent('a project', { timeout: 900_000 }, () => {
+  test('gets the change that a review of its plan requests, and is done after its steps and its trial', async () => {
+    const project = await ScriptedProject.create(whoosh, 'revised');
+    await project.open({ criteria: { C1: CRITERIA.C1 }, steps: [A] });
+    const plan = (await project.inStage('plan_in_review')).plan!.number;
+    expect(await project.turns()).toHaveLength(6);
+    const first = await project.pull(plan);
+    expect(first.body).toContain('A shell is installed.');
+
+    await project.setScript({ criteria: CRITERIA, steps: [A, { ...B, depends_on: ['a'] }] });
+    const review = { event: 'REQUEST_CHANGES', body: 'Please also write the file b.txt.' };
+    await project.repository.api('POST', `/pulls/${plan}/reviews`, review);
+    await project.said(plan, /The plan follows it now/);
+    expect((await project.turns())[6]?.prompt).toContain(review.body);
+    expect((await project.pull(plan)).head.sha).not.toBe(first.head.sha);
+
+    await project.mergePlan();
+    const done = await project.mergeStepsUntil('done', ({ stage }) => stage === 'done');
+    expect(criteriaOf(done)).toEqual({ C1: 'passed', C2: 'passed' });
+    expect(await project.fileOnMain('.whoosh.yaml')).toContain('test ! -e broken');
+    const ofSecond = (await project.turns()).filter(({ title }) => title === 'Build b');
+    expect(ofSecond.map(({ kind }) => kind)).toEqual(['executor', 'reviewer']);
+    for (const { prompt } of ofSecond)
+      for (const text of ['Each step writes its own file.', 'The product does C2.', 'Build a'])
+        expect(prompt).toContain(text);
+    expect((await project.said(project.issue, /brief_done/)).at(-1)).toContain('C2.sh');
+  });
+
+  test('is not done after a skipped step', async () => {
+    const project = await ScriptedProject.create(whoosh, 'skipped');
+    await project.open({ criteria: CRITERIA, steps: [A, { ...B, sh: project.hold('never') }] });
+    await project.mergePlan();
+    const building = await project.when('b is in work', (brief) => stepOf(brief, 'b')?.status === 'in_work');
+    await project.repository.api('PATCH', `/issues/${stepOf(building, 'b')!.issue}`, { state: 'closed' });
+
+    const end = await project.mergeStepsUntil('it needs a person', ({ stage }) => stage === 'needs_you');
+    expect(end.steps.filter(({ kind }) => kind !== 'trial').map(({ status }) => status)).toEqual([
+      'merged',
+      'skipped',
+    ]);
+    expect(criteriaOf(end)).toEqual({ C1: 'passed', C2: 'failed' });
+    expect((await project.said(project.issue, /1 of 2 criteria pass/)).join('\n')).not.toContain(
+      'brief_done',
+    );
+  });
+
+  test('holds back a step that breaks an earlier criterion, until it is repaired', async () => {
+    const project = await ScriptedProject.create(whoosh, 'broken');
+    const sh = `${B.sh}; if ${project.isReleased('repair')}; then echo a; else echo x; fi > a.txt`;
+    const steps = [A, { ...B, depends_on: ['a'], sh }];
+    await project.open({ criteria: CRITERIA, steps }, { hasProjectBranch: true });
+    await project.mergePlan();
+    const held = await project.when(
+      'b stays a draft',
+      (brief) => stepOf(brief, 'b')?.pull_request?.draft_reason,
+    );
+    const pull = stepOf(held, 'b')!.pull_request!;
+    expect(pull).toMatchObject({ state: 'draft', draft_reason: expect.stringContaining('C1') });
+    expect(criteriaOf(held)['C1']).toBe('passed');
+
+    await project.release('repair');
+    await project.say(pull.number, 'Please keep the content of a.txt.');
+    const repaired = await project.when('both pass', (brief) => criteriaOf(brief)['C2'] === 'passed');
+    expect(criteriaOf(repaired)['C1']).toBe('passed');
+  });
+
+  test('resolves a conflict of parallel steps and closes a gap, with two merges by a person', async () => {
+    const project = await ScriptedProject.create(whoosh, 'parallel');
+    // In the turn for the conflict, the same command removes the markers and keeps both lines.
+    const add = (id: string) =>
+      `${project.hold('both')}; { grep -x '[ab]' all.txt || true; echo ${id}; } | sort -u > new; mv new all.txt`;
+    await project.open(
+      {
+        criteria: { C1: 'grep -qx a all.txt', C2: 'grep -qx b all.txt' },
+        steps: [A, B].map((step) => ({ ...step, sh: add(step.id) })),
+        gap: { unless: 'test -e usage.txt', sh: 'echo usage > usage.txt' },
+      },
+      { hasProjectBranch: true },
+    );
+    await project.mergePlan();
+    await project.when(
+      'both are in work',
+      ({ steps }) => steps.filter(({ status }) => status === 'in_work').length === 2,
+    );
+    await project.release('both');
+
+    const { result, steps, stage } = await project.when(
+      'a result',
+      (brief) => brief.result?.state === 'open',
+    );
+    expect(stage).toBe('needs_you');
+    expect(steps.map(({ kind }) => kind)).toEqual(['planned', 'planned', 'trial', 'gap', 'trial']);
+    expect((await project.turns()).some(({ prompt }) => /conflict[^]*all\.txt/i.test(prompt))).toBe(true);
+    await expect(project.fileOnMain('all.txt')).rejects.toThrow('all.txt');
+    await project.merge(result!.number);
+    await project.inStage('done');
+    expect(await project.fileOnMain('all.txt')).toBe('a\nb');
+    const mergers = (await project.pulls()).map(
+      ({ base, merged_by: by }) => `${base.ref === 'main'} ${by?.login}`,
+    );
+    expect(mergers.toSorted()).toEqual([...Array(3).fill('false operator'), 'true dev', 'true dev']);
+  });
+});
