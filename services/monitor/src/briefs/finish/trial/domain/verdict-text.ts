@@ -63,9 +63,12 @@ export function incompleteNeed(
 
 export function judgementNeed({ criteria, trial }: Verdict): Need {
   const ids = idList(criteria.filter(({ status }) => status === 'for_person'));
+  const rest = criteria.some(({ status }) => status === 'passed')
+    ? 'has verified everything else'
+    : 'could verify no criterion';
   return {
     key: `judge_${trial.number}`,
-    text: `**Please judge ${ids}.** WHOOSH has verified everything else. If you are satisfied, close this issue, and the project is done. Otherwise change the brief, and the council amends the plan.`,
+    text: `**Please judge ${ids}.** WHOOSH ${rest}. If you are satisfied, close this issue, and the project is done. Otherwise change the brief, and the council amends the plan.`,
   };
 }
 
