@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { type AgentProfile, machineVariables } from '@whoosh/agent-profiles';
+import { machineVariables } from '@whoosh/agent-profiles';
 import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
 import { trustProblems } from '@whoosh/beat-signatures';
 import {
@@ -296,11 +296,6 @@ function agentEnvironment(
     CHORUS_BACKBEAT_NATS_URL: addresses.natsUrl,
     CHORUS_BACKBEAT_CLUSTER_ID: addresses.cluster,
   };
-}
-
-/** The coding agent of councils: the first profile. The built-in agent writes the same artifacts in agent-sim, without a program of its own. */
-export function councilProfile([first]: readonly AgentProfile[]): AgentProfile | undefined {
-  return first?.id === 'builtin' ? undefined : first;
 }
 
 export function discoverySettings(env: Env): DiscoverySettings {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { stopProcessGroup } from '../stop-process-group.ts';
 import { commandLineOf, identityOf } from '../process-identity.ts';
 
-const agentProgram = 'agent-sim';
+const agentProgram = /agent-(sim|host)/;
 
 /** Stops every agent that has a file in the folder, and deletes the files. Returns how many agents were running. */
 export async function stopOrphanedAgents(directory: string): Promise<number> {
@@ -22,8 +22,7 @@ export async function stopOrphanedAgents(directory: string): Promise<number> {
 async function endAgent(file: string): Promise<boolean> {
   const pid = await notedPid(file);
   const identity = pid === undefined ? undefined : await identityOf(pid);
-  const isAgent =
-    identity !== undefined && (await commandLineOf(identity.pid))?.includes(agentProgram) === true;
+  const isAgent = identity !== undefined && agentProgram.test((await commandLineOf(identity.pid)) ?? '');
   const ended = isAgent && (await stopProcessGroup(identity, 'SIGTERM'));
   await rm(file, { force: true });
   return ended;

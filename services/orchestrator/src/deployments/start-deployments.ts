@@ -3,7 +3,6 @@ import { type Bus } from '@whoosh/bus';
 import { deployments } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
 import { type Registry } from '@whoosh/telemetry';
-import { councilProfile } from '../config.ts';
 import { type AgentRuntime } from '../runtime/agent-runtime.ts';
 import { getDeployment } from './get-deployment.ts';
 import { listDeployments } from './list-deployments.ts';
@@ -41,7 +40,7 @@ export function startDeployments(
     metrics,
     outages,
     profiles: new Map(profiles.map((profile) => [profileAgentId(profile), profile])),
-    councilProfile: councilProfile(profiles),
+    councilProfile: profiles[0],
   });
   resources.use(supervise('reconciler', (signal) => reconciler.run(signal), { log }));
   resources.use(
