@@ -146,6 +146,7 @@ export async function wireSubjects(
     filesMax,
     mergeQueue,
     onStepChanged: () => briefs.reconcileNow(),
+    deployRuns: () => deployRuns(),
     ciLimits: settings.ciLimits,
     pollIntervalMs: settings.pollIntervalMs,
   });
@@ -161,7 +162,7 @@ export async function wireSubjects(
     recordIssue: async (id, number) => (await intake.promise)(id, number),
   });
   const ends = { onChecked: pullRequests.checked, onTested: briefs.tested };
-  wireEnvironments(service, { forge, secrets, installs: settings.installs, ...ends });
+  const deployRuns = wireEnvironments(service, { forge, secrets, installs: settings.installs, ...ends });
   const isRequested = wireRequestedIssues(service, forge);
   wireSubmodules(service, { forge, isRequested });
   await wireTasks(service, {

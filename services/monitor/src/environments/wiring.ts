@@ -24,8 +24,8 @@ interface Needs {
   readonly onTested: (repositoryId: string) => Promise<void>;
 }
 
-/** Runs without a coding agent, and the archives of their installs. */
-export function wireEnvironments(service: Service, needs: Needs): void {
+/** Runs without a coding agent, and the archives of their installs. The result starts the job that deploys new runs. */
+export function wireEnvironments(service: Service, needs: Needs): () => void {
   const { forge, secrets, installs, onChecked, onTested } = needs;
   const { bus, db, clock, every } = service;
   const [runs, repositories, archives] = [
@@ -71,4 +71,5 @@ export function wireEnvironments(service: Service, needs: Needs): void {
 
   // All replicas do this without a lock, because each step changes nothing a second time.
   every('runs', SCHEDULE_INTERVAL_MS, () => reconcileRuns({ ...deps, installMsMax: installs.msMax }), wake);
+  return () => wake.wake();
 }

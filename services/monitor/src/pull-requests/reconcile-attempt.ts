@@ -25,7 +25,7 @@ import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
 import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
-import { readLaterHead } from './later-heads/read-later-head.ts';
+import { type LaterHeadDeps, readLaterHead } from './later-heads/read-later-head.ts';
 import {
   publishResults,
   type AttemptContext,
@@ -38,7 +38,7 @@ import { AttemptEnded } from './require-wanted.ts';
 import { showReadiness } from './show-readiness.ts';
 import { ShownRecord } from './shown-record.ts';
 
-export interface ReconcileDeps extends PublishDeps, RequestDeps {
+export interface ReconcileDeps extends PublishDeps, RequestDeps, LaterHeadDeps {
   readonly writer: EntityWriter;
   readonly taskType: TaskType;
   readonly tasks: TaskStore;

@@ -31,6 +31,7 @@ interface Needs {
   readonly mergeQueue: MergeQueue;
   /** The steps that depend on a merged one start at once. */
   readonly onStepChanged: () => void;
+  readonly deployRuns: () => void;
   readonly ciLimits: CiLimits;
   readonly pollIntervalMs: number;
 }

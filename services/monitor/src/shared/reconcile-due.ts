@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
 import { FORGE, type Forge, isUnavailableAfter } from '@whoosh/forge';
@@ -39,25 +40,41 @@ export const TRIES_AGAIN = 'WHOOSH tries again.';
 
 const ROWS_PER_ROUND = 50;
 const CONCURRENT_MAX = 4;
+/** How soon a round notices a row that became due while a slow one is under way. */
+const REFILL_INTERVAL_MS = 100;
 /** An outage counts no failures, so the time decides whether it lasts. */
 const OUTAGE_UNTIL_REPORT_MS = 15_000;
 /** Without them, nothing works. */
 const OWN_DEPENDENCIES = new Set([undefined, 'database', 'nats']);
 
-/** One round over the rows that are due. */
+/** One round over the rows that are due. A slow request, such as a merge, does not keep other rows waiting for the next round. */
 export async function reconcileDue<Due extends DueRow>(
   deps: ReconcileDueDeps,
   reconciler: Reconciler<Due>,
 ): Promise<void> {
   if (!(await deps.lock.tryAcquire())) return;
   const waiting = await reconciler.due(deps.clock.now(), ROWS_PER_ROUND);
-  const next = async (): Promise<void> => {
-    for (let due = waiting.shift(); due !== undefined; due = waiting.shift()) {
-      // When Gitea is unavailable, all rows wait for the next round.
-      if (!(await reconcileOne(deps, reconciler, due))) waiting.length = 0;
-    }
+  const running = new Map<Due, Promise<void>>();
+  let rowsLeft = ROWS_PER_ROUND - waiting.length;
+  const start = async (due: Due): Promise<void> => {
+    const isAvailable = await reconcileOne(deps, reconciler, due).finally(() => running.delete(due));
+    // When Gitea is unavailable, all rows wait for the next round.
+    if (!isAvailable) rowsLeft = waiting.length = 0;
   };
-  await Promise.all(Array.from({ length: CONCURRENT_MAX }, next));
+  const refill = async (): Promise<void> => {
+    // This comes before the query, which can return the former state of a row that ends meanwhile.
+    const busy = new Set(running.keys().map(({ taskId }) => taskId));
+    const rows = await reconciler.due(deps.clock.now(), ROWS_PER_ROUND);
+    const added = rows.filter(({ taskId }) => !busy.has(taskId)).slice(0, rowsLeft);
+    waiting.push(...added);
+    rowsLeft -= added.length;
+  };
+  while (waiting.length > 0 || running.size > 0) {
+    for (const due of waiting.splice(0, CONCURRENT_MAX - running.size)) running.set(due, start(due));
+    const hasRoom = running.size < CONCURRENT_MAX && rowsLeft > 0;
+    await Promise.race([...running.values(), ...(hasRoom ? [sleep(REFILL_INTERVAL_MS)] : [])]);
+    if (hasRoom && running.size > 0) await refill();
+  }
 }
 
 /** Returns false when Gitea is unavailable. */

@@ -22,6 +22,8 @@ import { LaterHeadStore } from './store.ts';
 export interface LaterHeadDeps {
   readonly db: Kysely<DB>;
   readonly clock: Clock;
+  /** Starts the job that gives a new run its agent host. */
+  readonly deployRuns: () => void;
 }
 
 interface HeadContext extends AttemptContext {
@@ -100,7 +102,7 @@ async function followRun(deps: LaterHeadDeps, context: HeadContext, head: Stored
 }
 
 async function startRun(
-  { db, clock }: LaterHeadDeps,
+  { db, clock, deployRuns }: LaterHeadDeps,
   { task, due, remote, order }: HeadContext,
   head: StoredHead,
 ): Promise<StoredHead> {
@@ -111,5 +113,6 @@ async function startRun(
     await runs.insert(trx, run);
     await heads.save(trx, due, started);
   });
+  deployRuns();
   return started;
 }
