@@ -79,14 +79,17 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.untilStep('d', 'merged');
 
   const { playRun } = project;
+  const [label] = await on.dev.labelIds(REPO, [LABEL]);
   const e = await project.build('e', undefined, false);
   const moved = await on.dev.commit(REPO, { branch: BRANCH, files: { 'by-hand.txt': 'text' } });
   project.playRun = async (commit) => {
-    if (commit === (await project.tipOf(e.branch))) await on.dev.removeLabel(REPO, 1, LABEL);
+    // Deleting the label changes no issue, so only the look directly before the merge can notice it.
+    if (commit === (await project.tipOf(e.branch))) await project.send('DELETE', `labels/${label}`);
     return playRun(commit);
   };
   await playTeam(on, e.task, { round: 1 });
   expect((await project.until(e, 'removed')).reason).toContain('no longer has the label');
+  await project.send('POST', 'issues/1/comments', { body: 'Thanks' });
   await project.untilComment(1, `a person merges each step into \`${BRANCH}\``);
   expect([await project.tipOf(BRANCH), await project.tipOf('main')]).toEqual([moved, main]);
 });

@@ -24,6 +24,7 @@ const DETAILS_OF_GITEA = [
     'gitea-connection',
     'merge-queue',
     'one-bad-object',
+    'project-branch',
     'proposals',
     'pull-request-checks',
     'pull-request-feedback',
@@ -36,6 +37,7 @@ const DETAILS_OF_GITEA = [
     'step-changes',
     'step-holds',
     'stuck',
+    'trials',
   ]),
 ];
 

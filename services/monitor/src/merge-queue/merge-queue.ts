@@ -21,7 +21,8 @@ import {
   hasTurn,
   headOf,
   isOwnAdmission,
-  type OwnMerge,
+  needsPerson,
+  OWN_ADMISSION,
   type Refusal,
   spentBy,
 } from './domain/entry.ts';
@@ -54,23 +55,25 @@ export class MergeQueue {
     this.#deps = deps;
   }
 
-  /** Whether WHOOSH will merge this step by itself. Undefined while it is not ready, and when nobody has asked for that. */
-  async foresee(
+  /** Whether WHOOSH itself admits this step to its project branch. Undefined while it is not ready, and when nobody has asked for that. */
+  async judgeOwn(
     context: AttemptContext,
     judged: Judged,
     reviews: readonly Review[],
-  ): Promise<OwnMerge | undefined> {
+  ): Promise<Judged['own']> {
     const { db, admitStep, clock } = this.#deps;
     const { task, due } = context;
     if (task.step === undefined) return undefined;
     const stored = await this.#store.find(db, due);
     const candidate = this.#candidate(context, judged, reviews, stored);
-    const admission = candidate.isQueued ? stored?.admission : await admitStep(candidate);
-    const refused = admission !== undefined && 'refusal' in admission ? admission : undefined;
-    const refusal = refused === undefined || refused.isPassing === true ? null : refused.refusal;
+    const { isQueued } = candidate;
+    const own = await admitStep(
+      candidate,
+      isQueued && stored && isOwnAdmission(stored.admission) ? stored.admission : undefined,
+    );
+    const refusal = isQueued || !needsPerson(own) ? null : own.refusal;
     await saveRefusal(db, due, { brief: briefOf(task.step), refusal, now: clock.now() });
-    if (admission === undefined || 'refusal' in admission) return admission;
-    return isOwnAdmission(admission) ? { into: judged.pull.baseBranch } : undefined;
+    return own;
   }
 
   /** Returns when the queue needs the next look at this pull request. */
@@ -85,7 +88,7 @@ export class MergeQueue {
     const stored = await this.#store.find(db, context.due);
     let entry = stored === undefined || hasEnded(stored) ? undefined : stored;
     const candidate = this.#candidate(context, judged, reviews, stored);
-    const admission = await this.#admit(candidate);
+    const admission = await this.#admit(candidate, judged.own);
     if (entry === undefined) {
       if ('refusal' in admission)
         return admission.isPassing === true ? clock.now() + TURN_INTERVAL_MS : undefined;
@@ -102,7 +105,7 @@ export class MergeQueue {
       const base = hasTurn(entry) ? await readBase(context, pull) : undefined;
       const admittedCi = await readAdmittedCi(context, entry);
       const read = { admission, feedback, line, hasEarlierAdmission, base, admittedCi, ciStartMs };
-      const step = stepEntry(entry, { ...look, ...read, now: clock.now() });
+      const step = await this.#step(entry, { ...look, ...read, now: clock.now() }, candidate);
       const saved: Entry | undefined = await this.#apply(context, look, step, entry);
       if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
       if (saved?.state === entry.state) return hasTurn(saved) ? clock.now() + TURN_INTERVAL_MS : undefined;
@@ -118,7 +121,12 @@ export class MergeQueue {
   /** Nothing follows the pull request any more. The reason can follow the word "because". */
   async remove(due: DueAttempt, reason: string): Promise<void> {
     const entry = await this.#find(due);
-    if (entry && !hasEnded(entry)) await this.#save(removed(entry, reason, this.#deps.clock.now()), entry);
+    if (entry === undefined || hasEnded(entry)) return;
+    // The queue has found no fault in a step, so its admission is not used up: it counts again after a reopening or an outage.
+    const admission = isOwnAdmission(entry.admission)
+      ? { ...entry.admission, ids: [`${OWN_ADMISSION}:`] }
+      : entry.admission;
+    await this.#save(removed({ ...entry, admission }, reason, this.#deps.clock.now()), entry);
   }
 
   /** The pull request or its task has ended. */
@@ -152,9 +160,19 @@ export class MergeQueue {
     };
   }
 
+  /** A step keeps its admission in the queue without a request to Gitea. Directly before its merge, Gitea is asked again. */
+  async #step(entry: Entry, facts: Facts, candidate: Candidate): Promise<Step> {
+    const step = stepEntry(entry, facts);
+    if (step.action !== 'merge' || !isOwnAdmission(step.entry.admission)) return step;
+    const queued = { ...candidate, isQueued: true };
+    return stepEntry(entry, {
+      ...facts,
+      admission: await this.#admit(queued, await this.#deps.admitStep(queued)),
+    });
+  }
+
   /** With `merge: approved`, a maintainer's approval also admits a step that WHOOSH would not merge by itself. */
-  async #admit(candidate: Candidate): Promise<Admission | Refusal> {
-    const own = await this.#deps.admitStep(candidate);
+  async #admit(candidate: Candidate, own: Judged['own']): Promise<Admission | Refusal> {
     if (own !== undefined && !('refusal' in own)) return own;
     const approved = await this.#deps.admit(candidate);
     return 'refusal' in approved ? (own ?? approved) : approved;

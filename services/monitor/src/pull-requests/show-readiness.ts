@@ -2,6 +2,7 @@
 import { type PullRequest, type Review } from '@whoosh/forge';
 import { sha256Hex } from '@whoosh/stdx';
 import { type PlacedComment, pullRequestComment } from '../comments/domain/work-comment.ts';
+import { type Admission, needsPerson, type Refusal } from '../merge-queue/domain/entry.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { costOf } from './cost-of.ts';
 import { commitStatuses } from './domain/commit-statuses.ts';
@@ -34,11 +35,12 @@ export interface OpenPull {
 export interface JudgedPull extends OpenPull {
   readonly readiness: Readiness;
   readonly evidence: Evidence;
+  readonly own: Admission | Refusal | undefined;
 }
 
 /** Returns the pull request as it is afterwards. Throws `AttemptEnded`. */
 export async function showReadiness(
-  deps: PublishDeps & RequestDeps & { readonly mergeQueue: Pick<MergeQueue, 'foresee'> },
+  deps: PublishDeps & RequestDeps & { readonly mergeQueue: Pick<MergeQueue, 'judgeOwn'> },
   context: PullContext,
   open: OpenPull,
 ): Promise<JudgedPull> {
@@ -69,8 +71,8 @@ export async function showReadiness(
   if (isReady && shown.value.ready?.round !== round)
     await shown.save({ ready: { round, at: deps.clock.now() } });
   const judged = { ...open, pull, readiness, evidence };
-  const ownMerge = await deps.mergeQueue.foresee(context, judged, open.reviews);
-  const isForPerson = ownMerge === undefined || ('refusal' in ownMerge && ownMerge.isPassing !== true);
+  const own = await deps.mergeQueue.judgeOwn(context, judged, open.reviews);
+  const isForPerson = own === undefined || needsPerson(own);
   if (isReady && isForPerson && shown.value.reviewRequest?.occasion !== request.occasion)
     await shown.save({
       reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },
@@ -87,12 +89,12 @@ export async function showReadiness(
       isDraft: pull.isDraft,
       isByPerson,
       note,
-      ownMerge,
+      ownMerge: own && ('refusal' in own ? own : { into: pull.baseBranch }),
       caveat: caveatOf(evidence),
     });
     await ensureComment(deps, context, comment);
   }
-  return judged;
+  return { ...judged, own };
 }
 
 /** Gitea keeps every status that was ever sent, so only changes are. */

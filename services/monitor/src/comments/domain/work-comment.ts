@@ -1,7 +1,6 @@
 /** The comments about the work of a team on an issue: who works, what the agents ask, and how it ended. */
 import { REPAIRS_MAX } from '../../pull-requests/ci/domain/failed-checks.ts';
 import { tasks, type teams, type work } from '@whoosh/contracts';
-import { type OwnMerge } from '../../merge-queue/domain/entry.ts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Readiness } from '../../pull-requests/domain/readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
@@ -10,6 +9,9 @@ import { type Work } from '../../tasks/domain/work.ts';
 import { sanitizeMarkdown } from './sanitize.ts';
 import { seatComment } from './seat-comment.ts';
 import { code, type StatusComment, ended, escape, LIST_ITEMS_MAX } from './status-comment.ts';
+
+/** Whether WHOOSH merges a ready step into its project branch, or why it does not. */
+type OwnMerge = { readonly into: string } | { readonly refusal: string };
 
 /** Belongs to the pull request instead of the issue. */
 export interface PlacedComment extends StatusComment {

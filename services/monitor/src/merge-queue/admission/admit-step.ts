@@ -18,11 +18,15 @@ export interface StepDeps extends ApprovalDeps {
   readonly clock: Clock;
 }
 
-/** Returns undefined when nobody has asked WHOOSH to merge this pull request. */
-export type StepRule = (candidate: Candidate) => Promise<Admission | Refusal | undefined>;
+/**
+ * Returns undefined when nobody has asked WHOOSH to merge this pull request.
+ *
+ * @param given an earlier admission by this rule. It is returned without a request to the forge, unless the database contradicts it
+ */
+export type StepRule = (candidate: Candidate, given?: Admission) => Promise<Admission | Refusal | undefined>;
 
 export function admitStep(deps: StepDeps): StepRule {
-  return async (candidate) => {
+  return async (candidate, given) => {
     const { context, pull, isQueued, isReady, spent, removal, evidence } = candidate;
     const { task, due, remote } = context;
     if (task.step === undefined || !(isQueued || isReady)) return undefined;
@@ -30,6 +34,7 @@ export function admitStep(deps: StepDeps): StepRule {
     if (branch?.state !== 'open') return undefined;
     if (stored?.state !== 'granted')
       return isQueued && pull.baseBranch === branch.name ? { refusal: NO_LABEL } : undefined;
+    if (given !== undefined) return given;
     const brief = await new TaskStore().get(deps.db, task.step.brief_id);
     const [isSameBranch, objectors, pushes, feedback] = await Promise.all([
       isSame(candidate, branch),

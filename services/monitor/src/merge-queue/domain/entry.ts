@@ -26,8 +26,9 @@ export function isOwnAdmission({ ids }: Pick<Admission, 'ids'>): boolean {
   return ids.some((id) => id.startsWith(`${OWN_ADMISSION}:`));
 }
 
-/** Whether WHOOSH merges a ready step into its project branch, or why it does not. */
-export type OwnMerge = { readonly into: string } | Refusal;
+export function needsPerson(own: Admission | Refusal | undefined): own is Refusal {
+  return own !== undefined && 'refusal' in own && own.isPassing !== true;
+}
 
 export interface Entry {
   readonly taskId: string;

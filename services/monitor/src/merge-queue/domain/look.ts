@@ -3,6 +3,7 @@ import { type Evidence } from '../../pull-requests/domain/evidence.ts';
 import { type LaterHead } from '../../pull-requests/domain/later-head.ts';
 import { type CiState } from '../../pull-requests/domain/pull-request-state.ts';
 import { type Readiness } from '../../pull-requests/domain/readiness.ts';
+import { type Admission, type Refusal } from './entry.ts';
 import { type Facts } from './step-entry.ts';
 
 /** What the reconciliation has found out about an open pull request. */
@@ -12,6 +13,8 @@ export interface Judged {
   readonly later: LaterHead | undefined;
   readonly readiness: Readiness;
   readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'submitted'>;
+  /** Whether WHOOSH itself admits this step to its project branch. */
+  readonly own?: Admission | Refusal | undefined;
 }
 
 export type Look = Pick<Facts, 'notReady' | 'checks' | 'mergedInto' | 'ci'> & Pick<Judged, 'pull'>;

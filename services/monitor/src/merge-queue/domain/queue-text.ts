@@ -6,7 +6,7 @@ import { code } from '../../comments/domain/status-comment.ts';
 import { type PlacedComment } from '../../comments/domain/work-comment.ts';
 import { type NewFeedback } from '../../pull-requests/domain/feedback.ts';
 import { shortCommit } from '../../pull-requests/domain/inline-text.ts';
-import { type Entry, headOf, isOwnAdmission } from './entry.ts';
+import { type Entry, hasEnded, headOf, isOwnAdmission } from './entry.ts';
 
 const OUTPUTS_MAX = 5;
 /** The rest of a feedback is for its sentences and the names of the checks. */
@@ -22,7 +22,10 @@ export function queueComment(entry: Entry, line: readonly Entry[]): PlacedCommen
 function stateText(entry: Entry, line: readonly Entry[]): string {
   const { state, reason } = entry;
   const isOwn = isOwnAdmission(entry.admission);
-  const approved = `${isOwn ? 'admitted by the label of' : 'approved by'} ${code(entry.admission.by)}`;
+  // Nobody waits for the turn of a step, and each edit would cause another reconciliation.
+  if (isOwn && !hasEnded(entry))
+    return `added, because ${code(entry.admission.by)} has asked for a project branch. WHOOSH merges it when it passes its checks together with the base.`;
+  const approved = `approved by ${code(entry.admission.by)}`;
   const place = `position ${positionOf(entry, line)}, ${approved}.`;
   const head = shortCommit(headOf(entry));
   switch (state) {

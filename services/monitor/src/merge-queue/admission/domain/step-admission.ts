@@ -17,7 +17,7 @@ export interface Push extends Pick<Extract<Activity, { type: 'pushed' }>, 'head'
   readonly isTrusted: boolean;
 }
 
-/** All of it is read from the forge at each step of the queue. */
+/** All of it is read from the forge for the admission, and again for the merge. */
 export interface StepFacts {
   readonly pull: Pick<PullRequest, 'number' | 'baseBranch' | 'baseCommit' | 'headCommit'>;
   readonly branch: ProjectBranch;

@@ -45,7 +45,7 @@ export function missingNeed(
   const gesture = hasLabel ? `remove the label ${LABEL}` : `set the label ${LABEL} and remove it again`;
   return {
     key: `project_branch_missing_${missingSince ?? 0}`,
-    text: `**The project branch ${code(name)} is gone**, so no step starts. Restore it: its last known commit is ${commit}. Or ${gesture}: then the work goes on in ${code(baseBranch)}, without the steps that were merged into the project branch.`,
+    text: `**The project branch ${code(name)} is gone**, so no step starts. Restore it from its last known commit, ${commit}, and reopen the pull requests that Gitea has closed with it. Or ${gesture}: then the work goes on in ${code(baseBranch)}, without the steps that were merged into the project branch.`,
   };
 }
 
