@@ -8,7 +8,7 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { browserPath, until } from '@whoosh/testkit';
 import { BRIEF } from '../main-workflow/gitea.ts';
-import { councilBecomes, REPOSITORY } from '../main-workflow/main-workflow.ts';
+import { councilBecomes, merge, REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import {
   addAxe,
@@ -238,6 +238,24 @@ describe('the page answers', () => {
     for (const view of await viewsOf(page)) {
       await openView(page, view);
       await expectKeyboardReachesAll(page, view);
+    }
+  });
+
+  test('how far a brief is, with its steps and criteria', async () => {
+    await openView(page, 'tasks');
+    const row = page.locator('tr', { has: page.locator('.number', { hasText: new RegExp(`^#${brief}$`) }) });
+    await row.locator('.chip', { hasText: 'plan in review' }).waitFor();
+    await row.getByRole('link', { name: 'steps and criteria' }).click();
+    const card = page.locator('.follow-work');
+    const plan = await card.getByRole('link', { name: /^pull request #/ }).textContent();
+    await merge(whoosh, Number(plan?.split('#')[1]));
+    await card.locator('tbody tr').first().waitFor();
+    await card.getByRole('list', { name: 'Criteria' }).waitFor();
+    await card.locator('header .chip', { hasText: 'building' }).waitFor();
+    for (const size of [PHONE, DESKTOP]) {
+      await page.setViewportSize(size);
+      await expectNoSidewaysScroll(page, 'a brief');
+      await expectAccessible(page, 'a brief');
     }
   });
 

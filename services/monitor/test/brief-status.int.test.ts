@@ -8,10 +8,11 @@ import { expect, test } from 'vitest';
 import { type BriefFacts, type BuildFacts } from '../src/briefs/domain/facts.ts';
 import { NO_FACTS } from '../src/briefs/status/domain/brief.ts';
 import { show, showStuck } from '../src/briefs/status/show.ts';
-import { listDue } from '../src/briefs/store.ts';
+import { followTask, listDue } from '../src/briefs/store.ts';
 import { wireComments } from '../src/comments/wiring.ts';
 import { WriteAccess } from '../src/intake/triggers/write-access.ts';
 import { openService } from '../src/monitor.ts';
+import { type Task } from '../src/tasks/domain/task.ts';
 import { taskType } from '../src/tasks/entity.ts';
 import { TaskStore } from '../src/tasks/store.ts';
 import {
@@ -88,6 +89,14 @@ async function openBriefs() {
       show: async (facts: BriefFacts) =>
         show(deps, { due, task: await task(), remote: forge.repository(due.giteaId) }, facts),
       fail: (reason: string) => showStuck(deps, due, reason),
+      /** The transaction keeps out the hints of the monitor's polls. */
+      isDueAfter: (change: Partial<Task>) =>
+        db.transaction().execute(async (trx) => {
+          const before = await task();
+          await trx.updateTable('briefs').set({ due_at: null }).execute();
+          await followTask(trx, before, { ...before, ...change });
+          return (await trx.selectFrom('briefs').select('due_at').executeTakeFirst())?.due_at !== null;
+        }),
       untilClosed: () => until(async () => (await task()).issueState === 'closed'),
       /** Waits until the comments on the issue have exactly these texts, in this order. */
       async untilComments(...parts: string[]) {
@@ -113,10 +122,13 @@ test('a brief has one status comment, events for its stages, and no further reco
   await expect(brief.view()).rejects.toMatchObject({ code: 'not_found', details: { reason: 'pending' } });
   await brief.show(NO_FACTS);
   await brief.untilComments('**Planning**');
-  await sql.query("update tasks set status = 'completed'; update briefs set due_at = null");
+  await sql.query("update tasks set status = 'completed'");
   await brief.show(IN_REVIEW);
   await brief.untilComments('**Plan in review**', 'Review the plan.');
-  expect((await sql.query('select due_at from briefs')).rows).toEqual([{ due_at: null }]);
+  expect([await brief.isDueAfter({ brief: undefined }), await brief.isDueAfter({ title: 'New' })]).toEqual([
+    false,
+    true,
+  ]);
   const unfinished = async () => (await bus.call(tasks.listTasks, { limit: 9, unfinished: true })).items;
   expect(await unfinished()).toMatchObject([{ status: 'completed', brief: { stage: 'plan_in_review' } }]);
 

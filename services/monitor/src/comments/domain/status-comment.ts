@@ -53,14 +53,9 @@ export function isSettled(body: string): boolean {
   return body.startsWith(SETTLED);
 }
 
-export function ended(
-  owner: 'Council' | 'Team',
-  happened: 'failed' | 'cancelled',
-  reason: string | null,
-): string {
+export function teamEnded(happened: 'failed' | 'cancelled', reason: string | null): string {
   const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
-  const otherwise = owner === 'Team' ? 'mention `@whoosh` in a comment' : 'reopen the issue';
-  return `**${owner} ${happened}**: ${why}. To start a new attempt, remove the label and set it again, or ${otherwise}.`;
+  return `**Team ${happened}**: ${why}. To start a new attempt, remove the label and set it again, or mention \`@whoosh\` in a comment.`;
 }
 
 /**

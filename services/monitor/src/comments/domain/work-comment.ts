@@ -8,7 +8,7 @@ import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { sanitizeMarkdown } from './sanitize.ts';
 import { seatComment } from './seat-comment.ts';
-import { code, type StatusComment, ended, escape, LIST_ITEMS_MAX } from './status-comment.ts';
+import { code, type StatusComment, escape, LIST_ITEMS_MAX, teamEnded } from './status-comment.ts';
 
 /** Whether WHOOSH merges a ready step into its project branch, or why it does not. */
 type OwnMerge = { readonly into: string } | { readonly refusal: string };
@@ -36,7 +36,7 @@ export function teamComment(
       return seatComment(team, liveView);
     case 'failed':
     case 'cancelled':
-      return { topic: 'team_finished', body: ended('Team', happened, team.reason) };
+      return { topic: 'team_finished', body: teamEnded(happened, team.reason) };
     default:
       // The pull request shows the rest.
       return undefined;

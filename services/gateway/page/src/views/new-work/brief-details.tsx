@@ -49,7 +49,7 @@ export function BriefDetails({ live, id }: { live: LiveData; id: string }) {
         <ul class="criteria" aria-label="Criteria">
           {brief.criteria.map(({ id: name, status, text, evidence }) => (
             <li key={name}>
-              <Chip state={status} /> <b>{name}</b> {inline(text)}
+              <Chip state={status === 'for_person' ? 'for_a_person' : status} /> <b>{name}</b> {inline(text)}
               {evidence && (
                 <details>
                   <summary>Evidence</summary>
