@@ -132,6 +132,8 @@ function applyDeploymentEvent(
   const { agent_id: agent, owner_id: owner, role = '?' } = deployment;
   if (agent === undefined || job.council === undefined || owner !== job.council.id) return { job, lines: [] };
   const next = { ...job, agents: { ...job.agents, [agent]: what } };
+  // Each turn of a member changes its deployment, but not its status.
+  if (job.agents[agent] === what) return { job: next, lines: [] };
   if (what === 'running') return { job: next, lines: [`agent running: ${agent} (${role})`] };
   if (what === 'healthy') return { job: next, lines: [`agent on the beat: ${agent} (${role})`] };
   if (what === 'failed')
