@@ -115,7 +115,7 @@ async function settled({ database }: RunningWhoosh): Promise<void> {
   const count = async (condition: string) =>
     (await database.query(`select from issue_comments where ${condition}`)).rowCount;
   const isSettled = async () =>
-    (await count("milestone = 'kickoff'")) === 1 &&
+    (await count("milestone like 'need_plan_review_%'")) === 1 &&
     (await count('posted_sha256 is distinct from body_sha256')) === 0;
   await until(isSettled, { timeoutMs: 60_000, describe: 'all comments are posted' });
 }

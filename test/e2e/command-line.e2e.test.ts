@@ -131,7 +131,7 @@ test('orders a brief, and reads what its council has written', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('/issues/')]);
   const [brief] = JSON.parse((await whoosh(['brief', '--json'])).out) as { url: string }[];
   const read = ['councils', 'read', brief?.url ?? ''];
-  expect((await whoosh([...read, 'scaffold-plan'])).out).toMatch(/^# Scaffold plan: Customer portal\n/);
+  expect((await whoosh([...read, 'scaffold-plan'])).out).toMatch(/^steps:\n.*Customer portal/s);
   expect((await whoosh(read)).out.match(/^=== .*, version 1: /gm)).toHaveLength(4);
   expect(await whoosh([...read, 'poem'])).toMatchObject({
     code: 5,

@@ -14,15 +14,15 @@ import { startServices } from './start-services.ts';
 
 const ROLE = `
 roles:
-  - id: qa-lead
-    system_prompt: Distrust every green test.
+  - id: eng-lead
+    system_prompt: Distrust every new library.
     image: agent-with-browsers:7
     profile: careful
 `;
-/** Coding agents that never answer. Their prompt stays in their home folder. */
+/** The first author writes its manifest, and the second one never answers. Their prompts stay in their home folders. */
 const AGENTS = `
 agents:
-  - { id: quick, command: [sh, -c, 'sleep 600', '{prompt_file}'] }
+  - { id: quick, command: [sh, -c, 'echo Sell tea. > docs/kickoff/kickoff-manifest.json; echo Written.', '{prompt_file}'] }
   - { id: careful, command: [sh, -c, 'sleep 600', '{prompt_file}'] }
 `;
 const SLOW = { timeoutMs: 90_000, everyMs: 250 };
@@ -61,14 +61,14 @@ test('the prompt, the image and the profile of an own role reach its agent, and 
     });
   };
   try {
-    expect(await promptOf('qa-lead')).toContain('Distrust every green test.');
-    expect(await promptOf('eng-lead')).toContain('You decide how it is built.');
+    expect(await promptOf('eng-lead')).toContain('Distrust every new library.');
+    expect(await promptOf('product-manager')).toContain('You decide what is built');
     const started = Object.fromEntries((await members()).map((one) => [one.role, one]));
-    expect(started['qa-lead']).toMatchObject({
+    expect(started['eng-lead']).toMatchObject({
       image: 'agent-with-browsers:7',
       profile_agent_id: 'profile:careful',
     });
-    expect(started['eng-lead']).toMatchObject({
+    expect(started['product-manager']).toMatchObject({
       image: expect.stringMatching(/^whoosh-agent:/),
       profile_agent_id: 'profile:quick',
     });

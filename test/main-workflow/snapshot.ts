@@ -57,6 +57,7 @@ const VOLATILE = new Set([
   'epoch',
   'activity',
   'status_of_agent',
+  'is_queued',
   'failures',
   'last_error',
   // The text of comments, artifacts and decisions names agents, times and addresses of the run.
@@ -167,9 +168,13 @@ export async function snapshot(whoosh: RunningWhoosh): Promise<Snapshot> {
 }
 
 function kept(row: Record<string, unknown>): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(row).filter(([column]) => column !== 'id' && !VOLATILE.has(column)),
-  );
+  const stable = Object.entries(row).filter(([column]) => column !== 'id' && !VOLATILE.has(column));
+  // The plan or the task can get its pull request first, so the numbers and the texts with them differ.
+  return {
+    ...Object.fromEntries(stable),
+    ...(row['pull_request'] != null && { pull_request: true }),
+    ...(row['brief'] != null && { brief: (row['brief'] as { stage: string }).stage }),
+  };
 }
 
 interface Event {
@@ -197,6 +202,8 @@ async function lives(whoosh: RunningWhoosh, names: Names): Promise<Record<string
     revisions.add(revision);
     const life = `${noun} ${names.replace(event.subject)}`;
     if (CUT_SHORT.has(`${noun}.${happened}`) || ON_THE_WAY.has(`${noun}.${happened}`)) continue;
+    // A member of a council asks for a slot, waits for it, and gives it back.
+    if (noun === 'deployment' && happened === 'healthy' && event.data.change?.from === 'healthy') continue;
     const isAgain = HAPPENED_AGAIN.has(`${noun}.${happened}`);
     const change =
       event.data.change === undefined || isAgain || ANY_ORDER_EVENTS.has(`${noun}.${happened}`)

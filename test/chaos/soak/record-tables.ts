@@ -5,6 +5,7 @@ export const RECORD_TABLES: ReadonlySet<string> = new Set([
   'issue_texts',
   'gestures',
   'task_attempts',
+  'task_rounds',
   'task_results',
   'task_feedback',
   'task_remarks',
