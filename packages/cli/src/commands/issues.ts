@@ -60,11 +60,19 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     .description(
       `print what happens, until ${kind === 'brief' ? 'it is done or needs you' : 'a person must act'}`,
     );
-  if (kind === 'brief') follow.addOption(untilOption('the default is end, and plan with --json'));
+  if (kind === 'brief')
+    follow.addOption(
+      untilOption('the default is end, and plan for a script that starts before the merge of the plan'),
+    );
   run<{ until?: Until }>(follow, async (context, [issue = ''], { until }) => {
+    const task = await findTask(context.rest, issue);
     // Scripts of earlier releases wait for the plan, and merge it afterwards.
-    const usual = kind === 'brief' && !context.isJson ? 'end' : 'plan';
-    await followTask(context, (await findTask(context.rest, issue)).id, until ?? usual);
+    const goesOn = context.terminal.width !== undefined || task.pull_request?.state === 'merged';
+    await followTask(
+      context,
+      task.id,
+      until ?? (kind === 'brief' && !context.isJson && goesOn ? 'end' : 'plan'),
+    );
   });
 
   if (kind === 'work') addReplyCommand(group, run);

@@ -74,7 +74,7 @@ function endOfPlan(
   isHeld: boolean,
 ): End | undefined {
   const issue = url ?? 'ISSUE';
-  const next = `\`whoosh brief follow ${issue}\` follows the project to its end.`;
+  const next = `\`whoosh brief follow ${issue} --until end\` follows the project to its end.`;
   if (pull?.state === 'merged')
     return { isSuccess: true, text: `The plan is merged (${stageText(summary)}). ${next}` };
   if (summary.stage === 'plan_in_review')
