@@ -58,13 +58,13 @@ test('promises and overlaps come only from the tasks of the same repository', as
     await begin(on, 'd'),
   ] as const;
   const [a, b, c, d] = earlier;
-  const stranger = await begin(on, 'stranger', OTHER);
+  const foreign = await begin(on, 'foreign', OTHER);
   expect(a.claims).toEqual({ repository: d.claims?.repository, seconds_left: null });
-  expect(stranger.claims?.repository).not.toBe(a.claims?.repository);
+  expect(foreign.claims?.repository).not.toBe(a.claims?.repository);
 
   // Each agent that the monitor asks about names the same file.
   const taskOf = new Map([...earlier.entries()].map(([index, { id }]) => [`${'abcd'[index]}-1`, id]));
-  taskOf.set('stranger-1', stranger.id);
+  taskOf.set('foreign-1', foreign.id);
   bus.serve(claimedWork.listSharedFiles, async ({ others }) => ({
     items: others.map((id) => ({
       agent_id: id,
@@ -78,11 +78,11 @@ test('promises and overlaps come only from the tasks of the same repository', as
   await a.end('no_change');
   await b.end('no_change');
   expect(await d.overlaps()).toEqual([{ task_id: c.id, number: 3, title: 'c', files: ['a.ts'] }]);
-  expect(await stranger.overlaps()).toEqual([]);
-  await expect(d.overlaps(stranger.principal)).rejects.toMatchObject({ code: 'permission_denied' });
+  expect(await foreign.overlaps()).toEqual([]);
+  await expect(d.overlaps(foreign.principal)).rejects.toMatchObject({ code: 'permission_denied' });
 
   await c.end('failed');
-  await stranger.end('no_change');
+  await foreign.end('no_change');
   expect((await begin(on, 'after-two')).claims?.seconds_left).toBeNull();
   await d.end('no_change');
   const next = await begin(on, 'after-three');

@@ -12,7 +12,7 @@ export interface OpenRound {
   readonly beganAt: Instant;
 }
 
-/** An agent that runs the code of a stranger learns nothing of other tasks, and their agents read nothing of its task. */
+/** An agent that runs untrusted code learns nothing of other tasks, and their agents read nothing of its task. */
 export function sharesFiles(request: tasks.TaskRequest | undefined): boolean {
   const { goal = 'change', pull } = request ?? {};
   return (goal === 'change' || goal === 'fix') && pull?.is_trusted !== false;

@@ -16,7 +16,7 @@ import { shortenEarlier } from '../domain/earlier-rounds.ts';
 import { leftOutComment } from '../domain/issue-context.ts';
 import { type IssueContextDeps, readIssueContext } from '../read-issue-context.ts';
 import { type TaskStore } from '../store.ts';
-import { type WorkStore } from '../work-store.ts';
+import { type StoredResult, type WorkStore } from '../work-store.ts';
 
 interface Dependencies extends IssueContextDeps {
   readonly bus: Bus;
@@ -101,26 +101,27 @@ export function getWork(deps: Dependencies) {
       ...(project && { project }),
       pull_request: current.pullRequest,
       feedback,
-      rounds: shortenEarlier(
-        results.map(
-          ({ round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at }) => ({
-            round,
-            outcome,
-            head,
-            ...(title !== null && { title }),
-            summary,
-            checks: [...checks],
-            ...(proof && { proof }),
-            ...(acceptance && { acceptance: [...acceptance] }),
-            findings: [...findings],
-            ...(answers.length > 0 && {
-              answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
-            }),
-            submitted_at: new Date(at).toISOString(),
-          }),
-        ),
-      ),
+      rounds: shortenEarlier(results.map(roundRecord)),
     };
+  };
+}
+
+function roundRecord(result: StoredResult): contract.RoundRecord {
+  const { round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at } = result;
+  return {
+    round,
+    outcome,
+    head,
+    ...(title !== null && { title }),
+    summary,
+    checks: [...checks],
+    ...(proof && { proof }),
+    ...(acceptance && { acceptance: [...acceptance] }),
+    findings: [...findings],
+    ...(answers.length > 0 && {
+      answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
+    }),
+    submitted_at: new Date(at).toISOString(),
   };
 }
 
