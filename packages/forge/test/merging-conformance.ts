@@ -23,6 +23,32 @@ export function testMerging(openWorld: () => Promise<World>): void {
     expect(await bot.merging.findBaseChange(number)).toBeDefined();
   });
 
+  test('a commit replaces and removes files of a branch, unless they have changed since its author read them', async () => {
+    await using world = await openWorld();
+    const { branches } = (await openShop(world)).bot;
+    const files = ['plan/a.txt', 'plan/deep/ü.txt', 'planet.txt'].map((path) => ({ path, content: path }));
+    await branches.create('plan', 'main', { message: 'Add', files });
+    const basedOn = (await branches.findCommit('plan'))!;
+    const edit = (content: string) => ({
+      message: 'Edit',
+      files: [{ path: 'plan/a.txt', content, replaces: true }],
+      basedOn,
+    });
+
+    await branches.commit('plan', { ...edit('new'), removes: ['plan/deep/ü.txt'] });
+
+    await expect(branches.commit('plan', edit('stale'))).rejects.toMatchObject({ kind: 'rejected' });
+    const removal = { message: 'Remove', files: [], removes: ['plan/a.txt'], basedOn };
+    await expect(branches.commit('plan', removal)).rejects.toMatchObject({ kind: 'rejected' });
+    expect(await branches.findFile('plan/a.txt', 'plan')).toBe('new');
+    expect(await branches.listFiles('plan', 'plan')).toEqual(['plan/a.txt']);
+    expect(await branches.listFiles('plan', basedOn)).toEqual(['plan/a.txt', 'plan/deep/ü.txt']);
+    expect([
+      await branches.listFiles('plan', 'main'),
+      await branches.listFiles('planet.txt', 'plan'),
+    ]).toEqual([[], []]);
+  });
+
   test('a pull request takes in its base unless they conflict, and only its present head is merged', async () => {
     await using world = await openWorld();
     const { bot, dev, reader } = await openShop(world);

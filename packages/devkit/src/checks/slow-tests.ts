@@ -25,6 +25,7 @@ const DETAILS_OF_GITEA = [
     'merge-queue',
     'one-bad-object',
     'project-branch',
+    'planning',
     'proposals',
     'pull-request-checks',
     'pull-request-feedback',

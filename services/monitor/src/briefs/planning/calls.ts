@@ -12,6 +12,7 @@ import {
 } from '@whoosh/contracts';
 import { assert, isoTime, maskSecrets } from '@whoosh/stdx';
 import { holdsSeat } from '../../provider-waits/domain/wait.ts';
+import { RepositoryStore } from '../../repositories/store.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { TaskStore } from '../../tasks/store.ts';
 import { type BriefKey, makeDue } from '../store.ts';
@@ -33,6 +34,8 @@ import {
 
 /** The first turn waits this long for the comments from before the label. Later turns get them in any case. */
 const FIRST_READING = { triesMax: 20, everyMs: 100 };
+/** An outage of Gitea must not fail the turn of the member who asks. */
+const COMMENTS_WAIT_MS = 2_000;
 
 export interface CallDeps extends PlanningDeps {
   /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
@@ -41,7 +44,11 @@ export interface CallDeps extends PlanningDeps {
 }
 
 interface Brief {
-  readonly task: Task & { readonly number: number; readonly baseBranch: string };
+  readonly task: Task & {
+    readonly repositoryId: string;
+    readonly number: number;
+    readonly baseBranch: string;
+  };
   readonly key: BriefKey;
   readonly stored: StoredPlanning;
 }
@@ -87,7 +94,7 @@ export function askQuestion(deps: CallDeps) {
     { id, text, proposal }: RequestOf<typeof briefs.askQuestion>,
     { principal }: CallContext,
   ): Promise<briefs.Question> => {
-    const { key, stored } = await readBrief(deps, id, principal);
+    const { task, key, stored } = await readBrief(deps, id, principal);
     if (stored.question !== null) return questionView(stored.question);
     if (!isCommenting)
       throw new CallError(
@@ -99,6 +106,7 @@ export function askQuestion(deps: CallDeps) {
         'failed_precondition',
         'Only the first council may ask. Put the question into the open questions of the plan.',
       );
+    const afterComment = await findNewestComment(deps, task);
     const askedAt = clock.now();
     const words = { text: maskSecrets(text, tokens()), proposal: maskSecrets(proposal, tokens()) };
     await db.transaction().execute(async (trx) => {
@@ -108,6 +116,7 @@ export function askQuestion(deps: CallDeps) {
         answer: null,
         answer_by: isoTime(askedAt + questionWaitMs),
         askedAt,
+        afterComment,
       });
       await makeDue(trx, key, askedAt);
     });
@@ -119,20 +128,28 @@ export function askQuestion(deps: CallDeps) {
   };
 }
 
+/** Gitea's times have whole seconds, so only the order of comments tells exactly which ones follow the question. */
+async function findNewestComment({ db, forge }: CallDeps, task: Brief['task']): Promise<number | null> {
+  const { giteaId } = await new RepositoryStore().get(db, task.repositoryId);
+  const { issues } = forge.within(AbortSignal.timeout(COMMENTS_WAIT_MS)).repository(giteaId);
+  const comments = await issues.listComments(task.number).catch(() => undefined);
+  return comments === undefined ? null : Math.max(0, ...comments.map(({ id }) => id));
+}
+
 async function readBrief(deps: CallDeps, id: string, principal: Principal | undefined): Promise<Brief> {
   const { clock, db } = deps;
   if (principal?.kind === 'agent' && !(await isMember(deps, principal, id)))
     throw new CallError('permission_denied', 'This agent is no member of a council of this task.');
   const task = await new TaskStore().get(db, id);
-  const { kind, number, baseBranch, attempt } = task;
-  if (kind !== 'brief' || number === null || baseBranch === null)
+  const { kind, repositoryId, number, baseBranch, attempt } = task;
+  if (kind !== 'brief' || repositoryId === null || number === null || baseBranch === null)
     throw new CallError('failed_precondition', `Task ${id} is no Design Brief in a repository.`);
   const key = { taskId: id, attempt };
   const stored =
     (await findPlanning(db, key)) ??
     (await ensureBrief(db, key, clock.now()).then(() => findPlanning(db, key)));
   assert(stored, 'stored above');
-  return { task: { ...task, number, baseBranch }, key, stored };
+  return { task: { ...task, repositoryId, number, baseBranch }, key, stored };
 }
 
 /** A token stays valid for an hour, so the present seat decides. An outside agent has its seat only in the council. */

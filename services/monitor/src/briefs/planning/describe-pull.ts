@@ -106,7 +106,7 @@ async function describe(run: Run, content: Content, ref: string, isAmendment: bo
   const problems = problemLines(plan, found);
   const amends = isAmendment
     ? {
-        steps: (await findPlan(db, due)).plan?.steps ?? [],
+        steps: (await findPlan(db, due)).plan?.steps ?? plan.steps,
         built: (await readProgress(db, due)).flatMap(({ id, status }) =>
           status === 'merged' || status === 'unchanged' ? id : [],
         ),

@@ -1,10 +1,12 @@
 /** Stores what has happened to a pull request of the plan: a push, its merge, its closing. */
 import { type PullRequest } from '@whoosh/forge';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
+import { findProjectBranch } from '../finish/branch/store.ts';
 import { describeAgain, describedState } from './describe-pull.ts';
 import { isOpen, type PlanPull } from './domain/planning.ts';
 import { changeKickoff } from './kickoff-store.ts';
 import { type Run } from './run.ts';
+import { markUnread } from './store.ts';
 
 /** Returns undefined when somebody has deleted the pull request. */
 export async function followPull(run: Run, before: PlanPull): Promise<PullRequest | undefined> {
@@ -33,6 +35,22 @@ export async function followPull(run: Run, before: PlanPull): Promise<PullReques
   if (pull?.state === 'open' && stored.described !== describedState(run, pull.headCommit, pull.baseBranch))
     await describeAgain(run, stored, pull, pull.headCommit);
   return pull;
+}
+
+/** Hints name a pull request only once it is stored. After a crash, people can have used it before. */
+export async function readSoon({ clock, db, due, newId }: Run, { view }: PlanPull): Promise<void> {
+  await markUnread(db, due.repositoryId, [view.number], { hint: newId(), now: clock.now() });
+}
+
+/** Moves an open amendment to a project branch that was created after it. Merged into the base, it would change nothing. */
+export async function followProjectBranch(run: Run): Promise<void> {
+  const [first, ...amendments] = run.record.state.pulls;
+  for (const pull of amendments.filter((each) => isOpen(each) && each.baseBranch === first?.baseBranch)) {
+    const branch = await findProjectBranch(run.db, run.due);
+    if (branch === undefined || branch === pull.baseBranch) return;
+    await run.remote.pulls.changeBase(pull.view.number, branch);
+    await followPull(run, pull);
+  }
 }
 
 /** Stores the merge of the plan, and lets the task of the brief show its pull request. */

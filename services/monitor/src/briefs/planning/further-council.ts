@@ -12,7 +12,7 @@ import { reply, type Run } from './run.ts';
 import { listOpenPoints, settlePoints } from './store.ts';
 
 /** A council service of an earlier version ignores the request. */
-export const COUNCIL_START_WAIT_MS = 10 * 60_000;
+const COUNCIL_START_WAIT_MS = 10 * 60_000;
 
 /** Starts a council for the points that have had none, or says why not. */
 export async function startCouncil(run: Run): Promise<void> {
@@ -48,7 +48,7 @@ export async function startCouncil(run: Run): Promise<void> {
 }
 
 /** The branch that gets the steps. */
-export async function findAmendedBranch({ db, due, kickoff, remote }: Run): Promise<string> {
+async function findAmendedBranch({ db, due, kickoff, remote }: Run): Promise<string> {
   return (
     (await findProjectBranch(db, due)) ?? presentBranch(remote, kickoff?.baseBranch ?? due.defaultBranch)
   );

@@ -11,7 +11,7 @@ import { addPoint } from './add-point.ts';
 import { asksToAdopt } from './domain/brief-edit.ts';
 import { isOpen } from './domain/planning.ts';
 import { judgePoint, type Listening, POINT_CHARACTERS_MAX, pointBody } from './domain/point.ts';
-import { canBeReply, followsQuestion } from './domain/question.ts';
+import { isReplyTo } from './domain/question.ts';
 import { partlyReadText } from './domain/replies.ts';
 import { adoptEdit } from './follow-edit.ts';
 import { hasEndedWithoutPlan, reply, type Run } from './run.ts';
@@ -91,14 +91,10 @@ async function hear(
   before: Judged | undefined,
 ): Promise<Emoji | undefined> {
   const { access, comments, db, due, question, task } = run;
-  const { all, names, offsetMs } = reading;
+  const { all, names } = reading;
   const isOnBrief = remark.number === due.issue;
-  if (before === undefined && question?.replyId === remark.id) return 'eyes';
-  const isReply =
-    isOnBrief &&
-    question?.state === 'open' &&
-    followsQuestion(remark, all, question.askedAt + offsetMs) &&
-    canBeReply(remark, names);
+  if (isOnBrief && before === undefined && question?.replyId === remark.id) return 'eyes';
+  const isReply = isOnBrief && question?.state === 'open' && isReplyTo(question, remark, reading);
   const refusal = await access.refusalOf(due.giteaId, remark.author.login);
   if (refusal !== undefined) {
     const isGesture = isReply || remark.verdict === 'changes_requested' || mentions(remark.body, names);

@@ -11,6 +11,7 @@ import { Blocked } from '../../shared/domain/blocked.ts';
 import { openPull, storedPull } from './describe-pull.ts';
 import { findPlanPath } from './domain/plan-files.ts';
 import { isOpen } from './domain/planning.ts';
+import { readSoon } from './follow-pull.ts';
 import { changeKickoff, type Kickoff, listKickoffs } from './kickoff-store.ts';
 import { readResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';
@@ -49,6 +50,7 @@ export async function openPlan(run: Run, kickoff: Kickoff): Promise<void> {
     await settlePoints(trx, due, answered, clock.now());
   });
   run.kickoff = { ...kickoff, pullRequest, baseBranch, planPath };
+  if (known !== undefined) await readSoon(run, pull);
 }
 
 /** Stores a pull request that an earlier version has opened. */

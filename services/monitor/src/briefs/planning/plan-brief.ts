@@ -17,7 +17,7 @@ import { isOpen, questionView } from './domain/planning.ts';
 import { pointsForCouncil } from './domain/point.ts';
 import { questionText } from './domain/question.ts';
 import { followEdit } from './follow-edit.ts';
-import { followPull, storePlanState } from './follow-pull.ts';
+import { followProjectBranch, followPull, storePlanState } from './follow-pull.ts';
 import { followCouncil, startCouncil } from './further-council.ts';
 import { hearPeople } from './hear-people.ts';
 import { findKickoff } from './kickoff-store.ts';
@@ -83,6 +83,7 @@ async function moveOn(run: Run, stored: StoredPlanning): Promise<councils.Counci
   const { record } = run;
   await readChanges(run, stored);
   if (!run.isLive) return undefined;
+  await followProjectBranch(run);
   const council = record.state.council === null ? undefined : await followCouncil(run, record.state.council);
   await storePlanState(run);
   if (record.state.council === null && (record.state.pulls.length > 0 || hasEndedWithoutPlan(run)))
@@ -193,7 +194,7 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
     ...(times.length > 0 && { dueAt: Math.min(...times) }),
     councilId:
       state.councilId ?? kickoff?.councilId ?? (task.attempt === due.attempt ? task.councilId : null),
-    activity: isRunning ? activityText(council, work) : null,
+    activity: isRunning && state.failure?.text == null ? activityText(council, work) : null,
     question: question && questionView(question),
     pullRequest: first?.view ?? null,
     amendment: amendments.findLast(isOpen)?.view ?? null,

@@ -15,7 +15,7 @@ import {
 } from './domain/plan-files.ts';
 import { type FurtherCouncil, isOpen, type PlanPull } from './domain/planning.ts';
 import { type Outcome } from './domain/replies.ts';
-import { followPull } from './follow-pull.ts';
+import { followPull, readSoon } from './follow-pull.ts';
 import { type CouncilResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';
 import { settlePoints } from './store.ts';
@@ -75,7 +75,9 @@ export async function publishAmendment(
     });
   }
   const pull = await openPull(run, { branch, baseBranch, planPath, objections: council.objections }, known);
-  return conclude(run, council, pull, { type: 'amended' });
+  await conclude(run, council, pull, { type: 'amended' });
+  if (known !== undefined) await readSoon(run, pull);
+  return undefined;
 }
 
 async function conclude(

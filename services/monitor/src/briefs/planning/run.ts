@@ -7,7 +7,7 @@ import { type StoredQuestion } from './domain/planning.ts';
 import { type Kickoff } from './kickoff-store.ts';
 import { type PlanningRecord } from './store.ts';
 
-export type PlanningDeps = Pick<Service, 'bus' | 'db' | 'clock' | 'log' | 'writer'> & PartNeeds;
+export type PlanningDeps = Pick<Service, 'bus' | 'db' | 'clock' | 'log' | 'newId' | 'writer'> & PartNeeds;
 
 /** One reconciliation of the planning. Its steps replace the mutable fields when they store a change. */
 export interface Run extends PlanningDeps, BriefContext {

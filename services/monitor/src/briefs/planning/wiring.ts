@@ -23,7 +23,7 @@ export interface PlanningSubject extends Pick<Parts, 'plan'> {
 
 export function wirePlanning(service: Service, needs: PartNeeds & PlanningSettings): PlanningSubject {
   const { bus, db, clock, log, writer, newId } = service;
-  const deps = { ...needs, bus, db, clock, log, writer };
+  const deps = { ...needs, bus, db, clock, log, newId, writer };
   bus.serve(briefs.getPlanningInput, getPlanningInput(deps));
   bus.serve(briefs.askQuestion, askQuestion(deps));
   return {

@@ -73,7 +73,7 @@ async function hasNewWishes({ deps: { db }, context: { due } }: StepRun): Promis
     .select('point')
     .where('task_id', '=', due.taskId)
     .where('attempt', '=', due.attempt)
-    .where('kind', 'in', ['changed_brief', 'comment'])
+    .where('kind', '<>', 'failed_step')
     .where('settled_at', 'is', null)
     .executeTakeFirst();
   return point !== undefined;

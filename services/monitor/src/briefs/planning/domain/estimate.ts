@@ -40,5 +40,5 @@ export function estimateText({ councils, earlierTasks, budget }: CostFacts, step
 }
 
 function dollars(amount: number): string {
-  return `$${amount.toFixed(2)}`;
+  return `$${Math.max(amount, 0.01).toFixed(2)}`;
 }

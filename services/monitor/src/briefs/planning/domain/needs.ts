@@ -62,7 +62,7 @@ export function activityText(
   if (council === undefined || council.status === 'forming' || council.status === 'active') {
     const waiting =
       council?.waiting_for == null ? '' : `, and waits for ${council.waiting_for.replaceAll('_', ' ')}`;
-    return `The council ${task} the plan${waiting}`;
+    return `the council ${task} the plan${waiting}`;
   }
-  return 'The council has finished';
+  return 'the council has finished';
 }

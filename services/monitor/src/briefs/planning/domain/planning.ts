@@ -113,6 +113,8 @@ export const NO_PLANNING: Planning = {
 
 export interface StoredQuestion extends briefs.Question {
   readonly askedAt: Instant;
+  /** The newest comment of the issue then. Null when Gitea did not tell it. */
+  readonly afterComment: number | null;
   /** The comment with the reply. */
   readonly replyId?: number;
 }

@@ -1,0 +1,121 @@
+import { type Plan } from '@whoosh/plans';
+import { expect, test } from 'vitest';
+import { type CostFacts, estimateText } from './estimate.ts';
+import { type PullFacts, pullText } from './pull-text.ts';
+import { answersText } from './replies.ts';
+
+const step = { description: '', dependsOn: [], criteria: [] };
+const plan: Plan = {
+  form: 'graph',
+  criteria: [
+    { id: 'C1', text: 'It counts.', by_person: false },
+    { id: 'C2', text: 'It looks good.', by_person: true },
+    { id: 'C3', text: 'It is fast.', by_person: false },
+  ],
+  assumptions: ['Files are UTF-8.'],
+  openQuestions: ['Is a dash a word?'],
+  decisions: '',
+  steps: [
+    { ...step, id: 'a', title: 'Write `__main__.py`' },
+    { ...step, id: 'b', title: 'Count', dependsOn: ['a'], criteria: ['C1', 'C2'] },
+  ],
+  tests: [{ criterion: 'C1', run: 'sh count.sh' }],
+  rulesFile: 'checks: [make]\n',
+};
+const cost: CostFacts = { councils: { cost_usd: 1.5 }, earlierTasks: [], budget: 50 };
+const facts: PullFacts = {
+  issue: 7,
+  title: 'Design Brief: Übersicht',
+  folder: 'docs/kickoff/7-ubersicht',
+  baseBranch: 'main',
+  plan,
+  problems: [],
+  objections: [
+    { role: 'qa-lead', documents: ['scaffold_plan'], reason: 'Too few steps.', isVote: true },
+    { role: 'sec-lead', documents: [], reason: 'No limit.', isVote: false },
+  ],
+  question: null,
+  cost,
+  rules: { head: 'checks: [make]\n', base: undefined },
+  amends: undefined,
+  createsIssues: true,
+  isWithdrawn: false,
+};
+
+test('the text begins with what is uncertain, and names the steps, the criteria and the commands', () => {
+  const { title, body } = pullText(facts);
+  expect(title).toBe('Plan for Übersicht');
+  expect(body).toMatch(
+    /^## Assumptions\n\n- Files are UTF-8\.\n\n## Open questions\n\n- Is a dash a word\?\n\n## Dissent/,
+  );
+  for (const part of [
+    '- The qa-lead voted against the scaffold plan, and was outvoted: Too few steps.\n- The sec-lead objects to the plan: No limit.\n\n## Estimated cost',
+    '1. Write `__main__.py`\n2. Count (after 1; serves `C1`, `C2`)',
+    '- `C2` It looks good. (**only a person can judge this**)\n- `C3` It is fast. (**has no test**)',
+    '```sh\n# C1\nsh count.sh\n```',
+    'adds `.whoosh.yaml`',
+    '`whoosh-project-branch` on #7',
+  ])
+    expect(body).toContain(part);
+});
+
+test.each<[string, Partial<PullFacts>, string]>([
+  ['without issues', { createsIssues: false }, 'starts no further work'],
+  ['of a closed brief', { isWithdrawn: true }, 'starts no further work'],
+  ['that is invalid', { problems: ['No step serves C3.'] }, 'starts no step until the plan is valid'],
+])('a plan %s promises no work', (_, more, text) => {
+  const { body } = pullText({ ...facts, ...more });
+  expect(body).toContain(text);
+  expect(body).not.toContain('If you merge');
+});
+
+test('an amendment marks its changes, and estimates only what is not built', () => {
+  const steps = [
+    plan.steps[0]!,
+    { ...plan.steps[1]!, title: 'Old' },
+    { ...step, id: 'c', title: 'Paint it' },
+  ];
+  const { body } = pullText({ ...facts, amends: { steps, built: ['a'] } });
+  expect(body).toMatch(
+    /\$1\.50\*\* for 1 step\.[^]*\(already built\)\n2\. Count \(\*\*changed\*\*[^]*no longer has:\n\n- Paint it/,
+  );
+});
+
+test('texts of agents close no issue, notify nobody, and hide nothing', () => {
+  const bad = 'fixes #7 @ada <!-- ```';
+  const point = {
+    point: 1,
+    kind: 'comment',
+    author: 'dev',
+    body: bad,
+    path: null,
+    line: null,
+    number: 1,
+  } as const;
+  const texts = [
+    pullText({
+      ...facts,
+      title: bad,
+      plan: { ...plan, assumptions: [bad], steps: [{ ...step, id: 'a', title: bad }] },
+    }).body,
+    answersText(
+      { type: 'unchanged' },
+      [point],
+      [{ point: 1, role: 'eng-lead', answer: 'declined', text: bad }],
+    ),
+  ];
+  for (const text of texts) expect(text).not.toMatch(/fixes #7|@ada|<!--/);
+});
+
+test.each<[Partial<CostFacts>, RegExp]>([
+  [{ earlierTasks: [9, 1, 2] }, /\$8\.00\*\* for 4 steps.*median of the last 3 merged tasks/],
+  [{}, /\$6\.00\*\* for 4 steps\. This is a rough guess/],
+  [
+    { councils: 'unknown', budget: undefined },
+    /cost of 4 steps is unknown[^]*Budget of the project: unknown/,
+  ],
+  [{ budget: 7 }, /\$7\.00\. \*\*The estimate exceeds it/],
+  [{ budget: null }, /no limit/],
+])('the estimate names its basis and the budget: %j', (more, text) => {
+  expect(estimateText({ ...cost, ...more }, 4)).toMatch(text);
+});
