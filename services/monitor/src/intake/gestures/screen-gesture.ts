@@ -57,7 +57,8 @@ export class GestureScreen {
   ): Promise<Screened> {
     const { issue, names, ownPull, repository, key } = this.#discussion;
     const isMention = gesture.kind === 'mention';
-    const isPlanned = task?.kind === 'brief' && (await this.#deps.gestures.isReadByBrief(this.#deps.db, key));
+    const isPlanned =
+      task?.kind === 'brief' && (await this.#deps.gestures.findPartOfBrief(this.#deps.db, key)) === 'issue';
     if (isMention && (ownPull === 'followed' || isPlanned)) return 'ignored';
     const refusal = await this.refusalOf(gesture.user);
     // An answer to a bot could begin an endless exchange.

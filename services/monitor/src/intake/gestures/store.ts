@@ -111,7 +111,8 @@ export class GestureStore {
     { repositoryId, number }: IssueKey,
     branch?: string,
   ): Promise<'followed' | 'left' | undefined> {
-    if (branch === undefined && (await this.isReadByBrief(db, { repositoryId, number }))) return 'followed';
+    if (branch === undefined && (await this.findPartOfBrief(db, { repositoryId, number })) === 'pull')
+      return 'followed';
     const row = await db
       .selectFrom('task_attempts as work')
       .innerJoin('tasks as task', 'task.id', 'work.task_id')
@@ -129,20 +130,23 @@ export class GestureStore {
   }
 
   /** Whether this is the issue of a brief whose project goes on, or a pull request with its plan or an amendment. */
-  async isReadByBrief(db: Connection, { repositoryId, number }: IssueKey): Promise<boolean> {
+  async findPartOfBrief(
+    db: Connection,
+    { repositoryId, number }: IssueKey,
+  ): Promise<'issue' | 'pull' | undefined> {
     const row = await db
       .selectFrom('briefs as brief')
       .innerJoin('tasks as task', (join) =>
         join.onRef('task.id', '=', 'brief.task_id').onRef('task.attempt', '=', 'brief.attempt'),
       )
-      .select('task.id')
+      .select('task.number')
       .where('task.repository_id', '=', repositoryId)
       .where('task.kind', '=', 'brief')
       .where('task.issue_state', '=', 'open')
       .where('brief.ended_at', 'is', null)
       .where(sql<boolean>`(task.number = ${number} or ${number} = any(brief.pulls))`)
       .executeTakeFirst();
-    return row !== undefined;
+    return row && (row.number === number ? 'issue' : 'pull');
   }
 
   /** The comments and reviews that the agents of an attempt have got, as `kind:id`. */
