@@ -134,13 +134,25 @@ describe('the start of a trial', () => {
     const steps = [step('trial:1', { kind: 'trial', task_id: 'task' })];
     const attempt = { taskId: 'task', attempt: 2, beganAt: 2_000, isRunning: true, report: null };
 
-    const repeated = findRepeated(FIRST, steps, [attempt], 'new') as Trial;
+    const repeated = findRepeated({ ...FIRST, isIssueClosed: true }, steps, [attempt], 'new') as Trial;
 
     expect(repeated).toMatchObject({ number: 2, stepId: 'trial:1', cause: 'person', basis: 'new' });
     expect(findRepeated(repeated, steps, [attempt], 'new')).toBeUndefined();
     const later = nextTrial(repeated, { cause: 'steps', basis: 'newer', at: 3_000 });
     expect(findRepeated(later, steps, [attempt], 'newer')).toBeUndefined();
     expect(outcomeOf(steps[0], { ...attempt, isRunning: false }).state).toBe('unknown');
+  });
+
+  test('a trial that the budget has stopped is not over, and its restart is no request of a person', () => {
+    const waiting = step('trial:1', { kind: 'trial', task_id: 'task', status: 'waiting' });
+    const stopped = { taskId: 'task', attempt: 1, beganAt: 2_000, isRunning: false, report: null };
+    const trial = { ...FIRST, isIssueClosed: false };
+
+    expect(outcomeOf(waiting, stopped).state).toBe('running');
+    expect(findRepeated(trial, [waiting], [{ ...stopped, attempt: 2 }], trial.basis)).toEqual({
+      ...trial,
+      attempt: 2,
+    });
   });
 });
 

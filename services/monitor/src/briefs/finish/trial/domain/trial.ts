@@ -11,7 +11,7 @@ export const RECHECKS_MAX = 2;
 export interface Trial {
   readonly number: number;
   readonly stepId: string;
-  /** The attempt of its task, when a person has reopened its issue. */
+  /** The attempt of its task, when its issue was started again. */
   readonly attempt: number | null;
   /** `steps`: the steps are over. `commits`: something was open, and the branch has changed. `person`: somebody has asked for it. */
   readonly cause: 'steps' | 'commits' | 'person';
@@ -95,6 +95,8 @@ export function findRepeated(
   if (newest === undefined || step === undefined || newest.attempt === 1) return undefined;
   const isKnown = step.id === trial.stepId ? newest.attempt === trial.attempt : newest.beganAt <= trial.at;
   if (isKnown) return undefined;
+  // A trial that the budget has stopped starts again by itself, and nobody has asked for it.
+  if (step.id === trial.stepId && !trial.isIssueClosed) return { ...trial, attempt: newest.attempt, basis };
   const next = nextTrial(trial, { cause: 'person', basis, at: newest.beganAt });
   return { ...next, stepId: step.id, attempt: newest.attempt };
 }
@@ -106,6 +108,7 @@ export function outcomeOf(
   if (step === undefined || attempt?.isRunning === true) return { state: 'running' };
   const { issue, status } = step;
   if (attempt?.report) return { state: 'reported', issue, report: attempt.report };
-  const isToCome = attempt === undefined && (status === 'waiting' || status === 'in_work');
+  // After an attempt, it waits when the budget has stopped it.
+  const isToCome = status === 'waiting' || (attempt === undefined && status === 'in_work');
   return isToCome ? { state: 'running' } : { state: 'unknown', issue };
 }
