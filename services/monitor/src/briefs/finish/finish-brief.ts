@@ -5,6 +5,7 @@ import { sha256Hex } from '@whoosh/stdx';
 import { listRefusals } from '../../merge-queue/refusal-store.ts';
 import { type BuildFacts, type FinishFacts, type Need, type PlanningFacts } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
+import { countBriefChanges } from '../planning/brief-text.ts';
 import { addSteps } from '../steps/add-steps.ts';
 import { makeDue } from '../store.ts';
 import { type ProjectBranch } from './branch/domain/project-branch.ts';
@@ -80,7 +81,7 @@ async function advance(
     );
     await repeatNow(deps, context);
   };
-  const basis = basisOf(plan, steps, branch);
+  const basis = basisOf(plan, steps, branch, await countBriefChanges(db, context.due));
   const trial = await followTrial(db, context, steps, basis);
   // The monitor has stopped between storing the trial and adding its step.
   if (trial !== null && isActive(context) && !steps.some(({ id }) => id === trial.stepId))

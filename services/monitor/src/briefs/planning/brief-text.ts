@@ -24,3 +24,15 @@ export async function readBriefText(db: Kysely<DB>, { taskId, attempt }: BriefKe
     .executeTakeFirstOrThrow();
   return { title, body: '' };
 }
+
+/** The adopted edits that have changed what the brief asks for. */
+export async function countBriefChanges(db: Kysely<DB>, { taskId, attempt }: BriefKey): Promise<number> {
+  const { count } = await db
+    .selectFrom('brief_points')
+    .select(({ fn }) => fn.countAll().as('count'))
+    .where('task_id', '=', taskId)
+    .where('attempt', '=', attempt)
+    .where('kind', '=', 'changed_brief')
+    .executeTakeFirstOrThrow();
+  return Number(count);
+}

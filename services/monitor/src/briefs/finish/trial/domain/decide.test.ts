@@ -118,7 +118,7 @@ describe('the start of a trial', () => {
     expect(decideOn({ ...given, trial: null })).toMatchObject(expected);
   });
 
-  test('a merged step or a changed criterion outdates a trial, and a skipped gap does not', () => {
+  test('a merged step, a changed criterion or a changed brief outdates a trial, and a skipped gap does not', () => {
     const basis = basisOf(PLAN, [step('add')], null);
     const gap = (status: briefs.StepView['status']) => step('gap:1:1', { kind: 'gap', status });
 
@@ -127,6 +127,7 @@ describe('the start of a trial', () => {
     );
     expect(basisOf(PLAN, [step('add'), gap('merged')], null)).not.toBe(basis);
     expect(basisOf({ ...PLAN, criteria: PLAN.criteria.slice(1) }, [step('add')], null)).not.toBe(basis);
+    expect(basisOf(PLAN, [step('add')], null, 1)).not.toBe(basis);
     expect(decideOn({ basis: 'other' })).toEqual({ next: 'trial', cause: 'steps' });
   });
 

@@ -39,13 +39,22 @@ export type TrialOutcome =
   /** It has failed, or a person has stopped it. */
   | { readonly state: 'unknown'; readonly issue: number | null };
 
-/** A merged step, an amendment or a lost project branch changes it, and so outdates a trial. Other commits do not. */
-export function basisOf(plan: Plan, steps: readonly briefs.StepView[], branch: ProjectBranch | null): string {
+/**
+ * A merged step, an amendment, a changed brief or a lost project branch changes it, and so outdates a trial. Other commits do not.
+ *
+ * @param briefChanges how often the brief was changed. The plan can lack a change, because its council can fail
+ */
+export function basisOf(
+  plan: Plan,
+  steps: readonly briefs.StepView[],
+  branch: ProjectBranch | null,
+  briefChanges = 0,
+): string {
   const built = steps
     .filter(({ kind, status }) => kind !== 'trial' && (status === 'merged' || status === 'unchanged'))
     .map(({ id, pull_request: pull }) => `${id} ${pull?.number ?? ''}`);
   const place = branch && [branch.start, branch.state === 'abandoned'];
-  return sha256Hex(canonicalJson([plan.criteria, plan.decisions, built.toSorted(), place]));
+  return sha256Hex(canonicalJson([plan.criteria, plan.decisions, built.toSorted(), place, briefChanges]));
 }
 
 export function nextTrial(
