@@ -147,9 +147,15 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     feedback,
     reviews,
   });
-  await storePullRequest(deps, task, { ...judged, draftReason: draftReasonOf(judged.readiness) });
+  const store = () =>
+    storePullRequest(deps, task, { ...judged, draftReason: draftReasonOf(judged.readiness) });
+  // The queue gives a failure on its own merge to the agent. Before that, the brief would take the step for stopped.
+  const isQueueFirst = task.step !== undefined && later !== undefined && judged.readiness.state === 'blocked';
+  if (!isQueueFirst) await store();
   const nextAt = clock.now() + ci.waitMs;
-  return Math.min(nextAt, (await deps.mergeQueue.follow(context, judged, reviews)) ?? nextAt);
+  const queueAt = await deps.mergeQueue.follow(context, judged, reviews);
+  if (isQueueFirst) await store();
+  return Math.min(nextAt, queueAt ?? nextAt);
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */

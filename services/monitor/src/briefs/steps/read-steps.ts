@@ -11,6 +11,13 @@ import { type Marks, type StepTask, type StepWork, type StoredStep } from './dom
 type Connection = Kysely<DB> | Transaction<DB>;
 type Row = Awaited<ReturnType<typeof readRows>>[number];
 
+const HAS_LATER_HEAD = sql<boolean>`exists (
+  select from later_heads as later
+  where later.task_id = work.task_id and later.attempt = work.attempt and later.seen_at > (
+    select max(result.submitted_at) from task_results as result where result.task_id = work.task_id and result.attempt = work.attempt
+  )
+)`;
+
 /** Of all kinds, by their numbers. */
 export async function readSteps(db: Connection, key: BriefKey): Promise<briefs.StepView[]> {
   return stepViews(await readJudgedSteps(db, key));
@@ -37,6 +44,7 @@ function readRows(db: Connection, { taskId, attempt }: BriefKey) {
     .select(['task.id', 'task.attempt', 'task.status', 'task.issue_state'])
     .select(['task.not_started', 'task.stuck', 'task.removed_at', 'task.queued', 'task.step as link'])
     .select([...WORK_COLUMNS, 'work.attempt as work_attempt', 'work.team_state', 'work.merge_refusal'])
+    .select(HAS_LATER_HEAD.as('has_later_head'))
     .where('kickoff.task_id', '=', taskId)
     .where('kickoff.attempt', '=', attempt)
     .orderBy('step.step')
@@ -90,5 +98,13 @@ function stepWork(row: Row): StepWork | undefined {
   if (work === null || row.work_attempt === null) return undefined;
   const team = (row.team_state as { readonly state: TeamState } | null)?.state;
   const { pullRequest, result, feedback } = work;
-  return { attempt: row.work_attempt, pullRequest, result, feedback, team, mergeRefusal: row.merge_refusal };
+  return {
+    attempt: row.work_attempt,
+    pullRequest,
+    result,
+    feedback,
+    team,
+    mergeRefusal: row.merge_refusal,
+    hasLaterHead: row.has_later_head,
+  };
 }

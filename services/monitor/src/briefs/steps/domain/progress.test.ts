@@ -72,6 +72,11 @@ const draft = (why: string) => worked(pull('draft', why));
 test.each<[string, Partial<StoredStep>, string]>([
   ['a new step', {}, 'waiting start'],
   [
+    'a failed check after the push of a person',
+    worked({ ...pull('draft', '`test` failed'), hasLaterHead: true }),
+    'in_review person',
+  ],
+  [
     'a refused start',
     { marks: { startedAttempt: 1 }, task: taskWith({ notStarted: '**No**' }) },
     'waiting person',

@@ -97,18 +97,19 @@ function duringWork(task: StepTask, work: StepWork): Progress {
     return needsPerson('in_work', `Its last round has ended without a result: ${team.reason ?? 'no reason'}`);
   if (result.outcome === 'failed') return failed(result.reason, team.isReviewRound);
   if (result.outcome === 'question') return asks(result.reason);
-  if (pull !== null) return inReview(pull, work.mergeRefusal);
+  if (pull !== null) return inReview(pull, work);
   return hasChangedNothing(work) ? unchanged(work) : inWork(task);
 }
 
 function inReview(
   { number, state, draft_reason: why }: tasks.PullRequestView,
-  refusal: string | null,
+  { mergeRefusal, hasLaterHead = false }: StepWork,
 ): Progress {
-  if (state === 'open') return { status: 'in_review', next: 'merge', reason: refusal };
+  if (state === 'open') return { status: 'in_review', next: 'merge', reason: mergeRefusal };
   if (why === undefined) return { status: 'in_review', next: 'agents', reason: null };
   const reason = `Its pull request #${number} stays a draft, because ${why}.`;
-  return isUnrepaired(why)
+  // No agent has tried to repair a later head, so its failure says nothing about the plan.
+  return isUnrepaired(why) && !hasLaterHead
     ? { status: 'failed', next: 'amendment', reason }
     : needsPerson('in_review', reason);
 }

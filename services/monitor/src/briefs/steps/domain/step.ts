@@ -63,6 +63,8 @@ export interface StepWork {
   readonly team: TeamState | undefined;
   /** Why the merge queue does not take its pull request. */
   readonly mergeRefusal: string | null;
+  /** A person or the merge queue has pushed to its pull request after the last result. */
+  readonly hasLaterHead?: boolean;
 }
 
 export interface StoredStep extends StepDefinition {
