@@ -51,8 +51,12 @@ export async function updateIssues(run: StepRun): Promise<void> {
 async function updateText(run: StepRun, step: TrackedStep): Promise<void> {
   const { task, work, status, marks } = step;
   const digests = digestsOf(step, run.project.plan);
-  // The issue is from an earlier release.
-  if (marks.definition === undefined) return run.mark(step, digests);
+  // The issue is from an earlier release. A failure from that time waits for a person, so that the update starts no council.
+  if (marks.definition === undefined)
+    return run.mark(step, {
+      ...digests,
+      ...(status === 'failed' && work && { reportedAttempt: work.attempt }),
+    });
   const [text, hasNewText] = [issueText(step, run.origin), marks.text !== digests.text];
   if (hasNewText) await run.context.remote.issues.update(step.issue, text);
   if (hasNewText && isRunning(step))
