@@ -1,5 +1,6 @@
 /** Edits of a brief. Gitea does not tell who has edited a text, but only its author and users with write access can. */
 import { type Remark } from '../../feedback/domain/remark.ts';
+import { toContent } from '../../intake/issue-content.ts';
 import { addPoint } from './add-point.ts';
 import { readBriefText } from './brief-text.ts';
 import { describeEdit, textDigest } from './domain/brief-edit.ts';
@@ -26,9 +27,17 @@ export async function followEdit(run: Run): Promise<void> {
 export async function adoptEdit(run: Run, { id, author, createdAt, updatedAt }: Remark): Promise<void> {
   const { untrustedEdit: edit, adoptedBy } = run.record.state;
   if (adoptedBy === id) return;
-  if (edit !== null && id > edit.afterComment && updatedAt <= createdAt)
+  if (edit !== null && id > edit.afterComment && updatedAt <= createdAt && (await isPresentText(run)))
     return adopt(run, { id, login: author.login });
   await reply(run, null, `plan_adopt_${id}`, edit === null ? NOTHING_TO_ADOPT : NOT_ADOPTED);
+}
+
+/** After an outage, the comment can be read before the task has the text that its author saw. */
+async function isPresentText({ due, remote, task }: Run): Promise<boolean> {
+  const issue = await remote.issues.find(due.issue);
+  return (
+    issue !== undefined && textDigest(toContent(issue, { ...due, id: due.repositoryId })) === textDigest(task)
+  );
 }
 
 async function adopt(
