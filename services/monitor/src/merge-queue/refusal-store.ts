@@ -1,5 +1,5 @@
 /** The column `task_attempts.merge_refusal`: why WHOOSH does not merge the ready pull request of a step. */
-import { type DB } from '@whoosh/db';
+import { type DB, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type BriefKey, makeDue } from '../briefs/store.ts';
@@ -15,7 +15,7 @@ export async function saveRefusal(
     now,
   }: { readonly brief: BriefKey; readonly refusal: string | null; readonly now: Instant },
 ): Promise<void> {
-  await db.transaction().execute(async (trx) => {
+  await transaction(db, async (trx) => {
     const { numUpdatedRows } = await trx
       .updateTable('task_attempts')
       .set({ merge_refusal: refusal })

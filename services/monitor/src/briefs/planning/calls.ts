@@ -10,6 +10,7 @@ import {
   type RequestOf,
   seatIdOf,
 } from '@whoosh/contracts';
+import { transaction } from '@whoosh/db';
 import { assert, isoTime, maskSecrets } from '@whoosh/stdx';
 import { holdsSeat } from '../../provider-waits/domain/wait.ts';
 import { RepositoryStore } from '../../repositories/store.ts';
@@ -109,7 +110,7 @@ export function askQuestion(deps: CallDeps) {
     const afterComment = await findNewestComment(deps, task);
     const askedAt = clock.now();
     const words = { text: maskSecrets(text, tokens()), proposal: maskSecrets(proposal, tokens()) };
-    await db.transaction().execute(async (trx) => {
+    await transaction(db, async (trx) => {
       await saveQuestion(trx, key, {
         ...words,
         state: 'open',

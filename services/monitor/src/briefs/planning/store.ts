@@ -1,6 +1,6 @@
 /** The planning of a brief: its columns in `briefs`, its row in `kickoffs`, and `brief_points`. */
 import { type briefs, type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type DB, transaction } from '@whoosh/db';
 import { canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { type BriefKey } from '../store.ts';
@@ -71,7 +71,7 @@ export class PlanningRecord {
   async change(patch: Partial<Planning>, also?: (trx: Transaction<DB>) => Promise<unknown>): Promise<void> {
     const state = { ...this.#state, ...patch };
     if (also === undefined && canonicalJson(state) === canonicalJson(this.#state)) return;
-    await this.#db.transaction().execute(async (trx) => {
+    await transaction(this.#db, async (trx) => {
       const pulls = state.pulls.map(({ view }) => view.number);
       await update(trx, this.#key)
         .set({ planning: toJson(state), pulls })

@@ -1,6 +1,6 @@
 /** Finds the branch that gets the steps, and moves the project branch through its states. */
 import { briefs, tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type DB, transaction } from '@whoosh/db';
 import { ForgeError, isForgeError, type PullRequest } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
@@ -147,9 +147,10 @@ export async function changeState(
   { due }: BriefContext,
   branch: ProjectBranch,
 ): Promise<void> {
-  await db.transaction().execute(async (trx) => {
-    await saveBranch(trx, due, branch);
+  await transaction(db, async (trx) => {
+    // A change of a step locks its attempt before its brief.
     const former = branch.state === 'open' ? branch.baseBranch : branch.name;
     await new WorkStore().pullRequestsDue(trx, due.repositoryId, former, clock.now());
+    await saveBranch(trx, due, branch);
   });
 }

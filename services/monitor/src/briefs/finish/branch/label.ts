@@ -1,6 +1,6 @@
 /** The label that asks for a project branch. It counts only when a user with write access has set it. */
 import { briefs, tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type DB, transaction } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, type Issue } from '@whoosh/forge';
 import { canonicalJson, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -55,10 +55,11 @@ export async function followLabel(deps: LabelDeps, { due, task, remote }: BriefC
   const isRefused = stored?.state === 'refused' && label.state !== 'removed' && label.entry === stored.entry;
   if (isRefused || canonicalJson(label) === canonicalJson(stored)) return;
   if (label.state === 'refused') await comments.ensure(due, refusalComment(label));
-  await db.transaction().execute(async (trx) => {
-    await saveLabel(trx, due, label);
+  await transaction(db, async (trx) => {
+    // A change of a step locks its attempt before its brief.
     if (branch !== null)
       await new WorkStore().pullRequestsDue(trx, due.repositoryId, branch.name, clock.now());
+    await saveLabel(trx, due, label);
   });
 }
 
