@@ -56,7 +56,7 @@ export function admitStep(deps: StepDeps): StepRule {
       isSameBranch,
       objectors,
       pushes,
-      foreignCommit: evidence.change === evidence.submitted ? undefined : evidence.change,
+      foreignCommits: evidence.change === evidence.submitted ? [] : evidence.equivalent,
       feedback: feedback.at(-1)?.number ?? 0,
       spent,
       removal,

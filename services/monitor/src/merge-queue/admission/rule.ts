@@ -18,7 +18,7 @@ export interface Candidate {
   readonly isQueued: boolean;
   /** By WHOOSH's own judgement, and no person has marked it as a draft. */
   readonly isReady: boolean;
-  readonly evidence: Pick<Evidence, 'change' | 'submitted'>;
+  readonly evidence: Pick<Evidence, 'change' | 'equivalent' | 'submitted'>;
   readonly readFeedback: () => Promise<readonly work.Feedback[]>;
 }
 

@@ -12,7 +12,7 @@ export interface Judged {
   readonly checks: CiState;
   readonly later: LaterHead | undefined;
   readonly readiness: Readiness;
-  readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'submitted'>;
+  readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'equivalent' | 'submitted'>;
   /** Whether WHOOSH itself admits this step to its project branch. */
   readonly own?: Admission | Refusal | undefined;
 }

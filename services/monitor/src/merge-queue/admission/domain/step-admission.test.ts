@@ -13,7 +13,7 @@ const FACTS: StepFacts = {
   isSameBranch: true,
   objectors: [],
   pushes: [{ head: 'head', login: 'whoosh', isTrusted: true }],
-  foreignCommit: undefined,
+  foreignCommits: [],
   feedback: 0,
   spent: [],
   removal: null,
@@ -32,9 +32,15 @@ test.each<[string, Partial<StepFacts>]>([
   ['renamed', { isSameBranch: false }],
   ['`ada` requests changes', { objectors: ['ada'] }],
   ['`eve` has pushed', { pushes: [{ head: 'older', login: 'eve', isTrusted: false }, ...FACTS.pushes] }],
-  ['who has pushed', { foreignCommit: 'theirs' }],
+  ['who has pushed', { foreignCommits: ['theirs'] }],
 ])('a step is refused with "%s"', (reason, facts) => {
   expect(judgeStep({ ...FACTS, ...facts })).toMatchObject({ refusal: expect.stringContaining(reason) });
+});
+
+test('a maintainer can push a commit together with a merge of the base', () => {
+  const pushes = [{ head: 'head', login: 'dev', isTrusted: true }];
+
+  expect(judgeStep({ ...FACTS, pushes, foreignCommits: ['head', 'theirs'] })).toMatchObject({ by: 'dev' });
 });
 
 test('a removed step is admitted again only after its head, its base, its feedback or the label has changed', () => {

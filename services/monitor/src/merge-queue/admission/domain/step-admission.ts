@@ -28,8 +28,8 @@ export interface StepFacts {
   /** The users with write access whose request for changes stands. */
   readonly objectors: readonly string[];
   readonly pushes: readonly Push[];
-  /** The commit that no agent has submitted, if the head has one. Merges of the base do not count. */
-  readonly foreignCommit: string | undefined;
+  /** The commit that no agent has submitted, and the merges of the base into it: one push can bring several. Empty without such a commit. */
+  readonly foreignCommits: readonly string[];
   /** The number of the newest feedback. */
   readonly feedback: number;
   readonly spent: readonly string[];
@@ -39,7 +39,7 @@ export interface StepFacts {
 }
 
 export function judgeStep(facts: StepFacts): Admission | Refusal {
-  const { pull, branch, label, objectors, pushes, foreignCommit } = facts;
+  const { pull, branch, label, objectors, pushes, foreignCommits } = facts;
   if (label.state !== 'granted') return { refusal: NO_LABEL };
   if (!facts.isBriefOpen) return { refusal: 'its brief is closed or stopped' };
   if (pull.baseBranch !== branch.name)
@@ -53,7 +53,10 @@ export function judgeStep(facts: StepFacts): Admission | Refusal {
     return {
       refusal: `${outsider.login === null ? 'an unknown user' : code(outsider.login)} has pushed to it, and is no person with write access`,
     };
-  if (foreignCommit !== undefined && !pushes.some(({ head }) => head === foreignCommit))
+  if (
+    foreignCommits.length > 0 &&
+    !foreignCommits.some((commit) => pushes.some(({ head }) => head === commit))
+  )
     return { refusal: 'Gitea does not tell who has pushed its newest commit', isPassing: true };
   // A removal uses the id up, so the queue tries again only after one of these has changed.
   const id = [OWN_ADMISSION, pull.headCommit, pull.baseCommit, facts.feedback, label.entry].join(':');
