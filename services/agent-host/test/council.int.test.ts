@@ -52,7 +52,7 @@ test('the qa-lead learns what is wrong with its tests, answers a point, and vote
   const profile = scriptedProfile([
     {
       files: { [`${FOLDER}/gate-tests.yaml`]: writeGateTests(GATES) },
-      run: `mkdir ${TESTS} && ln -s /etc/hostname ${TESTS}/tea.sh`,
+      run: `mkdir ${TESTS} && ln -s ../../../../README.md ${TESTS}/tea.sh`,
       says: 'Written.',
     },
     { run: `rm ${TESTS}/tea.sh && echo true > ${TESTS}/tea.sh && touch shop.sh`, says: 'Repaired.' },
