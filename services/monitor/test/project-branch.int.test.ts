@@ -10,7 +10,7 @@ const BRANCH = 'whoosh/brief_1/project';
 test('steps are merged into the project branch, and the project is done when a person has merged the result', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor();
+  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
   await project.openBrief([LABEL]);
   await project.untilComment(1, 'WHOOSH merges the steps into a project branch');
   await project.mergePlan({ steps: { a: [], b: [], c: ['a', 'b'] }, hasCriterionForPerson: true });
@@ -50,7 +50,7 @@ test('steps are merged into the project branch, and the project is done when a p
 test("only a maintainer's present label merges, only into the project branch, and not against a request for changes", async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor();
+  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
   const bot = await on.gitea.createUser('renovate');
   await on.admin.addCollaborator(REPO, 'renovate');
   await project.openBrief();
@@ -97,7 +97,7 @@ test("only a maintainer's present label merges, only into the project branch, an
 test('a deleted project branch starts nothing until a person gives it up', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor();
+  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
   await project.openBrief([LABEL]);
   await project.mergePlan({ steps: { a: [], b: ['a'] } });
   const { number } = await project.untilStarted('a');

@@ -5,7 +5,7 @@ import { RunningProject } from './running-project.ts';
 test('a gap becomes a step, a trial without a report proves nothing, and its reopening leads to done', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor();
+  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
   await project.openBrief();
   await project.mergePlan({ steps: { a: [] } });
   const buildAndMerge = async (id: string, file: string) => {
@@ -42,7 +42,7 @@ test('a gap becomes a step, a trial without a report proves nothing, and its reo
 test('a skipped step is not built again, and the project is done only after a person has built it', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor();
+  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
   await project.openBrief();
   await project.mergePlan({ steps: { a: [] } });
   const { number } = await project.untilStarted('a');
