@@ -98,8 +98,10 @@ async function followBranch(
   const commit = await remote.branches.findCommit(branch.name);
   // This comes second, because a merge can delete the branch.
   const pull = branch.result && (await remote.pulls.find(branch.result.view.number));
-  if (pull?.isMerged === true && pull.baseBranch === (await findBase(context, branch.baseBranch)).branch)
-    return void (await endByMerge(deps, context, branch, pull));
+  if (pull?.isMerged === true && pull.baseBranch === (await findBase(context, branch.baseBranch)).branch) {
+    await endByMerge(deps, context, branch, pull);
+    return undefined;
+  }
   const target = { branch: branch.name, isProjectBranch: true, mergesSteps };
   if (commit !== undefined) {
     if (branch.missingSince !== undefined)
@@ -114,8 +116,10 @@ async function followBranch(
       event.entry > missingSince &&
       tasks.hasLabel([event.label], briefs.PROJECT_BRANCH_LABEL),
   );
-  if (isGivenUp && !mergesSteps)
-    return void (await changeState(deps, context, { ...branch, state: 'abandoned' }));
+  if (isGivenUp && !mergesSteps) {
+    await changeState(deps, context, { ...branch, state: 'abandoned' });
+    return undefined;
+  }
   if (branch.missingSince === undefined) await saveBranch(deps.db, due, { ...branch, missingSince });
   const last = (await findPlan(deps.db, due)).commit ?? branch.start;
   return {
