@@ -19,9 +19,11 @@ export async function readInput(
   signal: AbortSignal,
   log: Log,
 ): Promise<Input | undefined> {
+  let isAway = false;
   const read = (attemptsMax?: number) =>
     withRetry(() => rest.planningInput(taskId), signal, log, attemptsMax).catch((cause: unknown) => {
       if (!(cause instanceof RestError)) throw cause;
+      isAway = cause.isRetryable;
       log.warn({ err: cause }, 'the planning input was not read');
       return undefined;
     });
@@ -32,6 +34,8 @@ export async function readInput(
     const task = await withRetry(() => rest.task(taskId), signal, log);
     const { title, body } = task.order ?? task;
     input = await read(ATTEMPTS_MAX);
+    // A monitor that gives the brief a stage knows the call. It also fails while the orchestrator is away.
+    if (input === undefined && isAway && task.brief !== undefined) return undefined;
     const nothing = { branch: '', points: [], question: null, may_ask: false, steps: [] };
     const place = { attempt, plan_number: planNumber, folder: PLANS_FOLDER };
     if (input === undefined) return { ...nothing, ...place, brief: { title, body }, isMissing: true };
