@@ -10,7 +10,7 @@ import {
   readMemberAnswer,
 } from '../domain/council/member-answer.ts';
 import { isConcerned, owedPoints, withAnswers } from '../domain/council/points.ts';
-import { findProblems, type PlanContext, sizeProblem } from '../domain/council/problems.ts';
+import { doubtsAboutForm, findProblems, type PlanContext, sizeProblem } from '../domain/council/problems.ts';
 import {
   councilPrompt,
   type CouncilPrompt,
@@ -92,7 +92,12 @@ async function write(turn: Opened): Promise<TurnResult> {
     const found = findProblems(all, context).filter(({ kind }) => kinds.includes(kind));
     const problems = [...unusable, ...found];
     const changed = kinds.filter((kind) => documents[kind] !== turn.newest[kind]);
-    const doubts = [...leftOut, ...(problems.length === 0 ? await place.tryOut(all, changed) : [])];
+    const doubts = [...leftOut];
+    if (problems.length === 0)
+      doubts.push(
+        ...(turn.isListOnly ? [] : doubtsAboutForm(all, changed)),
+        ...(await place.tryOut(all, changed)),
+      );
     const points = repairs === 0 ? unanswered(turn, answer) : [];
     const untold = doubts.filter(({ text }) => !told.has(text));
     const request = followUpPrompt({ problems, points, doubts: untold }, context.folder);

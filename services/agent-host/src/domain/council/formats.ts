@@ -51,7 +51,7 @@ ${block(
 }
 
 function tests({ folder }: FormatFacts): string {
-  return `At least one test for each criterion without "by_person". A test is a command for \`sh -c\` in the repository's root, and passes with exit code 0. Write its files as plain text into \`${folder}/${TESTS_FOLDER}/\`, without "test" or "spec" in their names, so that the project's own test runner skips them. No step can change them, so they must pass the project's linters. Use the product from outside, only through interfaces that the decisions fix, with the tools of the plan's or the repository's environment. A test is deterministic, uses no network, writes only temporary files, and says what it expected. It fails now, and passes once the steps that name its criterion and their dependencies are merged.
+  return `At least one test for each criterion without "by_person". A test is a command for \`sh -c\` in the repository's root, and passes with exit code 0. Only its last command counts, so begin a shell script with \`set -e\`. Write its files as plain text into \`${folder}/${TESTS_FOLDER}/\`, without "test" or "spec" in their names, so that the project's own test runner skips them. No step can change them, so they must pass the project's linters. Use the product from outside, only through interfaces that the decisions fix, with the tools of the plan's or the repository's environment. A test is deterministic, uses no network, writes only temporary files, and says what it expected. It fails now, and passes once the steps that name its criterion and their dependencies are merged.
 
 ${block(
   'yaml',

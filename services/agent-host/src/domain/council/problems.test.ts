@@ -1,6 +1,6 @@
 import { writeGateTests } from '@whoosh/plans';
 import { expect, test } from 'vitest';
-import { doubtAbout, findProblems } from './problems.ts';
+import { doubtAbout, doubtsAboutForm, findProblems } from './problems.ts';
 
 const folder = 'docs/kickoff/7-tea';
 const TESTS = `${folder}/acceptance`;
@@ -22,6 +22,18 @@ test.each([
     { folder, present: {}, steps: [] },
   );
   expect(problems).toEqual(text ? [{ kind: 'gate_tests', text: expect.stringContaining(text) }] : []);
+});
+
+test('an author learns that its free text leaves the criteria without steps and tests', () => {
+  const text = { scaffold_plan: 'plan:\n  steps: []\n', gate_tests: 'acceptance_tests: []\n' };
+  const kinds = ['scaffold_plan', 'gate_tests'] as const;
+  const doubted = (documents: object, own: readonly (typeof kinds)[number][] = kinds) =>
+    doubtsAboutForm({ kickoff_manifest: manifest, ...text, ...documents }, own).map(({ kind }) => kind);
+  expect(doubted({})).toEqual(kinds);
+  expect(doubted({}, ['gate_tests'])).toEqual(['gate_tests']);
+  expect(doubted({ scaffold_plan: stepsOf('a'), gate_tests: writeGateTests([]) })).toEqual([]);
+  expect(doubted({ scaffold_plan: '## Steps\n1. Brew\n', gate_tests: 'Feature: Tea\n' })).toEqual([]);
+  expect(doubted({ kickoff_manifest: '{"requirements": ["Tea"]}' })).toEqual([]);
 });
 
 test('an amendment keeps merged steps, but no failed step and no gap', () => {

@@ -27,6 +27,24 @@ export function findProblems(documents: Documents, context: PlanContext): Proble
   ];
 }
 
+/** A misspelled key turns a document into free text, which is valid but has no steps or tests. A list and Gherkin are intended. */
+export function doubtsAboutForm(documents: Documents, kinds: readonly Problem['kind'][]): Problem[] {
+  const { criteria, steps } = readPlan(documents).plan;
+  const { gate_tests: gates = '' } = documents;
+  const lacksSteps = criteria.length > 0 && steps.length === 0;
+  const lacksTests =
+    criteria.some(({ by_person: isByPerson }) => !isByPerson) &&
+    !readGateTests(gates).value.isExecutable &&
+    !/^\s*Feature:/m.test(gates);
+  return kinds.flatMap((kind): Problem[] => {
+    if (kind === 'scaffold_plan' && lacksSteps)
+      return [{ kind, text: 'It has no key `steps` at its top level, so no step serves a criterion.' }];
+    return kind === 'gate_tests' && lacksTests
+      ? [{ kind, text: 'It has no key `tests` at its top level, so no test runs.' }]
+      : [];
+  });
+}
+
 function lostSteps(ids: readonly string[], { present, steps }: PlanContext): string[] {
   const planned = new Set(readPlan(present).plan.steps.map(({ id }) => id));
   return steps
