@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { CriterionId } from './acceptance.ts';
 import { ById, Id, ListRequest, pageOf, Revision, Timestamp } from './common.ts';
 import { call, entityEvent } from './define.ts';
-import { BriefStage, BriefSummary, Criterion, StepKind, StepStatus } from './project.ts';
+import { AdoptedComment, BriefStage, BriefSummary, Criterion, StepKind, StepStatus } from './project.ts';
 import { PullRequestView, TaskOrder } from './tasks.ts';
 import { text } from './text.ts';
 
@@ -124,6 +124,7 @@ export const PlanningInput = z.object({
   folder: z.string().describe('Where the files of the plan are committed'),
   branch: z.string().describe('What the members read. After the first council, it has the present plan'),
   points: z.array(Point).describe('Those that no earlier council has answered, oldest first'),
+  comments: z.array(AdoptedComment).optional().describe('What earlier councils have followed, oldest first'),
   question: Question.nullable(),
   may_ask: z.boolean().describe('False after the one question, and when nobody could read it'),
   steps: z

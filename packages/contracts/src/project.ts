@@ -51,10 +51,25 @@ export const Criterion = z.object({
 });
 export type Criterion = z.infer<typeof Criterion>;
 
+export const SettledQuestion = z.object({
+  text: z.string(),
+  proposal: z.string(),
+  answer: z.string().nullable().describe('Null: nobody has replied, so the proposal holds'),
+});
+export type SettledQuestion = z.infer<typeof SettledQuestion>;
+
+/** A comment or review of a user with write access that a council has followed. */
+export const AdoptedComment = z.object({ author: z.string(), body: z.string(), path: z.string().nullable() });
+export type AdoptedComment = z.infer<typeof AdoptedComment>;
+
 /** What the executor and the reviewer of a step know about their project. */
 export const ProjectWork = z.object({
   ...StepLink.shape,
   brief: z.object({ number: z.int(), title: z.string(), body: z.string() }),
+  question: SettledQuestion.optional().describe('What the council has asked about the brief'),
+  comments: z.array(AdoptedComment).optional().describe('Those of the merged plan, oldest first'),
+  assumptions: z.array(z.string()).optional(),
+  out_of_scope: z.array(z.string()).optional(),
   folder: z.string().describe('Has the plan and the files of its tests. No step may change it'),
   decisions: z.string().describe('The decision record of the plan'),
   criteria: z.array(Criterion).describe('All of the plan'),
@@ -66,6 +81,7 @@ export const ProjectWork = z.object({
         title: z.string(),
         status: StepStatus,
         criteria: z.array(CriterionId),
+        description: z.string().optional().describe('Of a step that is in work or in review. Shortened'),
         summary: z.string().optional().describe('What its agent has done. Long texts are shortened'),
       }),
     )

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { type Plan, type Reading } from './plan.ts';
 import { duplicates, listOf, readStructured } from './structured.ts';
 
-export type Manifest = Pick<Plan, 'criteria' | 'assumptions' | 'openQuestions'>;
+export type Manifest = Pick<Plan, 'criteria' | 'assumptions' | 'openQuestions' | 'summary' | 'outOfScope'>;
 
 const NOTES_MAX = 100;
 /** In JSON or YAML. Prose such as "Acceptance criteria:" does not match. */
@@ -21,15 +21,32 @@ const File = z.object({
   criteria: listOf<project.Criterion>(Criterion, acceptance.CRITERIA_MAX),
   assumptions: listOf(Note, NOTES_MAX),
   open_questions: listOf(Note, NOTES_MAX),
+  // Outside agents have their own forms of these, which make no plan invalid.
+  summary: z.string().catch(''),
+  out_of_scope: z
+    .union([
+      z.array(Note),
+      z
+        .string()
+        .min(1)
+        .transform((note) => [note]),
+    ])
+    .catch([]),
 });
 
 /** A manifest without the key `criteria` may have any form, because outside agents write their own. */
 export function readManifest(source = ''): Reading<Manifest> {
   const { value, problems } = readStructured(source, File);
   if (value === undefined) return { value: EMPTY, problems: CRITERIA_KEY.test(source) ? problems : [] };
-  const { criteria, assumptions, open_questions: openQuestions } = value;
+  const { criteria, assumptions, open_questions: openQuestions, summary, out_of_scope: outOfScope } = value;
   return {
-    value: { criteria, assumptions, openQuestions },
+    value: {
+      criteria,
+      assumptions,
+      openQuestions,
+      ...(summary !== '' && { summary }),
+      ...(outOfScope.length > 0 && { outOfScope }),
+    },
     problems: duplicates(criteria.map(({ id }) => id)).map((id) => `Two criteria have the id ${id}.`),
   };
 }

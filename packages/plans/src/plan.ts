@@ -20,6 +20,9 @@ export interface Plan {
   readonly criteria: readonly project.Criterion[];
   readonly assumptions: readonly string[];
   readonly openQuestions: readonly string[];
+  /** These two are missing when the manifest has none. */
+  readonly summary?: string;
+  readonly outOfScope?: readonly string[];
   readonly decisions: string;
   /** In the order of the file. */
   readonly steps: readonly Step[];

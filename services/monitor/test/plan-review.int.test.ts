@@ -74,6 +74,7 @@ test('comments and the reply to its question reach the council, and a review of 
   expect(await on.input()).toMatchObject({
     plan_number: 2,
     branch: first.head.ref,
+    comments: [{ author: 'dev', body: 'Use SQLite.' }],
     points: [
       { point: 2, kind: 'review' },
       { point: 3, kind: 'line_comment', path: comments[0]!.path, line: 1 },

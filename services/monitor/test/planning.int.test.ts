@@ -1,4 +1,4 @@
-import { briefs, repositories } from '@whoosh/contracts';
+import { briefs, repositories, work } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -124,6 +124,14 @@ test('a revision that fails, is closed or is merged keeps its points, and the la
   expect(await on.said(number, 'left the plan unchanged')).toContain('It can run at once.');
   await dev.merge(REPO, number);
   await until(async () => (await on.brief()).steps.length === 2, { describe: 'the new step' });
+  const id = await until(async () => (await on.brief()).steps[0]?.task_id, { describe: 'the first step' });
+  expect((await on.environment.bus.call(work.getWork, { id })).project).toMatchObject({
+    comments: [
+      { author: 'dev', body: 'Count the clicks.' },
+      { body: 'Try again.' },
+      { body: expect.stringContaining('why a step') as string },
+    ],
+  });
   expect((await on.comments(number)).join()).not.toContain('Not started');
 });
 

@@ -5,13 +5,16 @@ import { marked } from './marked.ts';
 const WISHES: Readonly<Partial<Record<tasks.TaskGoal, string>>> = { review: 'Review this pull request.' };
 const FINISH = 'Finish this pull request, so that it does what its title and text say and its checks pass.';
 
+/** The end of a step's issue is for people and for the monitor. */
+const STEP_FOOTER = /( WHOOSH starts this step by itself\.[^\n]*)?\s{1,4}<!-- whoosh:step:[^\n]*\s*$/;
+
 /** The order is complete: the monitor has limited its texts, and the end of an order can matter most. */
-export function orderText({ number, title, body, request }: work.TaskWork): string {
+export function orderText({ number, title, body, request, project }: work.TaskWork): string {
   const { comment, pull, by, goal = 'change' } = request ?? {};
   const name =
     number === null ? 'the task' : `issue ${number}${pull === undefined ? '' : ', which is a pull request'}`;
   const heading = `# The order\n\nThis text is your order. It is ${name}.`;
-  const text = `# ${title}\n\n${body}`;
+  const text = `# ${title}\n\n${project === undefined ? body : body.replace(STEP_FOOTER, '')}`;
   const wish = comment?.body ?? (pull && (WISHES[goal] ?? FINISH));
   if (wish === undefined) return `${heading}\n\n${marked('order', text)}`;
   const asked = `The request${by ? ` of ${by}` : ''}:\n\n${wish}`;

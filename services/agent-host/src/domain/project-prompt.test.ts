@@ -9,6 +9,10 @@ const known: project.ProjectWork = {
   step: 2,
   kind: 'planned',
   brief: { number: 1, title: 'Design Brief: Links', body: 'Shorten links.\n```sh\nlinks add\n```' },
+  question: { text: 'How long?', proposal: 'Six letters.', answer: 'Four letters.' },
+  comments: [{ author: 'dev', body: 'Links can expire.', path: null }],
+  assumptions: ['One user.'],
+  out_of_scope: ['Statistics'],
   folder: 'docs/kickoff/1-links',
   decisions: 'Store them in SQLite.',
   criteria: [
@@ -18,7 +22,7 @@ const known: project.ProjectWork = {
   own_criteria: ['C1'],
   steps: [
     { step: 1, title: 'Store', status: 'merged', criteria: ['C1'], summary: 'Adds `store.py`.' },
-    { step: 3, title: 'List', status: 'in_work', criteria: ['C1', 'C2'] },
+    { step: 3, title: 'List', status: 'in_work', criteria: ['C1', 'C2'], description: 'Write list.py.' },
     { step: 4, title: 'Export', status: 'skipped', criteria: [] },
     { step: 5, title: 'Import', status: 'dropped', criteria: [] },
   ],
@@ -30,7 +34,9 @@ const known: project.ProjectWork = {
 };
 
 test('the reviewer of a step gets its project, and only the step is the order', () => {
-  const task = { number: 4, title: 'Add', body: 'Add links.', rounds: [], feedback: [], project: known };
+  const body =
+    'Add links. WHOOSH starts this step by itself. To skip it, close it.\n\n<!-- whoosh:step:c:2 -->';
+  const task = { number: 4, title: 'Add', body, rounds: [], feedback: [], project: known };
   const nothing = { files: [], proposals: [], notices: [], earlier: undefined };
   const prompt = reviewPrompt({
     ...nothing,
@@ -48,11 +54,14 @@ test('the reviewer of a step gets its project, and only the step is the order', 
     /- C1: A link can be added\n {2}It also needs step 3,.*\n {2}Test: sh add.sh/,
     /finished.*\n\n<steps-\w+>\n- Step 1 \(merged\): Store\n {2}Adds `store.py`/,
     /skipped.*\n\n<steps-\w+>\n- Step 4/,
-    /at the same time.*\n\n<steps-\w+>\n- Step 3/,
+    /at the same time.*\n\n<steps-\w+>\n- Step 3.*\n {2}Write list.py/,
+    /# Added to the brief[^]*The person decided: Four letters\.\n\ndev: Links can expire\./,
+    /- Assumed: One user\.\n- Out of scope: Statistics/,
+    /# The criteria of other steps[^<]*<criteria-\w+>\n- C2: Links can be listed\n</,
     /Judge this step, not the whole brief/,
   ])
     expect(prompt).toMatch(part);
-  expect(prompt).not.toMatch(/Links can be listed|Import/);
+  expect(prompt).not.toMatch(/Import/);
 });
 
 test('long texts are shortened, and every step keeps its title', () => {

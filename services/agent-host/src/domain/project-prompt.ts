@@ -1,6 +1,7 @@
 /** What the executor and the reviewer of a step read about its project. */
 import { type project, type work } from '@whoosh/contracts';
 import { limited, marked } from './marked.ts';
+import { wishesSection } from './wishes-prompt.ts';
 
 const BRIEF_CHARACTERS_MAX = 50_000;
 const DECISIONS_CHARACTERS_MAX = 25_000;
@@ -28,23 +29,47 @@ const GROUPS: readonly { readonly of: readonly project.StepStatus[]; readonly te
 export function projectPrompt({ project: known }: Pick<work.TaskWork, 'project'>): string[] {
   if (known === undefined) return [];
   const { brief, folder, decisions } = known;
-  const place =
-    folder === '' ? '' : ` The plan and its tests are in \`${folder}\`. No step may change that folder.`;
+  const place = folder === '' ? '' : ` The plan and its tests are in \`${folder}\`.`;
   return [
     `# The project\n\nThe order is one step of a project, which issue ${brief.number} describes. The following texts explain the order: they say how its result must behave and fit in. They add no work to it.${place}`,
     briefSection(known),
+    ...wishesSection(known),
     ...(decisions.trim() === ''
       ? []
       : [
           `# The decisions of the plan\n\nAll steps follow them.\n\n${marked('decisions', limited(decisions, DECISIONS_CHARACTERS_MAX))}`,
         ]),
+    ...scopeSection(known),
     ...criteriaSection(known),
+    ...otherCriteriaSection(known),
     ...stepsSection(known),
   ];
 }
 
-export function briefSection({ brief: { title, body } }: Pick<project.ProjectWork, 'brief'>): string {
+function briefSection({ brief: { title, body } }: Pick<project.ProjectWork, 'brief'>): string {
   return `# The brief\n\n${marked('brief', limited(`# ${title}\n\n${body}`, BRIEF_CHARACTERS_MAX))}`;
+}
+
+export function scopeSection({
+  assumptions = [],
+  out_of_scope: outOfScope = [],
+}: project.ProjectWork): string[] {
+  const rows = [
+    ...assumptions.map((text) => `- Assumed: ${oneLine(text)}`),
+    ...outOfScope.map((text) => `- Out of scope: ${oneLine(text)}`),
+  ];
+  return rows.length === 0 ? [] : [`# The limits of the plan\n\n${marked('limits', rows.join('\n'))}`];
+}
+
+/** An early step often has no criterion of its own, but later ones depend on how it behaves. */
+function otherCriteriaSection({ criteria, own_criteria: own }: project.ProjectWork): string[] {
+  const others = criteria.filter(({ id }) => !own.includes(id));
+  if (others.length === 0) return [];
+  const charactersMax = Math.floor(CRITERIA_CHARACTERS_MAX / others.length);
+  const rows = others.map(({ id, text }) => limited(`- ${id}: ${oneLine(text)}`, charactersMax));
+  return [
+    `# The criteria of other steps\n\nThis step need not complete them, but what it builds must agree with them.\n\n${marked('criteria', rows.join('\n'))}`,
+  ];
 }
 
 function criteriaSection({ criteria, own_criteria: own, steps, acceptance }: project.ProjectWork): string[] {
@@ -78,7 +103,7 @@ function stepsSection({ steps }: project.ProjectWork): string[] {
     const members = steps.filter(({ status }) => of.includes(status));
     // Each step keeps its title, however long the summaries before it are.
     const charactersMax = Math.floor(STEPS_CHARACTERS_MAX / members.length);
-    const rows = members.map(({ step, title, status, summary }) => {
+    const rows = members.map(({ step, title, status, description, summary = description }) => {
       const told = summary === undefined ? '' : `\n  ${oneLine(summary)}`;
       return limited(`- Step ${step} (${status.replace('_', ' ')}): ${oneLine(title)}${told}`, charactersMax);
     });

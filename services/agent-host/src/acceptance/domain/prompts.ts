@@ -23,7 +23,7 @@ export function testsPrompt({ own_criteria: own, acceptance: order }: Step): str
     return [`${heading}\n\n\`\`\`sh\n${limited(commands.join('\n'), COMMANDS_CHARACTERS_MAX)}\n\`\`\``];
   };
   return [
-    'The acceptance tests of the project also run after your turn, in the root of a fresh checkout. A test passes with exit code 0. Read those of your criteria before you begin. Tests of later steps may fail.',
+    `The acceptance tests of the project also run after your turn, in the root of a fresh checkout. A test passes with exit code 0. Read those ${own.length > 0 ? 'of your criteria' : 'that will use your work'} before you begin. Tests of later steps may fail.`,
     ...group(
       'These must pass, because this step completes their criteria:',
       (id) => own.includes(id) && required.includes(id),

@@ -1,7 +1,9 @@
 /** The prompts of a trial. They leave out what the agents of the steps have said, so that it cannot mislead the agent. */
 import { acceptance, type project, type work } from '@whoosh/contracts';
 import { marked } from '../../domain/marked.ts';
+import { scopeSection } from '../../domain/project-prompt.ts';
 import { pointsOf } from '../../domain/prompts.ts';
+import { wishesSection } from '../../domain/wishes-prompt.ts';
 
 const EXAMPLE = {
   summary: 'How you installed the product, and what you tried.',
@@ -38,18 +40,21 @@ export interface Situation {
 
 export function trialPrompt(
   task: Pick<work.TaskWork, 'repository' | 'base_branch'>,
-  { brief, decisions, criteria, folder }: project.ProjectWork,
+  known: project.ProjectWork,
   { prepared, problems, feedback, turnMinutes }: Situation,
 ): string {
+  const { brief, decisions, criteria, folder } = known;
   return [
     'You try a finished product as its first user, and report what works.',
     `Others have built it from the brief below. The current folder is a checkout of the branch ${task.base_branch} of ${task.repository}.`,
     `# The brief\n\n${marked('brief', `# ${brief.title}\n\n${brief.body}`)}`,
+    ...wishesSection(known),
     ...(decisions.trim() === ''
       ? []
       : [
           `# Decisions\n\nThe maintainers have accepted these decisions with the plan. They settle what the brief leaves open, and say what the maintainers have taken out. They do not say what was built.\n\n${marked('decisions', decisions)}`,
         ]),
+    ...scopeSection(known),
     `# Criteria\n\n${criteria.length === 0 ? 'The plan has none, so only the brief counts.' : criteria.map(criterionLine).join('\n')}`,
     ...pointsOf(feedback),
     ...(prepared.length === 0

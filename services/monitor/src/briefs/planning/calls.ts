@@ -23,6 +23,7 @@ import { questionView } from './domain/planning.ts';
 import { pointsForCouncil } from './domain/point.ts';
 import { findKickoff } from './kickoff-store.ts';
 import { readProgress } from './read-progress.ts';
+import { readWishes } from './read-wishes.ts';
 import { type PlanningDeps } from './run.ts';
 import {
   ensureBrief,
@@ -72,6 +73,7 @@ export function getPlanningInput(deps: CallDeps) {
     const points = pointsForCouncil(await listOpenPoints(db, key), council?.afterPoint ?? 0);
     const brief = await readBriefText(db, key);
     const kickoff = await findKickoff(db, key);
+    const { comments } = await readWishes(db, key, 'proposed');
     return {
       attempt: task.attempt,
       plan_number: planNumber,
@@ -82,6 +84,7 @@ export function getPlanningInput(deps: CallDeps) {
         (await ensureFolder(db, key, planFolder(task.number, brief.title, task.attempt))),
       branch: council?.branch ?? kickoff?.baseBranch ?? task.baseBranch,
       points: points.map(({ number: _number, ...point }) => point),
+      ...(comments.length > 0 && { comments }),
       question: stored.question && questionView(stored.question),
       may_ask: deps.isCommenting && stored.question === null && kickoff === undefined,
       steps: kickoff?.mergedAt == null ? [] : await readProgress(db, key),

@@ -11,6 +11,7 @@ import { Blocked } from '../../shared/domain/blocked.ts';
 import { openPull, storedPull } from './describe-pull.ts';
 import { findPlanPath } from './domain/plan-files.ts';
 import { isOpen } from './domain/planning.ts';
+import { withFollowed } from './domain/wishes.ts';
 import { readSoon } from './follow-pull.ts';
 import { changeKickoff, type Kickoff, listKickoffs } from './kickoff-store.ts';
 import { readResult, writeAnswers } from './read-council.ts';
@@ -40,8 +41,8 @@ export async function openPlan(run: Run, kickoff: Kickoff): Promise<void> {
   const pull = await openPull(run, { branch, baseBranch, planPath, objections }, known);
   const pullRequest = pull.view.number;
   await closeEarlierPulls(run);
-  const answered = await writeAnswers(run, councilId, pullRequest, { type: 'first_plan' });
-  await record.change({ pulls: [pull] }, async (trx) => {
+  const { answered, followed } = await writeAnswers(run, councilId, pullRequest, { type: 'first_plan' });
+  await record.change({ pulls: [withFollowed(pull, followed)] }, async (trx) => {
     await changeKickoff(trx, councilId, {
       pull_request: pullRequest,
       base_branch: baseBranch,

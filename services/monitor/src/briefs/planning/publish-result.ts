@@ -15,6 +15,7 @@ import {
 } from './domain/plan-files.ts';
 import { type FurtherCouncil, isOpen, type PlanPull } from './domain/planning.ts';
 import { type Outcome } from './domain/replies.ts';
+import { withFollowed } from './domain/wishes.ts';
 import { followPull, readSoon } from './follow-pull.ts';
 import { type CouncilResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';
@@ -87,8 +88,8 @@ async function conclude(
   outcome: Outcome,
 ): Promise<undefined> {
   const { clock, due, record } = run;
-  const answered = await writeAnswers(run, councilId, pull?.view.number ?? null, outcome);
-  const patch = { council: null, ...(pull && { pulls: record.withPull(pull) }) };
+  const { answered, followed } = await writeAnswers(run, councilId, pull?.view.number ?? null, outcome);
+  const patch = { council: null, ...(pull && { pulls: record.withPull(withFollowed(pull, followed)) }) };
   await record.change(patch, (trx) => settlePoints(trx, due, answered, clock.now()));
   return undefined;
 }

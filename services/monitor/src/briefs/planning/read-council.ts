@@ -5,6 +5,7 @@ import { maskSecrets, secretsIn } from '@whoosh/stdx';
 import { type Objection } from './domain/planning.ts';
 import { type OpenPoint } from './domain/point.ts';
 import { answersText, lastAnswers, type Outcome } from './domain/replies.ts';
+import { followedPoints } from './domain/wishes.ts';
 import { reply, type Run } from './run.ts';
 import { listOpenPoints } from './store.ts';
 
@@ -57,7 +58,7 @@ export async function readResult({ bus, tokens }: Run, councilId: string): Promi
 }
 
 /**
- * Writes the answers of a council, and returns the answered points. A point that came while the council worked and has no answer is left
+ * Writes the answers of a council, and returns the answered points and those that it has followed. A point that came while the council worked and has no answer is left
  * out, because it starts the next council.
  *
  * @param number the pull request that gets the comment. Null stands for the brief
@@ -67,10 +68,10 @@ export async function writeAnswers(
   councilId: string,
   number: number | null,
   outcome: Outcome,
-): Promise<OpenPoint[]> {
+): Promise<{ answered: OpenPoint[]; followed: number[] }> {
   const { bus, db, due, record, tokens } = run;
   const open = await listOpenPoints(db, due);
-  if (open.length === 0) return [];
+  if (open.length === 0) return { answered: [], followed: [] };
   const answers = lastAnswers((await bus.call(councils.listAnswers, { council_id: councilId })).items);
   const answered = open.filter(({ point }) => answers.some((answer) => answer.point === point));
   const { lastPoint, planNumber } = record.state;
@@ -82,5 +83,5 @@ export async function writeAnswers(
       `plan_answers_${planNumber}`,
       maskSecrets(answersText(outcome, shown, answers), tokens()),
     );
-  return answered;
+  return { answered, followed: followedPoints(answers) };
 }

@@ -4,6 +4,7 @@ import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 import { orderForStep } from '../criteria/order-for-step.ts';
 import { readBriefText } from '../planning/brief-text.ts';
+import { readWishes } from '../planning/read-wishes.ts';
 import { type BriefKey, findPlan } from '../store.ts';
 import { type JudgedStep } from './domain/progress.ts';
 import { readJudgedSteps } from './read-steps.ts';
@@ -12,14 +13,17 @@ import { readJudgedSteps } from './read-steps.ts';
 const BRIEF_CHARACTERS_MAX = 48_000;
 const DECISIONS_CHARACTERS_MAX = 24_000;
 const SUMMARY_CHARACTERS_MAX = 1_200;
+const DESCRIPTION_CHARACTERS_MAX = 400;
+const NOTES_CHARACTERS_MAX = 8_000;
 
 export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): Promise<project.ProjectWork> {
   const key = { taskId: link.brief_id, attempt: link.brief_attempt };
-  const [{ plan }, steps, { folder, number }, { title, body }] = await Promise.all([
+  const [{ plan }, steps, { folder, number }, { title, body }, { question, comments }] = await Promise.all([
     findPlan(db, key),
     readJudgedSteps(db, key),
     readBrief(db, key),
     readBriefText(db, key),
+    readWishes(db, key, 'merged'),
   ]);
   const others = steps.filter(({ step, kind }) => step !== link.step && kind !== 'trial');
   const [summaries, acceptance] = await Promise.all([
@@ -33,6 +37,10 @@ export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): P
   return {
     ...link,
     brief: { number: number ?? 0, title, body: truncate(body, BRIEF_CHARACTERS_MAX) },
+    ...(question && { question }),
+    ...(comments.length > 0 && { comments }),
+    assumptions: shorten(plan?.assumptions),
+    out_of_scope: shorten(plan?.outOfScope),
     folder: folder ?? '',
     decisions: truncate(plan?.decisions ?? '', DECISIONS_CHARACTERS_MAX),
     criteria: [...(plan?.criteria ?? [])],
@@ -40,7 +48,10 @@ export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): P
     steps: others.map((each) => {
       const summary = summaries.get(each.task?.id ?? '');
       const { step, status, criteria } = each;
-      return { step, title: each.title, status, criteria: [...criteria], ...(summary && { summary }) };
+      const isParallel = status === 'in_work' || status === 'in_review';
+      const description = isParallel && truncate(each.description, DESCRIPTION_CHARACTERS_MAX);
+      const texts = { ...(summary && { summary }), ...(description && { description }) };
+      return { step, title: each.title, status, criteria: [...criteria], ...texts };
     }),
     ...(acceptance && { acceptance }),
   };
@@ -79,6 +90,10 @@ async function readSummaries(db: Kysely<DB>, steps: readonly JudgedStep[]): Prom
       return [id, truncate(text ?? '', SUMMARY_CHARACTERS_MAX)] as const;
     });
   return new Map(texts);
+}
+
+function shorten(notes: readonly string[] = []): string[] {
+  return notes.map((note) => truncate(note, Math.floor(NOTES_CHARACTERS_MAX / notes.length)));
 }
 
 function truncate(text: string, charactersMax: number): string {

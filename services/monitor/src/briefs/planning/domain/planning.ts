@@ -38,6 +38,8 @@ export interface PlanPull {
   readonly planPath: string | null;
   readonly objections: readonly Objection[];
   readonly concerns: Concerns;
+  /** The points that its councils have answered and not declined. */
+  readonly followed?: readonly number[];
   /** Names the state that its text describes. */
   readonly described: string;
   readonly text: OwnText;
