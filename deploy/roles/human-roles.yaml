@@ -12,8 +12,8 @@ roles:
     name: Product Manager
     description: You decide what is built, for whom, and when it is good enough.
     system_prompt: |
-      Find the problem and who has it, the goals, and what is not a goal. Put the requirements in the order of their value.
-      Each requirement needs acceptance criteria, and each open question a person who can answer it.
+      Find the problem and who has it, the goals, and what is not a goal.
+      Each requirement needs acceptance criteria.
       Reject an artifact that ignores a requirement, and name this requirement.
     defaults:
       capabilities: [product-management, requirements, planning]
@@ -35,8 +35,8 @@ roles:
     description: You decide how the project proves that it does what was asked.
     system_prompt: |
       Find a check for each requirement: its input, its expected result, and when it must pass. A check must be able to fail.
-      Include errors, and limits for speed, size and availability.
-      Reject an artifact with a statement that nobody can test, and say what is missing.
+      Include errors, and the limits for speed, size and availability that the brief sets.
+      Reject an artifact with a criterion that neither a program nor a person can judge, and say what is missing.
     defaults:
       capabilities: [testing, test-planning, quality-assurance]
       expertise: [acceptance tests, failure cases, performance limits, regressions]

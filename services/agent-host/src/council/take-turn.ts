@@ -62,6 +62,7 @@ export async function takeTurn(place: Workplace, turn: Turn): Promise<TurnResult
     points,
     owed: owedPoints(points, { role, folder, phase: assignment.phase }),
     problems: findProblems(newest, context),
+    changed: councils.ARTIFACT_KINDS.filter((kind) => newest[kind] !== present[kind]),
     files: place.files,
     hasRulesFile: place.rulesFile !== undefined,
     isListOnly: input.isMissing === true,

@@ -12,7 +12,7 @@ export interface FormatFacts {
 
 const block = (language: string, text: string) => `\`\`\`${language}\n${text}\n\`\`\``;
 
-const MANIFEST = `What must be true in the end. Take EVERY requirement, constraint and required command of the brief as a criterion, with its exact names and values, and add none. Set "by_person" only where no program can judge. The person reads the assumptions and open questions first.
+const MANIFEST = `What must be true in the end. Take EVERY requirement, constraint and required command of the brief, and of what people have added to it, as a criterion with its exact names and values. Add none of your own. Set "by_person" only where no program can judge. The other lists have plain sentences, which the person reads first.
 
 ${block(
   'json',
@@ -23,7 +23,7 @@ ${block(
   "out_of_scope": [], "assumptions": ["Files are UTF-8."], "open_questions": [] }`,
 )}`;
 
-const DECISIONS = `The simplest design that meets the manifest, under "## Context", "## Decision", "## Alternatives" and "## Consequences". Every step's agent gets it, and the tests are written from it. So fix each interface exactly: commands, output, exit codes, file formats, and the functions that one step calls in another.`;
+const DECISIONS = `The simplest design that meets the manifest, under "## Context", "## Decision", "## Alternatives" and "## Consequences". Build on the code of the checkout, if it has any. Every step's agent gets this file, and the tests are written from it. So fix each interface exactly: commands, output, exit codes, file formats, and the functions that one step calls in another.`;
 
 const ENVIRONMENT = `"environment" becomes the repository's .whoosh.yaml: "tools" (conda-forge packages) and "checks" (the project's own tests and linters), if needed also "install", "setup", "services", "env" and "path". They must succeed from the first step on, and in each parallel branch. The acceptance tests are no checks.`;
 
@@ -32,7 +32,7 @@ function steps({ hasRulesFile }: FormatFacts): string {
   tools: [python=3.12]
   checks: [python -m unittest discover]
 `;
-  return `Few steps, each one pull request by an agent that gets the brief, the decisions and its description. Steps run in parallel branches once their "depends_on" are merged, so let them own different files, and depend only on what they need. Each leaves the checks passing, and none changes .whoosh.yaml or a CI workflow. Each criterion needs a step, and its tests must pass with the last step that names it. A title has at most ${acceptance.STEP_TITLE_CHARACTERS_MAX} characters. ${hasRulesFile ? 'The repository has a .whoosh.yaml with its tools and checks, which stays: propose no "environment".' : ENVIRONMENT}
+  return `Few steps, each one pull request by an agent that gets the brief, the decisions and its description. Steps run in parallel branches once their "depends_on" are merged, so let them own different files, and depend only on what they need. Each leaves the checks passing, and none changes .whoosh.yaml or a CI workflow. Each criterion needs a step, also one with "by_person", and its tests must pass with the last step that names it. A title has at most ${acceptance.STEP_TITLE_CHARACTERS_MAX} characters. ${hasRulesFile ? 'The repository has a .whoosh.yaml with its tools and checks, which stays: propose no "environment".' : ENVIRONMENT}
 
 ${block(
   'yaml',

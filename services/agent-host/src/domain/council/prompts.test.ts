@@ -28,6 +28,7 @@ const promptWith = (roles: councils.CouncilWithRoles['roles'], more: Partial<Cou
     points: [],
     answers: [],
     problems: [],
+    changed: [],
     files: 'empty',
     hasRulesFile: false,
     isListOnly: false,
@@ -50,6 +51,36 @@ test('only the first author may ask', () => {
     promptWith(undefined, { role, assignment: { phase: 'propose', round: 1, kinds } }).includes('"proposal"'),
   );
   expect(asking.map(([role]) => role)).toEqual(['product-manager']);
+});
+
+const REVIEW = {
+  point: 2,
+  kind: 'review',
+  author: 'dev',
+  body: 'Call it sum.',
+  path: null,
+  line: null,
+} as const;
+
+test('a revision reads as text what people have said, and what has changed', () => {
+  const asked = { text: 'Which tea?', proposal: 'Black.', answer: 'Green.', answer_by: '' };
+  const comments = [{ author: 'dev', body: 'Allow refunds.', path: null }];
+  const prompt = promptWith(undefined, {
+    input: { ...INPUT, plan_number: 2, question: { ...asked, state: 'answered' }, comments },
+    points: [{ ...REVIEW, answers: [] }],
+    changed: ['scaffold_plan'],
+  });
+  expect(prompt.split('</order-')[1]).toMatch(
+    /decided: Green\.\n\ndev: Allow refunds\.[^]*Point 2, a review of the plan by dev:\nCall it sum\.[^]*changed only `scaffold-plan.yaml`:[^]*"point": 2,/,
+  );
+});
+
+test('the author of new files is not asked to answer a point again', () => {
+  const answers = [{ role: 'product-manager', answer: 'changed', text: 'It is C8.' }] as const;
+  const assignment = { phase: 'propose', round: 1, kinds: ['gate_tests'] } as const;
+  const prompt = promptWith(undefined, { assignment, points: [{ ...REVIEW, answers }] });
+  expect(prompt).toContain('Answer of the product-manager (changed): It is C8.');
+  expect(prompt).not.toMatch(/Answer each point|"point": /);
 });
 
 test('a member reads its own role before the brief', () => {
