@@ -16,6 +16,7 @@ import {
   runSampleProject,
 } from './dev/sample-project.ts';
 import { runSampleTask, type FinishedTask } from './dev/sample-task.ts';
+import { ownAgents } from './dev/setup-problems.ts';
 import { runMainWorkflow, type Finished } from './dev/watch-main-workflow.ts';
 import { giteaBinary } from './gitea/gitea-binary.ts';
 import { loadEnvironment } from './load-environment.ts';
@@ -42,6 +43,9 @@ try {
   if (!(deadlineSeconds > 0)) throw new Error('DEMO_DEADLINE_SECONDS is a number of seconds greater than 0');
   const settings = readDevSettings(env);
   directory = settings.directory;
+  const agents = await ownAgents(settings.env);
+  if (agents.length > 0)
+    print(`  ! your agent (${agents.join(', ')}) works on the demo, which can cost money. Ctrl-C stops it`);
   // The deadline begins after a download.
   if (settings.hasSample) await giteaBinary();
   const stopping = AbortSignal.any([interrupted, AbortSignal.timeout(deadlineSeconds * 1_000)]);

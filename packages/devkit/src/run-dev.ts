@@ -4,15 +4,16 @@ import { join } from 'node:path';
 import { readDevSettings } from './dev/dev-settings.ts';
 import { type DevFile, giteaSignIn } from './dev/dev-file.ts';
 import { printError } from './dev/print-error.ts';
+import { Rest } from './dev/rest.ts';
 import { startDevRun, type DevRun } from './dev/start-dev-run.ts';
 import { withoutSampleIfNoGitea } from './dev/sample-fallback.ts';
 import { sampleRepository } from './dev/sample-issues.ts';
 import { waitForPlan } from './dev/sample-plan.ts';
 import { giteaProblems } from './dev/gitea-problems.ts';
 import { modelProblems } from './dev/model-problems.ts';
-import { setupProblems } from './dev/setup-problems.ts';
+import { ownAgents, setupProblems } from './dev/setup-problems.ts';
 import { runSampleTask } from './dev/sample-task.ts';
-import { runMainWorkflow } from './dev/watch-main-workflow.ts';
+import { addRepository, runMainWorkflow } from './dev/watch-main-workflow.ts';
 import { loadEnvironment } from './load-environment.ts';
 import { stateDirectory } from './paths.ts';
 import { type PrintLine } from './progress.ts';
@@ -39,7 +40,7 @@ try {
     giteaProblems(run.file()),
   ]);
   for (const problem of problems.flat()) print(`  ! ${problem}`);
-  if (settings.hasSample) await followMainJob(run);
+  if (settings.hasSample) await followMainJob(run, await ownAgents(settings.env));
   else print('Agents run as your user on this machine. Start them only for issues of people whom you trust.');
   if (!stopping.aborted) {
     print('\nRunning. Ctrl-C stops everything; the data stays until `make reset`.');
@@ -58,8 +59,16 @@ if (run !== undefined) {
 }
 process.exit(exitCode);
 
-async function followMainJob(devRun: DevRun): Promise<void> {
+async function followMainJob(devRun: DevRun, agents: readonly string[]): Promise<void> {
   try {
+    if (agents.length > 0) {
+      const { gateway, tokens } = devRun.file();
+      await addRepository(new Rest(gateway, tokens.admin), sampleRepository);
+      print(
+        `No sample issues are opened, because the work of your agent (${agents.join(', ')}) can cost money. Order work on the page, in ${sampleRepository}.`,
+      );
+      return;
+    }
     const { issue, report } = await runMainWorkflow(devRun.file(), sampleRepository, print, stopping);
     if (report === undefined) return;
     print(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { setupProblems } from './setup-problems.ts';
+import { ownAgents, setupProblems } from './setup-problems.ts';
 
 const AGENT = { WHOOSH_AGENT: 'mine', PATH: process.env['PATH'] };
 
@@ -18,4 +18,14 @@ test('a setting without effect is named', async () => {
   expect(await setupProblems({ WHOOSH_AGENT_MODEL: 'gpt-5.5' })).toEqual([
     expect.stringMatching(/^WHOOSH_AGENT_MODEL has no effect/),
   ]);
+});
+
+test('only the built-in agent works for nothing', async () => {
+  const settings = [
+    {},
+    { WHOOSH_AGENT: 'builtin' },
+    { WHOOSH_AGENT: 'claude' },
+    { ...AGENT, WHOOSH_AGENT_COMMAND: 'sh a.sh' },
+  ];
+  expect(await Promise.all(settings.map(ownAgents))).toEqual([[], [], ['claude'], ['mine']]);
 });
