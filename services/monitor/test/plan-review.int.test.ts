@@ -51,7 +51,7 @@ test('comments and the reply to its question reach the council, and a review of 
   expect(await on.said(2, 'The answers of the council')).toContain('The store is SQLite.');
   const first = await on.pull(2);
   expect(first.body).toMatch(
-    /^## Assumptions[^]*Web, please\.[^]*outvoted: Too few steps\.[^]*\$0\.50[^]*make check/,
+    /^## Assumptions[^]*outvoted: Too few steps\.[^]*\$0\.50[^]*Web, please\.[^]*make check/,
   );
   const documents = [
     'gate-tests.yaml',

@@ -107,3 +107,6 @@ export interface BriefFacts {
   /** Says who merges the steps, as Markdown. Undefined while the brief has never had the label for a project branch. */
   readonly label?: string | undefined;
 }
+
+/** The stage and the council's activity have the same words, so a person reads them once. */
+export const WAITS_FOR_REPLY = 'the council waits for a reply';

@@ -194,7 +194,10 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
     ...(times.length > 0 && { dueAt: Math.min(...times) }),
     councilId:
       state.councilId ?? kickoff?.councilId ?? (task.attempt === due.attempt ? task.councilId : null),
-    activity: isRunning && state.failure?.text == null ? activityText(council, work) : null,
+    activity:
+      isRunning && state.failure?.text == null
+        ? activityText(council, work, question?.state === 'open')
+        : null,
     question: question && questionView(question),
     pullRequest: first?.view ?? null,
     amendment: amendments.findLast(isOpen)?.view ?? null,

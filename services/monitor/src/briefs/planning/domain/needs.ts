@@ -1,13 +1,16 @@
 /** What the planning of a brief needs from a person, and what its council does. */
 import { type councils } from '@whoosh/contracts';
 import { escape } from '../../../comments/domain/status-comment.ts';
-import { type Need } from '../../domain/facts.ts';
+import { type Need, WAITS_FOR_REPLY } from '../../domain/facts.ts';
 import { isOpen, type Planning, type PlanPull } from './planning.ts';
 import { bullets, objectionLine } from './pull-text.ts';
 import { NEW_ATTEMPT } from './replies.ts';
 
 /** The pull request has the whole lists. */
 const LINES_MAX = 5;
+
+/** These end within a bar. The council learns of a reply a moment after the monitor. */
+const SHORT_WAITS = new Set(['the next bar', 'a reply to its question']);
 
 const WITHOUT_PULL = {
   no_agent: `**No pull request for the plan**: WHOOSH had no coding agent, so simulated members wrote the documents, and nobody could build them. Add an agent profile, then ${NEW_ATTEMPT}.`,
@@ -58,11 +61,14 @@ export function endedNeed({ status, reason }: councils.CouncilView): Need {
 export function activityText(
   council: councils.CouncilView | undefined,
   task: 'writes' | 'revises' | 'amends',
+  isAsking: boolean,
 ): string {
-  if (council === undefined || council.status === 'forming' || council.status === 'active') {
-    const waiting =
-      council?.waiting_for == null ? '' : `, and waits for ${council.waiting_for.replaceAll('_', ' ')}`;
-    return `the council ${task} the plan${waiting}`;
-  }
-  return 'the council has finished';
+  if (council !== undefined && council.status !== 'forming' && council.status !== 'active')
+    return 'the council has finished';
+  if (isAsking) return WAITS_FOR_REPLY;
+  const phase = council?.round?.phase;
+  const cause = council?.waiting_for;
+  const waiting =
+    cause == null || SHORT_WAITS.has(cause) ? '' : `, and waits for ${cause.replaceAll('_', ' ')}`;
+  return `the council ${phase === 'critique' || phase === 'vote' ? 'reviews' : task} the plan${waiting}`;
 }

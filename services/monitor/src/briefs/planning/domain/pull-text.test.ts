@@ -69,6 +69,24 @@ test.each<[string, Partial<PullFacts>, string]>([
   expect(body).not.toContain('If you merge');
 });
 
+test('a reply is no assumption, and the person reads what is out of scope', () => {
+  const question = {
+    text: 'Web?',
+    proposal: 'No.',
+    answer: 'Yes.',
+    state: 'answered',
+    answer_by: '',
+  } as const;
+  const { body } = pullText({
+    ...facts,
+    question,
+    plan: { ...plan, summary: 'It counts.', outOfScope: ['PDF'] },
+  });
+  expect(body).toMatch(
+    /^## Assumptions\n\n- Files[^]*## Summary\n\n- It counts\.\n\n## Your decision[^#]*The reply: Yes\.\n\n## Out of scope\n\n- PDF/,
+  );
+});
+
 test('an amendment marks its changes, and estimates only what is not built', () => {
   const steps = [
     plan.steps[0]!,

@@ -54,13 +54,14 @@ export function pullText(facts: PullFacts): { readonly title: string; readonly b
   const parts = [
     problems.length > 0 && `**This plan is invalid, and WHOOSH cannot build it.**\n\n${bullets(problems)}`,
     '## Assumptions',
-    bullets([...questionLines(facts.question), ...plan.assumptions]) || 'The plan names none.',
+    bullets([...heldProposal(facts.question), ...plan.assumptions]) || 'The plan names none.',
     '## Open questions',
     bullets(plan.openQuestions) || 'The plan names none.',
     '## Dissent',
     bullets(objections.map(objectionLine)) || 'No member of the council has a standing objection.',
     '## Estimated cost',
     estimateText(facts.cost, toBuild),
+    ...scopeText(facts),
     ...(plan.steps.length === 0 ? [] : ['## Steps', stepsText(facts), '## Criteria', criteriaText(plan)]),
     '## Commands that a merge allows',
     ...commandsText(facts),
@@ -68,7 +69,7 @@ export function pullText(facts: PullFacts): { readonly title: string; readonly b
     mergeText(facts),
     !facts.isWithdrawn &&
       'To change the plan, request changes or comment here: the council revises it, and answers each point. The text of an approval starts no revision. You can also push to this branch. To start nothing, close the pull request.',
-    `The council wrote these documents for #${facts.issue}. They are in ${code(facts.folder)}.`,
+    `The council wrote these documents for #${facts.issue}. They are in ${code(facts.folder)}, and ${code(FILE_NAMES.seminal_decision_record[0])} has the design.`,
   ];
   const name = sanitizeLine(projectName(facts.title), TITLE_CHARACTERS_MAX);
   return {
@@ -81,13 +82,28 @@ function note(text: string): string {
   return sanitizeLine(text, NOTE_CHARACTERS_MAX);
 }
 
-function questionLines(question: briefs.Question | null): string[] {
-  if (question === null) return [];
-  const outcome =
-    question.answer === null
-      ? `Nobody replied in time, so its proposal holds: ${question.proposal}`
-      : `It proposed: ${question.proposal} The reply: ${question.answer}`;
-  return [`The council asked: ${question.text}`, outcome];
+/** Without a reply, the proposal is an assumption. */
+function heldProposal(question: briefs.Question | null): string[] {
+  if (question === null || question.answer !== null) return [];
+  return [
+    `The council asked: ${question.text}`,
+    `Nobody replied in time, so its proposal holds: ${question.proposal}`,
+  ];
+}
+
+function scopeText({ plan: { summary, outOfScope = [] }, question }: PullFacts): string[] {
+  const decided =
+    question?.answer == null
+      ? []
+      : [
+          `The council asked: ${question.text} It proposed: ${question.proposal}`,
+          `The reply: ${question.answer}`,
+        ];
+  return [
+    ...(summary === undefined ? [] : ['## Summary', bullets([summary])]),
+    ...(decided.length === 0 ? [] : ['## Your decision', bullets(decided)]),
+    ...(outOfScope.length === 0 ? [] : ['## Out of scope', bullets(outOfScope)]),
+  ];
 }
 
 function stepsText({ plan: { steps }, amends }: PullFacts): string {

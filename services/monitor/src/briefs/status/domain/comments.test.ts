@@ -129,3 +129,10 @@ test('the largest plan fits into comments that keep every step and criterion', (
   expect(written.get('brief_done')).toContain('C49');
   expect(Math.max(...sizes, Buffer.byteLength(written.get('brief_done') ?? ''))).toBeLessThan(60_000);
 });
+
+test('a criterion fails only after its step is built', () => {
+  const at = (status: project.StepStatus) =>
+    statusOf({ steps: [stepView(1, { status, criteria: ['C2'] })], criteria: CRITERIA });
+  expect(at('waiting')).toContain('⏳ **C2** does not pass yet');
+  expect(at('merged')).toContain('❌ **C2** fails');
+});

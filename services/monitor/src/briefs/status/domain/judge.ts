@@ -3,7 +3,13 @@ import { type briefs, type project } from '@whoosh/contracts';
 import { sha256Hex } from '@whoosh/stdx';
 import { codeBlock } from '../../../comments/domain/sanitize.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
-import { type BriefFacts, type BuildFacts, type Need, type PlanningFacts } from '../../domain/facts.ts';
+import {
+  type BriefFacts,
+  type BuildFacts,
+  type Need,
+  type PlanningFacts,
+  WAITS_FOR_REPLY,
+} from '../../domain/facts.ts';
 import { isRunning, progressText } from './progress-text.ts';
 
 export type BriefTask = Pick<Task, 'attempt' | 'kind' | 'issueState' | 'status' | 'removedAt'>;
@@ -112,7 +118,7 @@ function beforeBuild({ planning, planProblem }: BriefFacts): Omit<Judgement, 'ne
     const attention = pullRequest === null && dueAt === undefined ? 'resting' : 'watched';
     return { stage: 'needs_you', text: 'the planning has stopped', attention };
   }
-  if (isOpen(question)) return watched('needs_you', 'the council waits for a reply');
+  if (isOpen(question)) return watched('needs_you', WAITS_FOR_REPLY);
   if (state === 'in_review') return watched('plan_in_review', 'the plan waits for its review');
   return watched('planning', activity ?? 'the council works on the plan');
 }

@@ -3,6 +3,7 @@ import { type briefs, type project, type tasks } from '@whoosh/contracts';
 import { waitComment } from '../../../provider-waits/domain/wait-text.ts';
 import { CELL, foldedSection } from '../../../pull-requests/domain/inline-text.ts';
 import { type Content } from './brief.ts';
+import { isRunning } from './progress-text.ts';
 import { costLine, criterionLine, LIST_BYTES_MAX, openList, TOO_LONG } from './result-text.ts';
 import { type Cut, fit } from './shorten.ts';
 
@@ -46,7 +47,7 @@ export function statusText(
 ): string {
   const { stage, text, council_activity: activity } = brief;
   const lists = (cut: Cut) =>
-    [stepTable(brief.steps, cut), hasFinalComment ? '' : criteriaSection(brief.criteria, cut)].join('\n\n');
+    [stepTable(brief.steps, cut), hasFinalComment ? '' : criteriaSection(brief, cut)].join('\n\n');
   const isCancelled = stage === 'cancelled';
   const parts = [
     `**${STAGES[stage]}**: ${CELL.text(text).replace(/\.$/, '')}.`,
@@ -99,7 +100,15 @@ function stepTable(steps: readonly briefs.StepView[], cut: Cut): string {
   return ['| | Step | Issue | After | State |', '|---|---|---|---|---|', ...rows].join('\n');
 }
 
-function criteriaSection(criteria: readonly briefs.CriterionView[], cut: Cut): string {
+function criteriaSection({ criteria, steps }: Content, cut: Cut): string {
   if (criteria.length === 0) return '';
-  return foldedSection('Criteria', criteria.map((one) => criterionLine(one, cut)).join('\n'));
+  // A test fails until its steps are built, which is no reason for alarm.
+  const unbuilt = steps
+    .filter((step) => step.kind === 'planned' && (step.status === 'waiting' || isRunning(step)))
+    .flatMap((step) => step.criteria);
+  const line = (one: briefs.CriterionView) =>
+    one.status === 'failed' && unbuilt.includes(one.id)
+      ? `- ⏳ **${CELL.text(one.id)}** does not pass yet: ${CELL.text(cut(one.text))}`
+      : criterionLine(one, cut);
+  return foldedSection('Criteria', criteria.map(line).join('\n'));
 }
