@@ -21,9 +21,9 @@ test('comments and the reply to its question reach the council, and a review of 
   });
   expect(await on.reaction(early.id)).toBe('eyes');
   const question = { id, text: 'Web or terminal?', proposal: 'Terminal.' };
-  const stranger = { principal: on.member('018f0000-0000-7000-8000-0000000000ff') };
-  await expect(bus.call(briefs.getPlanningInput, { id }, stranger)).rejects.toThrow('no member');
-  await expect(bus.call(briefs.askQuestion, question, stranger)).rejects.toThrow('no member');
+  const outsider = { principal: on.member('018f0000-0000-7000-8000-0000000000ff') };
+  await expect(bus.call(briefs.getPlanningInput, { id }, outsider)).rejects.toThrow('no member');
+  await expect(bus.call(briefs.askQuestion, question, outsider)).rejects.toThrow('no member');
 
   const praise = await dev.comment(REPO, 1, 'Thanks!');
   const member = { principal: on.member(id) };

@@ -11,13 +11,13 @@ const LISTED_MAX = 20;
 /** Agents that have broken a promise for longer than a moment, and quiet ones. */
 export function agentItems(live: LiveData, nowMs: number): AttentionItem[] {
   const beatMs = beatMsOfTempo(live.beats.value);
-  const late = [...live.agents.value.values()].flatMap((agent) => {
+  const late = [...live.agents.value.values()].flatMap((agent): { agent: Agent; lateness?: Lateness }[] => {
     // The item of its task has the reason for the delay.
     const isWaiting = live.tasks.value.get(agent.last_claim?.task_id ?? '')?.provider_wait;
     if (isWaiting && agent.status === 'online') return [];
     const lateness = latenessOf(agent, { nowMs, beatMs });
     if (lateness !== undefined && lateness.lateMs >= LATE_MS_MIN) return [{ agent, lateness }];
-    return quietText(agent) === undefined ? [] : [{ agent, lateness: undefined }];
+    return quietText(agent) === undefined ? [] : [{ agent }];
   });
   const items = late
     .toSorted((a, b) => (b.lateness?.lateMs ?? 0) - (a.lateness?.lateMs ?? 0))
