@@ -85,7 +85,12 @@ export class RunningProject extends RunningQueue {
        values ($1, $2, 1, 'whoosh/1-kickoff', 'main', '${FOLDER}/scaffold-plan.yaml', 999, now(), now())`,
       values,
     );
-    await sql.query("update briefs set due_at = date_trunc('milliseconds', now())");
+    await this.makeDue();
+  }
+
+  /** Without a webhook, only the next regular reconciliation would notice a push. */
+  async makeDue(): Promise<void> {
+    await this.#on.sql.query("update briefs set due_at = date_trunc('milliseconds', now())");
   }
 
   async untilBrief<Found>(find: (brief: briefs.BriefView) => Found | Promise<Found>) {
