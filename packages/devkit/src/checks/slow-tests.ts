@@ -17,6 +17,7 @@ const DETAILS_OF_GITEA = [
   ...integration('packages/forge/test', ['ci', 'gitea', 'merging', 'planning', 'settings', 'versions']),
   ...integration('services/monitor/test', [
     'branch-rules',
+    'brief-endings',
     'ci',
     'comments',
     'criteria',

@@ -1,10 +1,11 @@
 /** The plan is what the branch of the steps has, because people can change it before and after its merge. */
 import { councils } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type DocumentKind, type Documents, FILE_NAMES, readPlan } from '@whoosh/plans';
+import { type DocumentKind, type Documents, FILE_NAMES, type Plan, readPlan } from '@whoosh/plans';
 import { type Kysely } from 'kysely';
 import { type MergedPlan } from './domain/facts.ts';
 import { type BriefContext } from './parts.ts';
+import { readJudgedSteps } from './steps/read-steps.ts';
 import { findPlan, savePlan, type StoredPlan } from './store.ts';
 
 type Place = Pick<MergedPlan, 'folder' | 'planPath'>;
@@ -18,15 +19,36 @@ export async function readTargetPlan(
 ): Promise<StoredPlan> {
   const stored = await findPlan(db, context.due);
   if (stored.commit === commit) return stored;
-  const { plan, problems } = readPlan(await readDocuments(context, merged, commit));
+  const documents = await readDocuments(context, merged, commit);
+  const { plan, problems } = readPlan(documents);
   const texts = problems.map(({ kind, text }) => `${merged.folder}/${FILE_NAMES[kind][0]}: ${text}`);
   if (texts.length === 0 && plan.steps.length === 0) texts.push(`${merged.folder} has no plan with steps.`);
-  const read =
-    texts.length === 0
-      ? { commit, plan, problem: null }
-      : { commit, plan: stored.plan, problem: texts.join('\n') };
+  const valid = texts.length === 0 ? plan : (stored.plan ?? (await findStoredList(db, context, plan)));
+  // A numbered list has never needed its file after the merge.
+  const isDeletedList = valid?.form === 'list' && documents.scaffold_plan === undefined;
+  const read = {
+    commit,
+    plan: valid,
+    problem: texts.length === 0 || isDeletedList ? null : texts.join('\n'),
+  };
   await savePlan(db, context.due, read);
   return read;
+}
+
+/** An earlier version has stored the steps of a plan, and not the plan. */
+async function findStoredList(
+  db: Kysely<DB>,
+  { due }: BriefContext,
+  { decisions }: Plan,
+): Promise<Plan | null> {
+  const steps = (await readJudgedSteps(db, due)).map(({ id, title, description, dependsOn, criteria }) => ({
+    id,
+    title,
+    description,
+    dependsOn,
+    criteria,
+  }));
+  return steps.length === 0 ? null : { ...readPlan({}).plan, decisions, steps };
 }
 
 export async function readDocuments(

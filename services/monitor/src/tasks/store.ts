@@ -131,8 +131,14 @@ export class TaskStore {
     if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
     await followTask(trx, before, task);
     const { repositoryId, number, status, updatedAt } = task;
+    const { stage } = task.brief ?? {};
+    const hasBriefEnded = stage !== before.brief?.stage && (stage === 'done' || stage === 'cancelled');
     // Gestures can wait for the end of this attempt.
-    if (status !== before.status && !WORKING.has(status) && repositoryId !== null && number !== null)
+    if (
+      ((status !== before.status && !WORKING.has(status)) || hasBriefEnded) &&
+      repositoryId !== null &&
+      number !== null
+    )
       await this.#gestureChecks.wake(trx, { repositoryId, number }, updatedAt);
   }
 

@@ -10,6 +10,7 @@ import { shortCommit } from '../../pull-requests/domain/inline-text.ts';
 import { WorkStore } from '../../tasks/work-store.ts';
 import { type CriteriaFacts, type Need, type Project, type StepsFacts } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
+import { findEnd } from '../status/domain/judge.ts';
 import { needsPerson, nextRunAt, outcomeOfRun, RETRY_INTERVAL_MS, type TestRun } from './domain/test-run.ts';
 import { criterionViews, withOutcome } from './domain/tested.ts';
 import { type KnownOutcomes } from './known-outcome.ts';
@@ -41,7 +42,7 @@ export async function testCriteria(deps: TestCriteriaDeps, situation: Situation)
   const { tested, run } =
     ended.tested?.commit === target.commit ? ended : await testTip(deps, situation, ended);
   const facts = { criteria: criterionViews(plan, tested), testedCommit: tested?.commit ?? null };
-  if (tested?.commit === target.commit || run === null || !isWanted(context))
+  if (tested?.commit === target.commit || run === null || !isWanted(situation, run))
     return { ...facts, needs: [], isTesting: false };
   return {
     ...facts,
@@ -79,7 +80,7 @@ async function testTip(deps: TestCriteriaDeps, situation: Situation, state: Test
   const results = await known.find(context.remote, project, steps);
   if (results !== undefined) return saveOutcome(deps, situation, state, { commit, results });
   const open = state.run?.runId == null ? undefined : await runs.find(db, state.run.runId);
-  if (open?.startedAt != null || !isWanted(context)) return state;
+  if (open?.startedAt != null || !isWanted(situation, state.run)) return state;
   const order = { folder: project.merged.folder, tests: [...project.plan.tests], required: [] };
   const head = { commit, branch, base_branch: branch, acceptance: order };
   const run = await newHeadRun(context.remote, context.task, head, clock.now());
@@ -116,8 +117,11 @@ async function endRun({ db, clock }: Omit<TestCriteriaDeps, 'known'>, { run }: T
   if (run?.runId != null) await runs.end(db, run.runId, outdated, clock.now());
 }
 
-function isWanted({ due, task }: BriefContext): boolean {
-  return task.attempt === due.attempt && task.status !== 'cancelled';
+/** A closed brief can still get its verdict, for example after the merge of its result. But nobody looks after runs that keep failing. */
+function isWanted({ context: { due, task }, project }: Situation, run: TestRun | null): boolean {
+  if (findEnd(task, due.attempt) === undefined) return true;
+  const isGivenUp = run?.commit === project.target.commit && needsPerson(run);
+  return task.attempt === due.attempt && task.removedAt === null && !isGivenUp;
 }
 
 function needOf({ commit, failure }: TestRun, branch: string): Need {

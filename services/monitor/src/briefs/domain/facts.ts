@@ -39,6 +39,10 @@ export interface PlanningFacts extends PartFacts {
   readonly pullRequest: tasks.PullRequestView | null;
   readonly amendment: tasks.PullRequestView | null;
   readonly merged: MergedPlan | null;
+  /** A person has changed the brief or asked for an amendment, and no council has had a result for it. */
+  readonly lacksChange?: boolean;
+  /** This reconciliation of the planning has failed, so a request can be unread or without its council. */
+  readonly hasFailed?: boolean;
 }
 
 /** The branch that gets the steps. */
@@ -86,7 +90,7 @@ export interface FinishFacts extends PartFacts {
   readonly criteria: readonly briefs.CriterionView[];
   /** What is not done or not known, as sanitized Markdown. */
   readonly open: readonly string[];
-  /** Whether only criteria that a person must judge keep it from `verified`. */
+  /** Whether only a person's decision keeps it from `verified`: on criteria, or on a change that the plan lacks. */
   readonly awaitsJudgement: boolean;
   readonly result: tasks.PullRequestView | null;
 }

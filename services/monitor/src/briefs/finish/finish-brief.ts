@@ -14,7 +14,13 @@ import { followResult, type ResultDeps } from './branch/follow-result.ts';
 import { readBranch } from './branch/store.ts';
 import { decide, type EndFacts, type Verdict } from './trial/domain/decide.ts';
 import { basisOf, nextTrial, trialStep } from './trial/domain/trial.ts';
-import { incompleteNeed, judgementNeed, openItems } from './trial/domain/verdict-text.ts';
+import {
+  incompleteNeed,
+  judgementNeed,
+  openItems,
+  UNPLANNED_ITEM,
+  unplannedNeed,
+} from './trial/domain/verdict-text.ts';
 import { followTrial } from './trial/follow-trial.ts';
 import { saveTrial } from './trial/store.ts';
 
@@ -38,7 +44,8 @@ export async function finishBrief(
     target.isMissing === true ? 'early' : await advance(deps, context, built, { planning, branch });
   const verdict = typeof progress === 'string' ? undefined : progress;
   const criteria = verdict?.criteria ?? tests.criteria;
-  const open = verdict === undefined ? [] : openItems(verdict);
+  const { lacksChange = false } = planning;
+  const open = verdict === undefined ? [] : [...openItems(verdict), ...(lacksChange ? [UNPLANNED_ITEM] : [])];
   const incomplete = verdict?.isComplete === false ? [incompleteNeed(verdict, target.branch)] : [];
   const facts = { criteria, open, awaitsJudgement: false, result: branch?.result?.view ?? null };
   const state = typeof progress === 'string' ? progress : 'open';
@@ -48,7 +55,7 @@ export async function finishBrief(
     const followed = await followResult(deps, context, {
       branch,
       commit: target.commit,
-      verdict,
+      verdict: verdict && lacksChange ? { ...verdict, isComplete: false } : verdict,
       result,
       starter,
     });
@@ -57,11 +64,14 @@ export async function finishBrief(
       return { ...facts, state: 'verifying', needs: [] };
     }
     const refused = target.mergesSteps === true ? await listRefusedSteps(deps, steps.steps) : [];
-    const needs = [...followed.needs, ...incomplete, ...refused];
+    const unplanned = verdict?.isComplete === true && lacksChange ? [unplannedNeed(verdict, false)] : [];
+    const needs = [...followed.needs, ...incomplete, ...unplanned, ...refused];
     return { ...facts, state, needs, result: followed.view, dueAt: followed.dueAt };
   }
   if (verdict?.isComplete !== true) return { ...facts, state, needs: incomplete };
-  if (criteria.every(({ status }) => status === 'passed')) return { ...facts, state: 'verified', needs: [] };
+  if (lacksChange) return { ...facts, state, awaitsJudgement: true, needs: [unplannedNeed(verdict, true)] };
+  if (criteria.every(({ status }) => status === 'passed'))
+    return { ...facts, state: planning.hasFailed === true ? 'verifying' : 'verified', needs: [] };
   return { ...facts, state, awaitsJudgement: true, needs: [judgementNeed(verdict)] };
 }
 
@@ -89,7 +99,8 @@ async function advance(
   const decision = decide({
     plan,
     steps,
-    tests: { ...tests, isTesting: plan.tests.length > 0 && tests.testedCommit !== target.commit },
+    tests,
+    isTested: plan.tests.length === 0 || tests.testedCommit === target.commit,
     basis,
     trial,
     isAmending: planning.amendment !== null || planning.activity !== null,

@@ -1,11 +1,14 @@
 /** Stores what has happened to a pull request of the plan: a push, its merge, its closing. */
 import { type PullRequest } from '@whoosh/forge';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
-import { findProjectBranch } from '../finish/branch/store.ts';
+import { presentBase } from '../finish/branch/domain/project-branch.ts';
+import { readBranch } from '../finish/branch/store.ts';
+import { addPoint } from './add-point.ts';
 import { describeAgain, describedState } from './describe-pull.ts';
 import { isOpen, type PlanPull } from './domain/planning.ts';
+import { misplacedPoint, misplacedText } from './domain/replies.ts';
 import { changeKickoff } from './kickoff-store.ts';
-import { type Run } from './run.ts';
+import { reply, type Run } from './run.ts';
 import { markUnread } from './store.ts';
 
 /** Returns undefined when somebody has deleted the pull request. */
@@ -26,6 +29,7 @@ export async function followPull(run: Run, before: PlanPull): Promise<PullReques
   };
   const { kickoff } = run;
   if (view.state === 'merged' && kickoff !== undefined && kickoff.mergedAt !== null) {
+    if (pull !== undefined && run.isLive) await repeatIfMisplaced(run, pull);
     const { planPath } = stored;
     await record.change({ pulls: record.withPull(stored) }, (trx) =>
       changeKickoff(trx, kickoff.councilId, { plan_path: planPath }),
@@ -42,15 +46,32 @@ export async function readSoon({ clock, db, due, newId }: Run, { view }: PlanPul
   await markUnread(db, due.repositoryId, [view.number], { hint: newId(), now: clock.now() });
 }
 
-/** Moves an open amendment to a project branch that was created after it. Merged into the base, it would change nothing. */
+/** Moves an open amendment when the project branch begins or ends. Merged into the other branch, it would change no step. */
 export async function followProjectBranch(run: Run): Promise<void> {
-  const [first, ...amendments] = run.record.state.pulls;
-  for (const pull of amendments.filter((each) => isOpen(each) && each.baseBranch === first?.baseBranch)) {
-    const branch = await findProjectBranch(run.db, run.due);
-    if (branch === undefined || branch === pull.baseBranch) return;
-    await run.remote.pulls.changeBase(pull.view.number, branch);
+  const amendments = run.record.state.pulls.slice(1).filter(isOpen);
+  if (amendments.length === 0) return;
+  const { branch } = await readBranch(run.db, run.due);
+  for (const pull of amendments) {
+    const base = presentBase(pull.baseBranch, branch);
+    if (base === pull.baseBranch) continue;
+    await run.remote.pulls.changeBase(pull.view.number, base);
     await followPull(run, pull);
   }
+}
+
+/** A person can merge an amendment before it is moved. Then a council writes it again for the branch that gets the steps. */
+async function repeatIfMisplaced(run: Run, pull: PullRequest): Promise<void> {
+  const { clock, db, due, record, remote } = run;
+  const { number, baseBranch, mergeCommit } = pull;
+  if (number === record.state.pulls[0]?.view.number) return;
+  const target = presentBase(baseBranch, (await readBranch(db, due)).branch);
+  if (target === baseBranch) return;
+  const tip = await remote.branches.findCommit(target);
+  const missing = tip && (await remote.merging.listCommits(mergeCommit ?? pull.headCommit, tip, 1));
+  if (missing?.length === 0) return;
+  await reply(run, number, `plan_misplaced_${number}`, misplacedText(baseBranch, target));
+  const point = { key: `misplaced:${number}`, kind: 'comment', body: misplacedPoint(pull, target) } as const;
+  await addPoint(db, due, point, clock.now());
 }
 
 /** Stores the merge of the plan, and lets the task of the brief show its pull request. */

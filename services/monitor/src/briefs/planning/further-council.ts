@@ -3,7 +3,7 @@ import { councils, type project } from '@whoosh/contracts';
 import { escape } from '../../comments/domain/status-comment.ts';
 import { presentBranch } from '../../pull-requests/find-own-pull.ts';
 import { findProjectBranch } from '../finish/branch/store.ts';
-import { type FurtherCouncil, isOpen, nextCouncil, type PlanPull } from './domain/planning.ts';
+import { type FurtherCouncil, isOpen, nextCouncil, type PlanPull, withUnplanned } from './domain/planning.ts';
 import { pointsForCouncil } from './domain/point.ts';
 import { conflictText, failedText, INTERRUPTED, notStartedText, startedText } from './domain/replies.ts';
 import { publishAmendment, publishRevision } from './publish-result.ts';
@@ -27,7 +27,12 @@ export async function startCouncil(run: Run): Promise<void> {
     if (next.type === 'no_plan' && last.point <= state.toldPoint) return;
     const place = next.type === 'revision_limit' ? next.pull.view.number : last.number;
     await reply(run, place, `plan_waits_${last.point}`, notStartedText(next, state.pulls[0]?.view.number));
-    return record.change(next.type === 'no_plan' ? { toldPoint: last.point } : { lastPoint: last.point });
+    if (next.type === 'no_plan') return record.change({ toldPoint: last.point });
+    const reason = 'No further council has started, because a limit is reached.';
+    return record.change({
+      lastPoint: last.point,
+      unplanned: withUnplanned(state, fresh, { reason, isRevision: true }),
+    });
   }
   const pull = next.type === 'revision' ? next.pull : undefined;
   const branch = pull?.branch ?? (await findAmendedBranch(run));
@@ -113,10 +118,24 @@ async function publish(run: Run, running: FurtherCouncil, councilId: string): Pr
   return undefined;
 }
 
-/** @param reason Markdown */
-async function fail(run: Run, { pull, request }: FurtherCouncil, reason: string): Promise<undefined> {
-  await reply(run, pull, `plan_answers_${request.plan_number}`, failedText(reason, pull !== null));
-  await run.record.change({ council: null });
+/** @param why Markdown */
+async function fail(
+  run: Run,
+  { pull, request, afterPoint }: FurtherCouncil,
+  why: string,
+): Promise<undefined> {
+  const { db, due, record } = run;
+  const { state } = record;
+  const points = (await listOpenPoints(db, due)).filter(
+    ({ point }) => point > afterPoint && point <= state.lastPoint,
+  );
+  const isRevision = pull !== null;
+  const reason = `The council failed: ${why.replace(/\.$/, '')}.`;
+  const unplanned = withUnplanned(state, points, { reason, isRevision });
+  // On the brief, the need says the same.
+  if (isRevision || unplanned === null)
+    await reply(run, pull, `plan_answers_${request.plan_number}`, failedText(why, isRevision));
+  await record.change({ council: null, unplanned });
   return undefined;
 }
 

@@ -11,7 +11,7 @@ import { type Need, type PlanningFacts } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
 import { readBriefText } from './brief-text.ts';
 import { textDigest } from './domain/brief-edit.ts';
-import { activityText, endedNeed, pullNeeds } from './domain/needs.ts';
+import { activityText, endedNeed, pullNeeds, unplannedNeeds } from './domain/needs.ts';
 import { planFolder } from './domain/plan-files.ts';
 import { isOpen, questionView } from './domain/planning.ts';
 import { pointsForCouncil } from './domain/point.ts';
@@ -163,7 +163,11 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
   const hasEnded = council?.status === 'failed' || council?.status === 'cancelled';
   const isFirstRunning = first === undefined && state.withoutPull === null && !hasEnded;
   const isRunning = run.isLive && (isFirstRunning || state.council !== null);
-  const needs: Need[] = [...pullNeeds(state), ...(hasEnded ? [endedNeed(council)] : [])];
+  const needs: Need[] = [
+    ...pullNeeds(state),
+    ...unplannedNeeds(state),
+    ...(hasEnded ? [endedNeed(council)] : []),
+  ];
   const times: Instant[] = [];
   if (question?.state === 'open' && isRunning) {
     needs.push({ key: 'question', text: questionText(question) });
@@ -202,5 +206,7 @@ function factsOf(run: Run, council: councils.CouncilView | undefined): PlanningF
     pullRequest: first?.view ?? null,
     amendment: amendments.findLast(isOpen)?.view ?? null,
     merged,
+    lacksChange: state.unplanned !== null,
+    hasFailed: run.isLive && state.failure !== null,
   };
 }

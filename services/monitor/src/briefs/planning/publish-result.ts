@@ -89,7 +89,11 @@ async function conclude(
 ): Promise<undefined> {
   const { clock, due, record } = run;
   const { answered, followed } = await writeAnswers(run, councilId, pull?.view.number ?? null, outcome);
-  const patch = { council: null, ...(pull && { pulls: record.withPull(withFollowed(pull, followed)) }) };
+  const patch = {
+    council: null,
+    unplanned: null,
+    ...(pull && { pulls: record.withPull(withFollowed(pull, followed)) }),
+  };
   await record.change(patch, (trx) => settlePoints(trx, due, answered, clock.now()));
   return undefined;
 }

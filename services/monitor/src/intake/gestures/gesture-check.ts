@@ -43,7 +43,7 @@ export class GestureCheck {
   #known: readonly JudgedGesture[] = [];
   #task: Task | undefined;
   #blockers: readonly Blocker[] = [];
-  readonly #waitsFor = new Set<'blockers' | 'attempt' | 'push'>();
+  readonly #waitsFor = new Set<'blockers' | 'attempt' | 'push' | 'brief'>();
 
   constructor(deps: GestureCheckDeps, discussion: Discussion) {
     this.#deps = deps;
@@ -152,7 +152,10 @@ export class GestureCheck {
         attempt,
       });
       if (screened === 'pending') this.#waitsFor.add('push');
-      else if (screened === 'ignored') await store.save(db, key, { entry, state: 'done' });
+      else if (screened === 'for_brief') {
+        this.#waitsFor.add('brief');
+        await store.save(db, key, { entry, state: 'waiting' });
+      } else if (screened === 'ignored') await store.save(db, key, { entry, state: 'done' });
       else if (screened === 'thanks')
         await store.save(db, key, { entry, state: 'done', reaction: { comment: entry } });
       else if (typeof screened === 'string') this.#refuse(screened, gesture);

@@ -35,8 +35,8 @@ export interface ScreenedWish extends Wish {
   readonly pull: (PullRequest & PullFacts) | undefined;
 }
 
-/** `ignored` needs no answer from the intake. `pending`: Gitea does not tell its head commit yet. */
-export type Screened = ScreenedWish | GestureRefusal | 'ignored' | 'thanks' | 'pending';
+/** `ignored` needs no answer from the intake. `pending`: Gitea does not tell its head commit yet. `for_brief`: its brief has not read it yet. */
+export type Screened = ScreenedWish | GestureRefusal | 'ignored' | 'thanks' | 'pending' | 'for_brief';
 
 /** Screens the gestures of one reading, and reads the pull request only once. */
 export class GestureScreen {
@@ -59,7 +59,9 @@ export class GestureScreen {
     const isMention = gesture.kind === 'mention';
     const isPlanned =
       task?.kind === 'brief' && (await this.#deps.gestures.findPartOfBrief(this.#deps.db, key)) === 'issue';
-    if (isMention && (ownPull === 'followed' || isPlanned)) return 'ignored';
+    if (isMention && known !== undefined && (await this.#isHeardByBrief(gesture))) return 'ignored';
+    if (isMention && (ownPull === 'followed' || isPlanned))
+      return (await this.#waitsForBrief(gesture)) ? 'for_brief' : 'ignored';
     const refusal = await this.refusalOf(gesture.user);
     // An answer to a bot could begin an endless exchange.
     if (refusal === 'bot' || refusal === 'unknown_user') return 'ignored';
@@ -107,6 +109,19 @@ export class GestureScreen {
     if (isFromBefore(toReading(issue, repository).text, known && { ...known, entry: 0 }, gesture))
       return 'safe';
     return (await issueTexts.isEdited(db, key)) ? 'edited' : 'unknown';
+  }
+
+  /** A brief can end before it reads a mention. So the mention stays open until then, and is screened again. */
+  async #waitsForBrief(gesture: Gesture): Promise<boolean> {
+    const { db, gestures } = this.#deps;
+    const { key, own } = this.#discussion;
+    if (gesture.entry === TEXT_ENTRY || gesture.user === own?.login) return false;
+    if ((await gestures.findPartOfBrief(db, key)) === undefined) return false;
+    return !(await this.#isHeardByBrief(gesture));
+  }
+
+  #isHeardByBrief({ remarks }: Gesture): Promise<boolean> {
+    return this.#deps.gestures.isHeard(this.#deps.db, this.#discussion.key.repositoryId, remarks);
   }
 
   /** Gitea has no time for an edit of the issue's text, so only two different readings show one. */

@@ -149,6 +149,26 @@ export class GestureStore {
     return row && (row.number === number ? 'issue' : 'pull');
   }
 
+  /** Whether the reconciliation of a brief has judged one of these remarks. */
+  async isHeard(
+    db: Connection,
+    repositoryId: string,
+    remarks: readonly { readonly kind: string; readonly sourceId: number | string }[],
+  ): Promise<boolean> {
+    const names = remarks.map(({ kind, sourceId }) => `${kind}:${sourceId}`);
+    const row = await db
+      .selectFrom('task_remarks as remark')
+      .innerJoin('briefs as brief', (join) =>
+        join.onRef('brief.task_id', '=', 'remark.task_id').onRef('brief.attempt', '=', 'remark.attempt'),
+      )
+      .innerJoin('tasks as task', 'task.id', 'brief.task_id')
+      .select('task.id')
+      .where('task.repository_id', '=', repositoryId)
+      .where(sql<boolean>`remark.kind || ':' || remark.gitea_id = any(${names}::text[])`)
+      .executeTakeFirst();
+    return row !== undefined;
+  }
+
   /** The comments and reviews that the agents of an attempt have got, as `kind:id`. */
   async listFeedback(db: Connection, taskId: string, attempt: number): Promise<ReadonlySet<string>> {
     const rows = await db

@@ -12,7 +12,7 @@ import { WorkStore } from '../../../tasks/work-store.ts';
 import { type MergedPlan, type Target } from '../../domain/facts.ts';
 import { type BriefContext } from '../../parts.ts';
 import { findEnd } from '../../status/domain/judge.ts';
-import { findPlan } from '../../store.ts';
+import { findPlan, makeDue } from '../../store.ts';
 import { missingNeed, notCreatedNeed } from './domain/branch-text.ts';
 import { type ProjectBranch, projectBranchName } from './domain/project-branch.ts';
 import { readBranch, saveBranch } from './store.ts';
@@ -145,7 +145,7 @@ async function endByMerge(
   });
 }
 
-/** The open pull requests of steps then change their base. */
+/** The open pull requests of steps and amendments then change their base. */
 export async function changeState(
   { db, clock }: TargetDeps,
   { due }: BriefContext,
@@ -156,5 +156,6 @@ export async function changeState(
     const former = branch.state === 'open' ? branch.baseBranch : branch.name;
     await new WorkStore().pullRequestsDue(trx, due.repositoryId, former, clock.now());
     await saveBranch(trx, due, branch);
+    await makeDue(trx, due, clock.now());
   });
 }

@@ -31,6 +31,12 @@ export function pullNeeds({ pulls, withoutPull, council }: Planning): Need[] {
   });
 }
 
+export function unplannedNeeds({ unplanned, council, pulls }: Planning): Need[] {
+  if (unplanned === null || council !== null || pulls[0]?.view.state !== 'merged') return [];
+  const text = `**The plan lacks a requested change.** ${unplanned.reason} The steps go on with the merged plan, but the project cannot be done by itself. To start another council, which gets the same points, mention \`@whoosh\` in a comment.`;
+  return [{ key: `amendment_failed_${unplanned.point}`, text }];
+}
+
 function reviewText({ view, revisions, objections, concerns }: PlanPull, isFirst: boolean): string {
   const list = (heading: string, lines: readonly string[]): string[] => {
     const more = lines.length > LINES_MAX ? [`${lines.length - LINES_MAX} more`] : [];

@@ -7,6 +7,7 @@ import {
   type Planning,
   type PlanPull,
   REVISIONS_MAX,
+  withUnplanned,
 } from './planning.ts';
 import { type OpenPoint } from './point.ts';
 
@@ -86,4 +87,16 @@ test('each version and each reopening of a plan is a new need, and a revision th
     ['plan_review_1_1'],
     [],
   ]);
+});
+
+test.each<[string, OpenPoint, boolean, boolean]>([
+  ['a wish after the merge', wish, false, true],
+  ['a review', wish, true, false],
+  ['a changed brief during a review', { ...wish, kind: 'changed_brief' }, true, true],
+  ['a failed step', failure, false, false],
+])('whether the plan lacks a change after a failed council for %s', (_, point, isRevision, lacks) => {
+  const failed = { reason: 'It failed.', isRevision };
+  const earlier = { ...NO_PLANNING, unplanned: { point: 0, reason: '' } };
+  expect(withUnplanned(NO_PLANNING, [point], failed) !== null).toBe(lacks);
+  expect(withUnplanned(earlier, [point], failed)).toEqual({ point: 1, reason: 'It failed.' });
 });

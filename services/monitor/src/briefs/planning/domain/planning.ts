@@ -86,6 +86,8 @@ export interface Planning {
   readonly untrustedEdit: UntrustedEdit | null;
   /** The comment that has adopted the last edit. */
   readonly adoptedBy: number | null;
+  /** Why no council has worked a request of people into the plan, as Markdown. The next council that completes clears it. */
+  readonly unplanned: { readonly point: number; readonly reason: string } | null;
   /** When the issue and all pull requests were last read. */
   readonly readAt: Instant | null;
   /** What has failed after the merge of the plan, and how often in a row. It has a text once it lasts. */
@@ -109,6 +111,7 @@ export const NO_PLANNING: Planning = {
   judgedText: null,
   untrustedEdit: null,
   adoptedBy: null,
+  unplanned: null,
   readAt: null,
   failure: null,
 };
@@ -127,6 +130,21 @@ export function questionView({ text, proposal, state, answer_by, answer }: Store
 
 export function isOpen({ view }: Pick<PlanPull, 'view'>): boolean {
   return view.state === 'open' || view.state === 'draft';
+}
+
+/**
+ * What to store as `unplanned` when these points get no result.
+ *
+ * @param isRevision whoever merges the pull request has read there that its review points are open. A changed brief still counts
+ */
+export function withUnplanned(
+  { unplanned, lastPoint }: Planning,
+  points: readonly OpenPoint[],
+  { reason, isRevision }: { readonly reason: string; readonly isRevision: boolean },
+): Planning['unplanned'] {
+  const isWish = ({ kind }: OpenPoint) => (isRevision ? kind === 'changed_brief' : kind !== 'failed_step');
+  if (unplanned === null && !points.some(isWish)) return null;
+  return { point: points.at(-1)?.point ?? lastPoint, reason };
 }
 
 export type NextCouncil =

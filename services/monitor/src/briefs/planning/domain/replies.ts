@@ -77,6 +77,21 @@ export function conflictText(paths: readonly string[]): string {
   return `**The council begins again**: somebody has changed ${names} while it worked. WHOOSH keeps that change, and has discarded the council's version.`;
 }
 
+export function misplacedText(base: string, target: string): string {
+  return `**This amendment has not reached the steps**: it was merged into ${code(base)}, and they use ${code(target)}. A council writes it again for that branch.`;
+}
+
+export function misplacedPoint(
+  {
+    number,
+    baseBranch,
+    body,
+  }: { readonly number: number; readonly baseBranch: string; readonly body: string },
+  target: string,
+): string {
+  return `The amendment #${number} was merged into ${baseBranch}, but the steps use the plan on ${target}. Make its changes there too. Its pull request says:\n\n${body}`;
+}
+
 export const INTERRUPTED = {
   merged:
     '**Merged before the revision was finished.** The merged plan lacks the open points, so a council takes them up for an amendment, which comes as a further pull request.',

@@ -81,6 +81,7 @@ function decideOn({
     steps: [...steps, ...more],
     tests: { criteria, isTesting },
     trial: trial === null ? null : { ...FIRST, outcome: { state: 'reported', issue: 9, report }, ...trial },
+    isTested: !isTesting,
     isAmending: false,
     isActive: true,
     basis: 'basis',
@@ -112,10 +113,22 @@ describe('the start of a trial', () => {
     ['an amendment is open', { isAmending: true }, { state: 'early' }],
     ['the tests of the tip run', { isTesting: true }, { state: 'verifying' }],
     ['the brief is closed', { isActive: false }, { state: 'early' }],
+    ['the tests of a closed brief run', { isActive: false, isTesting: true }, { state: 'verifying' }],
+    ['the tests of a closed brief are given up', { isActive: false, isTested: false }, { state: 'early' }],
     ['all is over', {}, { next: 'trial', cause: 'steps' }],
     ['a numbered list is over', { plan: LIST }, { next: 'trial' }],
   ])('when %s', (_name, given, expected) => {
     expect(decideOn({ ...given, trial: null })).toMatchObject(expected);
+  });
+
+  test.each<[string, briefs.StepView[], string]>([
+    ['has no step', [], 'early'],
+    ['has not started', [step('trial:1', { kind: 'trial', status: 'waiting' })], 'early'],
+    ['runs', [step('trial:1', { kind: 'trial', status: 'in_work' })], 'verifying'],
+  ])('a closed brief waits only for a running trial: it %s', (_name, more, state) => {
+    const trial = { outcome: { state: 'running' } } as const;
+
+    expect(decideOn({ isActive: false, more, trial })).toEqual({ next: 'wait', state });
   });
 
   test('a merged step, a changed criterion or a changed brief outdates a trial, and a skipped gap does not', () => {

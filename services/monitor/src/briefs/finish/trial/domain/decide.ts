@@ -12,6 +12,8 @@ export interface EndFacts {
   readonly plan: Plan;
   readonly steps: readonly briefs.StepView[];
   readonly tests: Pick<CriteriaFacts, 'criteria' | 'isTesting'>;
+  /** Whether the tests have an outcome for `commit`. */
+  readonly isTested: boolean;
   readonly isAmending: boolean;
   /** False once the brief is closed or has lost its label: nothing new starts. */
   readonly isActive: boolean;
@@ -47,7 +49,8 @@ export function decide(facts: EndFacts): Decision {
   const isOver = (step: briefs.StepView): boolean => step.kind === 'trial' || OVER.has(step.status);
   const hasAllSteps = plan.steps.every(({ id }) => steps.some((step) => step.id === id));
   if (facts.isAmending || !hasAllSteps || !steps.every(isOver)) return { next: 'wait', state: 'early' };
-  if (trial?.outcome.state === 'running' || tests.isTesting) return { next: 'wait', state: 'verifying' };
+  if (trial?.outcome.state === 'running' || !facts.isTested)
+    return { next: 'wait', state: isActive || isUnderWay(facts) ? 'verifying' : 'early' };
   if (trial === null || trial.basis !== facts.basis)
     return isActive ? { next: 'trial', cause: 'steps' } : { next: 'wait', state: 'early' };
 
@@ -80,6 +83,12 @@ export function decide(facts: EndFacts): Decision {
     next: 'verdict',
     verdict: { criteria, skipped: open, gaps, hasUsedRounds, trial: tried, isComplete, mayRecheck },
   };
+}
+
+/** After the end of a brief, a trial that waits never starts, and tests without an outcome are given up. */
+function isUnderWay({ steps, tests, trial }: EndFacts): boolean {
+  if (trial?.outcome.state !== 'running') return tests.isTesting;
+  return steps.some(({ id, status }) => id === trial.stepId && status !== 'waiting');
 }
 
 function isSettled({ status }: briefs.CriterionView): boolean {

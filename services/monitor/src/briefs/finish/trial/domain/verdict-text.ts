@@ -72,6 +72,17 @@ export function judgementNeed({ criteria, trial }: Verdict): Need {
   };
 }
 
+export const UNPLANNED_ITEM = 'The plan lacks a requested change, because no council had a result for it.';
+
+/** @param isInBase false while the project branch waits for its merge */
+export function unplannedNeed({ trial }: Verdict, isInBase: boolean): Need {
+  const accept = isInBase ? 'close this issue' : 'mark the result as ready, merge it, and close this issue';
+  return {
+    key: `unplanned_${trial.number}`,
+    text: `**The project is not done.** Its plan is built, but lacks a requested change. For another council, mention \`@whoosh\` in a comment. To accept the product as it is, ${accept}.`,
+  };
+}
+
 export function idList(criteria: readonly { readonly id: string }[]): string {
   return criteria.map(({ id }) => codeSpan(id, 20)).join(', ');
 }
