@@ -94,14 +94,16 @@ function resultText(brief: Brief): string {
 }
 
 function stepTable(steps: Brief['steps'], options: TableOptions): string {
-  const rows = steps.map(({ step, issue, depends_on: after, status, pull_request: pull, title, reason }) => [
-    String(step),
-    issue === null ? '–' : `#${issue}`,
-    after.join(',') || '–',
-    words(status),
-    pull === null ? '–' : `#${pull.number} ${pull.state}`,
-    reason === null ? title : `${title} (${reason})`,
-  ]);
+  const rows = steps.map(
+    ({ step, kind, issue, depends_on: after, status, pull_request: pull, title, reason }) => [
+      String(step),
+      issue === null ? '–' : `#${issue}`,
+      after.join(',') || '–',
+      kind === 'trial' && status === 'unchanged' ? 'tried' : words(status),
+      pull === null ? '–' : `#${pull.number} ${pull.state}`,
+      reason === null ? title : `${title} (${reason})`,
+    ],
+  );
   if (rows.length === 0) return '';
   return table(['STEP', 'ISSUE', 'AFTER', 'STATE', 'PULL REQUEST', 'TITLE'], rows, options);
 }

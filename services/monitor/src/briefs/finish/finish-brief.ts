@@ -12,6 +12,7 @@ import { type ProjectBranch } from './branch/domain/project-branch.ts';
 import { isActive } from './branch/find-target.ts';
 import { followResult, type ResultDeps } from './branch/follow-result.ts';
 import { readBranch } from './branch/store.ts';
+import { withOpenGaps } from './trial/domain/criteria.ts';
 import { decide, type EndFacts, type Verdict } from './trial/domain/decide.ts';
 import { basisOf, nextTrial, trialStep } from './trial/domain/trial.ts';
 import {
@@ -43,7 +44,7 @@ export async function finishBrief(
   const progress =
     target.isMissing === true ? 'early' : await advance(deps, context, built, { planning, branch });
   const verdict = typeof progress === 'string' ? undefined : progress;
-  const criteria = verdict?.criteria ?? tests.criteria;
+  const criteria = verdict?.criteria ?? withOpenGaps(tests.criteria, steps.steps);
   const { lacksChange = false } = planning;
   const open = verdict === undefined ? [] : [...openItems(verdict), ...(lacksChange ? [UNPLANNED_ITEM] : [])];
   const incomplete = verdict?.isComplete === false ? [incompleteNeed(verdict, target.branch)] : [];

@@ -88,15 +88,17 @@ function links({ plan, amendment, result, milestone_url: milestone }: Content): 
 
 function stepTable(steps: readonly briefs.StepView[], cut: Cut): string {
   if (steps.length === 0) return '';
-  const rows = steps.map(({ step, title, depends_on: after, status, reason, issue, pull_request: pull }) => {
-    const state = [
-      STEP_STATES[status],
-      pull === null ? '' : ` (#${pull.number})`,
-      reason === null ? '' : `: ${CELL.text(cut(reason))}`,
-    ].join('');
-    const cells = [step, CELL.text(cut(title)), issue === null ? '' : `#${issue}`, after.join(', '), state];
-    return `| ${cells.join(' | ')} |`;
-  });
+  const rows = steps.map(
+    ({ step, kind, title, depends_on: after, status, reason, issue, pull_request: pull }) => {
+      const state = [
+        kind === 'trial' && status === 'unchanged' ? '☑️ tried' : STEP_STATES[status],
+        pull === null ? '' : ` (#${pull.number})`,
+        reason === null ? '' : `: ${CELL.text(cut(reason))}`,
+      ].join('');
+      const cells = [step, CELL.text(cut(title)), issue === null ? '' : `#${issue}`, after.join(', '), state];
+      return `| ${cells.join(' | ')} |`;
+    },
+  );
   return ['| | Step | Issue | After | State |', '|---|---|---|---|---|', ...rows].join('\n');
 }
 

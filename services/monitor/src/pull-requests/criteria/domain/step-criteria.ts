@@ -81,6 +81,7 @@ export function criteriaVerdict(step: StepCriteria | undefined, style: Style): V
     state,
     lines: [
       style.strong(`${passed} of ${count} criteria pass`),
+      ...(required.length === 0 && passed < count ? ['None must pass in this step'] : []),
       ...changed,
       ...line('Of this step, failed:', failed),
       ...line('Passed before, and failed now:', broken),

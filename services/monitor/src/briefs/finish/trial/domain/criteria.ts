@@ -26,6 +26,22 @@ export function judgeCriteria(evidence: CriteriaEvidence): briefs.CriterionView[
   });
 }
 
+/** A test that passes does not verify a criterion while a gap in it is open. */
+export function withOpenGaps(
+  tested: readonly briefs.CriterionView[],
+  steps: readonly Pick<briefs.StepView, 'step' | 'kind' | 'status' | 'title' | 'criteria'>[],
+): briefs.CriterionView[] {
+  const open = steps.filter(
+    ({ kind, status }) => kind === 'gap' && status !== 'merged' && status !== 'unchanged',
+  );
+  return tested.map((criterion) => {
+    const gap = open.find(({ criteria }) => criteria.includes(criterion.id));
+    if (gap === undefined || criterion.status !== 'passed') return criterion;
+    const evidence = join(`A gap is open in step ${gap.step}: ${gap.title}`, criterion.evidence);
+    return { ...criterion, status: 'unknown', evidence };
+  });
+}
+
 export function hasTest({ tests }: Plan, id: string): boolean {
   return tests.some(({ criterion }) => criterion === id);
 }
