@@ -81,7 +81,11 @@ export const ProjectWork = z.object({
         title: z.string(),
         status: StepStatus,
         criteria: z.array(CriterionId),
-        description: z.string().optional().describe('Of a step that is in work or in review. Shortened'),
+        kind: StepKind.optional(),
+        description: z
+          .string()
+          .optional()
+          .describe('Of a step that is in work or in review, and for a trial of each gap. Shortened'),
         summary: z.string().optional().describe('What its agent has done. Long texts are shortened'),
       }),
     )

@@ -13,7 +13,18 @@ const PROJECT: project.ProjectWork = {
   decisions: '',
   criteria: [{ id: 'C1', text: 'It adds a note.', by_person: false }],
   own_criteria: [],
-  steps: [{ step: 1, title: 'Add', status: 'merged', criteria: ['C1'], summary: 'Everything works.' }],
+  steps: [
+    { step: 1, title: 'Add', status: 'merged', criteria: ['C1'], summary: 'Everything works.' },
+    {
+      step: 3,
+      kind: 'gap',
+      title: 'Reject a bad date',
+      status: 'merged',
+      criteria: [],
+      description: 'Try banana.',
+    },
+  ],
+  comments: [{ author: 'dev', body: 'Notes have a date.', path: null }],
 };
 const REPORT = {
   criteria: [{ criterion: 'C1', verdict: 'met', evidence: 'It printed "Added".' }],
@@ -48,6 +59,7 @@ test('a trial gets the environment and the brief without summaries, reports afte
   });
   expect(result.prompts[0]).toContain('`notes export` prints JSON.');
   expect(result.prompts[0]).toContain('\n- C1: It adds a note.\n');
+  expect(result.prompts[0]).toMatch(/dev: Notes have a date\.[^]*# Earlier gaps[^]*bad date\n\nTry banana\./);
   expect(result.prompts[0]).not.toContain('Everything works.');
   expect(gateway.git('branch', '--format=%(refname:short)')).toBe('main');
 });

@@ -125,13 +125,12 @@ test('a revision that fails, is closed or is merged keeps its points, and the la
   await dev.merge(REPO, number);
   await until(async () => (await on.brief()).steps.length === 2, { describe: 'the new step' });
   const id = await until(async () => (await on.brief()).steps[0]?.task_id, { describe: 'the first step' });
-  expect((await on.environment.bus.call(work.getWork, { id })).project).toMatchObject({
-    comments: [
-      { author: 'dev', body: 'Count the clicks.' },
-      { body: 'Try again.' },
-      { body: expect.stringContaining('why a step') as string },
-    ],
-  });
+  const readComments = async () => (await on.environment.bus.call(work.getWork, { id })).project?.comments;
+  expect(await until(readComments, { describe: 'the comments for the step' })).toMatchObject([
+    { author: 'dev', body: 'Count the clicks.' },
+    { body: 'Try again.' },
+    { body: expect.stringContaining('why a step') as string },
+  ]);
   expect((await on.comments(number)).join()).not.toContain('Not started');
 });
 

@@ -56,7 +56,8 @@ export class CouncilMember {
         const step = isSeated ? await this.#work(council) : await this.#claimSeat();
         if (step !== 'queued') await this.#setSlot(false);
         if (step === 'done') continue;
-        const state = council.round === null ? 'planning' : 'reviewing';
+        const phase = council.round?.phase;
+        const state = phase === 'critique' || phase === 'vote' ? 'reviewing' : 'planning';
         report({ state, notes: step === 'queued' ? 'waits for a free slot' : waitingNote(council) });
         const isOwnTurn = council.turn?.includes(role) ?? true;
         const isQuiet = Date.now() - Date.parse(council.updated_at) > QUIET_AFTER_MS;

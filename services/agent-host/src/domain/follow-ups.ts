@@ -94,5 +94,5 @@ export function unansweredNotice(point: work.Feedback): string {
 
 /** For an agent that keeps no session between two turns. */
 export function withHistory(first: string, prompt: string): string {
-  return `${first}\n\n# What happened since\n\nYou have worked on this before. Your changes are in the current folder. Now this has to be done:\n\n${limited(prompt, 100_000)}`;
+  return `${first}\n\n# What happened since\n\nYou have worked on this before. Your changes are in the current folder. Continue with what follows.\n\n${limited(prompt, 100_000)}`;
 }

@@ -64,6 +64,13 @@ test('the reviewer of a step gets its project, and only the step is the order', 
   expect(prompt).not.toMatch(/Import/);
 });
 
+test('an executor reads a criterion only once, unless the plan has changed it', () => {
+  const promptFor = (text: string) =>
+    projectPrompt({ project: { ...known, steps: [] }, body: `- **C1**: ${text}` }).join('\n');
+  expect(promptFor('A link can be added')).not.toContain('C1');
+  expect(promptFor('An older text')).toContain('- C1: A link can be added\n</');
+});
+
 test('long texts are shortened, and every step keeps its title', () => {
   const long = 'x'.repeat(300_000);
   const steps = Array.from({ length: 60 }, (_, at) => ({
@@ -71,8 +78,8 @@ test('long texts are shortened, and every step keeps its title', () => {
     title: `T${at}.`,
     summary: long,
   }));
-  const prompt = projectPrompt({ project: { ...known, steps, decisions: long } }).join('\n');
+  const prompt = projectPrompt({ body: '', project: { ...known, steps, decisions: long } }).join('\n');
   expect(prompt.length).toBeLessThan(60_000);
   expect(prompt).toContain('T59.');
-  expect(projectPrompt({})).toEqual([]);
+  expect(projectPrompt({ body: '' })).toEqual([]);
 });

@@ -25,8 +25,15 @@ const GROUPS: readonly { readonly of: readonly project.StepStatus[]; readonly te
   { of: ['waiting'], text: 'These steps follow. Their work is no part of this step:' },
 ];
 
-/** Empty for a task that is no step. It follows the order. */
-export function projectPrompt({ project: known }: Pick<work.TaskWork, 'project'>): string[] {
+/**
+ * Empty for a task that is no step. It follows the order.
+ *
+ * @param namesTests an executor reads the commands of the tests in its rules instead
+ */
+export function projectPrompt(
+  { project: known, body }: Pick<work.TaskWork, 'project' | 'body'>,
+  namesTests = false,
+): string[] {
   if (known === undefined) return [];
   const { brief, folder, decisions } = known;
   const place = folder === '' ? '' : ` The plan and its tests are in \`${folder}\`.`;
@@ -40,7 +47,7 @@ export function projectPrompt({ project: known }: Pick<work.TaskWork, 'project'>
           `# The decisions of the plan\n\nAll steps follow them.\n\n${marked('decisions', limited(decisions, DECISIONS_CHARACTERS_MAX))}`,
         ]),
     ...scopeSection(known),
-    ...criteriaSection(known),
+    ...criteriaSection(known, body, namesTests),
     ...otherCriteriaSection(known),
     ...stepsSection(known),
   ];
@@ -72,29 +79,36 @@ function otherCriteriaSection({ criteria, own_criteria: own }: project.ProjectWo
   ];
 }
 
-function criteriaSection({ criteria, own_criteria: own, steps, acceptance }: project.ProjectWork): string[] {
+/** It leaves out what the order says already. */
+function criteriaSection(
+  { criteria, own_criteria: own, steps, acceptance }: project.ProjectWork,
+  order: string,
+  namesTests: boolean,
+): string[] {
   const rows = criteria
     .filter(({ id }) => own.includes(id))
     .flatMap(({ id, text, by_person: isByPerson }) => {
       const sharing = steps.filter(
         (step) => step.criteria.includes(id) && !['merged', 'unchanged', 'dropped'].includes(step.status),
       );
-      return [
-        `- ${id}: ${oneLine(text)}`,
-        ...(isByPerson ? ['  A person judges it.'] : []),
+      const isInOrder = order.includes(`**${id}**: ${oneLine(text)}`);
+      const notes = [
+        ...(isByPerson && !isInOrder ? ['  A person judges it.'] : []),
         ...(sharing.length === 0
           ? []
           : [
               `  It also needs step ${sharing.map(({ step }) => step).join(', ')}, so it may not be met yet.`,
             ]),
         ...(acceptance?.tests ?? [])
-          .filter(({ criterion }) => criterion === id)
+          .filter(({ criterion }) => namesTests && criterion === id)
           .map(({ run }) => `  Test: ${run}`),
       ];
+      if (!isInOrder) return [`- ${id}: ${oneLine(text)}`, ...notes];
+      return notes.length === 0 ? [] : [`- ${id}: see the order.`, ...notes];
     });
   if (rows.length === 0) return [];
   return [
-    `# The criteria of this step\n\nA test runs in the root of the checkout, and passes with exit code 0.\n\n${marked('criteria', limited(rows.join('\n'), CRITERIA_CHARACTERS_MAX))}`,
+    `# The criteria of this step\n\n${namesTests ? 'A test runs in the root of the checkout, and passes with exit code 0.\n\n' : ''}${marked('criteria', limited(rows.join('\n'), CRITERIA_CHARACTERS_MAX))}`,
   ];
 }
 

@@ -109,5 +109,6 @@ test('the reviewer of a step learns which criteria pass, and which must', () => 
     { criterion: 'C1', status: 'passed', output: '', is_required: true } as const,
     { criterion: 'C2', status: 'failed', output: '' } as const,
   ];
-  expect(promptFor([record(1, { acceptance })])).toContain('- C1: passed (required)\n- C2: failed\n');
+  expect(promptFor([record(1, { acceptance })])).toMatch(/- C1: passed \(required\)\n\n.*no finding.*: C2\./);
+  expect(promptFor([record(1, { acceptance: acceptance.slice(1) })])).toContain('No criterion must pass');
 });

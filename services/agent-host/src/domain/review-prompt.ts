@@ -65,7 +65,7 @@ export function reviewPrompt({
   return [
     `You are a reviewer of the repository ${task.repository}. ${introduction(task, onlyReads ? to : undefined)}`,
     orderOf(task, files),
-    ...projectPrompt(task),
+    ...projectPrompt(task, true),
     ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
     ...earlierPointsPrompt(wishes, []),
     ...declinedWishes(wishes, task.rounds),

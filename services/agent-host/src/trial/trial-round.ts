@@ -31,7 +31,8 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
   };
   let findings = await ask(
     trialPrompt(task, project, {
-      prepared: steps.map(({ run }) => run),
+      // The text of the step `tools` is no command that the agent could run.
+      prepared: steps.filter(({ name }) => name !== 'tools').map(({ run }) => run),
       problems: [...missing, ...failedStepsPrompt(steps)],
       feedback: await points.forPrompt(),
       turnMinutes: rules.limits.turnMinutes,

@@ -104,11 +104,23 @@ export function environmentPrompt(
  */
 export function outcomesPrompt(results: readonly acceptance.CriterionResult[], about: string): string[] {
   if (results.length === 0) return [];
-  const rows = results.map(
-    ({ criterion, status, is_required: isRequired }) =>
-      `- ${criterion}: ${status.replaceAll('_', ' ')}${isRequired === true ? ' (required)' : ''}`,
-  );
+  const isShown = ({ status, is_required: isRequired }: acceptance.CriterionResult) =>
+    isRequired === true || status === 'passed';
+  const rows = results
+    .filter(isShown)
+    .map(
+      ({ criterion, status, is_required: isRequired }) =>
+        `- ${criterion}: ${status.replaceAll('_', ' ')}${isRequired === true ? ' (required)' : ''}`,
+    );
+  const others = results.filter((result) => !isShown(result)).map(({ criterion }) => criterion);
+  const rule = results.some(({ is_required: isRequired }) => isRequired === true)
+    ? 'Only required criteria must pass in this step.'
+    : 'No criterion must pass in this step.';
   return [
-    `# The acceptance tests\n\nWHOOSH has run them.${about} Only required criteria must pass in this step. Code that only serves the input of a test is a defect.\n\n${rows.join('\n')}`,
+    `# The acceptance tests\n\nWHOOSH has run them.${about} ${rule} Code that only serves the input of a test is a defect.`,
+    ...(rows.length === 0 ? [] : [rows.join('\n')]),
+    ...(others.length === 0
+      ? []
+      : [`These need other steps, so it is no finding that they do not pass: ${others.join(', ')}.`]),
   ];
 }

@@ -56,6 +56,7 @@ export function trialPrompt(
         ]),
     ...scopeSection(known),
     `# Criteria\n\n${criteria.length === 0 ? 'The plan has none, so only the brief counts.' : criteria.map(criterionLine).join('\n')}`,
+    ...gapsSection(known),
     ...pointsOf(feedback),
     ...(prepared.length === 0
       ? []
@@ -85,6 +86,17 @@ export function laterFeedbackPrompt(feedback: readonly work.Feedback[]): string 
   return [...pointsOf(feedback), `Try what they ask for, and write the whole report again. ${REPORT}`].join(
     '\n\n',
   );
+}
+
+/** A fresh agent may not think of these cases again. */
+function gapsSection({ steps }: project.ProjectWork): string[] {
+  const gaps = steps
+    .filter(({ kind }) => kind === 'gap')
+    .map(({ title, description = '' }) => `## ${title}\n\n${description}`);
+  if (gaps.length === 0) return [];
+  return [
+    `# Earlier gaps\n\nEarlier trials have found these. Try each again, besides everything else.\n\n${marked('gaps', gaps.join('\n\n'))}`,
+  ];
 }
 
 function criterionLine({ id, text, by_person: byPerson }: project.Criterion): string {

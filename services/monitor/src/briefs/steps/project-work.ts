@@ -13,7 +13,7 @@ import { readJudgedSteps } from './read-steps.ts';
 const BRIEF_CHARACTERS_MAX = 48_000;
 const DECISIONS_CHARACTERS_MAX = 24_000;
 const SUMMARY_CHARACTERS_MAX = 1_200;
-const DESCRIPTION_CHARACTERS_MAX = 400;
+const DESCRIPTION_CHARACTERS_MAX = 600;
 const NOTES_CHARACTERS_MAX = 8_000;
 
 export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): Promise<project.ProjectWork> {
@@ -47,11 +47,12 @@ export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): P
     own_criteria: [...(steps.find(({ step }) => step === link.step)?.criteria ?? [])],
     steps: others.map((each) => {
       const summary = summaries.get(each.task?.id ?? '');
-      const { step, status, criteria } = each;
+      const { step, kind, status, criteria } = each;
       const isParallel = status === 'in_work' || status === 'in_review';
-      const description = isParallel && truncate(each.description, DESCRIPTION_CHARACTERS_MAX);
+      const isDescribed = link.kind === 'trial' ? kind === 'gap' : isParallel;
+      const description = isDescribed && truncate(each.description, DESCRIPTION_CHARACTERS_MAX);
       const texts = { ...(summary && { summary }), ...(description && { description }) };
-      return { step, title: each.title, status, criteria: [...criteria], ...texts };
+      return { step, kind, title: each.title, status, criteria: [...criteria], ...texts };
     }),
     ...(acceptance && { acceptance }),
   };
