@@ -9,6 +9,7 @@ import { countBriefChanges } from '../planning/brief-text.ts';
 import { addSteps } from '../steps/add-steps.ts';
 import { makeDue } from '../store.ts';
 import { type ProjectBranch } from './branch/domain/project-branch.ts';
+import { builtText } from './branch/domain/result-pull.ts';
 import { isActive } from './branch/find-target.ts';
 import { followResult, type ResultDeps } from './branch/follow-result.ts';
 import { readBranch } from './branch/store.ts';
@@ -58,6 +59,7 @@ export async function finishBrief(
       commit: target.commit,
       verdict: verdict && lacksChange ? { ...verdict, isComplete: false } : verdict,
       result,
+      built: builtText(project.plan.summary, steps.steps),
       starter,
     });
     if (followed === 'merged') {

@@ -44,6 +44,8 @@ export interface Outcome {
   /** Undefined while steps, tests or a trial run. */
   readonly verdict: Verdict | undefined;
   readonly result: Omit<Result, keyof Cost>;
+  /** Markdown about the merged steps. */
+  readonly built: string;
   /** The user who has set the label. */
   readonly starter: string | undefined;
 }
@@ -118,16 +120,20 @@ async function show(
 ): Promise<Followed> {
   const { db, clock, conflicts } = deps;
   const { due, remote } = context;
-  const { branch, verdict, result, starter } = outcome;
+  const { branch, verdict, result, built, starter } = outcome;
   const { title, lead, isDraft } = resultHead(
     { issue: due.issue, ...(await readBriefText(db, due)) },
     verdict,
   );
   // The cost is no part of it, so a person's edit stays until there is other news.
-  const digest = sha256Hex(canonicalJson([title, lead, isDraft, result]));
+  const digest = sha256Hex(canonicalJson([title, lead, isDraft, built, result]));
   const isCurrent = typeof before !== 'string' && (digest === branch.result?.digest || !isActive(context));
   const write = async (): Promise<PullRequest> => {
-    const body = resultBody(lead, resultText({ ...result, ...(await readProjectCost(deps, due.taskId)) }));
+    const body = resultBody(
+      lead,
+      built,
+      resultText({ ...result, ...(await readProjectCost(deps, due.taskId)) }),
+    );
     const written = await (typeof before === 'string'
       ? remote.pulls.create({ base: before, head: branch.name, title, body, isDraft })
       : remote.pulls.update(before.number, { title, body, isDraft }));

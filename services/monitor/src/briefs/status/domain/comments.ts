@@ -24,7 +24,7 @@ export interface Shown {
 /** Earlier releases wrote them. The status comment replaces them. */
 const FORMER_TOPIC = /^(council_(forming|formed|finished)|kickoff|provider_wait_\d+)$/;
 const STUCK_TOPIC = /^need_stuck_\d+$/;
-const FINAL_MARK = '**WHOOSH has done all it can.**';
+const FINAL_MARK = '**The agents have finished.**';
 
 /** Returns the comments that are new or changed. */
 export function changedComments(shown: Shown, written: Written): StatusComment[] {
@@ -73,7 +73,10 @@ function needComments({ brief, needs, finalKeys }: Shown, written: Written): Sta
 
 function doneComment(brief: Content): StatusComment {
   const isAccepted = brief.criteria.some(({ status }) => status === 'for_person');
-  return { topic: 'brief_done', body: `**The project is done.**\n\n${resultText(brief, isAccepted)}` };
+  return {
+    topic: 'brief_done',
+    body: `**The project is done.**\n\n${resultText(brief, isAccepted)}\n\nIf this issue is still open, you can close it.`,
+  };
 }
 
 /** The former text stays readable, because replies below it can refer to it. */

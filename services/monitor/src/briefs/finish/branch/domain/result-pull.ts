@@ -1,4 +1,5 @@
 /** The pull request from the project branch into the base, and what it asks of a person. */
+import { type briefs } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { spaceClosingPhrases } from '@whoosh/stdx';
 import { codeSpan, sanitizeLine } from '../../../../comments/domain/sanitize.ts';
@@ -9,6 +10,7 @@ import { type Verdict } from '../../trial/domain/decide.ts';
 import { idList } from '../../trial/domain/verdict-text.ts';
 
 const TITLE_CHARACTERS_MAX = 150;
+const SUMMARY_CHARACTERS_MAX = 1_000;
 const NAME_CHARACTERS_MAX = 200;
 
 /** It names the brief without a closing word, because a merge with open criteria must not close it. */
@@ -34,8 +36,19 @@ export function resultHead(
   };
 }
 
-export function resultBody(lead: string, result: string): string {
-  return spaceClosingPhrases(`${lead}\n\n${result}`);
+/** The pull requests of the steps have the details, and the remarks of their reviewers. */
+export function builtText(summary: string | undefined, steps: readonly briefs.StepView[]): string {
+  const rows = steps.flatMap(({ status, title, pull_request: pull }) =>
+    status === 'merged'
+      ? `- ${sanitizeLine(title, TITLE_CHARACTERS_MAX)}${pull === null ? '' : ` (#${pull.number})`}`
+      : [],
+  );
+  const about = summary === undefined ? '' : `: ${sanitizeLine(summary, SUMMARY_CHARACTERS_MAX)}`;
+  return rows.length === 0 ? '' : `**What was built**${about}\n\n${rows.join('\n')}`;
+}
+
+export function resultBody(...parts: readonly string[]): string {
+  return spaceClosingPhrases(parts.filter((part) => part !== '').join('\n\n'));
 }
 
 function judgement({ criteria }: Verdict): string {
