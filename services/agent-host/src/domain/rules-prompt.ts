@@ -26,7 +26,7 @@ export function rulesPrompt(
     readonly project?: project.ProjectWork | undefined;
   },
   { rules, plan, problems, pushWarning, screenshots }: Surroundings,
-  place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH merges its new commits, and leaves only conflicts to you. \`git fetch\` works, and \`git push\` does not.`,
+  place: string = `It is a clone on the branch ${task.branch}. The pull request goes into ${task.base_branch}, which is also origin/${task.base_branch}. WHOOSH begins each merge of its new commits, so you need not. \`git fetch\` works, and \`git push\` does not.`,
 ): string {
   const { limits, paths } = rules;
   const commands = limited(plan.checks.map(commandOf).join('\n'), CHECKS_CHARACTERS_MAX);
