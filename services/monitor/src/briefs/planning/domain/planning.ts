@@ -135,7 +135,7 @@ export function isOpen({ view }: Pick<PlanPull, 'view'>): boolean {
 /**
  * What to store as `unplanned` when these points get no result.
  *
- * @param isRevision whoever merges the pull request has read there that its review points are open. A changed brief still counts
+ * @param isRevision the person who merges the pull request has read there that its review points are open. A changed brief still counts
  */
 export function withUnplanned(
   { unplanned, lastPoint }: Planning,
