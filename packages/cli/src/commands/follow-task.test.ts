@@ -78,6 +78,7 @@ test.each<[string, Moment[], Until, number, string]>([
   ['a failed council', [needsYou({ status: 'waiting' })], 'plan', 1, 'Do it.'],
   ['open criteria', [needsYou(MERGED, { open: ['Step 2 was skipped'] })], 'end', 1, 'Step 2 was skipped'],
   ['the end after a question', [needsYou({}, { question: QUESTION }), DONE], 'end', 0, 'For you: Do it.'],
+  ['the end after the result', [needsYou(MERGED, { result: PULL }), DONE], 'end', 0, 'is done'],
   ['a closed issue', [{ task: MERGED, brief: { stage: 'cancelled' } }], 'end', 1, 'is cancelled'],
   [
     'the plan of an older WHOOSH',

@@ -60,8 +60,9 @@ export function endOfBrief(
       isSuccess: false,
       text: paragraphs([`The brief is cancelled: ${text}.`, list('For you', needs), result]),
     };
-  // Without a reply, the council goes on with its proposal.
-  const isHeld = stage === 'needs_you' && (brief?.question?.state !== 'open' || Boolean(task.stuck));
+  // Without a reply, the council goes on with its proposal. The merge of a verified result is as usual as that of the plan.
+  const isUsual = brief?.question?.state === 'open' || brief?.result?.state === 'open';
+  const isHeld = stage === 'needs_you' && (!isUsual || Boolean(task.stuck));
   const plan = until === 'plan' && !task.stuck ? endOfPlan(task, summary, isHeld) : undefined;
   if (plan !== undefined || !isHeld) return plan;
   const head = `The brief needs you: ${text}. ${task.url ?? ''}`.trimEnd();
