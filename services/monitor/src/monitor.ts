@@ -159,6 +159,7 @@ export async function wireSubjects(
     createsIssues,
     isCommenting,
     questionWaitMs,
+    pollIntervalMs: settings.pollIntervalMs,
     recordIssue: async (id, number) => (await intake.promise)(id, number),
   });
   const ends = { onChecked: pullRequests.checked, onTested: briefs.tested };

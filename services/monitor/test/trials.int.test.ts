@@ -57,7 +57,6 @@ test('a skipped step is not built again, and the project is done only after a pe
   });
 
   await project.pushToBase({ 'a.txt': 'by hand' });
-  await project.makeDue();
   await project.tryProduct('trial:2');
 
   await project.untilBrief(({ stage }) => stage === 'done');

@@ -76,6 +76,24 @@ export async function makeRepositoryDue(
   return Number(numUpdatedRows);
 }
 
+/** The repositories with a watched brief whose plan is merged. */
+export async function listBuildingRepositories(
+  db: Connection,
+): Promise<{ readonly id: string; readonly giteaId: number }[]> {
+  const rows = await db
+    .selectFrom('briefs as brief')
+    .innerJoin('tasks as task', 'task.id', 'brief.task_id')
+    .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
+    .select(['repository.id', 'repository.gitea_id'])
+    .distinct()
+    .where('brief.due_at', 'is not', null)
+    .where('brief.plan_commit', 'is not', null)
+    .where('brief.failures', '=', 0)
+    .where('repository.removed_at', 'is', null)
+    .execute();
+  return rows.map((row) => ({ id: row.id, giteaId: Number(row.gitea_id) }));
+}
+
 export async function listDue(db: Connection, now: Instant, limit: number): Promise<DueBrief[]> {
   const rows = await db
     .selectFrom('briefs as brief')

@@ -8,12 +8,15 @@ import { wireCriteria } from './criteria/wiring.ts';
 import { wireFinish } from './finish/wiring.ts';
 import { type PartNeeds } from './parts.ts';
 import { type PlanningSettings, wirePlanning } from './planning/wiring.ts';
+import { PUSH_POLL_MS_MIN, PushWatcher } from './push-watcher.ts';
 import { reconcileBrief } from './reconcile-brief.ts';
 import { wireStatus } from './status/wiring.ts';
 import { wireSteps } from './steps/wiring.ts';
 import { type DueBrief, listDue, makeRepositoryDue, reconciled, reconcileFailed } from './store.ts';
 
-type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'> & PlanningSettings;
+type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'> & {
+  readonly pollIntervalMs: number;
+} & PlanningSettings;
 
 export interface BriefsSubject {
   readonly listener: ChangeListener;
@@ -54,6 +57,10 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
   const hint = async (repositoryId: string, which: 'watched' | 'all'): Promise<void> => {
     if ((await makeRepositoryDue(db, repositoryId, which, clock.now())) > 0) wake.wake();
   };
+  const pushes = new PushWatcher({ db, forge: given.forge, log, pushed: (id) => hint(id, 'watched') });
+  every('pushes to briefs', Math.max(given.pollIntervalMs, PUSH_POLL_MS_MIN), async () => {
+    if (await job.lock.tryAcquire()) await pushes.poll();
+  });
   const listener: ChangeListener = {
     async changed(repositoryId, numbers) {
       if (numbers.length === 0) return;
