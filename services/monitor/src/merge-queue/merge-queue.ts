@@ -156,6 +156,7 @@ export class MergeQueue {
       isQueued,
       isReady: notReady === undefined,
       evidence: judged.evidence,
+      laterHeadAt: judged.later?.at,
       readFeedback: () => work.feedback(db, context.due),
     };
   }

@@ -58,6 +58,7 @@ export function admitStep(deps: StepDeps): StepRule {
       pushes,
       foreignCommits: evidence.change === evidence.submitted ? [] : evidence.equivalent,
       feedback: feedback.at(-1)?.number ?? 0,
+      laterHeadAt: candidate.laterHeadAt,
       spent,
       removal,
       now: deps.clock.now(),

@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { type PullRequest, type Review } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
 import { type Evidence } from '../../pull-requests/domain/evidence.ts';
 import { type AttemptContext } from '../../pull-requests/publish-results.ts';
 import { type Admission, type Refusal } from '../domain/entry.ts';
@@ -19,6 +20,8 @@ export interface Candidate {
   /** By WHOOSH's own judgement, and no person has marked it as a draft. */
   readonly isReady: boolean;
   readonly evidence: Pick<Evidence, 'change' | 'equivalent' | 'submitted'>;
+  /** When the monitor first saw the head, if no agent has submitted it. */
+  readonly laterHeadAt: Instant | undefined;
   readonly readFeedback: () => Promise<readonly work.Feedback[]>;
 }
 

@@ -14,6 +14,7 @@ const FACTS: StepFacts = {
   objectors: [],
   pushes: [{ head: 'head', login: 'whoosh', isTrusted: true }],
   foreignCommits: [],
+  laterHeadAt: undefined,
   feedback: 0,
   spent: [],
   removal: null,
@@ -35,6 +36,13 @@ test.each<[string, Partial<StepFacts>]>([
   ['who has pushed', { foreignCommits: ['theirs'] }],
 ])('a step is refused with "%s"', (reason, facts) => {
   expect(judgeStep({ ...FACTS, ...facts })).toMatchObject({ refusal: expect.stringContaining(reason) });
+});
+
+test('a person is asked when Gitea still does not name the pusher after a while', () => {
+  const facts = { ...FACTS, foreignCommits: ['theirs'], laterHeadAt: FACTS.now };
+
+  expect(judgeStep(facts)).toMatchObject({ isPassing: true });
+  expect(judgeStep({ ...facts, now: FACTS.now + 60_000 })).toMatchObject({ isPassing: false });
 });
 
 test('a maintainer can push a commit together with a merge of the base', () => {

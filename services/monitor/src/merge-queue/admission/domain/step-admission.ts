@@ -11,6 +11,9 @@ import { type Admission, OWN_ADMISSION, type Refusal } from '../../domain/entry.
 
 export const NO_LABEL = `its brief no longer has the label ${LABEL} from a user with write access`;
 
+/** Gitea writes a push into the timeline in the background, and can lose that entry. */
+const PUSH_ENTRY_MS_MAX = 20_000;
+
 export interface Push extends Pick<Extract<Activity, { type: 'pushed' }>, 'head'> {
   readonly login: string | null;
   /** It comes from WHOOSH, or from a user with write access. */
@@ -30,6 +33,8 @@ export interface StepFacts {
   readonly pushes: readonly Push[];
   /** The commit that no agent has submitted, and the merges of the base into it: one push can bring several. Empty without such a commit. */
   readonly foreignCommits: readonly string[];
+  /** When the monitor first saw the head, if no agent has submitted it. */
+  readonly laterHeadAt: Instant | undefined;
   /** The number of the newest feedback. */
   readonly feedback: number;
   readonly spent: readonly string[];
@@ -57,7 +62,10 @@ export function judgeStep(facts: StepFacts): Admission | Refusal {
     foreignCommits.length > 0 &&
     !foreignCommits.some((commit) => pushes.some(({ head }) => head === commit))
   )
-    return { refusal: 'Gitea does not tell who has pushed its newest commit', isPassing: true };
+    return {
+      refusal: 'Gitea does not tell who has pushed its newest commit',
+      isPassing: facts.now - (facts.laterHeadAt ?? 0) < PUSH_ENTRY_MS_MAX,
+    };
   // A removal uses the id up, so the queue tries again only after one of these has changed.
   const id = [OWN_ADMISSION, pull.headCommit, pull.baseCommit, facts.feedback, label.entry].join(':');
   if (facts.spent.includes(id)) return { refusal: facts.removal ?? 'the merge queue has removed it' };
