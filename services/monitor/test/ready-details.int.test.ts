@@ -164,6 +164,10 @@ test.each([
     title: `${isDraft ? 'WIP: ' : ''}${title}`,
     body,
   };
+  // The new pull request can start a reconciliation at any moment.
+  await sql.query('update task_attempts set pull_request_sha256 = $1', [
+    sha256Hex(JSON.stringify(['Add retry', body])),
+  ]);
   await gitea.as('whoosh').createPull(REPO, opened);
   await sql.query(
     `insert into task_results (id, task_id, attempt, round, outcome, head, agent, summary, notices, checks, has_checks, findings, answers, submitted_at, published_at)
@@ -171,10 +175,7 @@ test.each([
     [head],
   );
   await sql.query("update tasks set status = 'in_review' where number = 1");
-  await sql.query('update task_attempts set pull_request_sha256 = $1, due_at = $2', [
-    sha256Hex(JSON.stringify(['Add retry', body])),
-    new Date(),
-  ]);
+  await sql.query('update task_attempts set due_at = $1', [new Date()]);
   const ready = await untilSaid(on, 'is ready for review.');
   expect(ready).toMatchObject({ title, draft: false, body: expect.stringMatching(/^\| Commit/) as string });
   expect(await asked(on)).toEqual(reviewers);

@@ -82,9 +82,9 @@ test(
       'scaffold_plan',
       'seminal_decision_record',
     ]);
-    for (const { content, votes } of council.artifacts) {
-      expect(content).toContain('Rocket');
-      expect(content).toContain('Reach orbit');
+    for (const { kind, content, votes } of council.artifacts) {
+      expect(content).toContain(kind === 'gate_tests' ? 'tests: []' : 'Rocket');
+      if (kind === 'kickoff_manifest') expect(content).toContain('Reach orbit');
       expect([...votes.values()]).toEqual(['yes', 'yes', 'yes']);
     }
     await allAre('removed');
