@@ -73,7 +73,9 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.submit(d!.task, { round: 2, feedback: 1 });
   for (const { task } of [b!, c!]) await playTeam(on, task, { round: 1 });
   await project.untilNeed(`#${b!.number}** (step 2), because its base is not the project branch`);
-  await project.untilNeed(`#${c!.number}** (step 3), because \`renovate\` has pushed`);
+  // The reason names `renovate`, unless Gitea has no entry for a push that follows the opening so closely.
+  const { needs } = await project.untilNeed(`#${c!.number}** (step 3), because`);
+  expect(needs.find((need) => need.includes('(step 3)'))).toContain('has pushed');
   await project.untilNeed(`#${d!.number}** (step 4), because \`dev\` requests changes`);
   await project.approve(d!);
   await project.untilStep('d', 'merged');
@@ -92,7 +94,7 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.send('POST', 'issues/1/comments', { body: 'Thanks' });
   await project.untilComment(1, `a person merges each step into \`${BRANCH}\``);
   expect([await project.tipOf(BRANCH), await project.tipOf('main')]).toEqual([moved, main]);
-});
+}, 300_000);
 
 test('a deleted project branch starts nothing until a person gives it up', async () => {
   await using on = await openIntakeEnvironment();

@@ -113,6 +113,15 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
     expect(rows).not.toEqual([]);
   for (const { id } of before.repositories) await scan(whoosh, id);
 
+  // The monitor starts before the council service, and a brief is stuck until it can read its council.
+  let stuck: unknown[] = [];
+  await until(
+    async () => {
+      stuck = (await list<{ stuck: string | null }>('tasks')).flatMap((task) => task.stuck ?? []);
+      return stuck.length === 0;
+    },
+    { ...WAIT, describe: () => `no task is stuck: ${stuck.join(' ')}` },
+  );
   const byId = (a: Entity, b: Entity) => a.id.localeCompare(b.id);
   expect((await list<Entity>('tasks')).toSorted(byId)).toMatchObject(before.tasks.map(continued));
   expect((await list<Entity>('councils')).toSorted(byId)).toMatchObject(before.councils.map(continued));
