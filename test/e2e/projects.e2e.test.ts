@@ -113,9 +113,9 @@ describe.concurrent('a project', { timeout: 900_000 }, () => {
     await project.merge(result!.number);
     await project.inStage('done');
     expect(await project.fileOnMain('all.txt')).toBe('a\nb');
-    const mergers = (await project.pulls()).map(
-      ({ base, merged_by: by }) => `${base.ref === 'main'} ${by?.login}`,
-    );
+    // Gitea's list does not say who has merged.
+    const pulls = await Promise.all((await project.pulls()).map(({ number }) => project.pull(number)));
+    const mergers = pulls.map(({ base, merged_by: by }) => `${base.ref === 'main'} ${by?.login}`);
     expect(mergers.toSorted()).toEqual([...Array(3).fill('false operator'), 'true dev', 'true dev']);
   });
 });
