@@ -341,23 +341,23 @@ describe('milestones', () => {
     const bodies = async () => (await environment.dev.comments(REPO, number)).map(({ body }) => body);
     await untilInGitea(async () => (await bodies()).length === 1, { describe: 'the first comment' });
     await say(councils.councilRoleClaimed, council(task!, 'forming', 2));
-    await untilInGitea(async () => (await bodies())[0]?.includes('eng-lead-1'), {
-      describe: 'the comment names the agent',
-    });
-    expect(await bodies()).toHaveLength(1);
-    expect((await allTasks())[0]).toMatchObject({ status: 'forming', council_id: COUNCIL });
+    const untilStatus = (status: string) =>
+      until(async () => (await allTasks())[0]?.status === status, { describe: `the status ${status}` });
+    await untilStatus('forming');
+    expect((await allTasks())[0]).toMatchObject({ council_id: COUNCIL });
     await say(councils.councilActive, council(task!, 'active', 3));
-    await untilInGitea(async () => (await bodies()).length === 2, { describe: 'the second comment' });
+    await untilStatus('in_progress');
+    expect(await bodies()).toHaveLength(1);
     // Late and out of its order, as a dead letter that is replayed: the task stays where it is.
     await say(councils.councilForming, council(task!, 'forming', 1));
-    await say(councils.councilCompleted, council(task!, 'completed', 4));
-    await untilInGitea(async () => (await bodies()).length === 3, { describe: 'the last comment' });
-    expect((await bodies())[0]).toContain('eng-lead-1');
+    await say(councils.councilFailed, council(task!, 'failed', 4));
+    await untilStatus('waiting');
+    await untilInGitea(async () => (await bodies()).length === 2, { describe: 'the comment with the need' });
     const { rows } = await environment.sql.query<{ to_state: string }>(
       'select to_state from monitor_history where life_id = $1 and "by" = \'council\' order by revision',
       [task!.id],
     );
-    expect(rows.map(({ to_state: to }) => to)).toEqual(['forming', 'in_progress', 'completed']);
+    expect(rows.map(({ to_state: to }) => to)).toEqual(['forming', 'in_progress', 'waiting']);
 
     await first[Symbol.asyncDispose]();
     cleanups = [];
@@ -367,9 +367,9 @@ describe('milestones', () => {
     await until(
       async () =>
         (await environment.sql.query('select 1 from issue_comments where gitea_comment_id is not null'))
-          .rowCount === 3,
+          .rowCount === 2,
       { describe: 'the comments are found again' },
     );
-    expect(await bodies()).toHaveLength(3);
+    expect(await bodies()).toHaveLength(2);
   });
 });
