@@ -60,7 +60,8 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   const { base, pushed, first } = await fetchCommits(round, approach);
   const { read, notices } = await readRules(round, base, approach);
   const rules = rulesOf(read.file, { ...profile.limits, files: task.files_max });
-  const left = await folder.readProgress(number);
+  const saved = await folder.readProgress(number);
+  const left = willPush || isAboutNewestResult(saved, round.task) ? saved : undefined;
   if (left !== undefined) log.info({ head: left.head }, 'continuing an interrupted round');
   const head = left?.head ?? first;
   const checkout = git.checkout(folder.checkout);
@@ -206,4 +207,10 @@ async function allSettled<const Values extends readonly unknown[]>(
 ): Promise<{ -readonly [Key in keyof Values]: Awaited<Values[Key]> }> {
   await Promise.allSettled(values);
   return await Promise.all(values);
+}
+
+/** After a restore of the database, a round can come again with another commit. A reviewer must not go on with the earlier one. */
+function isAboutNewestResult(saved: Progress | undefined, { rounds }: Round['task']): boolean {
+  const newest = rounds.findLast(({ outcome }) => outcome === 'done')?.head;
+  return newest == null || newest === saved?.start;
 }
