@@ -29,7 +29,7 @@ export class ScriptedProject {
   readonly repository: UserRepository;
   readonly #whoosh: RunningWhoosh;
   readonly #scriptFile: string;
-  /** Of the brief. */
+  /** The number of the brief's issue. */
   issue = 0;
 
   private constructor(whoosh: RunningWhoosh, repository: UserRepository, name: string) {

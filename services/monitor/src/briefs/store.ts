@@ -16,7 +16,7 @@ export interface BriefKey {
 
 export interface DueBrief extends BriefKey, DueRow {
   readonly repositoryId: string;
-  /** Of the repository. */
+  /** Gitea's id of the repository. */
   readonly giteaId: number;
   readonly defaultBranch: string;
   /** The number of the issue with the Design Brief. */

@@ -29,7 +29,7 @@ export interface Task extends Content {
   readonly work: Work | null;
   /** Of a brief: the pull request with the plan of its council. Null before it is open. */
   readonly plan: tasks.PullRequestView | null;
-  /** Of a brief, in the current attempt. */
+  /** The stage of a brief in the current attempt. */
   readonly brief?: project.BriefSummary | undefined;
   readonly planRequest?: project.PlanRequest | undefined;
   /** Set when its issue is a step of a brief. */

@@ -19,7 +19,7 @@ export interface BudgetSubject {
   readonly taskId?: string | undefined;
   readonly repository?: string | null | undefined;
   readonly briefId?: string | null | undefined;
-  /** Of a revision or an amendment. Otherwise the first council of a brief could leave nothing for them. */
+  /** Set for a revision or an amendment. Otherwise the first council of a brief could leave nothing for them. */
   readonly planNumber?: number | null | undefined;
 }
 
