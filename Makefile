@@ -5,7 +5,8 @@
 WITH := @sh packages/devkit/with-packages.sh
 NODE := $(WITH) node
 DEVKIT := $(NODE) packages/devkit/src
-MIGRATE := $(DEVKIT)/migrate.ts
+LAUNCHER := $(NODE) packages/launcher/src
+MIGRATE := $(LAUNCHER)/commands/migrate.ts
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
@@ -15,19 +16,19 @@ help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
 
 run-dev: ## Start everything on this machine, send a Design Brief through it, stay until Ctrl-C
-	$(DEVKIT)/run-dev.ts
+	$(LAUNCHER)/commands/run-dev.ts
 
 demo: ## The same without a terminal; ends when the brief is a verified program (DEMO_DEADLINE_SECONDS=240)
-	$(DEVKIT)/demo.ts
+	$(LAUNCHER)/commands/demo.ts
 
 status: ## What runs, whether it can work, and where it is
-	$(DEVKIT)/status.ts
+	$(LAUNCHER)/commands/status.ts
 
 logs: ## Follow what the processes print (SERVICE=council, FOLLOW=false)
-	$(DEVKIT)/logs.ts
+	$(LAUNCHER)/commands/logs.ts
 
 reset: ## Forget the data of the dev run
-	$(DEVKIT)/reset.ts
+	$(LAUNCHER)/commands/reset.ts
 
 test: export AGENTS ?= pi
 test: export TEST_SUITE = quick
@@ -79,29 +80,29 @@ pack: ## What others install: tarballs of the command whoosh, hlc-ts, raft-ts an
 	$(DEVKIT)/pack.ts
 
 docker: ## Build all images (VERSION=, REGISTRY=, PUSH=true, NODE_IMAGE=, AGENT_PACKAGES=)
-	$(DEVKIT)/stack/docker.ts
+	$(LAUNCHER)/stack/docker.ts
 
 docker-push: ## Build all images and push them (VERSION=, REGISTRY=)
-	$(WITH) env PUSH=true node packages/devkit/src/stack/docker.ts
+	$(WITH) env PUSH=true node packages/launcher/src/stack/docker.ts
 
 stack-secrets: ## Write the secrets of a stack to deploy/secrets; existing ones stay
-	$(DEVKIT)/stack/stack-secrets.ts
+	$(LAUNCHER)/stack/stack-secrets.ts
 
 stack-deploy: ## Deploy WHOOSH to this Docker Swarm, or update it, and wait until it runs (STACK=whoosh)
-	$(DEVKIT)/stack/stack-deploy.ts
+	$(LAUNCHER)/stack/stack-deploy.ts
 
 stack-token: ## Print a token for the page and the API of the stack (ROLE=admin)
 	$(WITH) env WHOOSH_AUTH_JWT_SECRET= WHOOSH_AUTH_JWT_SECRET_FILE=deploy/secrets/jwt_secret \
 		node --env-file-if-exists=.env services/gateway/src/mint-token.ts --user operator --role "$(or $(ROLE),admin)"
 
 stack-rm: ## Remove it from the swarm, with its agents (DATA=delete also deletes the volumes)
-	$(DEVKIT)/stack/stack-rm.ts
+	$(LAUNCHER)/stack/stack-rm.ts
 
 backup: ## Save all data in a new folder (TO=folder, STACK=whoosh for a stack in Docker Swarm)
-	$(DEVKIT)/backup/backup.ts
+	$(LAUNCHER)/backup/backup.ts
 
 restore: ## Replace the data with a backup (FROM=folder, TRIAL=true only tries it, FORCE=true deletes existing data, STACK=whoosh)
-	$(DEVKIT)/backup/restore.ts
+	$(LAUNCHER)/backup/restore.ts
 
 page: ## Build the web page alone
 	$(DEVKIT)/page.ts

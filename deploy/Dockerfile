@@ -1,4 +1,4 @@
-# All images of WHOOSH. `make docker` builds them: packages/devkit/src/stack/images.ts lists their names, targets and arguments.
+# All images of WHOOSH. `make docker` builds them: packages/launcher/src/stack/images.ts lists their names, targets and arguments.
 # They share their layers. The services differ only in their settings, and the agent image adds its programs.
 ARG NODE_IMAGE=node:26-bookworm-slim
 

@@ -28,7 +28,7 @@ import {
 } from '../main-workflow/main-workflow.ts';
 import { removeRun, startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 
-const COMMANDS = join(repositoryRoot, 'packages', 'devkit', 'src', 'backup');
+const COMMANDS = join(repositoryRoot, 'packages', 'launcher', 'src', 'backup');
 
 let directory: string;
 let backup: string;

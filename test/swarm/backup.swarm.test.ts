@@ -23,7 +23,7 @@ afterAll(async () => {
 });
 
 async function run(command: 'backup' | 'restore', env: Readonly<Record<string, string>>): Promise<string> {
-  const file = join(repositoryRoot, 'packages', 'devkit', 'src', 'backup', `${command}.ts`);
+  const file = join(repositoryRoot, 'packages', 'launcher', 'src', 'backup', `${command}.ts`);
   const options = { env: { ...process.env, STACK: stack.name, ...env } };
   return (await promisify(execFile)(process.execPath, [file], options)).stdout;
 }

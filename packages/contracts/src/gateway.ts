@@ -181,3 +181,15 @@ export interface HealthDetails {
   readonly services: readonly ReplicaHealth[];
   readonly missing_services: readonly string[];
 }
+
+/** The answer of `GET /api/v1/session`: who the caller is, and what it may do. */
+export const Session = z.object({
+  name: z.string(),
+  role: z.enum(['admin', 'user', 'agent', 'service']),
+  signed_in_with: z.enum(['gitea', 'token']),
+  repositories: z
+    .array(z.object({ id: z.string(), full_name: z.string(), may_write: z.boolean() }))
+    .nullable()
+    .describe('Null: the caller reads all repositories, and its role decides what it may change'),
+});
+export type Session = z.infer<typeof Session>;

@@ -2,9 +2,7 @@
 import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildPage } from './dev/build-page.ts';
-import { messageOf } from './dev/print-error.ts';
-import { repositoryRoot } from './paths.ts';
+import { buildPage, messageOf, repositoryRoot } from '@whoosh/launcher';
 
 const bin = join(repositoryRoot, 'bin');
 const services = (await readdir(join(repositoryRoot, 'services'))).filter((name) =>

@@ -6,7 +6,7 @@ import { type CheckStep, checkSteps, type StepResult } from './checks/check-step
 import { provideGitLfs } from './checks/git-lfs.ts';
 import { runStep } from './checks/run-step.ts';
 import { reportResults, runTests } from './checks/run-tests.ts';
-import { natsServerBinary } from './nats-server-binary.ts';
+import { natsServerBinary } from '@whoosh/launcher';
 
 const INTERRUPTED = 130;
 const WITHOUT_SERVERS = new Set(['checks', 'unit', 'tidy']);

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packedManifest, type SourceManifest } from './packed-manifest.ts';
-import { repositoryRoot, stateDirectory } from './paths.ts';
+import { repositoryRoot, stateDirectory } from '@whoosh/launcher';
 
 /** In the order of their dependencies. */
 const PACKAGES = [

@@ -1,6 +1,5 @@
 /** `make page`: builds the web page of the gateway. */
-import { buildPage } from './dev/build-page.ts';
-import { messageOf } from './dev/print-error.ts';
+import { buildPage, messageOf } from '@whoosh/launcher';
 
 try {
   await buildPage((line) => console.log(line));

@@ -1,8 +1,8 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { runTests } from '../src/checks/run-tests.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -11,7 +11,7 @@ async function runFiles(bodies: Record<string, string>) {
   // The failures of the inner run would look like failures of this one.
   vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   vi.spyOn(console, 'log').mockReturnValue();
-  await using folder = await temporaryDirectory();
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'whoosh devkit '));
   const config = join(folder.path, 'vitest.config.mjs');
   const settings = { root: folder.path, test: { name: 'inner', globals: true, maxWorkers: 1 } };
   await writeFile(config, `export default ${JSON.stringify(settings)};`);

@@ -1,9 +1,12 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { installFromCondaForge } from '../conda-forge.ts';
-import { findExecutables, pathFolders } from '../executables.ts';
-import { cacheDirectory } from '../paths.ts';
-import { SourceUnavailable } from '../program-source.ts';
+import {
+  installFromCondaForge,
+  findExecutables,
+  pathFolders,
+  cacheDirectory,
+  SourceUnavailable,
+} from '@whoosh/launcher';
 
 const GIT_LFS = { title: 'Git LFS', name: 'git-lfs', version: '3.7.1' };
 

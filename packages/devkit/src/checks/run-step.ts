@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { OwnedProcess } from '../owned-process.ts';
-import { repositoryRoot } from '../paths.ts';
+import { OwnedProcess, repositoryRoot } from '@whoosh/launcher';
 import { type CheckStep, type StepResult } from './check-steps.ts';
 
 const SILENCE_MS_MAX = 10_000;

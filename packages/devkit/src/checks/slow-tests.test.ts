@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { repositoryRoot } from '../paths.ts';
+import { repositoryRoot } from '@whoosh/launcher';
 import { filesOfSuite, SLOW_TESTS } from './slow-tests.ts';
 
 test('each slow test exists', () => {

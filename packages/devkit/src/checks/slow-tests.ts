@@ -64,7 +64,7 @@ const LONG_WORK_OF_AGENTS = [
 
 const INSTALLATION_AND_BACKUP = [
   ...integration('services/agent-host/test', ['environment-tools']),
-  ...integration('packages/devkit/test', [
+  ...integration('packages/launcher/test', [
     'embedded-postgres',
     'gitea',
     'nats-server-sources',

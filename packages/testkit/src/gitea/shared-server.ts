@@ -22,7 +22,7 @@ export interface SharedServer {
 
 let idle: SharedServer | undefined;
 
-/** Returns a server that has only its administrator. The orphan reaper of devkit stops it when the worker ends. */
+/** Returns a server that has only its administrator. The orphan reaper of the launcher stops it when the worker ends. */
 export async function takeServer(): Promise<SharedServer> {
   const kept = idle;
   idle = undefined;

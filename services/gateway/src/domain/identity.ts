@@ -1,6 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import * as z from 'zod';
 import { Id, type Principal, seatIdOf } from '@whoosh/contracts';
+import { type Rights } from './rights.ts';
 
 /** The claims that a JWT must have. The gateway ignores all others. */
 const Claims = z.object({
@@ -19,6 +20,11 @@ export interface KnownCaller {
   readonly principal: Principal;
   /** When the token expires, in Unix milliseconds. Event streams end then. */
   readonly expiresAtMs?: number;
+  /**
+   * Returns the repositories that the caller reaches now. Missing for a caller without such a limit. It throws an `HttpError` when the
+   * sign-in has ended or the rights are unknown. Results are cached, so streams can ask for each event.
+   */
+  readonly readRights?: () => Promise<Rights>;
 }
 
 /** Returns the caller that the claims of a verified JWT name. Undefined when a claim is missing or invalid. */

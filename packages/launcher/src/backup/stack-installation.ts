@@ -1,0 +1,96 @@
+/** The WHOOSH in a Docker Swarm. Its databases are reached through their containers, so run this on a machine that has them. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
+import { type Env } from '../run/dev-settings.ts';
+import { stateDirectory } from '../paths.ts';
+import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
+import { dockerProgram } from '../stack/docker-program.ts';
+import { stackName } from '../stack/stack-options.ts';
+import { secretsDirectory } from '../stack/write-secrets.ts';
+import { openTunnel } from './container-tunnel.ts';
+import { connectAsSetup, type Installation } from './installation.ts';
+import { type LocalOptions } from './local-installation.ts';
+import { connectionVariables, localPostgresClient } from './local-postgres-client.ts';
+import { PostgresClient } from './postgres-client.ts';
+import { stopServices } from './stop-services.ts';
+
+/** As the containers of the stack know it. */
+const NATS = { host: 'nats', port: 4222 };
+
+export async function openStackInstallation({ env, print }: LocalOptions): Promise<Installation> {
+  await using resources = new AsyncDisposableStack();
+  const [docker, name] = [await dockerProgram(), stackName(env)];
+  // It runs during a restore.
+  const pulse = await containerOf(docker, `${name}_pulse`);
+  const postgres = await postgresOf(docker, name, env);
+  const sizesFile = join(stateDirectory, `stopped-${name}.json`);
+  const tunnel = resources.use(await openTunnel(docker, pulse, NATS));
+  const login = { user: 'setup', password: await secret('nats_setup') };
+  const nats = await connectAsSetup(`nats://127.0.0.1:${tunnel.port}`, login);
+  resources.defer(() => nats.close());
+  const installation = {
+    postgres,
+    nats,
+    secretKey: await secret('secret_key'),
+    version: await deployedVersion(docker, name),
+    stopServices: async () => await stopServices({ docker, stack: name, sizesFile, print }),
+  };
+  const owned = resources.move();
+  return { ...installation, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+/** The tag of the monitor's image. After a rollback, Docker names the older image again. */
+async function deployedVersion(docker: string, stack: string): Promise<string> {
+  const format = '{{.Spec.TaskTemplate.ContainerSpec.Image}}';
+  const image = await dockerCommand(docker, ['service', 'inspect', '--format', format, `${stack}_monitor`]);
+  return image.replace(/@.*/, '').replace(/.*:/, '');
+}
+
+async function postgresOf(docker: string, name: string, env: Env): Promise<PostgresClient> {
+  const password = await secret('database_password');
+  if (env['WHOOSH_DATABASE_HOST']) {
+    const { sessionUrl } = databaseConfig(
+      readEnv(envSchema(databaseEnv), {
+        ...env,
+        WHOOSH_DATABASE_PASSWORD: password,
+        WHOOSH_DATABASE_PASSWORD_FILE: '',
+      }),
+    );
+    return await localPostgresClient(sessionUrl.reveal(), { env });
+  }
+  const container = await containerOf(docker, `${name}_postgres`);
+  // The container has the programs of the right version. Docker passes these variables on, so no command line has the password.
+  const variables = connectionVariables(`postgres://whoosh:${encodeURIComponent(password)}@127.0.0.1/whoosh`);
+  const names = Object.keys(variables).flatMap((variable) => ['-e', variable]);
+  return new PostgresClient((program) => ({
+    file: docker,
+    args: ['exec', '-i', ...names, container, program],
+    env: { ...process.env, ...variables },
+  }));
+}
+
+async function containerOf(docker: string, service: string): Promise<string> {
+  const filters = [
+    '--filter',
+    `label=com.docker.swarm.service.name=${service}`,
+    '--filter',
+    'status=running',
+  ];
+  const [container] = await dockerLines(docker, ['ps', '-q', ...filters]);
+  if (container !== undefined) return container;
+  const nodes = await dockerLines(docker, [
+    'service',
+    'ps',
+    '--filter',
+    'desired-state=running',
+    '--format',
+    '{{.Node}}',
+    service,
+  ]);
+  throw new Error(`${service} does not run on this machine. It runs on: ${nodes.join(', ') || 'none'}`);
+}
+
+async function secret(name: string): Promise<string> {
+  return (await readFile(join(secretsDirectory, name), 'utf8')).trim();
+}

@@ -1,0 +1,44 @@
+/**
+ * The file with the running processes of a state directory. The supervisor writes it; the next start, `make status` and
+ * `make reset` read it. It identifies each process by pid and start time.
+ */
+import { readFile, rm } from 'node:fs/promises';
+import { stopProcessGroup } from './stop-process-group.ts';
+import { identityOf, isRunning, type ProcessIdentity } from './process-identity.ts';
+
+export interface RunState {
+  readonly supervisor: ProcessIdentity;
+  readonly processes: readonly (ProcessIdentity & {
+    readonly name: string;
+    readonly signal: NodeJS.Signals;
+  })[];
+}
+
+export async function readRunState(file: string): Promise<RunState | undefined> {
+  try {
+    return JSON.parse(await readFile(file, 'utf8')) as RunState;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The running supervisor of this state directory, or undefined. */
+export async function runningSupervisor(file: string): Promise<ProcessIdentity | undefined> {
+  const state = await readRunState(file);
+  return state !== undefined && (await isRunning(state.supervisor)) ? state.supervisor : undefined;
+}
+
+/** Stops the processes that a killed supervisor left, in reverse order of their start. Returns their names. */
+export async function stopOrphanedProcesses(file: string): Promise<readonly string[]> {
+  const state = await readRunState(file);
+  const ended: string[] = [];
+  for (const leftover of (state?.processes ?? []).toReversed()) {
+    if (await stopProcessGroup(leftover, leftover.signal)) ended.push(leftover.name);
+  }
+  await rm(file, { force: true });
+  return ended;
+}
+
+export async function ownIdentity(): Promise<ProcessIdentity> {
+  return (await identityOf(process.pid)) ?? { pid: process.pid, started: 'unknown' };
+}

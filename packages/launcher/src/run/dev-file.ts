@@ -1,0 +1,57 @@
+/** `.whoosh/dev.json`: the addresses and tokens of the current run, for scripts. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { writePrivateFile } from '../files/private-file.ts';
+
+export interface DevFile {
+  readonly gateway: string;
+  readonly nats: string;
+  /** By the name of the NATS user. `operator` is for tools. Empty when the user provides the server. */
+  readonly nats_passwords: Readonly<Record<string, string>>;
+  readonly nats_monitoring: string | null;
+  readonly database_url: string | null;
+  /** Empty when an administrator connects Gitea on the page. */
+  readonly gitea: string;
+  /** The password of the users `dev` and `operator` of the sample Gitea server. Missing without the sample. */
+  readonly gitea_password?: string;
+  readonly cluster: string;
+  /** Opens the page and signs in, while the run works. */
+  readonly page_url: string;
+  /** `admin`, `user`: JWTs for a day, renewed in time; `gitea`: the token of the sample's user `dev`. */
+  readonly tokens: {
+    readonly admin: string;
+    readonly user: string;
+    readonly service: string;
+    readonly gitea: string;
+  };
+  /** The admin address of each process by its name; `pulse` and `reverb` also by themselves. */
+  readonly admin: Readonly<Record<string, string>>;
+  readonly pulse: string;
+  readonly reverb: string;
+  readonly pids: Readonly<Record<string, number>>;
+  readonly started_at: string;
+}
+
+export function devFilePath(directory: string): string {
+  return join(directory, 'dev.json');
+}
+
+export async function readDevFile(directory: string): Promise<DevFile | undefined> {
+  try {
+    return JSON.parse(await readFile(devFilePath(directory), 'utf8')) as DevFile;
+  } catch {
+    return undefined;
+  }
+}
+
+export async function writeDevFile(directory: string, content: DevFile): Promise<void> {
+  await writePrivateFile(devFilePath(directory), `${JSON.stringify(content, undefined, 2)}\n`);
+}
+
+/** The address of the sample Gitea server and how to sign in. Undefined without the sample. */
+export function giteaSignIn({ gitea, gitea_password: password }: DevFile): string | undefined {
+  return (
+    password &&
+    `${gitea}/user/login (user dev, password ${password}; the administrator operator has the same one)`
+  );
+}

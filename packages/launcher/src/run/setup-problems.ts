@@ -1,0 +1,26 @@
+/** The user's coding agents, and what would stop them: a missing program. */
+import { readFile } from 'node:fs/promises';
+import { programProblem } from '@whoosh/agent-profiles/program';
+import { readProfiles } from '@whoosh/agent-profiles/read';
+import { isInstalled } from '@whoosh/lifecycle';
+import { type Env } from './dev-settings.ts';
+
+async function profilesOf(env: Env) {
+  const { WHOOSH_AGENTS_FILE: file } = env;
+  return readProfiles(env, file ? await readFile(file, 'utf8') : env['WHOOSH_AGENTS']);
+}
+
+/** The ids of the profiles whose work can cost money: all but those of the built-in agent. */
+export async function ownAgents(env: Env): Promise<string[]> {
+  const { profiles } = await profilesOf(env);
+  return profiles.filter(({ command }) => !command.includes('{builtin}')).map(({ id }) => id);
+}
+
+/** One sentence per problem. */
+export async function setupProblems(env: Env): Promise<string[]> {
+  const { profiles, warnings } = await profilesOf(env);
+  const programs = profiles.map((profile) =>
+    programProblem(profile, (program) => isInstalled(program, env['PATH'])),
+  );
+  return [...warnings, ...programs].filter((problem) => problem !== undefined);
+}

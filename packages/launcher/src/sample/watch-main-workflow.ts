@@ -1,0 +1,215 @@
+/**
+ * Starts the main workflow in a dev run and prints its progress. It adds a repository over REST, opens a
+ * brief in Gitea, and follows the events to the council's first BarReport.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { type PrintLine } from '../progress.ts';
+import { type DevFile } from '../run/dev-file.ts';
+import { openSampleBrief, type Issue } from './sample-issues.ts';
+import { reportWithAgents, type BarReport } from './first-report.ts';
+import {
+  deployedCouncilAgents,
+  followBrief,
+  applyEvent,
+  unfinishedSteps,
+  type ReceivedEvent,
+  type BriefProgress,
+} from './brief-progress.ts';
+import { messageOf } from '../run/print-error.ts';
+import { Rest, RestFailure } from '../run/rest.ts';
+import { serverSentEvents } from '../run/server-sent-events.ts';
+
+const reportPollMs = 250;
+const listRetryMs = 2_000;
+const activeTimeoutMs = 60_000;
+/** Stays well below the gateway's rate limit. */
+const activePollMs = 750;
+
+interface TaskSummary {
+  readonly id: string;
+  readonly kind: string;
+  readonly repository: string | null;
+  readonly number: number | null;
+  readonly title: string;
+  readonly url: string | null;
+  readonly status: string;
+  readonly issue_state: string;
+}
+
+/** Adds the repository, if it is missing. Resolves when the monitor has read its issues. */
+export async function addRepository(rest: Rest, repository: string): Promise<void> {
+  try {
+    await rest.post('/api/v1/repositories', { full_name: repository });
+  } catch (cause) {
+    if (!(cause instanceof RestFailure) || cause.status !== 409) throw cause;
+  }
+  const deadlineMs = performance.now() + activeTimeoutMs;
+  for (;;) {
+    const { items } = await rest.get<{
+      items: { full_name: string; sync_status: string; sync_error: string | null }[];
+    }>('/api/v1/repositories?limit=200');
+    const found = items.find(({ full_name }) => full_name === repository);
+    if (found?.sync_status === 'active') return;
+    if (performance.now() > deadlineMs) {
+      throw new Error(
+        `${repository} did not become active: ${found?.sync_status ?? 'absent'} ${found?.sync_error ?? ''}`,
+      );
+    }
+    await delay(activePollMs);
+  }
+}
+
+/** A brief of an earlier run whose work is not finished, or undefined. */
+async function unfinishedBrief(rest: Rest, repository: string): Promise<Issue | undefined> {
+  const { items } = await rest.get<{ items: TaskSummary[] }>('/api/v1/tasks?limit=200');
+  const open = items
+    .filter((task) => task.repository === repository)
+    .find(
+      ({ kind, status, issue_state }) =>
+        kind === 'brief' && issue_state === 'open' && ['open', 'forming', 'in_progress'].includes(status),
+    );
+  if (open?.number === undefined || open.number === null) return undefined;
+  return { number: open.number, title: open.title, html_url: open.url ?? '' };
+}
+
+export interface Finished {
+  readonly issue: Issue;
+  readonly job: BriefProgress;
+  readonly report: BarReport | undefined;
+  /** Why there is no report; empty when there is one. */
+  readonly missing: readonly string[];
+}
+
+/** Opens the brief and follows it until its first report, or until the signal aborts. */
+export async function runMainWorkflow(
+  file: DevFile,
+  repository: string,
+  print: PrintLine,
+  signal: AbortSignal,
+): Promise<Finished> {
+  const rest = new Rest(file.gateway, file.tokens.admin);
+  await addRepository(rest, repository);
+  const known = await unfinishedBrief(rest, repository);
+  const watcher = new MainWorkflowWatcher(file, repository, rest, print);
+  const listening = watcher.listen(signal);
+  const openBrief = async (): Promise<Issue> => {
+    const opened = await openSampleBrief(file.gitea, file.tokens.gitea, repository);
+    print(`opened ${repository}#${opened.number} "${opened.title}"`);
+    return opened;
+  };
+  if (known !== undefined) print(`${repository}#${known.number} is still open: following it`);
+  let issue = known ?? (await openBrief());
+  watcher.follow(issue);
+  await watcher.catchUp(signal);
+  let report = await watcher.firstReport(signal);
+  if (report === undefined && known !== undefined && !signal.aborted) {
+    // Its deadlines passed while nothing ran, so it can end without its agents. Open a new brief instead.
+    print(`the council of ${repository}#${known.number} ended before its agents were back`);
+    issue = await openBrief();
+    watcher.follow(issue);
+    await watcher.catchUp(signal);
+    report = await watcher.firstReport(signal);
+  }
+  void listening;
+  return { issue, job: watcher.job, report, missing: report === undefined ? watcher.missing() : [] };
+}
+
+/** Applies events to the progress. Events that arrive before the issue's number is known are applied later. */
+class MainWorkflowWatcher {
+  readonly #file: DevFile;
+  readonly #repository: string;
+  readonly #rest: Rest;
+  readonly #print: PrintLine;
+  #job: BriefProgress | undefined;
+  readonly #early: ReceivedEvent[] = [];
+
+  constructor(file: DevFile, repository: string, rest: Rest, print: PrintLine) {
+    this.#repository = repository;
+    this.#file = file;
+    this.#rest = rest;
+    this.#print = print;
+  }
+
+  get job(): BriefProgress {
+    return this.#job ?? followBrief(this.#repository, 0);
+  }
+
+  missing(): readonly string[] {
+    const reasons = unfinishedSteps(this.job);
+    return reasons.length > 0
+      ? reasons
+      : ['no BarReport of a window in which all agents of the council reported'];
+  }
+
+  async listen(signal: AbortSignal): Promise<void> {
+    for await (const { data } of serverSentEvents(this.#rest, '/api/v1/events', signal)) {
+      const event = data as Partial<ReceivedEvent>;
+      if (typeof event.type === 'string' && event.data !== undefined) this.#take(event as ReceivedEvent);
+    }
+  }
+
+  follow({ number }: Issue): void {
+    this.#job = followBrief(this.#repository, number);
+    for (const event of this.#early.splice(0)) this.#take(event);
+  }
+
+  /** Reads the state before the first event from the lists. Repeats the call while a service is unavailable. */
+  async catchUp(signal: AbortSignal): Promise<void> {
+    const lists = [
+      ['task', 'changed', '/api/v1/tasks?limit=200'],
+      ['council', 'changed', '/api/v1/councils?limit=200'],
+      ['deployment', undefined, '/api/v1/deployments?limit=200'],
+    ] as const;
+    for (const [noun, what, path] of lists) {
+      for (const data of await this.#list(path, signal)) {
+        this.#take({ type: `whoosh.${noun}.${what ?? data.status}.v1`, data });
+      }
+    }
+  }
+
+  async #list(path: string, signal: AbortSignal): Promise<(ReceivedEvent['data'] & { status: string })[]> {
+    while (!signal.aborted) {
+      try {
+        const { items } = await this.#rest.get<{ items: (ReceivedEvent['data'] & { status: string })[] }>(
+          path,
+        );
+        return items;
+      } catch (cause) {
+        const isAway = cause instanceof RestFailure ? cause.status >= 500 : true;
+        if (!isAway) throw cause;
+        this.#print(`  … ${messageOf(cause)}`);
+        await delay(listRetryMs, undefined, { signal }).catch(() => {});
+      }
+    }
+    return [];
+  }
+
+  /** True when the council ended before its agents could send a report. */
+  get #isLost(): boolean {
+    const status = this.job.council?.status;
+    return status === 'failed' || status === 'cancelled';
+  }
+
+  /** Polls reverb. Returns undefined when the signal aborts or the council fails first. */
+  async firstReport(signal: AbortSignal): Promise<BarReport | undefined> {
+    while (!signal.aborted) {
+      const isSettled = unfinishedSteps(this.job).length === 0;
+      const agents = isSettled ? deployedCouncilAgents(this.job) : [];
+      const report = await reportWithAgents(this.#file.reverb, agents).catch(() => undefined);
+      if (report !== undefined) return report;
+      if (this.#isLost) return undefined;
+      await delay(reportPollMs, undefined, { signal }).catch(() => {});
+    }
+    return undefined;
+  }
+
+  #take(event: ReceivedEvent): void {
+    if (this.#job === undefined) {
+      this.#early.push(event);
+      return;
+    }
+    const { job, lines } = applyEvent(this.#job, event);
+    this.#job = job;
+    for (const line of lines) this.#print(`  • ${line}`);
+  }
+}

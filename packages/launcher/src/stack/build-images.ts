@@ -1,0 +1,37 @@
+import { repositoryRoot } from '../paths.ts';
+import { type PrintLine } from '../progress.ts';
+import { runToEnd } from '../run/run-to-end.ts';
+import { buildArguments, type Image, type ImageOptions, imageReference, IMAGES } from './images.ts';
+
+export interface BuildOptions extends ImageOptions {
+  readonly docker: string;
+  /** The network of the build, such as `host`. Undefined: Docker's default. */
+  readonly network: string | undefined;
+  readonly print: PrintLine;
+  readonly images?: readonly Image[];
+}
+
+/** Builds the images one after the other: they share their layers, so only the first one takes long. Returns their names. */
+export async function buildImages({
+  docker,
+  network,
+  print,
+  images = IMAGES,
+  ...options
+}: BuildOptions): Promise<string[]> {
+  const names: string[] = [];
+  for (const image of images) {
+    const name = imageReference(image, options);
+    const args = [
+      'build',
+      ...buildArguments(image, options),
+      ...(network ? ['--network', network] : []),
+      '.',
+    ];
+    const env = { ...process.env, DOCKER_BUILDKIT: '1' };
+    await runToEnd({ what: `building ${name}`, file: docker, args, env, cwd: repositoryRoot }, print);
+    print(name);
+    names.push(name);
+  }
+  return names;
+}

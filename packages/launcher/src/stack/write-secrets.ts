@@ -1,0 +1,70 @@
+/** Writes the files in `deploy/secrets`, which become Docker secrets. Git ignores them. */
+import { chmod, mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { nkeys } from '@nats-io/nats-core';
+import { generatedSecret, openSecret } from '../run/secrets.ts';
+import { repositoryRoot } from '../paths.ts';
+import { writePrivateFile } from '../files/private-file.ts';
+import { natsConfigurations } from './nats-configuration.ts';
+import {
+  AGENT_SEED,
+  FIRST_DATABASE_PASSWORD,
+  KEY_BYTES,
+  STACK_SECRETS,
+  type StackSecret,
+  UNSET,
+  VERSION_KEY,
+} from './secrets.ts';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+export const secretsDirectory: string = join(repositoryRoot, 'deploy', 'secrets');
+
+const FILE_MODE = 0o644;
+
+export interface SecretsOptions {
+  readonly directory?: string;
+  /** The host names of the NATS servers, when there are several. */
+  readonly natsServers?: readonly string[] | undefined;
+}
+
+/** Generates what is missing, and keeps the rest. A value in the environment replaces an older one. Returns all values by name. */
+export async function writeSecrets(
+  env: Env,
+  { directory = secretsDirectory, natsServers = ['nats'] }: SecretsOptions = {},
+): Promise<Readonly<Record<string, string>>> {
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  const values: Record<string, string> = {};
+  for (const secret of STACK_SECRETS) values[secret.name] = await writeSecret(secret, env, directory);
+  const others = {
+    [AGENT_SEED]: () => Buffer.from(nkeys.createAccount().getSeed()).toString(),
+    [FIRST_DATABASE_PASSWORD]: () => values['database_password'] ?? '',
+    [VERSION_KEY]: () => generatedSecret(KEY_BYTES),
+  };
+  for (const [name, generate] of Object.entries(others))
+    values[name] = (await openSecret(join(directory, name), generate)).value;
+  for (const [name, text] of Object.entries(natsConfigurations(values, natsServers))) {
+    await writePrivateFile(join(directory, name), text);
+    values[name] = text;
+  }
+  // Docker Compose mounts the files themselves, and the users in the containers must read them. The folder is private.
+  for (const name of Object.keys(values)) await chmod(join(directory, name), FILE_MODE);
+  return values;
+}
+
+async function writeSecret(
+  { name, variable, bytes }: StackSecret,
+  env: Env,
+  directory: string,
+): Promise<string> {
+  const file = join(directory, name);
+  const given = variable === undefined ? undefined : await valueOf(env, variable);
+  if (given !== undefined) await writePrivateFile(file, `${given}\n`);
+  return (await openSecret(file, () => (bytes === undefined ? UNSET : generatedSecret(bytes)))).value;
+}
+
+async function valueOf(env: Env, name: string): Promise<string | undefined> {
+  const [inline, path] = [env[name] || undefined, env[`${name}_FILE`] || undefined];
+  if (inline !== undefined && path !== undefined) throw new Error(`${name} and ${name}_FILE are both set`);
+  return path === undefined ? inline : (await readFile(path, 'utf8')).trim();
+}
