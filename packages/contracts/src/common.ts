@@ -32,6 +32,17 @@ export const ListRequest = {
   sort: z.enum(SORT_ORDERS).optional().describe('By creation; the newest come first by default'),
 };
 
+export const FILTER_REPOSITORIES_MAX = 10_000;
+
+/** For lists and sums. The gateway sets it for a caller who is limited to repositories. */
+export const RepositoryFilter = {
+  repository_ids: z
+    .array(Id)
+    .max(FILTER_REPOSITORIES_MAX)
+    .optional()
+    .describe('Only what belongs to these repositories. An empty list matches nothing'),
+};
+
 export function pageOf<Item extends z.ZodType>(item: Item) {
   return z.object({ items: z.array(item).max(LIST_ITEMS_MAX), next_cursor: z.string().nullable() });
 }

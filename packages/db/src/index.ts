@@ -14,6 +14,7 @@ export {
   type MigrationOptions,
   type MigrationState,
 } from './migrations.ts';
+export { isInRepositories, isTaskInRepositories } from './repository-filter.ts';
 export { readSnapshot } from './snapshot.ts';
 export type * from './schema.ts';
 export { type DB as Database } from './schema.ts';

@@ -3,6 +3,7 @@ import { assert } from '@whoosh/stdx';
 import { type CallContract, type ErrorCode, type Principal } from '@whoosh/contracts';
 import { type Access } from '../domain/access.ts';
 import { type AgentScope } from '../domain/agent-scope.ts';
+import { type LimitedAccess } from '../domain/limited-access.ts';
 import { type RouteContext } from '../route-context.ts';
 
 export type Method = 'get' | 'post' | 'put' | 'delete';
@@ -18,6 +19,10 @@ export interface RouteOptions {
    * valid token need it, otherwise these agents get 403.
    */
   readonly agentScope?: AgentScope;
+  /** What a caller who is limited to repositories may do. Without it, such a caller gets 403. */
+  readonly limited?: LimitedAccess;
+  /** Removes what tells about other repositories from the reply to a limited caller. */
+  readonly redact?: (reply: never) => unknown;
   /** Whether the token of a run without a coding agent is valid here. On all other routes it gets 403. */
   readonly allowsRuns?: true;
   readonly tag: string;
