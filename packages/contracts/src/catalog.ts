@@ -15,6 +15,7 @@ import * as repositories from './repositories.ts';
 import * as scaling from './scaling.ts';
 import * as secrets from './secrets.ts';
 import * as slurp from './slurp.ts';
+import * as taskDetails from './task-details.ts';
 import * as tasks from './tasks.ts';
 import * as teams from './teams.ts';
 import * as transcripts from './transcripts.ts';
@@ -28,6 +29,7 @@ const AREAS = [
   repositories,
   secrets,
   tasks,
+  taskDetails,
   work,
   claimedWork,
   proof,

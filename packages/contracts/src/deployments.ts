@@ -104,6 +104,7 @@ export const listDeployments = call('orchestrator', 'deployment.list', {
   request: z.strictObject({
     ...ListRequest,
     owner_id: Id.optional(),
+    task_id: Id.optional(),
     status: z.enum(DEPLOYMENT_STATES).optional(),
   }),
   reply: pageOf(DeploymentView),

@@ -1,5 +1,15 @@
 import * as z from 'zod';
-import { AgentId, Id, ListRequest, pageOf, Priority, Revision, Sha256, Timestamp } from './common.ts';
+import {
+  AgentId,
+  Id,
+  ListRequest,
+  pageOf,
+  Priority,
+  RepositoryFilter,
+  Revision,
+  Sha256,
+  Timestamp,
+} from './common.ts';
 import { call, entityEvent, keyedCall } from './define.ts';
 import { BriefSummary, PlanRequest, StepLink } from './project.ts';
 import { text } from './text.ts';
@@ -14,6 +24,25 @@ export const TASK_STATUSES = [
   'completed',
   'cancelled',
 ] as const;
+/** The state of a task in a person's terms. */
+export const TASK_STATES = [
+  'waiting',
+  'working',
+  'needs_you',
+  'in_review',
+  'failed',
+  'stopped',
+  'done',
+] as const;
+export const TaskState = z
+  .enum(TASK_STATES)
+  .describe(
+    '`waiting`: for a slot, an agent, a provider or another issue. `needs_you`: a question, or work that is stuck or cannot start. `in_review`: its pull request or plan waits for people or CI',
+  );
+export type TaskState = z.infer<typeof TaskState>;
+
+export const SEARCH_CHARACTERS_MAX = 200;
+
 export const TASK_KINDS = ['brief', 'work', 'other'] as const;
 
 /** The issue labels that ask for a council and for a team. */
@@ -102,6 +131,12 @@ export const TaskRequest = z.object({
   goal: TaskGoal,
   gesture: z.enum(['label', 'assignment', 'mention', 'review_request']),
   by: z.string().nullable().describe('The login of the person. Null when WHOOSH itself has set the label'),
+  by_name: z
+    .string()
+    .optional()
+    .describe(
+      'Instead of `by`: the name in the token with which somebody has asked. It need not be a login in Gitea',
+    ),
   comment: z.object({ id: z.int(), body: z.string() }).optional().describe('The comment with the mention'),
   pull: z
     .object({
@@ -172,6 +207,8 @@ export const TaskView = z.object({
   kind: z.enum(TASK_KINDS),
   issue_state: z.enum(['open', 'closed']),
   status: z.enum(TASK_STATUSES),
+  state: TaskState.optional(),
+  requested_by: z.string().optional().describe('The person who has asked for the current attempt'),
   priority: Priority,
   attempt: z
     .int()
@@ -266,6 +303,13 @@ export const listTasks = call('monitor', 'task.list', {
   request: z.strictObject({
     ...ListRequest,
     repository_id: Id.optional(),
+    ...RepositoryFilter,
+    q: text(SEARCH_CHARACTERS_MAX)
+      .optional()
+      .describe(
+        'Words that must all occur in the title, the repository or the name of a person, in any case. `#7` and `owner/name#7` find an issue or its pull request, `@name` only people',
+      ),
+    state: TaskState.optional(),
     number: z.int32().min(1).optional().describe('Of the issue. Use it together with `repository_id`'),
     status: z.enum(TASK_STATUSES).optional(),
     kind: z.enum(TASK_KINDS).optional(),

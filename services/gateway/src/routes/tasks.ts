@@ -1,4 +1,4 @@
-import { claimedWork, tasks, work } from '@whoosh/contracts';
+import { claimedWork, taskDetails, tasks, work } from '@whoosh/contracts';
 import { callRoute, type Route } from './route.ts';
 
 const ofTask = { params: { taskID: 'id' }, tag: 'tasks' };
@@ -58,6 +58,44 @@ export const TASK_ROUTES: readonly Route[] = [
       message: 'The work on the task ends',
     },
     tasks.cancelTask,
+  ),
+  callRoute(
+    {
+      ...ofTask,
+      method: 'get',
+      path: '/api/v1/tasks/{taskID}/details',
+      who: 'any',
+      limited: { read: 'task' },
+      operation: 'getTaskDetails',
+      message: 'Details of the task',
+    },
+    taskDetails.getDetails,
+  ),
+  callRoute(
+    {
+      ...ofTask,
+      method: 'get',
+      path: '/api/v1/tasks/{taskID}/diff',
+      who: 'any',
+      limited: { read: 'task' },
+      operation: 'getTaskDiff',
+      message: 'Changes of the task',
+    },
+    taskDetails.getDiff,
+  ),
+  callRoute(
+    {
+      ...ofTask,
+      method: 'post',
+      path: '/api/v1/tasks/{taskID}/retry',
+      who: 'admin',
+      limited: { write: 'task' },
+      operation: 'retryTask',
+      progressAt: '/api/v1/tasks/{taskID}',
+      status: 202,
+      message: 'A new attempt begins',
+    },
+    taskDetails.retryTask,
   ),
   callRoute(
     {

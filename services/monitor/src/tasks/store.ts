@@ -1,5 +1,5 @@
 import { CallError, type Page, tasks as contract, type tasks } from '@whoosh/contracts';
-import { type DB, type Tasks } from '@whoosh/db';
+import { type DB, isInRepositories, type Tasks } from '@whoosh/db';
 import { type PageOptions, readPage } from '@whoosh/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
@@ -146,13 +146,14 @@ export class TaskStore {
     db: Connection,
     filter: PageOptions & {
       repository_id?: string | undefined;
+      repository_ids?: readonly string[] | undefined;
       number?: number | undefined;
       status?: string | undefined;
       kind?: string | undefined;
       unfinished?: boolean | undefined;
     },
   ): Promise<Page<Task>> {
-    let query = selectTasks(db);
+    let query = selectTasks(db).where(isInRepositories('tasks.repository_id', filter.repository_ids));
     if (filter.repository_id !== undefined) query = query.where('repository_id', '=', filter.repository_id);
     if (filter.number !== undefined) query = query.where('number', '=', filter.number);
     if (filter.status !== undefined) query = query.where('status', '=', filter.status);

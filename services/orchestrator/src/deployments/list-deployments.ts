@@ -5,9 +5,10 @@ import { deploymentView } from './view.ts';
 export function listDeployments(store: Pick<DeploymentStore, 'list'>) {
   return async ({
     owner_id: ownerId,
+    task_id: taskId,
     ...page
   }: RequestOf<typeof deployments.listDeployments>): Promise<ReplyOf<typeof deployments.listDeployments>> => {
-    const { items, nextCursor } = await store.list({ ...page, ownerId });
+    const { items, nextCursor } = await store.list({ ...page, ownerId, taskId });
     return { items: items.map(deploymentView), next_cursor: nextCursor };
   };
 }

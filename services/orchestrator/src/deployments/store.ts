@@ -10,6 +10,7 @@ import { type PoolAgent } from '../scaling/domain/pool.ts';
 import { toDate, toInstant } from '../time/convert.ts';
 
 export interface DeploymentFilter extends PageOptions {
+  readonly taskId?: string | undefined;
   readonly ownerId?: string | undefined;
   readonly status?: Deployment['status'] | undefined;
 }
@@ -120,9 +121,10 @@ export class DeploymentStore {
     await trx.updateTable('deployments').set(toRow(deployment)).where('id', '=', deployment.id).execute();
   }
 
-  async list({ ownerId, status, ...options }: DeploymentFilter): Promise<Page<Deployment>> {
+  async list({ ownerId, taskId, status, ...options }: DeploymentFilter): Promise<Page<Deployment>> {
     let query = this.#db.selectFrom('deployments').selectAll();
     if (ownerId !== undefined) query = query.where('owner_id', '=', ownerId);
+    if (taskId !== undefined) query = query.where('task_id', '=', taskId);
     if (status !== undefined) query = query.where('status', '=', status);
     const { items, nextCursor } = await readPage(query, options);
     return { items: items.map(toDeployment), nextCursor };

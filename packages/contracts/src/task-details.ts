@@ -1,0 +1,190 @@
+/** What people read about one task, and how they repeat its work. */
+import * as z from 'zod';
+import { AgentId, ById, Id, Timestamp } from './common.ts';
+import { call, keyedCall } from './define.ts';
+import { Proof } from './proof.ts';
+import { TaskView, TaskWithBody } from './tasks.ts';
+import { CheckResult, Finding } from './work.ts';
+
+/** The newest entries stay. */
+export const TIMELINE_ENTRIES_MAX = 200;
+export const TIMELINE_BODY_BYTES_MAX = 4 * 1024;
+export const TASK_AGENTS_MAX = 200;
+
+export const TIMELINE_KINDS = [
+  'asked',
+  'retried',
+  'waiting',
+  'started',
+  'pushed',
+  'checks',
+  'review',
+  'question',
+  'answer',
+  'reply',
+  'pull_request',
+  'merged',
+  'failed',
+  'stopped',
+  'finished',
+] as const;
+
+export const TimelineEntry = z.object({
+  key: z.string().describe('Stays the same in later replies, so a client can tell which entries are new'),
+  at: Timestamp,
+  attempt: z.int().min(1),
+  kind: z.enum(TIMELINE_KINDS),
+  by: z.string().nullable().describe('The person. Null for what WHOOSH or an agent has done'),
+  text: z.string().describe('One sentence of plain text. It names the person'),
+  tone: z.enum(['good', 'bad', 'neutral']),
+  body: z
+    .string()
+    .optional()
+    .describe(
+      `What a person or an agent has written, as Markdown that nobody has checked. Truncated to ${TIMELINE_BODY_BYTES_MAX} bytes, with a notice`,
+    ),
+  url: z.string().optional().describe('The pull request or the commit in Gitea'),
+  is_read: z
+    .boolean()
+    .optional()
+    .describe('For a message to the agent: whether a result shows that it was read'),
+});
+export type TimelineEntry = z.infer<typeof TimelineEntry>;
+
+export const TaskAgent = z.object({
+  agent_id: AgentId.describe('Its transcript is at `/api/v1/agents/{agent_id}/transcript`'),
+  role: z.string().describe('`executor`, `reviewer`, or a role of a council'),
+  attempt: z.int().min(1).nullable().describe('Null when the agent has no seat in an attempt'),
+  round: z.int().min(1).nullable().describe('Null for the member of a council'),
+  profile: z.string().nullable().describe('Such as `claude`'),
+  state: z.enum(['starting', 'working', 'ended']),
+  is_shared: z
+    .boolean()
+    .describe(
+      'A running agent that also works on other tasks. Only the entries between its times belong to this one',
+    ),
+  has_expired: z.boolean().describe('Its transcript is older than WHOOSH keeps transcripts'),
+  started_at: Timestamp,
+  ended_at: Timestamp.nullable(),
+});
+export type TaskAgent = z.infer<typeof TaskAgent>;
+
+export const TaskEvidence = z.object({
+  head: z.string().nullable().describe('The newest commit that WHOOSH knows. Null before the first push'),
+  checks: z
+    .object({
+      commit: z.string().nullable().describe('Null for a change that was not pushed'),
+      verdict: z
+        .enum(['passed', 'failed', 'unknown', 'none'])
+        .describe(
+          '`unknown`: a check has not run or proves nothing. `none`: the repository defines no checks',
+        ),
+      items: z.array(CheckResult),
+    })
+    .nullable(),
+  proof: Proof.extend({ commit: z.string().nullable() }).nullable(),
+  review: z
+    .object({
+      commit: z.string().nullable(),
+      outcome: z.enum(['approved', 'changes_requested', 'failed']),
+      agent: z.string(),
+      summary: z.string(),
+      findings: z.array(Finding),
+    })
+    .nullable(),
+  no_review_reason: z.string().nullable().describe('Why no agent reviews the newest commit'),
+  notices: z.array(z.string()).describe('Warnings about the result, such as changes that were held back'),
+});
+export type TaskEvidence = z.infer<typeof TaskEvidence>;
+
+const Refusal = z.string().nullable();
+
+export const TaskDetails = z.object({
+  task: TaskWithBody,
+  now: z.string().describe('What happens now, or why the task waits and what to do, as Markdown'),
+  started_at: Timestamp.nullable().describe('When the current attempt was asked for'),
+  ended_at: Timestamp.nullable().describe(
+    'When its agents last stopped. Null while they work or wait for a slot',
+  ),
+  timeline: z.array(TimelineEntry).max(TIMELINE_ENTRIES_MAX).describe('Of all attempts, oldest first'),
+  is_timeline_cut: z.boolean().describe('Older entries are left out, or were deleted with the history'),
+  agents: z
+    .array(TaskAgent)
+    .max(TASK_AGENTS_MAX)
+    .nullable()
+    .describe('Of all attempts, oldest first. Null when the orchestrator does not answer'),
+  evidence: TaskEvidence.describe(
+    'About the current attempt. Each part names its commit, which can be older than `head`',
+  ),
+  refusals: z
+    .object({ stop: Refusal, retry: Refusal, reply: Refusal })
+    .describe('Why the state of the task does not allow an action. Null when it does'),
+});
+export type TaskDetails = z.infer<typeof TaskDetails>;
+
+export const getDetails = call('monitor', 'task.get_details', {
+  request: ById,
+  reply: TaskDetails,
+  errors: ['not_found'],
+  description:
+    'A task for people: what happens now, its timeline, its agents, and the checks, proof and review of its result',
+});
+
+export const DIFF_FILES_MAX = 300;
+/** A file with a larger change has no hunks. */
+export const DIFF_FILE_BYTES_MAX = 256 * 1024;
+/** Further files have no hunks. */
+export const DIFF_BYTES_MAX = 2 * 1024 * 1024;
+
+export const DiffHunk = z.object({
+  old_start: z.int().min(0),
+  new_start: z.int().min(0),
+  lines: z.array(z.string()).describe('Each begins with `+`, `-`, a space, or `\\` for a remark of git'),
+});
+export type DiffHunk = z.infer<typeof DiffHunk>;
+
+export const DiffFile = z.object({
+  path: z.string(),
+  old_path: z.string().optional().describe('Set for a renamed or copied file'),
+  status: z.enum(['added', 'deleted', 'modified', 'renamed', 'copied']),
+  is_binary: z.boolean(),
+  mode: z.string().optional().describe('Set when the mode has changed, such as `100644 → 100755`'),
+  additions: z.int().min(0),
+  deletions: z.int().min(0),
+  hunks: z.array(DiffHunk),
+  is_cut: z.boolean().describe('Its hunks are left out because of a limit'),
+});
+export type DiffFile = z.infer<typeof DiffFile>;
+
+export const TaskDiff = z.object({
+  source: z.enum(['pull_request', 'branch', 'none']),
+  url: z.string().nullable().describe('The whole diff in Gitea'),
+  files: z.array(DiffFile).max(DIFF_FILES_MAX),
+  notices: z
+    .array(z.string())
+    .describe('Which limits have cut the diff, or why there is none, as plain text'),
+});
+export type TaskDiff = z.infer<typeof TaskDiff>;
+
+export const getDiff = call('monitor', 'task.get_diff', {
+  request: ById,
+  reply: TaskDiff,
+  errors: ['not_found', 'failed_precondition'],
+  description:
+    'The changes of the current attempt, read from Gitea: those of its pull request, also after the merge, or of its branch while there is none',
+});
+
+export const retryTask = keyedCall('monitor', 'task.retry', {
+  request: z.strictObject({
+    id: Id,
+    attempt: z
+      .int32()
+      .min(1)
+      .optional()
+      .describe('The attempt to repeat. When a newer one has begun, the call changes nothing'),
+  }),
+  reply: TaskView,
+  errors: ['not_found', 'failed_precondition'],
+  description:
+    'Starts a new attempt for work that has failed, was stopped or is stuck. It gets a new branch, and the pull request of the attempt before is closed',
+});
