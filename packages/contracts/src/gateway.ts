@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { PHASES, PulseStatus, ReverbStatus } from './backbeat.ts';
 import { Timestamp } from './common.ts';
 import { ProfileModel } from './agents.ts';
+import { FullName } from './repositories.ts';
 import { ModelProvider, PriceSource } from './usage.ts';
 
 const { ramp, tempo_range: range, jitter_ms: jitter, nats, role } = PulseStatus.shape;
@@ -182,14 +183,48 @@ export interface HealthDetails {
   readonly missing_services: readonly string[];
 }
 
+const RepositoryRight = z.object({ id: z.string(), full_name: z.string(), may_write: z.boolean() });
+
 /** The answer of `GET /api/v1/session`: who the caller is, and what it may do. */
 export const Session = z.object({
   name: z.string(),
   role: z.enum(['admin', 'user', 'agent', 'service']),
   signed_in_with: z.enum(['gitea', 'token']),
+  expires_at: Timestamp.nullable().optional().describe('Null for a service token'),
   repositories: z
-    .array(z.object({ id: z.string(), full_name: z.string(), may_write: z.boolean() }))
+    .array(RepositoryRight)
     .nullable()
     .describe('Null: the caller reads all repositories, and its role decides what it may change'),
 });
 export type Session = z.infer<typeof Session>;
+
+const DAY_SECONDS = 86_400;
+/** A token travels in a header, which proxies limit to 8 KiB. */
+export const TOKEN_REPOSITORIES_MAX = 100;
+export const TOKEN_DAYS_MAX = 90;
+
+export const TokenUser = z
+  .string()
+  .regex(/^[A-Za-z0-9_.:@-]{1,128}$/, 'must be 1 to 128 of A-Z a-z 0-9 _ . : @ -');
+
+export const TokenRequest = z.strictObject({
+  user: TokenUser.describe('The name under which WHOOSH records what the token does'),
+  repositories: z.array(FullName).min(1).max(TOKEN_REPOSITORIES_MAX).describe('Each as owner/name'),
+  may_write: z
+    .boolean()
+    .default(false)
+    .describe('Whether it may start, stop and retry work, and write to agents'),
+  expires_in_seconds: z
+    .int()
+    .min(1)
+    .max(TOKEN_DAYS_MAX * DAY_SECONDS, `must be at most ${TOKEN_DAYS_MAX} days`)
+    .default(30 * DAY_SECONDS),
+});
+
+export const CreatedToken = z.object({
+  token: z.string(),
+  user: z.string(),
+  repositories: z.array(RepositoryRight),
+  expires_at: Timestamp,
+});
+export type CreatedToken = z.infer<typeof CreatedToken>;

@@ -122,7 +122,7 @@ export const pullRequestChanged = plainEvent(
 );
 
 /** `owner/name`. Gitea allows no names that consist of dots. In a URL they would lead to another path. */
-const FullName = z
+export const FullName = z
   .string()
   .regex(/^(?!\.{1,2}\/)[A-Za-z0-9_.-]{1,100}\/(?!\.{1,2}$)[A-Za-z0-9_.-]{1,100}$/, 'owner/name');
 
@@ -142,6 +142,12 @@ export const listRepositories = call('monitor', 'repository.list', {
   reply: pageOf(RepositoryView),
   errors: [],
   description: 'Monitored repositories, newest first',
+});
+export const listRepositoryNames = call('monitor', 'repository.list_names', {
+  request: z.strictObject({}),
+  reply: z.object({ items: z.array(z.object({ id: Id, full_name: z.string() })) }),
+  errors: [],
+  description: 'Id and name of every added repository, for the rights of tokens',
 });
 export const getRepository = call('monitor', 'repository.get', {
   request: ById,

@@ -43,6 +43,7 @@ import { endOfRelays } from './relay/forward.ts';
 import { serveRelays } from './relay/serve-relays.ts';
 import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
+import { LimitedTokens } from './sign-in/limited-tokens.ts';
 import { spanForwarder } from './spans/span-forwarder.ts';
 import { transcriptOf } from './transcripts/transcript-feed.ts';
 import { secretMask } from './domain/secret-mask.ts';
@@ -136,6 +137,25 @@ function subscribeToBeats(
   });
 }
 
+/** Creates the application with the handlers that every request passes. */
+function createApp({ config, log }: GatewayOptions, metrics: GatewayMetrics): Express {
+  const app = express();
+  app.disable('x-powered-by');
+  app.disable('etag');
+  app.set('query parser', 'simple');
+  app.set('trust proxy', config.trustedProxies.length > 0 ? [...config.trustedProxies] : false);
+  app.use(
+    requestId,
+    traceRequests,
+    countRequests(metrics),
+    logRequests(log),
+    reportUntrustedProxy(app, log),
+    securityHeaders,
+    crossOrigin(config.allowedOrigins),
+  );
+  return app;
+}
+
 /** Creates the HTTP application and its subscriptions. Does not read the event stream yet, and does not open a port. */
 export function buildGateway(options: GatewayOptions): Gateway {
   const { bus, config, listener, log, version } = options;
@@ -155,24 +175,14 @@ export function buildGateway(options: GatewayOptions): Gateway {
     webhooksPerSecond: config.webhooksPerSecond,
     onRefused: (limit) => metrics.refusedByRate.inc({ limit }),
   });
-  const authenticator = new Authenticator({ jwt: config.jwtSecrets, serviceTokens: config.serviceTokens });
+  const tokens = new LimitedTokens(bus, config.jwtSecrets[0] ?? '');
+  const authenticator = new Authenticator(
+    { jwt: config.jwtSecrets, serviceTokens: config.serviceTokens },
+    tokens,
+  );
   const authenticate = authenticator.middleware((path) => path === REGISTER_PATH);
 
-  const app = express();
-  app.disable('x-powered-by');
-  app.disable('etag');
-  app.set('query parser', 'simple');
-  app.set('trust proxy', config.trustedProxies.length > 0 ? [...config.trustedProxies] : false);
-  app.use(
-    requestId,
-    traceRequests,
-    countRequests(metrics),
-    logRequests(log),
-    reportUntrustedProxy(app, log),
-    securityHeaders,
-    crossOrigin(config.allowedOrigins),
-  );
-
+  const app = createApp(options, metrics);
   // Before all readers of bodies: a relayed request can be large and take an hour.
   const credentials = new ForgeCredentials(bus, config.gitea);
   const git = { content: giteaContent, credentials, signer: options.signer };
@@ -206,6 +216,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
         checkProfiles: (how) => checkProfiles({ bus, endpoints: config.endpoints }, how),
         transcripts: new TranscriptStore(bus, mask),
         mask,
+        tokens,
         forwardSpans: spanForwarder(options.collector, log),
       },
       limit: limits.general,

@@ -7,10 +7,12 @@ import { join } from 'node:path';
 import { SignJWT } from 'jose';
 import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { connectBus, type Bus } from '@whoosh/bus';
+import { repositories } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
 import { type Log, newRegistry, type Registry } from '@whoosh/telemetry';
 import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import { type GatewayConfig } from '../src/config.ts';
+import { limitClaims } from '../src/domain/identity.ts';
 import { buildGateway, type Gateway } from '../src/gateway.ts';
 import { type Signer } from '../src/git/signer.ts';
 
@@ -48,6 +50,22 @@ export function token(
     .setIssuedAt()
     .setExpirationTime((exp as number | undefined) ?? '1h')
     .sign(new TextEncoder().encode(secret));
+}
+
+/** A token for these repositories only. The gateway reads their names with `repository.list_names`: see `serveRepositoryNames`. */
+export function limitedToken(
+  ids: readonly string[],
+  { mayWrite = false, user = 'test-limited' } = {},
+): Promise<string> {
+  return token('limited', { user_id: user, ...limitClaims({ ids, mayWrite }) });
+}
+
+/** Answers for the monitor which repositories are added: `owner/name` by id. The gateway keeps the answer for some seconds. */
+export async function serveRepositoryNames(bus: Bus, names: Readonly<Record<string, string>>): Promise<void> {
+  bus.serve(repositories.listRepositoryNames, async () =>
+    Promise.resolve({ items: Object.entries(names).map(([id, name]) => ({ id, full_name: name })) }),
+  );
+  await bus.flush();
 }
 
 /** Starts the gateway with a real NATS server, inside the process of the test. */

@@ -1,11 +1,11 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import * as z from 'zod';
-import { Id, type Principal, seatIdOf } from '@whoosh/contracts';
+import { gateway, Id, type Principal, seatIdOf } from '@whoosh/contracts';
 import { type Rights } from './rights.ts';
 
 /** The claims that a JWT must have. The gateway ignores all others. */
 const Claims = z.object({
-  user_id: z.string().regex(/^[A-Za-z0-9_.:@-]{1,128}$/),
+  user_id: gateway.TokenUser,
   role: z.enum(['admin', 'user', 'agent', 'service']),
   exp: z.number(),
   deployment_id: Id.optional(),
@@ -13,6 +13,34 @@ const Claims = z.object({
   run_id: Id.optional(),
   generation: z.int().min(1).optional(),
 });
+
+/** Older gateways do not know this role. So they refuse the token, instead of ignoring its limit. */
+const LimitedClaims = Claims.pick({ user_id: true, exp: true }).extend({
+  role: z.literal('limited'),
+  repository_ids: z.array(Id).max(gateway.TOKEN_REPOSITORIES_MAX),
+  may_write: z.boolean(),
+});
+
+export interface RepositoryLimit {
+  readonly ids: readonly string[];
+  readonly mayWrite: boolean;
+}
+
+export function limitClaims({ ids, mayWrite }: RepositoryLimit) {
+  return { role: 'limited', repository_ids: ids, may_write: mayWrite };
+}
+
+/** Returns the caller of a token that is limited to repositories. Undefined for all other claims. */
+export function callerOfLimitedClaims(
+  claims: unknown,
+  rightsReader: (limit: RepositoryLimit) => () => Promise<Rights>,
+): KnownCaller | undefined {
+  const read = LimitedClaims.safeParse(claims);
+  if (!read.success) return undefined;
+  const { user_id: id, exp, repository_ids: ids, may_write: mayWrite } = read.data;
+  const principal: Principal = { kind: 'user', id, role: 'user' };
+  return { principal, expiresAtMs: exp * 1_000, readRights: rightsReader({ ids, mayWrite }) };
+}
 
 const KIND_OF_ROLE = { admin: 'user', user: 'user', agent: 'agent', service: 'service' } as const;
 
@@ -25,6 +53,8 @@ export interface KnownCaller {
    * sign-in has ended or the rights are unknown. Results are cached, so streams can ask for each event.
    */
   readonly readRights?: () => Promise<Rights>;
+  /** Names the sign-in of a person who has signed in with Gitea. */
+  readonly sessionKey?: string;
 }
 
 /** Returns the caller that the claims of a verified JWT name. Undefined when a claim is missing or invalid. */

@@ -4,7 +4,10 @@ import { Authenticator } from './authenticate.ts';
 
 const NOW = 'a-secret-of-at-least-32-characters!';
 const BEFORE = 'the-secret-that-was-in-use-before-it';
-const authenticator = new Authenticator({ jwt: [NOW, BEFORE], serviceTokens: ['token-a', 'token-b'] });
+const authenticator = new Authenticator(
+  { jwt: [NOW, BEFORE], serviceTokens: ['token-a', 'token-b'] },
+  { rightsReader: () => () => Promise.resolve({ kind: 'limited', repositories: new Map() }) },
+);
 
 const signed = (secret: string, claims: Record<string, unknown>, alg = 'HS256') =>
   new SignJWT(claims).setProtectedHeader({ alg }).sign(new TextEncoder().encode(secret));

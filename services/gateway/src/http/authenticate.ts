@@ -4,11 +4,14 @@ import {
   bearerToken,
   callerOfClaims,
   callerOfJoinToken,
+  callerOfLimitedClaims,
   callerOfModelClaims,
   callerOfServiceToken,
+  type KnownCaller,
   looksLikeJwt,
   tokenDigest,
 } from '../domain/identity.ts';
+import { type LimitedTokens } from '../sign-in/limited-tokens.ts';
 import { stateOf, type Identity } from './request-state.ts';
 
 export interface AuthSecrets {
@@ -24,8 +27,10 @@ const CLOCK_TOLERANCE_SECONDS = 5;
 export class Authenticator {
   readonly #jwtKeys: readonly Uint8Array[];
   readonly #serviceDigests: readonly Buffer[];
+  readonly #tokens: Pick<LimitedTokens, 'rightsReader'>;
 
-  constructor(secrets: AuthSecrets) {
+  constructor(secrets: AuthSecrets, tokens: Pick<LimitedTokens, 'rightsReader'>) {
+    this.#tokens = tokens;
     this.#jwtKeys = secrets.jwt.map((secret) => new TextEncoder().encode(secret));
     this.#serviceDigests = secrets.serviceTokens.map(tokenDigest);
   }
@@ -40,7 +45,7 @@ export class Authenticator {
   async identifyToken(token: string | undefined, takesJoinTokens = false): Promise<Identity> {
     if (token === undefined) return { known: false, why: 'missing' };
     const digest = tokenDigest(token);
-    if (looksLikeJwt(token)) return this.#fromJwt(token, digest, callerOfClaims);
+    if (looksLikeJwt(token)) return this.#fromJwt(token, digest, (claims) => this.#callerOf(claims));
     const caller = callerOfServiceToken(digest, this.#serviceDigests);
     if (caller) return { known: true, caller, digest };
     if (takesJoinTokens) return { known: true, caller: callerOfJoinToken(digest), digest };
@@ -51,6 +56,12 @@ export class Authenticator {
   async identifyModel(token: string | undefined): Promise<Identity> {
     if (token === undefined) return { known: false, why: 'missing' };
     return this.#fromJwt(token, tokenDigest(token), callerOfModelClaims);
+  }
+
+  #callerOf(claims: unknown): KnownCaller | undefined {
+    return (
+      callerOfClaims(claims) ?? callerOfLimitedClaims(claims, (limit) => this.#tokens.rightsReader(limit))
+    );
   }
 
   async #fromJwt(token: string, digest: Buffer, readClaims: typeof callerOfClaims): Promise<Identity> {

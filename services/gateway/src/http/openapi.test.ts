@@ -55,6 +55,7 @@ describe('the table of routes', () => {
       'history.list_monitor',
       'history.list_orchestrator',
       'repository.get_image',
+      'repository.list_names',
       'reverb.status',
       'run.open_archive',
       'run.read_archive_part',

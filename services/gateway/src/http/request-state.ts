@@ -27,6 +27,13 @@ export function stateOf(request: Request): RequestState {
   return state;
 }
 
+/** Only for requests that have passed `authorize`. */
+export function knownCallerOf(request: Request): KnownCaller {
+  const { identity } = stateOf(request);
+  assert(identity.known, 'an authorized request has a caller');
+  return identity.caller;
+}
+
 /** The pattern of a request that matches no route. */
 export const NO_ROUTE = 'none';
 

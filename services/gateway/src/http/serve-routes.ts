@@ -12,7 +12,7 @@ import { idempotencyKey } from './idempotency-key.ts';
 import { presentProgress, setLocation } from './present-progress.ts';
 import { readJsonBody } from './read-body.ts';
 import { requestReader } from './read-request.ts';
-import { stateOf } from './request-state.ts';
+import { knownCallerOf, stateOf } from './request-state.ts';
 import { noStore } from './security-headers.ts';
 
 export interface RouterOptions {
@@ -106,7 +106,7 @@ async function perform(route: Route, input: unknown, scope: RequestScope): Promi
     await checkAgentScope(scope.caller, { scope: agentScope, id }, scope.principal, requestId);
   }
   if (route.answer.by === 'gateway')
-    return route.answer.handle(input as never, scope.context, scope.principal);
+    return route.answer.handle(input as never, scope.context, scope.principal, knownCallerOf(scope.request));
   const { caller, principal } = scope;
   const { contract, prepare } = route.answer;
   const request = prepare === undefined ? input : prepare(input as never, scope.context);

@@ -3,6 +3,7 @@ import { assert } from '@whoosh/stdx';
 import { type CallContract, type ErrorCode, type Principal } from '@whoosh/contracts';
 import { type Access } from '../domain/access.ts';
 import { type AgentScope } from '../domain/agent-scope.ts';
+import { type KnownCaller } from '../domain/identity.ts';
 import { type LimitedAccess } from '../domain/limited-access.ts';
 import { type RouteContext } from '../route-context.ts';
 
@@ -70,7 +71,12 @@ export interface Route extends RouteOptions {
       }
     | {
         readonly by: 'gateway';
-        readonly handle: (request: never, context: RouteContext, principal: Principal) => Promise<unknown>;
+        readonly handle: (
+          request: never,
+          context: RouteContext,
+          principal: Principal,
+          caller: KnownCaller,
+        ) => Promise<unknown>;
       };
 }
 
@@ -109,6 +115,7 @@ export function ownRoute<Request extends z.ZodObject, Reply extends z.ZodType>(
       request: z.output<Request>,
       context: RouteContext,
       principal: Principal,
+      caller: KnownCaller,
     ) => Promise<z.input<Reply>>;
   },
 ): Route {

@@ -11,6 +11,7 @@ import { PROJECT_ROUTES, REPOSITORY_ROUTES } from './repositories.ts';
 import { RUN_ROUTES } from './runs.ts';
 import { SCALING_ROUTES } from './scaling.ts';
 import { SECRET_ROUTES } from './secrets.ts';
+import { SESSION_ROUTES } from './session.ts';
 import { SLURP_ROUTES } from './slurp.ts';
 import { SPAN_ROUTES } from './spans.ts';
 import { TASK_ROUTES } from './tasks.ts';
@@ -21,6 +22,7 @@ import { type Route } from './route.ts';
 
 /** All routes of the REST API. The router and the OpenAPI document are created from this list. */
 export const ROUTES: readonly Route[] = [
+  ...SESSION_ROUTES,
   ...GITEA_ROUTES,
   ...REPOSITORY_ROUTES,
   ...RUN_ROUTES,

@@ -54,6 +54,17 @@ export class RepositoryStore {
     return rows.map(({ gitea_id: id }) => Number(id));
   }
 
+  /** Every repository that is not removed, also paused ones, by name. */
+  async names(db: Connection): Promise<{ id: string; fullName: string; giteaId: number }[]> {
+    const rows = await db
+      .selectFrom('repositories')
+      .select(['id', 'full_name', 'gitea_id'])
+      .where('removed_at', 'is', null)
+      .orderBy('full_name')
+      .execute();
+    return rows.map((row) => ({ id: row.id, fullName: row.full_name, giteaId: Number(row.gitea_id) }));
+  }
+
   /** Every monitored repository, oldest first. */
   async monitored(db: Connection): Promise<Repository[]> {
     const rows = await db

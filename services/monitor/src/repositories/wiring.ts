@@ -38,6 +38,9 @@ export function wireRepositories(service: Service, needs: Needs): void {
   const stored = { db, writer, clock, repositories, repositoryType: repositoryType(repositories) };
   bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow, beginGestures }));
   bus.serve(contract.listRepositories, listRepositories(db, repositories));
+  bus.serve(contract.listRepositoryNames, async () => ({
+    items: (await repositories.names(db)).map(({ id, fullName }) => ({ id, full_name: fullName })),
+  }));
   bus.serve(contract.getRepository, getRepository(db, repositories));
   bus.serve(contract.getRepositoryImage, getRepositoryImage(db, forge, repositories));
   bus.serve(contract.updateRepository, updateRepository({ ...stored, scanNow }));
