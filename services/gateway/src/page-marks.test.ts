@@ -1,6 +1,6 @@
 import { phaseAt } from '@whoosh/beat-rules';
 import { describe, expect, test } from 'vitest';
-import { type BeatSeen, marksOf } from '../page/src/parts/beat-marks.ts';
+import { type BeatSeen, marksOf } from '../page/src/views/system/backbeat/beat-marks.ts';
 
 describe('the marks on the line of beats', () => {
   const seen = (index: number, atMs: number, degraded = false): BeatSeen => ({

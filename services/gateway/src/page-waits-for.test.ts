@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Council, Task, Team } from '../page/src/live/live-data.ts';
-import { waitsFor, type TaskContext } from '../page/src/views/waits-for.ts';
+import { waitsFor, type TaskContext } from '../page/src/parts/work/waits-for.ts';
 
 // Only the fields that the rule reads.
 const task = (change: Partial<Task>) => ({ kind: 'work', status: 'in_progress', ...change }) as Task;

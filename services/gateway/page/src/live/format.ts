@@ -82,3 +82,7 @@ export function withoutEscapes(text: string): string {
     (match, _marks, escaped?: string) => escaped ?? match,
   );
 }
+
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -16,6 +16,7 @@ import { EntityMap, type Entity } from './entity-map.ts';
 import { readEvents, type ConnectionState, type StreamEvent } from './event-stream.ts';
 import { Observable } from './observable.ts';
 import { addBeat, type ReceivedBeat } from './received-beats.ts';
+import type { Session } from './rights.ts';
 import { type Usage, type UsageSummary, usagePath } from './usage.ts';
 
 export type Council = councils.CouncilView;
@@ -38,6 +39,7 @@ export type Health = Pick<gateway.HealthDetails, 'status' | 'problems'>;
 
 /** What the page loads from the API, by the name that the user sees. */
 export type Part =
+  | 'session'
   | 'version'
   | 'repositories'
   | 'councils'
@@ -64,6 +66,8 @@ export const RETRY_EVERY_MS = 10_000;
 /** Everything that the page shows. It loads the lists once, and then applies the events to them. */
 export class LiveData {
   readonly api: Api;
+  /** Who is signed in. Undefined until it is loaded. */
+  readonly session = new Observable<Session | undefined>(undefined);
   readonly councils = new EntityMap<Council>();
   readonly teams = new EntityMap<Team>();
   readonly tasks = new EntityMap<Task>();
@@ -100,6 +104,7 @@ export class LiveData {
     this.api = api;
     this.#onUnauthorized = onUnauthorized;
     this.#loaders = {
+      session: async () => this.session.set(await api.get<Session>('/api/v1/session')),
       version: async () => this.version.set((await api.get<{ version: string }>('/health')).version),
       repositories: async () => this.repositories.put(await api.list('/api/v1/repositories')),
       councils: async () => this.councils.put(await api.list('/api/v1/councils')),

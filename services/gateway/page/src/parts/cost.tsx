@@ -8,7 +8,7 @@ export function Cost({ usage }: { usage: Pick<Usage, 'cost_usd' | 'estimated_usd
   return (
     <span>
       {dollars(cost)}{' '}
-      <a class="estimate" href="#/costs" title="Why some costs are estimates">
+      <a class="estimate" href="#/system/settings/costs" title="Why some costs are estimates">
         {estimated === cost ? 'estimated' : `(${dollars(estimated)} estimated)`}
       </a>
     </span>

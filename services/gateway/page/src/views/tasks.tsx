@@ -9,10 +9,10 @@ import { Cost } from '../parts/cost.tsx';
 import { inline } from '../parts/markdown.ts';
 import { ViewCount } from '../parts/view-count.tsx';
 import { followAddress } from './new-work/follow-work.tsx';
-import { ProviderWait } from './provider-wait.tsx';
-import { RepositoryProblems, RepositoryStatus } from './repository-status.tsx';
-import { IssueLink, PullRequestLink } from './task-links.tsx';
-import { stateOf, waitsFor } from './waits-for.ts';
+import { ProviderWait } from '../parts/work/provider-wait.tsx';
+import { RepositoryProblems, RepositoryStatus } from './system/settings/repository-status.tsx';
+import { IssueLink, PullRequestLink } from '../parts/work/task-links.tsx';
+import { stateOf, waitsFor } from '../parts/work/waits-for.ts';
 
 export function TasksView({ live }: { live: LiveData }) {
   useObservable(live.tasks);

@@ -6,7 +6,7 @@ import { AgentLink } from '../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../parts/bits.tsx';
 import { Chip } from '../parts/chip.tsx';
 import { ViewCount } from '../parts/view-count.tsx';
-import { StopButton } from './stop-button.tsx';
+import { StopButton } from '../parts/work/stop-button.tsx';
 import { TeamDecision } from './team-decision.tsx';
 
 export function TeamsView({ live }: { live: LiveData }) {

@@ -5,7 +5,7 @@ import type { Brief, BriefSummary, LiveData, Task } from '../../live/live-data.t
 import { useObservable } from '../../live/observable.ts';
 import { Chip } from '../../parts/chip.tsx';
 import { formatMarkdown, inline } from '../../parts/markdown.ts';
-import { PullRequestLink } from '../task-links.tsx';
+import { PullRequestLink } from '../../parts/work/task-links.tsx';
 
 /** What happens now, and what the user must do. */
 export function BriefNow({ task, summary }: { task: Task; summary: BriefSummary }) {

@@ -3,10 +3,10 @@ import { useObservable } from '../../live/observable.ts';
 import { AgentLink } from '../../parts/agent-link.tsx';
 import { Chip } from '../../parts/chip.tsx';
 import { inline } from '../../parts/markdown.ts';
-import { ProviderWait } from '../provider-wait.tsx';
-import { StopButton } from '../stop-button.tsx';
-import { IssueLink } from '../task-links.tsx';
-import { stateOf, waitsFor } from '../waits-for.ts';
+import { ProviderWait } from '../../parts/work/provider-wait.tsx';
+import { StopButton } from '../../parts/work/stop-button.tsx';
+import { IssueLink } from '../../parts/work/task-links.tsx';
+import { stateOf, waitsFor } from '../../parts/work/waits-for.ts';
 import { BriefDetails, BriefNow } from './brief-details.tsx';
 import { briefSteps, workSteps } from './work-steps.ts';
 

@@ -1,6 +1,6 @@
 import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
-import { bearerOf } from '../../live/session.ts';
+import { isAdmin } from '../../live/rights.ts';
 import { Empty, EmptyList } from '../../parts/bits.tsx';
 import { FollowWork } from './follow-work.tsx';
 import { IssueForm } from './issue-form.tsx';
@@ -21,7 +21,7 @@ export function NewWorkView({ live, issue }: { live: LiveData; issue: string | u
       </section>
     );
   }
-  if (bearerOf(live.api.token).role !== 'admin') {
+  if (!isAdmin(live.session.value)) {
     return (
       <Empty title="Only admins can order work here">
         With write access to a repository, you can set the label <code>bzzz-task</code> on an issue in Gitea.

@@ -1,0 +1,105 @@
+import type { transcripts } from '@whoosh/contracts';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { type ConnectionState, readEvents } from '../../live/event-stream.ts';
+import type { LiveData } from '../../live/live-data.ts';
+import { addPart, type ShownEntry } from '../../live/transcript.ts';
+import { Empty } from '../bits.tsx';
+import { Entry } from './entry.tsx';
+
+const ENTRIES_SHOWN = 200;
+/** The page follows new entries while its end is at most this far away. */
+const END_PIXELS = 120;
+
+/** What an agent says and does, from its beginning and live. */
+export function Transcript({
+  live,
+  agentId,
+  isOnline,
+}: {
+  live: LiveData;
+  agentId: string;
+  isOnline: boolean;
+}) {
+  const { entries, connection } = useTranscript(live, agentId);
+  const [shown, setShown] = useState(ENTRIES_SHOWN);
+  const all = [...entries.values()];
+  const { isAtEnd, goToEnd } = useFollow(all.at(-1));
+  if (all.length === 0) {
+    if (connection !== 'live') return <Empty title="Loading the transcript …">{null}</Empty>;
+    return (
+      <Empty title="No transcript yet">
+        Messages, tools and changes of a coding agent appear here while it works. WHOOSH keeps them for 30
+        days. Simulated agents have no transcript.
+      </Empty>
+    );
+  }
+  const hidden = Math.max(0, all.length - shown);
+  return (
+    <section class="card transcript" aria-label="Transcript">
+      {hidden > 0 && (
+        <button type="button" onClick={() => setShown((count) => count + ENTRIES_SHOWN)}>
+          Show earlier entries ({hidden})
+        </button>
+      )}
+      <ol>
+        {all.slice(hidden).map((entry) => (
+          <Entry key={entry.key} entry={entry} isOnline={isOnline} />
+        ))}
+      </ol>
+      {connection === 'lost' && (
+        <p class="reason" role="alert">
+          The connection is lost. The page connects again automatically.
+        </p>
+      )}
+      {!isAtEnd && (
+        <button type="button" class="newest" onClick={goToEnd}>
+          Go to the newest entry
+        </button>
+      )}
+    </section>
+  );
+}
+
+function useTranscript(live: LiveData, agentId: string) {
+  const [entries, setEntries] = useState<ReadonlyMap<string, ShownEntry>>(new Map());
+  const [connection, setConnection] = useState<ConnectionState>('connecting');
+  useEffect(
+    () =>
+      readEvents({
+        api: live.api,
+        path: `/api/v1/agents/${agentId}/transcript`,
+        onEvent: ({ event, data }) => {
+          if (event === 'reset') setEntries(new Map());
+          else if (event === 'transcript')
+            setEntries((known) => addPart(known, data as transcripts.Transcript));
+        },
+        onStateChange: setConnection,
+        onUnauthorized: () => undefined,
+      }),
+    [live, agentId],
+  );
+  return { entries, connection };
+}
+
+/** Keeps the end of the page visible when new entries arrive, as long as the person has not scrolled away from it. */
+function useFollow(newest: ShownEntry | undefined) {
+  const [isAtEnd, setAtEnd] = useState(true);
+  const follows = useRef(false);
+  useEffect(() => {
+    const onScroll = () => {
+      const { scrollHeight, scrollTop, clientHeight } = document.documentElement;
+      const isNear = scrollHeight - scrollTop - clientHeight < END_PIXELS;
+      // At the start, the whole transcript may fit on the screen. Then nothing has to move.
+      follows.current = isNear && scrollTop > 0;
+      setAtEnd(isNear);
+    };
+    onScroll();
+    addEventListener('scroll', onScroll, { passive: true });
+    return () => removeEventListener('scroll', onScroll);
+  }, [newest]);
+  const goToEnd = () => scrollTo({ top: document.documentElement.scrollHeight });
+  useLayoutEffect(() => {
+    if (follows.current) goToEnd();
+  }, [newest]);
+  return { isAtEnd, goToEnd };
+}

@@ -1,0 +1,144 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { repositories } from '@whoosh/contracts';
+import { messageOf } from '../../../live/api.ts';
+import type { LiveData, Repository } from '../../../live/live-data.ts';
+import { useObservable } from '../../../live/observable.ts';
+import { isAdmin } from '../../../live/rights.ts';
+import { EmptyList } from '../../../parts/bits.tsx';
+import { AddRepository } from './add-repository.tsx';
+import { Connection } from './connection.tsx';
+import { SecretsDialog } from './secrets.tsx';
+import { SetupDialog } from './setup.tsx';
+import { RepositoryProblems, RepositoryStatus } from './repository-status.tsx';
+
+type Available = repositories.AvailableRepository;
+
+/** The repositories in which agents work, and those that an admin can add. */
+export function RepositoriesView({ live }: { live: LiveData }) {
+  const present = [...useObservable(live.repositories).values()]
+    .filter(({ removed_at: removedAt }) => removedAt === null)
+    .toSorted((a, b) => a.full_name.localeCompare(b.full_name));
+  const mayChange = isAdmin(live.session.value);
+  const [connections, setConnections] = useState(0);
+  const [isConnected, setConnected] = useState(true);
+  return (
+    <div class="repositories">
+      {mayChange && (
+        <Connection
+          live={live}
+          onView={({ source }) => setConnected(source !== 'none')}
+          onChange={() => setConnections((count) => count + 1)}
+        />
+      )}
+      {isConnected && present.length === 0 && (
+        <EmptyList live={live} part="repositories" title="No repositories yet">
+          Add a repository below. Then agents can work in it.
+        </EmptyList>
+      )}
+      {present.map((repository) => (
+        <section key={repository.id} class="card">
+          <header>
+            <h3>
+              <a href={repository.url} target="_blank" rel="noreferrer noopener">
+                {repository.full_name}
+              </a>
+            </h3>
+            <RepositoryStatus repository={repository} />
+          </header>
+          <RepositoryProblems repository={repository} />
+          {mayChange && <RepositoryActions live={live} repository={repository} />}
+        </section>
+      ))}
+      {isConnected && mayChange && (
+        <AvailableRepositories key={connections} live={live} present={present.length} />
+      )}
+      {isConnected && <AddRepository live={live} />}
+    </div>
+  );
+}
+
+function RepositoryActions({ live, repository }: { live: LiveData; repository: Repository }) {
+  const [shown, setShown] = useState<'Setup' | 'Secrets'>();
+  const dialog = { api: live.api, repository, onClose: () => setShown(undefined) };
+  return (
+    <>
+      <div class="actions">
+        {(['Setup', 'Secrets'] as const).map((name) => (
+          <button
+            key={name}
+            type="button"
+            aria-label={`${name} of ${repository.full_name}`}
+            onClick={() => setShown(name)}
+          >
+            {name}
+          </button>
+        ))}
+      </div>
+      {shown === 'Setup' && <SetupDialog {...dialog} />}
+      {shown === 'Secrets' && <SecretsDialog {...dialog} />}
+    </>
+  );
+}
+
+/** What the user of WHOOSH can see in Gitea. A public repository of somebody else is missing here, and can be added by its name. */
+function AvailableRepositories({ live, present }: { live: LiveData; present: number }) {
+  const [items, setItems] = useState<readonly Available[]>();
+  const [error, setError] = useState('');
+  const [busy, setBusy] = useState('');
+  useEffect(() => {
+    const load = async () => {
+      try {
+        const found = await live.api.get<{ items: Available[] }>('/api/v1/repositories/available');
+        setItems(found.items);
+        setError('');
+      } catch (cause) {
+        setError(messageOf(cause));
+      }
+    };
+    void load();
+  }, [live, present]);
+  const add = async (name: string) => {
+    setBusy(name);
+    try {
+      await live.api.post('/api/v1/repositories', { full_name: name });
+      setError('');
+      await live.load('repositories');
+    } catch (cause) {
+      setError(messageOf(cause));
+    }
+    setBusy('');
+  };
+  const others = items?.filter((one) => !one.is_added) ?? [];
+  return (
+    <section class="card available" aria-busy={items === undefined && error === ''}>
+      <h3>In Gitea</h3>
+      {error && (
+        <p class="refused" role="alert">
+          {error}
+        </p>
+      )}
+      {items === undefined && !error && <p class="hint">Loading …</p>}
+      {items !== undefined && others.length === 0 && (
+        <p class="hint">WHOOSH has all repositories that are shared with its user in Gitea.</p>
+      )}
+      <ul>
+        {others.map(({ full_name: name, description, can_write: canWrite }) => (
+          <li key={name}>
+            <span>
+              {name} <small>{description}</small>
+              {!canWrite && <small class="refused"> Give the user of WHOOSH write access first.</small>}
+            </span>
+            <button
+              type="button"
+              disabled={!canWrite || busy !== ''}
+              onClick={() => void add(name)}
+              aria-label={`Add ${name}`}
+            >
+              {busy === name ? 'Adding …' : 'Add'}
+            </button>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

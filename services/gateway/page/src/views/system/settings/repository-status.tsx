@@ -1,0 +1,42 @@
+import type { Repository } from '../../../live/live-data.ts';
+import { Ago } from '../../../parts/bits.tsx';
+import { Chip } from '../../../parts/chip.tsx';
+
+/** How current the tasks of a repository are. */
+export function RepositoryStatus({ repository }: { repository: Repository }) {
+  const { scan, sync_status: status, last_sync_at: checkedAt } = repository;
+  return (
+    <span class="line">
+      <Chip state={status} />{' '}
+      {scan === null ? (
+        <>
+          checked <Ago at={checkedAt} />
+        </>
+      ) : (
+        scanText(scan)
+      )}
+    </span>
+  );
+}
+
+function scanText({
+  started_at: startedAt,
+  issues_read: read,
+  issues_total: total,
+}: NonNullable<Repository['scan']>) {
+  if (startedAt === null) return 'scan requested';
+  const count = read.toLocaleString('en');
+  return total === null ? `${count} issues read` : `${count} of ${total.toLocaleString('en')} issues read`;
+}
+
+/** Why a repository cannot be read, or why Gitea has rejected its webhook. Polling alone is a normal mode. */
+export function RepositoryProblems({ repository }: { repository: Repository }) {
+  const { sync_error: syncError, webhook, webhook_error: webhookError } = repository;
+  return (
+    <>
+      {syncError && <p class="reason">{syncError}</p>}
+      {webhookError && <p class="reason">Gitea rejected the webhook. {webhookError}</p>}
+      {webhook !== 'installed' && <p class="hint">Polling for changes.</p>}
+    </>
+  );
+}

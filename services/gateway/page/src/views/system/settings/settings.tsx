@@ -1,0 +1,33 @@
+import { addressOf } from '../../../live/address.ts';
+import type { LiveData } from '../../../live/live-data.ts';
+import { useObservable } from '../../../live/observable.ts';
+import { isAdmin } from '../../../live/rights.ts';
+import { CostsView } from './costs.tsx';
+import { RepositoriesView } from './repositories.tsx';
+
+const PAGES = [
+  { id: 'repositories', name: 'Repositories', View: RepositoriesView, isForAdmins: false },
+  { id: 'costs', name: 'Budgets and costs', View: CostsView, isForAdmins: false },
+];
+
+export function SettingsView({ live, page }: { live: LiveData; page: string | undefined }) {
+  const session = useObservable(live.session);
+  const offered = PAGES.filter(({ isForAdmins }) => !isForAdmins || isAdmin(session));
+  const shown = offered.find(({ id }) => id === page) ?? offered[0];
+  return (
+    <div class="settings">
+      <nav aria-label="Settings">
+        {offered.map(({ id, name }) => (
+          <a
+            key={id}
+            href={addressOf('system', 'settings', id)}
+            aria-current={id === shown?.id ? 'page' : undefined}
+          >
+            {name}
+          </a>
+        ))}
+      </nav>
+      {shown && <shown.View live={live} />}
+    </div>
+  );
+}
