@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import * as z from 'zod';
 import { ConfigError } from './config-error.ts';
 import { parseFlags } from './flags.ts';
-import { isSwitch } from './variable-types.ts';
+import { readValueFile } from './read-files.ts';
+import { flag, isSwitch } from './variable-types.ts';
 
 export type EnvSource = Readonly<Record<string, string | undefined>>;
 
@@ -33,7 +33,7 @@ export function readEnv<Schema extends z.ZodObject>(
   source: EnvSource,
   options: ReadEnvOptions<z.infer<Schema>> = {},
 ): Readonly<z.infer<Schema>> {
-  const { argv = [], flagPrefixes = ['BACKBEAT_'], readFile = readText, check } = options;
+  const { argv = [], flagPrefixes = ['BACKBEAT_'], readFile = readValueFile, check } = options;
   const names = Object.keys(schema.shape);
   const switches = new Set(names.filter((name) => isSwitch(schema.shape[name] as object)));
   const flags = parseFlags(argv, { names: new Set(names), switches, prefixes: flagPrefixes });
@@ -58,6 +58,11 @@ export function readEnv<Schema extends z.ZodObject>(
   const whole = schema.safeParse(values);
   if (!whole.success) throw new ConfigError(problemsOf('', false, whole.error));
   return freeze(whole.data);
+}
+
+/** Reads one variable that is on or off, as services do. Throws a ConfigError for any other value. */
+export function readSwitch(source: EnvSource, name: string, byDefault: boolean): boolean {
+  return readEnv(z.object({ [name]: flag(byDefault) }), { [name]: source[name] })[name] === true;
 }
 
 /** Names the flag instead of the variable when the value came from a flag. */
@@ -91,10 +96,6 @@ function valueOf(
     const code = (cause as { code?: unknown }).code;
     return new Problem(`${name}_FILE cannot be read${typeof code === 'string' ? ` (${code})` : ''}`);
   }
-}
-
-function readText(path: string): string {
-  return readFileSync(path, 'utf8');
 }
 
 // Names the variable and the rule, never the value. The value can be a mistyped secret.

@@ -1,8 +1,9 @@
-export { VARIABLE_NAMES } from './variable-names.ts';
+export { COMMAND_VARIABLE_NAMES, VARIABLE_NAMES } from './variable-names.ts';
 export { ConfigError } from './config-error.ts';
 export {
   envSchema,
   readEnv,
+  readSwitch,
   type EnvOf,
   type EnvOfShape,
   type EnvSchema,
@@ -55,5 +56,7 @@ export {
   type DatabaseConfig,
   type NatsAuth,
 } from './resolve.ts';
+export { type EnvFile, formatEnvLine, parseEnvFile } from './env-file.ts';
+export { loadEnvFiles, readEnvFile, readTextFile, readValueFile } from './read-files.ts';
 export { Secret } from './secret.ts';
-export { unknownVariables, type UnknownVariable } from './unknown-variables.ts';
+export { unknownVariables, unknownVariableWarnings, type UnknownVariable } from './unknown-variables.ts';

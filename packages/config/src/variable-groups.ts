@@ -105,6 +105,8 @@ export const trustEnv = {
 export const adminEnv = {
   WHOOSH_ADMIN_HOST: z.string().default('127.0.0.1'),
   WHOOSH_ADMIN_PORTS_FILE: z.string().optional(),
+  /** What the command that started this process has found in its settings files, one warning per line. */
+  WHOOSH_START_WARNINGS: z.string().optional(),
   WHOOSH_METRICS_TOKEN: secret().optional(),
   WHOOSH_METRICS_TOKEN_PREVIOUS: secret().optional(),
   WHOOSH_SERVER_SHUTDOWN_TIMEOUT: duration('30s'),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseDurationMs } from '@whoosh/stdx';
+import { parseDurationMs, parseSwitch } from '@whoosh/stdx';
 import { Secret } from './secret.ts';
 
 export const PORT_MAX = 65_535;
@@ -21,17 +21,6 @@ const millis = z.string().transform((text, context) => {
 /** A time span such as `30s`, `5m` or `24h`, in milliseconds. */
 export const duration = (byDefault: string) => millis.prefault(byDefault);
 
-const FLAGS: Readonly<Record<string, boolean>> = {
-  true: true,
-  1: true,
-  yes: true,
-  on: true,
-  false: false,
-  0: false,
-  no: false,
-  off: false,
-};
-
 const switches = new WeakSet<object>();
 
 /** Whether a variable is on or off. Then its flag needs no value. */
@@ -42,7 +31,7 @@ export const flag = (byDefault: boolean) => {
   const schema = z
     .string()
     .transform((text, context) => {
-      const value = FLAGS[text.toLowerCase()];
+      const value = parseSwitch(text);
       if (value !== undefined) return value;
       context.addIssue({ code: 'custom', message: 'must be true or false' });
       return z.NEVER;

@@ -13,7 +13,7 @@ export function nearestName(name: string, candidates: Iterable<string>): string 
 }
 
 /** The number of edits between two texts. Swapping two neighbours is one edit (optimal string alignment). */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let above = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row += 1) {

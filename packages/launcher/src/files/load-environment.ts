@@ -1,12 +1,15 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { bypassProxyForLoopback } from '@whoosh/config';
+import { bypassProxyForLoopback, loadEnvFiles } from '@whoosh/config';
 import { repositoryRoot } from '../paths.ts';
 
-/** Adds the variables of `.env` to the environment. A variable that is already set keeps its value. */
-export function loadEnvironment(): NodeJS.ProcessEnv {
-  const file = join(repositoryRoot, '.env');
-  if (existsSync(file)) process.loadEnvFile(file);
+/**
+ * Adds the variables of settings files to the environment, and prints warnings about them. A variable that is already set keeps its
+ * value, so an earlier file has priority. Throws a ConfigError when a file has a line without a clear meaning.
+ */
+export function loadEnvironment(
+  files: readonly string[] = [join(repositoryRoot, '.env')],
+): NodeJS.ProcessEnv {
+  for (const warning of loadEnvFiles(files, process.env)) process.stderr.write(`  ! ${warning}\n`);
   bypassProxyForLoopback();
   return process.env;
 }
