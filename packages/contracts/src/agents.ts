@@ -1,11 +1,12 @@
 import * as z from 'zod';
 import {
-  AgentId,
   AGENT_CAPABILITIES_MAX,
+  AgentId,
   Capability,
   Id,
   ListRequest,
   pageOf,
+  RepositoryFilter,
   Revision,
   Timestamp,
 } from './common.ts';
@@ -131,6 +132,7 @@ export const registerAgent = call('orchestrator', 'agent.register', {
 export const listAgents = call('orchestrator', 'agent.list', {
   request: z.strictObject({
     ...ListRequest,
+    ...RepositoryFilter,
     status: z.enum(AGENT_STATUSES).optional(),
     role: z.string().optional(),
     source: z.enum(AGENT_SOURCES).optional(),
@@ -139,7 +141,7 @@ export const listAgents = call('orchestrator', 'agent.list', {
   reply: pageOf(AgentView).extend({ discovered_count: z.int().min(0) }),
   errors: [],
   description:
-    'Agents and profiles, newest first; `discovered_count` is the number of all agents, registered or found on the network',
+    'Agents and profiles, newest first; `discovered_count` is the number of all agents, registered or found on the network. With `repository_ids`, list and number have only the agents that were started for these repositories',
 });
 export const getAgent = call('orchestrator', 'agent.get', {
   request: z.strictObject({ agent_id: AgentId }),
@@ -147,6 +149,16 @@ export const getAgent = call('orchestrator', 'agent.get', {
   errors: ['not_found'],
   description: 'One agent',
 });
+export const listAgentRepositories = call('orchestrator', 'agent.list_repositories', {
+  request: z.strictObject({ agent_id: AgentId }),
+  reply: z.object({
+    deployed_for: Id.nullable().describe('The repository that the agent was started for'),
+    assigned_to: z.array(Id).describe('The repositories of the tasks that it got while it was running'),
+  }),
+  errors: [],
+  description: 'The repositories that an agent has worked for. An unknown agent has none',
+});
+
 /** What the agent of a profile calls through the model relay. */
 export const ProfileModel = z.object({
   profile: z.string(),

@@ -1,7 +1,7 @@
 /** The life of a Design Brief, from its council to the verified product. Its id is that of its task. */
 import * as z from 'zod';
 import { CriterionId } from './acceptance.ts';
-import { ById, Id, ListRequest, pageOf, Revision, Timestamp } from './common.ts';
+import { ById, Id, ListRequest, pageOf, RepositoryFilter, Revision, Timestamp } from './common.ts';
 import { call, entityEvent } from './define.ts';
 import { AdoptedComment, BriefStage, BriefSummary, Criterion, StepKind, StepStatus } from './project.ts';
 import { PullRequestView, TaskOrder } from './tasks.ts';
@@ -93,7 +93,12 @@ export const briefChanged = entityEvent(
 );
 
 export const listBriefs = call('monitor', 'brief.list', {
-  request: z.strictObject({ ...ListRequest, repository_id: Id.optional(), stage: BriefStage.optional() }),
+  request: z.strictObject({
+    ...ListRequest,
+    ...RepositoryFilter,
+    repository_id: Id.optional(),
+    stage: BriefStage.optional(),
+  }),
   reply: pageOf(BriefView),
   errors: [],
   description: 'Design Briefs with their steps and criteria, newest first',

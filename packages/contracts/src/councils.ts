@@ -7,6 +7,7 @@ import {
   Id,
   ListRequest,
   pageOf,
+  RepositoryFilter,
   Revision,
   RoleId,
   Sha256,
@@ -246,6 +247,7 @@ export const opportunities = message(
 export const listCouncils = call('council', 'council.list', {
   request: z.strictObject({
     ...ListRequest,
+    ...RepositoryFilter,
     status: z.enum(COUNCIL_STATUSES).optional(),
     task_id: Id.optional(),
   }),

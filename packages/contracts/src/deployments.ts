@@ -1,5 +1,15 @@
 import * as z from 'zod';
-import { AgentId, ById, Id, ListRequest, pageOf, Revision, RoleId, Timestamp } from './common.ts';
+import {
+  AgentId,
+  ById,
+  Id,
+  ListRequest,
+  pageOf,
+  RepositoryFilter,
+  Revision,
+  RoleId,
+  Timestamp,
+} from './common.ts';
 import { call, entityEvent } from './define.ts';
 
 /**
@@ -103,6 +113,7 @@ export const deploymentRemoved = entityEvent('deployment', 'removed', Deployment
 export const listDeployments = call('orchestrator', 'deployment.list', {
   request: z.strictObject({
     ...ListRequest,
+    ...RepositoryFilter,
     owner_id: Id.optional(),
     task_id: Id.optional(),
     status: z.enum(DEPLOYMENT_STATES).optional(),

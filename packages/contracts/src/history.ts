@@ -1,6 +1,6 @@
 /** The stored changes of entities. Each service that owns entities returns those of its own. */
 import * as z from 'zod';
-import { Id, LIST_ITEMS_MAX, Revision, Timestamp } from './common.ts';
+import { Id, LIST_ITEMS_MAX, RepositoryFilter, Revision, Timestamp } from './common.ts';
 import { call } from './define.ts';
 
 /** A hybrid logical clock with all its bits. These texts sort by time, over all services. */
@@ -24,6 +24,7 @@ export const HistoryQuery = z.strictObject({
   id: Id.describe('Of any entity. A task, council or team includes what was created for it'),
   limit: z.int().min(1).max(LIST_ITEMS_MAX).default(LIST_ITEMS_MAX),
   cursor: Hlc.optional().describe('The `next_cursor` of the page before'),
+  ...RepositoryFilter,
 });
 export const HistoryPage = z.object({
   items: z.array(HistoryEntry).max(LIST_ITEMS_MAX),

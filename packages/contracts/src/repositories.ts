@@ -1,5 +1,14 @@
 import * as z from 'zod';
-import { ById, Id, LIST_ITEMS_MAX, ListRequest, pageOf, Revision, Timestamp } from './common.ts';
+import {
+  ById,
+  Id,
+  LIST_ITEMS_MAX,
+  ListRequest,
+  pageOf,
+  RepositoryFilter,
+  Revision,
+  Timestamp,
+} from './common.ts';
 import { call, entityEvent, plainEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
@@ -138,7 +147,11 @@ export const addRepository = keyedCall('monitor', 'repository.add', {
     'Starts to monitor a repository: creates labels, installs the webhook if allowed, and starts the first scan',
 });
 export const listRepositories = call('monitor', 'repository.list', {
-  request: z.strictObject({ ...ListRequest, sync_status: z.enum(REPOSITORY_STATUSES).optional() }),
+  request: z.strictObject({
+    ...ListRequest,
+    ...RepositoryFilter,
+    sync_status: z.enum(REPOSITORY_STATUSES).optional(),
+  }),
   reply: pageOf(RepositoryView),
   errors: [],
   description: 'Monitored repositories, newest first',

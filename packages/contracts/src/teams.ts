@@ -7,6 +7,7 @@ import {
   ListRequest,
   pageOf,
   Priority,
+  RepositoryFilter,
   Revision,
   Timestamp,
 } from './common.ts';
@@ -312,6 +313,7 @@ export type CompositionDecision = z.infer<typeof CompositionDecision>;
 export const listTeams = call('composer', 'team.list', {
   request: z.strictObject({
     ...ListRequest,
+    ...RepositoryFilter,
     status: z.enum(TEAM_STATUSES).optional(),
     task_id: Id.optional(),
   }),

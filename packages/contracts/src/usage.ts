@@ -1,6 +1,6 @@
 /** What agents spend on language models. The gateway reserves the cost of each call before it, and settles it after it. */
 import * as z from 'zod';
-import { Id, LIST_ITEMS_MAX } from './common.ts';
+import { Id, LIST_ITEMS_MAX, RepositoryFilter } from './common.ts';
 import { call } from './define.ts';
 import { text } from './text.ts';
 
@@ -129,6 +129,7 @@ export const usageSummary = call('orchestrator', 'usage.summary', {
     task_id: Id.optional(),
     brief_id: Id.optional().describe('The calls of the councils and all steps of this Design Brief'),
     repository: text(200).min(1).optional().describe('owner/name'),
+    ...RepositoryFilter,
     day: z.iso.date().optional().describe('In UTC'),
     by: z.enum(USAGE_GROUPS).default('model').describe('What one item of the list counts'),
   }),
@@ -144,7 +145,9 @@ export const usageSummary = call('orchestrator', 'usage.summary', {
       .describe('The models that had no price when they were called, the most expensive first'),
     budgets: z
       .array(BudgetView)
-      .describe('Of the present day and month, and of the given task and repository'),
+      .describe(
+        'Of the present day and month, and of the given task and repository. With `repository_ids`, only those that belong to these repositories',
+      ),
     project_budget: ProjectBudget.optional().describe('With `brief_id` and without `task_id`'),
   }),
   errors: [],

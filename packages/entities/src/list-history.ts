@@ -8,14 +8,22 @@ type Call = typeof history.listMonitorHistory;
 export interface ListHistoryOptions {
   readonly db: Kysely<DB>;
   readonly service: OutboxService;
-  /** Finds the entity with this id and the entities that belong to it, each with a name for people. */
-  readonly findEntities: (id: string) => Promise<readonly { readonly id: string; readonly name: string }[]>;
+  /** Finds the entity with this id and the entities that belong to it, each with a name for people. With `repositoryIds`, only those of these repositories. */
+  readonly findEntities: (
+    id: string,
+    repositoryIds: readonly string[] | undefined,
+  ) => Promise<readonly { readonly id: string; readonly name: string }[]>;
 }
 
 /** Serves the stored changes of the entities of one service. */
 export function listHistory({ db, service, findEntities }: ListHistoryOptions) {
-  return async ({ id, limit, cursor }: RequestOf<Call>): Promise<ReplyOf<Call>> => {
-    const names = new Map((await findEntities(id)).map((entity) => [entity.id, entity.name]));
+  return async ({
+    id,
+    limit,
+    cursor,
+    repository_ids: repositoryIds,
+  }: RequestOf<Call>): Promise<ReplyOf<Call>> => {
+    const names = new Map((await findEntities(id, repositoryIds)).map((entity) => [entity.id, entity.name]));
     const rows = await readHistory(db, service, [...names.keys()], { limit: limit + 1, before: cursor });
     const items = rows.slice(0, limit).map(({ entityType, entityId, at, input: _input, ...row }) => ({
       ...row,

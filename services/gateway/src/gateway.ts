@@ -43,6 +43,8 @@ import { endOfRelays } from './relay/forward.ts';
 import { serveRelays } from './relay/serve-relays.ts';
 import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
+import { limitEvents, limitTranscript } from './scope/limited-sources.ts';
+import { RepositoryFinder } from './scope/repository-finder.ts';
 import { LimitedTokens } from './sign-in/limited-tokens.ts';
 import { spanForwarder } from './spans/span-forwarder.ts';
 import { transcriptOf } from './transcripts/transcript-feed.ts';
@@ -83,12 +85,13 @@ const REGISTER_PATH = '/api/v1/agents/register';
 function serveStreams(
   options: Pick<GatewayOptions, 'bus' | 'log' | 'stopping'> & {
     readonly feed: EventFeed;
+    readonly finder: RepositoryFinder;
     readonly beats: BeatSubscriber;
     readonly metrics: GatewayMetrics;
     readonly checks: readonly RequestHandler[];
   },
 ): Router {
-  const { bus, log, stopping, feed, beats, metrics, checks } = options;
+  const { bus, log, stopping, feed, finder, beats, metrics, checks } = options;
   const shared = {
     log,
     stopping,
@@ -96,11 +99,20 @@ function serveStreams(
     readers: metrics.readers,
     onCut: (reason: 'slow' | 'expired') => metrics.readersCut.inc({ reason }),
   };
-  const events = serveEvents({ ...shared, who: 'any', beats, sourceOf: () => feed });
+  const events = serveEvents({
+    ...shared,
+    who: 'any',
+    beats,
+    sourceOf: (_request, reader) => Promise.resolve(reader ? limitEvents(feed, reader, finder) : feed),
+  });
   const transcripts = serveEvents({
     ...shared,
     who: 'people',
-    sourceOf: (request) => transcriptOf(bus, String(request.params['agentID'])),
+    sourceOf: async (request, reader) => {
+      const agentId = String(request.params['agentID']);
+      const source = transcriptOf(bus, agentId);
+      return reader ? limitTranscript(source, agentId, reader, { bus, finder }) : source;
+    },
   });
   const router = Router();
   // Without this route, express would answer HEAD with the GET handler, and open a stream that nobody reads.
@@ -197,7 +209,8 @@ export function buildGateway(options: GatewayOptions): Gateway {
       limit: limits.general,
     }),
   );
-  app.use(serveStreams({ ...options, feed, beats, metrics, checks }));
+  const finder = new RepositoryFinder(bus);
+  app.use(serveStreams({ ...options, feed, finder, beats, metrics, checks }));
   const webhook = { format: giteaWebhooks, path: config.webhookPath, secrets: config.webhookSecrets };
   app.use(serveWebhook({ ...webhook, bus, log, metrics, limits }));
   const mask = secretMask(() => [...knownSecrets(config), credentials.lastToken ?? '']);
@@ -219,6 +232,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
         tokens,
         forwardSpans: spanForwarder(options.collector, log),
       },
+      finder,
       limit: limits.general,
       authenticate,
       onUnknownField: (route) => metrics.unknownFields.inc({ route }),

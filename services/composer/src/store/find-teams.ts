@@ -1,12 +1,13 @@
-import { type DB } from '@whoosh/db';
+import { type DB, isTaskInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 
 /** Finds a team by its id, or the teams of a task, for their history. */
 export function findTeams(db: Kysely<DB>) {
-  return async (id: string) =>
+  return async (id: string, repositoryIds?: readonly string[]) =>
     await db
       .selectFrom('teams')
       .select(['id', 'name'])
       .where((where) => where.or([where('id', '=', id), where('task_id', '=', id)]))
+      .where(isTaskInRepositories('teams.task_id', repositoryIds))
       .execute();
 }

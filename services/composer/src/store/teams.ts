@@ -1,6 +1,6 @@
 import { CallError, type Page, type teams } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { type DB, readSnapshot } from '@whoosh/db';
+import { type DB, isTaskInRepositories, readSnapshot } from '@whoosh/db';
 import { type Kysely, type Transaction } from 'kysely';
 import { type Decision } from '../domain/match.ts';
 import { type Team, type TeamStatus } from '../domain/team.ts';
@@ -104,12 +104,14 @@ export class TeamStore {
     request: PageOptions & {
       status?: teams.TeamView['status'] | undefined;
       task_id?: string | undefined;
+      repository_ids?: readonly string[] | undefined;
     },
   ): Promise<Page<{ id: string }>> {
     const { status, task_id: taskId } = request;
     const query = db
       .selectFrom('teams')
       .select('id')
+      .where(isTaskInRepositories('teams.task_id', request.repository_ids))
       .$if(status !== undefined, (all) => all.where('status', '=', status ?? ''))
       .$if(taskId !== undefined, (all) => all.where('task_id', '=', taskId ?? ''));
     return await readPage(query, request);

@@ -1,12 +1,13 @@
-import { type DB } from '@whoosh/db';
+import { type DB, isTaskInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 
 /** Finds a council by its id, or the councils of a task, for their history. */
 export function findCouncils(db: Kysely<DB>) {
-  return async (id: string) =>
+  return async (id: string, repositoryIds?: readonly string[]) =>
     await db
       .selectFrom('councils')
       .select(['id', 'title as name'])
       .where((where) => where.or([where('id', '=', id), where('task_id', '=', id)]))
+      .where(isTaskInRepositories('councils.task_id', repositoryIds))
       .execute();
 }

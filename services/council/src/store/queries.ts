@@ -1,6 +1,6 @@
 import { type Page } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { type DB } from '@whoosh/db';
+import { type DB, isTaskInRepositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql } from 'kysely';
 import { type ArtifactKind, type CouncilStatus } from '../domain/council.ts';
@@ -16,12 +16,17 @@ export class CouncilQueries {
 
   /** The ids of one page. */
   async page(
-    request: PageOptions & { status?: CouncilStatus | undefined; task_id?: string | undefined },
+    request: PageOptions & {
+      status?: CouncilStatus | undefined;
+      task_id?: string | undefined;
+      repository_ids?: readonly string[] | undefined;
+    },
   ): Promise<Page<{ id: string }>> {
     const { status, task_id: taskId } = request;
     const query = this.#db
       .selectFrom('councils')
       .select('id')
+      .where(isTaskInRepositories('councils.task_id', request.repository_ids))
       .$if(status !== undefined, (all) => all.where('status', '=', status ?? ''))
       .$if(taskId !== undefined, (all) => all.where('task_id', '=', taskId ?? ''));
     return await readPage(query, request);

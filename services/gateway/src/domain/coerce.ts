@@ -1,7 +1,7 @@
 import * as z from 'zod';
 
 /**
- * Converts the texts of a path or a query to the types of the schema's fields: numbers and booleans. A text that cannot be converted
+ * Converts the texts of a path or a query to the types of the schema's fields: numbers, booleans, and lists with commas. A text that cannot be converted
  * stays a text. The schema then rejects it with its own message.
  */
 export function coerceTexts(
@@ -19,6 +19,7 @@ export function coerceTexts(
 function coerceText(field: z.core.$ZodType, text: string): unknown {
   if (field instanceof z.ZodNumber) return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
   if (field instanceof z.ZodBoolean) return text === 'true' ? true : text === 'false' ? false : text;
+  if (field instanceof z.ZodArray) return text === '' ? [] : text.split(',');
   return text;
 }
 

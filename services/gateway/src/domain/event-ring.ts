@@ -3,6 +3,8 @@ import { type Frame } from './sse.ts';
 
 export interface StoredFrame extends Frame {
   readonly id: number;
+  /** For a part of a transcript: the deployment or assignment in which the agent has sent it. Clients do not get it. */
+  readonly seatId?: string | undefined;
 }
 
 /**

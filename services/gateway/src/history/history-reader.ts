@@ -1,12 +1,8 @@
 import { type Bus } from '@whoosh/bus';
-import { CallError, history } from '@whoosh/contracts';
+import { CallError, history, type RequestOf } from '@whoosh/contracts';
 import { mergeHistory } from '../domain/merge-history.ts';
 
-interface HistoryQuery {
-  readonly id: string;
-  readonly limit: number;
-  readonly cursor?: string | undefined;
-}
+type HistoryQuery = RequestOf<typeof history.listMonitorHistory>;
 
 /** Collects the stored changes of an entity from all services that own entities. */
 export class HistoryReader {

@@ -71,7 +71,8 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
       description:
         'Needs: any valid token. `id` is the sequence in the stream, `event` the type, and `data` the CloudEvent. ' +
         'After a lost connection, send the last `id` as Last-Event-ID to get the missed events. ' +
-        'The event `reset` means that they are no longer stored. Load the lists again then.',
+        'The event `reset` means that they are no longer stored. Load the lists again then. ' +
+        'A caller who is limited to repositories gets only their events, BarReports without descriptions, and `reset` when its rights change.',
       parameters: [
         {
           name: 'Last-Event-ID',
@@ -103,7 +104,8 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
       summary: 'Sends what a coding agent says and does, as Server-Sent Events, from the beginning',
       description:
         'Needs: admin or user. Each event `transcript` has one part. After a lost connection, send the last `id` as Last-Event-ID to ' +
-        'continue. WHOOSH keeps transcripts for 30 days, without the secrets that it knows.',
+        'continue. WHOOSH keeps transcripts for 30 days, without the secrets that it knows. ' +
+        'A caller who is limited to repositories gets only the parts about them, and 404 for an agent that has not worked there. When it loses the access, the stream sends `reset` and ends.',
       parameters: [
         { name: 'agentID', in: 'path', required: true, schema: { type: 'string' } },
         {
@@ -119,6 +121,7 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
           content: { 'text/event-stream': { schema: { type: 'string' } } },
         },
         ...STREAM_ERRORS,
+        ...errorResponses(['not_found']),
       },
     },
   },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { CALLS, ERRORS } from '@whoosh/contracts';
-import { ACCESS } from '../domain/access.ts';
+import { ACCESS, isAllowed } from '../domain/access.ts';
 import { ROUTES } from '../routes/table.ts';
 import { splitRequest } from '../routes/route.ts';
 import { openApiDocument } from './openapi.ts';
@@ -44,6 +44,7 @@ describe('the table of routes', () => {
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
+      'agent.list_repositories',
       'agent.list_shared_files',
       'deployment.set_run',
       'git.get_push_refusal',
@@ -83,6 +84,34 @@ describe('the table of routes', () => {
     for (const { operation, progressAt } of changes) {
       expect([operation, readable.has(progressAt ?? 'none')]).toEqual([operation, true]);
     }
+  });
+
+  test('says for each route of the role user what a limited caller gets', () => {
+    const open = ROUTES.filter(({ who }) => isAllowed(who, { kind: 'user', id: 'ada', role: 'user' }));
+    expect(open.filter(({ limited }) => limited === undefined).map(({ operation }) => operation)).toEqual([]);
+  });
+
+  test('gives the gateway what it needs to enforce each limit', () => {
+    const incomplete = ROUTES.filter(({ limited, request, params = {} }) =>
+      limited === 'filtered'
+        ? !('repository_ids' in request.shape)
+        : typeof limited === 'object' && Object.keys(params).length === 0,
+    );
+    expect(incomplete.map(({ operation }) => operation)).toEqual([]);
+  });
+
+  test('lets a limited caller change only work, and only with write access', () => {
+    const changes = ROUTES.filter(
+      ({ method, limited = 'refused' }) => method !== 'get' && limited !== 'refused',
+    );
+    expect(Object.fromEntries(changes.map(({ operation, limited }) => [operation, limited]))).toEqual({
+      createIssue: { write: 'repository' },
+      cancelTask: { write: 'task' },
+      retryTask: { write: 'task' },
+      replyToTask: { write: 'task' },
+      cancelCouncil: { write: 'council' },
+      setTeamStatus: { write: 'team', refuse: expect.any(Function) as unknown },
+    });
   });
 
   test('requires a special role for each change', () => {
@@ -218,6 +247,9 @@ describe('the OpenAPI document', () => {
       'cursor',
       'sort',
       'repository_id',
+      'repository_ids',
+      'q',
+      'state',
       'number',
       'status',
       'kind',

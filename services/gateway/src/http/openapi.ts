@@ -15,6 +15,7 @@ import {
 } from '@whoosh/contracts';
 import { ACCESS } from '../domain/access.ts';
 import { type HttpCode } from '../domain/failure.ts';
+import { describeLimitedAccess } from '../domain/limited-access.ts';
 import { agentScopeOf, inputOf, keepsKey, splitRequest, type Route } from '../routes/route.ts';
 import { errorResponses } from './openapi-errors.ts';
 import { EXTRA_PATHS } from './openapi-extra.ts';
@@ -118,7 +119,7 @@ function operationOf(route: Route, schemaOf: SchemaOf): Json {
     operationId: route.operation,
     tags: [route.tag],
     summary: route.description,
-    description: `Needs: ${ACCESS[route.who].label}.`,
+    description: `Needs: ${ACCESS[route.who].label}. ${describeLimitedAccess(route.limited)}`,
     parameters,
     ...(hasBody && {
       requestBody: {
@@ -180,6 +181,7 @@ function failures(route: Route): Json {
   const codes = new Set<HttpCode>([...ALWAYS, ...route.errors]);
   if (ACCESS[route.who].roles.length < ACCESS.any.roles.length || agentScopeOf(route) !== undefined)
     codes.add('permission_denied');
+  if (typeof route.limited === 'object') codes.add('not_found');
   if (inputOf(route) === 'body') codes.add('unsupported_media_type').add('too_large').add('request_timeout');
   if (keepsKey(route)) codes.add('idempotency_mismatch');
   if (hasProgress(route)) codes.add('outcome_unknown');
@@ -187,7 +189,8 @@ function failures(route: Route): Json {
 }
 
 function parameter(name: string, where: 'path' | 'query', schema: unknown, required: boolean): Json {
-  return { name, in: where, required, schema };
+  const isList = (schema as Json)['type'] === 'array';
+  return { name, in: where, required, schema, ...(isList && { explode: false }) };
 }
 
 function propertyOf(schema: z.ZodObject, field: string, schemaOf: SchemaOf): unknown {
@@ -265,5 +268,6 @@ const DESCRIPTION =
   'WHOOSH starts teams of AI agents for issues in Gitea.\n\n' +
   '**Lists** accept `limit` and `cursor`. They return `data.items` and `data.next_cursor`; send the latter as `cursor` to get the next page. ' +
   'A page can have fewer items than `limit`.\n\n' +
+  '**People** who have signed in with Gitea, and tokens for some repositories, are limited to repositories. Each operation says what they get.\n\n' +
   '**Changes** that take many seconds return 202 with the status `accepted` if they are stored, and otherwise 504 with the code `outcome_unknown`. `Location` then names the path that shows the result.\n\n' +
   'Every response has the header `X-Request-ID`. Give it to your operator when you report a problem.';

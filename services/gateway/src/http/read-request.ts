@@ -14,7 +14,7 @@ export function requestReader(route: Route, onUnknownField: (field: string) => v
   const input = inputOf(route);
   const params = Object.entries(route.params ?? {});
 
-  return (request: Request): unknown => {
+  return (request: Request): Readonly<Record<string, unknown>> => {
     const path = Object.fromEntries(params.map(([name, field]) => [field, request.params[name]]));
     const pathFields = validate(fromPath, coerceTexts(fromPath, path), 'path');
     const given =

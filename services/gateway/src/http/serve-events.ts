@@ -1,11 +1,13 @@
 import { type Request, type RequestHandler, type Response } from 'express';
-import { CallError } from '@whoosh/contracts';
+import { type backbeat, CallError } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
 import { type Access } from '../domain/access.ts';
 import { limitedSeatOf } from '../domain/agent-scope.ts';
 import { type StoredFrame } from '../domain/event-ring.ts';
+import { ALL_RIGHTS, type Rights } from '../domain/rights.ts';
 import { lastEventId, SSE_HEARTBEAT, sseFrame, type Frame } from '../domain/sse.ts';
 import { type BeatSubscriber } from '../events/beat-subscriber.ts';
+import { redactReport } from '../scope/domain/redact.ts';
 import { authorize } from './authorize.ts';
 import { type Log } from './error-handler.ts';
 
@@ -20,6 +22,7 @@ const END_WAIT_MS = 2_000;
 const RETRY_MS = 2_000;
 /** The maximum delay of a timer. A stream ends then, even if its token is valid for longer, and the client reconnects. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
+const RESET = sseFrame({ event: 'reset', data: '{}' });
 
 export interface SubscribeOptions {
   /** The last frame that the client has. */
@@ -28,6 +31,8 @@ export interface SubscribeOptions {
   readonly replay: (frame: StoredFrame) => Promise<void>;
   /** Aborts when the client has disconnected. */
   readonly signal: AbortSignal;
+  /** Tells the client to discard what it has, and to load it again. */
+  readonly reset: () => void;
   /** Ends the response. The client reconnects. */
   readonly end: () => void;
 }
@@ -41,9 +46,17 @@ export interface FrameSource {
   subscribe(live: (frame: StoredFrame) => void, options: SubscribeOptions): Promise<() => void>;
 }
 
+/** The rights of a reader that can change while the stream is open. */
+export interface ReaderRights {
+  /** The rights when the stream was opened. */
+  readonly rights: Rights;
+  readonly readRights: () => Promise<Rights>;
+}
+
 export interface EventStreamOptions {
   readonly who: Access;
-  readonly sourceOf: (request: Request) => FrameSource;
+  /** With `reader`, the source must leave out the frames of other repositories. */
+  readonly sourceOf: (request: Request, reader: ReaderRights | undefined) => Promise<FrameSource>;
   /** Undefined: the stream has no beats. */
   readonly beats?: BeatSubscriber | undefined;
   readonly log: Log;
@@ -57,12 +70,15 @@ export interface EventStreamOptions {
 export function serveEvents(options: EventStreamOptions): RequestHandler {
   let open = 0;
   return async (request, response) => {
-    const { expiresAtMs, principal } = authorize(options.who, request, response);
+    const { expiresAtMs, principal, readRights } = authorize(options.who, request, response, {
+      limited: 'filtered',
+    });
     if (limitedSeatOf(principal) !== undefined)
       throw new CallError('permission_denied', 'Agents that WHOOSH has started may not read all events.');
     const after = lastIdOf(request);
     const beats = wantsBeats(request, options.beats !== undefined) ? options.beats : undefined;
-    const source = options.sourceOf(request);
+    const rights = (await readRights?.()) ?? ALL_RIGHTS;
+    const source = await options.sourceOf(request, readRights && { rights, readRights });
     if (!source.isOpen || options.stopping.aborted)
       throw new CallError('unavailable', 'The event stream is unavailable. Try again later.');
     const isGone = await isGap(source, after);
@@ -71,10 +87,20 @@ export function serveEvents(options: EventStreamOptions): RequestHandler {
         'resource_exhausted',
         `This gateway already serves ${READERS_MAX} event streams. Close one, or try again later.`,
       );
+    // The client can disconnect during the waits above, and the reader would then wait forever for `close`.
+    if (request.socket.destroyed) return;
     open += 1;
     options.readers.inc();
     try {
-      await new Reader(request, response, options).run({ source, after, isGone, beats, expiresAtMs });
+      const isLimited = rights.kind === 'limited';
+      await new Reader(request, response, options).run({
+        source,
+        after,
+        isGone,
+        beats,
+        expiresAtMs,
+        isLimited,
+      });
     } finally {
       open -= 1;
       options.readers.dec();
@@ -88,6 +114,7 @@ interface StreamRequest {
   readonly isGone: boolean;
   readonly beats: BeatSubscriber | undefined;
   readonly expiresAtMs: number | undefined;
+  readonly isLimited: boolean;
 }
 
 /** One open event stream. Ends when the client disconnects or is too slow, its token expires, or the process stops. */
@@ -117,11 +144,12 @@ class Reader {
       const stop = () => this.#end();
       stopping.addEventListener('abort', stop);
       cleanups.push(() => stopping.removeEventListener('abort', stop));
-      if (beats) cleanups.push(this.#followBeats(beats));
+      if (beats) cleanups.push(this.#followBeats(beats, wanted.isLimited));
       const live = (frame: Frame) => this.#send(sseFrame(frame));
       const replay = async (frame: Frame) => this.#sendPatiently(sseFrame(frame));
       const after = wanted.isGone ? undefined : wanted.after;
-      cleanups.push(await source.subscribe(live, { after, replay, signal, end: stop }));
+      const reset = () => this.#send(RESET);
+      cleanups.push(await source.subscribe(live, { after, replay, signal, reset, end: stop }));
       if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
     } finally {
       for (const cleanup of cleanups) cleanup();
@@ -136,12 +164,15 @@ class Reader {
     response.setHeader('X-Accel-Buffering', 'no');
     response.write(`retry: ${RETRY_MS}\n\n`);
     // The stream no longer contains the missed events, so the client must load the lists again.
-    if (wanted.isGone) response.write(sseFrame({ event: 'reset', data: '{}' }));
+    if (wanted.isGone) response.write(RESET);
   }
 
-  #followBeats(beats: BeatSubscriber): () => void {
+  #followBeats(beats: BeatSubscriber, isLimited: boolean): () => void {
     if (beats.frame) this.#send(sseFrame({ event: 'beat', data: JSON.stringify(beats.frame) }));
-    return beats.listen((event, body) => this.#send(sseFrame({ event, data: JSON.stringify(body) })));
+    return beats.listen((event, body) => {
+      const shown = isLimited && event === 'report' ? redactReport(body as backbeat.BarReport) : body;
+      this.#send(sseFrame({ event, data: JSON.stringify(shown) }));
+    });
   }
 
   #endAt(expiresAtMs: number | undefined): () => void {

@@ -1,9 +1,14 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
 import { CallError, type Principal } from '@whoosh/contracts';
+import { isAllowed } from '../domain/access.ts';
 import { HttpError } from '../domain/failure.ts';
+import { LIMITED_REFUSAL } from '../domain/limited-access.ts';
+import { ALL_RIGHTS } from '../domain/rights.ts';
 import { type RouteContext } from '../route-context.ts';
 import { byPath } from '../routes/path-order.ts';
 import { agentScopeOf, inputOf, keepsKey, type Method, type Route } from '../routes/route.ts';
+import { limitRequest } from '../scope/limit-request.ts';
+import { type RepositoryFinder } from '../scope/repository-finder.ts';
 import { authorize } from './authorize.ts';
 import { callOnce, callWithFittingPage } from './call-service.ts';
 import { type Caller } from './caller.ts';
@@ -18,6 +23,7 @@ import { noStore } from './security-headers.ts';
 export interface RouterOptions {
   readonly caller: Caller;
   readonly context: RouteContext;
+  readonly finder: RepositoryFinder;
   /** The general rate limit. */
   readonly limit: RequestHandler;
   readonly authenticate: RequestHandler;
@@ -31,7 +37,7 @@ export function expressPath(path: string): string {
 
 /**
  * Creates the router of the table. Each request passes the same steps: route name, authentication, rate limit, authorization,
- * body, validation, call, response. A caller without the right gets its 401 or 403 before the body is read.
+ * body, validation, limit to repositories, call, response. A caller without the right gets its 401 or 403 before the body is read.
  *
  * Each path answers other methods with 405 right after its own routes. So `GET /tasks/ingest` does not reach `/tasks/{taskID}`.
  */
@@ -80,10 +86,15 @@ function authorizeRoute(route: Route): RequestHandler {
 function routeHandler(route: Route, options: RouterOptions): RequestHandler {
   const read = requestReader(route, (field) => options.onUnknownField(route.path, field));
   return async (request, response) => {
-    const { principal } = authorize(route.who, request, response, route);
-    const input = read(request);
+    const { principal, readRights } = authorize(route.who, request, response, route);
+    let input = read(request);
+    const rights = (await readRights?.()) ?? ALL_RIGHTS;
+    const isLimited = rights.kind === 'limited';
+    if (isLimited) input = await limitRequest(route, input, rights.repositories, options.finder);
+    else if (!isAllowed(route.who, principal)) throw new CallError('permission_denied', LIMITED_REFUSAL);
     try {
-      const data = await perform(route, input, { ...options, request, principal });
+      const reply = await perform(route, input, { ...options, request, principal });
+      const data = isLimited && route.redact ? route.redact(reply as never) : reply;
       if (route.status === 202) setLocation(route, request, response);
       response.status(route.status ?? 200).json({ status: 'success', data, message: route.message });
     } catch (error) {

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { backbeat, gateway } from '@whoosh/contracts';
+import { redactBackbeatStatus, redactReports } from '../scope/domain/redact.ts';
 import { callRoute, ownRoute, type Route } from './route.ts';
 
 export const BACKBEAT_ROUTES: readonly Route[] = [
@@ -10,6 +11,8 @@ export const BACKBEAT_ROUTES: readonly Route[] = [
       who: 'any',
       tag: 'backbeat',
       operation: 'getBackbeatStatus',
+      limited: 'open',
+      redact: redactBackbeatStatus,
       message: 'Status of BACKBEAT',
     },
     {
@@ -33,6 +36,8 @@ export const BACKBEAT_ROUTES: readonly Route[] = [
       agentScope: 'all',
       tag: 'backbeat',
       operation: 'listReports',
+      limited: 'open',
+      redact: redactReports,
       message: 'BarReports',
     },
     backbeat.listReports,

@@ -11,6 +11,7 @@ export const HISTORY_ROUTES: readonly Route[] = [
       who: 'any',
       tag: 'history',
       operation: 'listHistory',
+      limited: 'filtered',
       message: 'History',
     },
     {

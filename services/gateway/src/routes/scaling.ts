@@ -3,7 +3,7 @@ import { callRoute, type Route } from './route.ts';
 
 const at = '/api/v1/scaling';
 const operations = `${at}/operations`;
-const read = { method: 'get', who: 'any', tag: 'scaling' } as const;
+const read = { method: 'get', who: 'any', limited: 'refused', tag: 'scaling' } as const;
 const write = { method: 'post', who: 'admin', tag: 'scaling' } as const;
 const one = { params: { operationID: 'id' }, path: `${operations}/{operationID}` };
 

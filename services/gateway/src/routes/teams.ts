@@ -1,7 +1,13 @@
-import { teams } from '@whoosh/contracts';
+import { type RequestOf, teams } from '@whoosh/contracts';
+import { redactDecision } from '../scope/domain/redact.ts';
 import { callRoute, type Route } from './route.ts';
 
 const team = { params: { teamID: 'id' }, tag: 'teams' };
+
+function refuseOtherEnds({ status }: RequestOf<typeof teams.setTeamStatus>): string | undefined {
+  if (status === 'cancelled') return undefined;
+  return `Only an administrator may set the status \`${status}\`. To stop the team, set \`cancelled\`.`;
+}
 
 export const TEAM_ROUTES: readonly Route[] = [
   callRoute(
@@ -11,6 +17,7 @@ export const TEAM_ROUTES: readonly Route[] = [
       who: 'any',
       tag: 'teams',
       operation: 'listTeams',
+      limited: 'filtered',
       message: 'Teams',
     },
     teams.listTeams,
@@ -35,6 +42,7 @@ export const TEAM_ROUTES: readonly Route[] = [
       who: 'any',
       tag: 'teams',
       operation: 'analyzeTask',
+      limited: 'refused',
       message: 'Task analysed',
     },
     teams.analyzeTask,
@@ -46,6 +54,7 @@ export const TEAM_ROUTES: readonly Route[] = [
       path: '/api/v1/teams/{teamID}',
       who: 'any',
       operation: 'getTeam',
+      limited: { read: 'team' },
       message: 'Team',
     },
     teams.getTeam,
@@ -69,6 +78,7 @@ export const TEAM_ROUTES: readonly Route[] = [
       path: '/api/v1/teams/{teamID}/status',
       who: 'admin',
       operation: 'setTeamStatus',
+      limited: { write: 'team', refuse: refuseOtherEnds },
       progressAt: '/api/v1/teams/{teamID}',
       message: 'Team ended',
     },
@@ -81,6 +91,8 @@ export const TEAM_ROUTES: readonly Route[] = [
       path: '/api/v1/teams/{teamID}/decision',
       who: 'any',
       operation: 'getDecision',
+      limited: { read: 'team' },
+      redact: redactDecision,
       message: 'Reasons for the composition of the team',
     },
     teams.getDecision,

@@ -10,6 +10,7 @@ export const USAGE_ROUTES: readonly Route[] = [
       agentScope: 'own_task',
       tag: 'usage',
       operation: 'getUsage',
+      limited: 'filtered',
       message: 'Usage of language models',
     },
     usage.usageSummary,

@@ -3,6 +3,7 @@ import { type Bus } from '@whoosh/bus';
 import { AgentId, STREAMS, transcripts } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
 import { type FrameSource } from '../http/serve-events.ts';
+import { SEAT_HEADER } from './transcript-store.ts';
 
 const STREAM = STREAMS.WHOOSH_TRANSCRIPTS.name;
 /** NATS deletes an unused consumer after this time. */
@@ -32,7 +33,8 @@ export function transcriptOf({ js, jsm }: Bus, agentId: string): FrameSource {
       const send = async () => {
         for await (const message of messages) {
           if (signal.aborted) return;
-          await replay({ id: message.seq, event: 'transcript', data: message.string() });
+          const seatId = message.headers?.get(SEAT_HEADER) || undefined;
+          await replay({ id: message.seq, event: 'transcript', data: message.string(), seatId });
         }
       };
       // The client reconnects and continues after the last part.

@@ -1,5 +1,5 @@
 import { type Bus, PublishRejected } from '@whoosh/bus';
-import { CallError, type Principal, STREAMS, transcripts } from '@whoosh/contracts';
+import { CallError, type Principal, seatIdOf, STREAMS, transcripts } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
 import {
   AGENT_TRANSCRIPT_BYTES_MAX,
@@ -13,6 +13,8 @@ const STREAM = STREAMS.WHOOSH_TRANSCRIPTS.name;
 const ATTEMPTS_MAX = 5;
 const BYTES_HEADER = 'Whoosh-Transcript-Bytes';
 const NOTICE_HEADER = 'Whoosh-Transcript-Notice';
+/** An agent can work for many repositories, one after another. The seat decides who may read a part. */
+export const SEAT_HEADER = 'Whoosh-Transcript-Seat';
 const LIMIT_REACHED = `This agent has reached the limit of ${AGENT_TRANSCRIPT_BYTES_MAX / 1024 / 1024} MiB for its transcript. The next entries are missing.`;
 
 type Part = transcripts.Transcript;
@@ -35,7 +37,9 @@ export class TranscriptStore {
     for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
       const last = await this.#lastOf(part.agent_id);
       const decision = limitTranscript(last?.use, masked.length, Date.now());
-      if (await this.#store(decision, part, masked, last?.sequence ?? 0)) {
+      if (
+        await this.#store(decision, { ...part, seatId: seatIdOf(principal) }, masked, last?.sequence ?? 0)
+      ) {
         if (decision.action === 'store') return { id: part.id };
         throw new CallError('resource_exhausted', LIMIT_REACHED);
       }
@@ -68,13 +72,17 @@ export class TranscriptStore {
   /** Returns false when another part was stored since the decision. */
   async #store(
     decision: TranscriptDecision,
-    { agent_id, id }: Part,
+    { agent_id, id, seatId }: Part & { readonly seatId: string | undefined },
     masked: Uint8Array,
     expectLastSubjectSequence: number,
   ): Promise<boolean> {
     if (decision.action === 'reject') return true;
     const isNotice = decision.action === 'store_notice';
-    const headers = { [BYTES_HEADER]: String(decision.bytes), ...(isNotice && { [NOTICE_HEADER]: 'true' }) };
+    const headers = {
+      [BYTES_HEADER]: String(decision.bytes),
+      ...(isNotice && { [NOTICE_HEADER]: 'true' }),
+      ...(seatId !== undefined && { [SEAT_HEADER]: seatId }),
+    };
     const subject = transcripts.transcript.subject.at({ agent: agent_id });
     const body = isNotice ? noticeOf(agent_id) : masked;
     try {

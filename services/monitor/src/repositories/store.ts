@@ -1,7 +1,7 @@
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { CallError, type Page, type repositories } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { type DB, type Repositories } from '@whoosh/db';
+import { type DB, isInRepositories, type Repositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { isMonitored, type Repository, type Scan } from './domain/repository.ts';
 
@@ -102,9 +102,16 @@ export class RepositoryStore {
 
   async list(
     db: Connection,
-    filter: PageOptions & { sync_status?: string | undefined },
+    filter: PageOptions & {
+      sync_status?: string | undefined;
+      repository_ids?: readonly string[] | undefined;
+    },
   ): Promise<Page<Repository>> {
-    let query = db.selectFrom('repositories').selectAll().where('removed_at', 'is', null);
+    let query = db
+      .selectFrom('repositories')
+      .selectAll()
+      .where('removed_at', 'is', null)
+      .where(isInRepositories('id', filter.repository_ids));
     if (filter.sync_status !== undefined) query = query.where('sync_status', '=', filter.sync_status);
     const { items, nextCursor } = await readPage(query, filter);
     return { items: items.map(fromRow), nextCursor };

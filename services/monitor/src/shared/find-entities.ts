@@ -1,13 +1,14 @@
-import { type DB } from '@whoosh/db';
+import { type DB, isInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 
 /** Finds the task or repository with this id, for its history. */
 export function findEntities(db: Kysely<DB>) {
-  return async (id: string) => {
+  return async (id: string, repositoryIds?: readonly string[]) => {
     const task = await db
       .selectFrom('tasks')
       .select(['repository', 'number', 'title'])
       .where('id', '=', id)
+      .where(isInRepositories('repository_id', repositoryIds))
       .executeTakeFirst();
     if (task !== undefined) {
       const { repository, number, title } = task;
@@ -17,6 +18,7 @@ export function findEntities(db: Kysely<DB>) {
       .selectFrom('repositories')
       .select(['id', 'full_name as name'])
       .where('id', '=', id)
+      .where(isInRepositories('id', repositoryIds))
       .execute();
   };
 }

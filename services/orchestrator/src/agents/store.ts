@@ -4,6 +4,7 @@ import { type Agents, type Database } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type Agent, type ReceivedClaim } from './domain/agent.ts';
+import { isAgentInRepositories } from '../deployments/in-repositories.ts';
 import { CLOCK_DIFFERENCE_MS_MAX } from '../time/domain/limits.ts';
 import { type LastSeen } from '../presence/domain/tracked-agents.ts';
 import { toDate, toInstant, toText } from '../time/convert.ts';
@@ -13,6 +14,7 @@ export interface AgentFilter extends PageOptions {
   readonly role?: string | undefined;
   readonly source?: Agent['source'] | undefined;
   readonly acceptsAssignments?: boolean | undefined;
+  readonly repositoryIds?: readonly string[] | undefined;
 }
 
 /** Half of the interval in which last claims are saved. */
@@ -59,8 +61,19 @@ export class AgentStore {
   }
 
   /** A page of agents and profiles. */
-  async list({ status, role, source, acceptsAssignments, ...options }: AgentFilter): Promise<Page<Agent>> {
-    let query = this.#db.selectFrom('agents').selectAll().where('removed_at', 'is', null);
+  async list({
+    status,
+    role,
+    source,
+    acceptsAssignments,
+    repositoryIds,
+    ...options
+  }: AgentFilter): Promise<Page<Agent>> {
+    let query = this.#db
+      .selectFrom('agents')
+      .selectAll()
+      .where('removed_at', 'is', null)
+      .where(isAgentInRepositories(repositoryIds));
     if (status !== undefined) query = query.where('status', '=', status);
     if (role !== undefined) query = query.where('role', '=', role);
     if (source !== undefined) query = query.where('source', '=', source);
@@ -70,12 +83,13 @@ export class AgentStore {
   }
 
   /** The number of agents, without profiles. */
-  async count(): Promise<number> {
+  async count(repositoryIds?: readonly string[]): Promise<number> {
     const { known } = await this.#db
       .selectFrom('agents')
       .select((eb) => eb.fn.countAll<string>().as('known'))
       .where('removed_at', 'is', null)
       .where('source', '<>', 'profile')
+      .where(isAgentInRepositories(repositoryIds))
       .executeTakeFirstOrThrow();
     return Number(known);
   }

@@ -8,10 +8,12 @@ import { type Deployment } from './domain/deployment.ts';
 import { CLOCK_DIFFERENCE_MS_MAX } from '../time/domain/limits.ts';
 import { type PoolAgent } from '../scaling/domain/pool.ts';
 import { toDate, toInstant } from '../time/convert.ts';
+import { isDeploymentInRepositories } from './in-repositories.ts';
 
 export interface DeploymentFilter extends PageOptions {
   readonly taskId?: string | undefined;
   readonly ownerId?: string | undefined;
+  readonly repositoryIds?: readonly string[] | undefined;
   readonly status?: Deployment['status'] | undefined;
 }
 
@@ -121,8 +123,17 @@ export class DeploymentStore {
     await trx.updateTable('deployments').set(toRow(deployment)).where('id', '=', deployment.id).execute();
   }
 
-  async list({ ownerId, taskId, status, ...options }: DeploymentFilter): Promise<Page<Deployment>> {
-    let query = this.#db.selectFrom('deployments').selectAll();
+  async list({
+    ownerId,
+    taskId,
+    status,
+    repositoryIds,
+    ...options
+  }: DeploymentFilter): Promise<Page<Deployment>> {
+    let query = this.#db
+      .selectFrom('deployments')
+      .selectAll()
+      .where(isDeploymentInRepositories(repositoryIds));
     if (ownerId !== undefined) query = query.where('owner_id', '=', ownerId);
     if (taskId !== undefined) query = query.where('task_id', '=', taskId);
     if (status !== undefined) query = query.where('status', '=', status);

@@ -18,12 +18,14 @@ export function listAgents({ agents: store, known, withLastClaim }: ListAgentsOp
   return async (request: RequestOf<typeof agents.listAgents>): Promise<ReplyOf<typeof agents.listAgents>> => {
     const { source, limit, sort, status = 'online', role, accepts_assignments: acceptsAssignments } = request;
     const cursor = checkedCursor(request.cursor);
+    const { repository_ids: repositoryIds } = request;
     const [{ unregistered }, count, stored] = await Promise.all([
-      known.match(),
-      store.count(),
+      // Agents that were only found on the network belong to no repository.
+      repositoryIds === undefined ? known.match() : { unregistered: [] },
+      store.count(repositoryIds),
       source === 'discovered'
         ? { items: [], nextCursor: null }
-        : store.list({ ...request, source, acceptsAssignments }),
+        : store.list({ ...request, source, acceptsAssignments, repositoryIds }),
     ]);
     // A found agent runs, and nothing else is known about it.
     const isListed =

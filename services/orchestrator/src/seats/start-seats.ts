@@ -4,6 +4,7 @@ import { type DB } from '@whoosh/db';
 import { type Inbox } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
 import { getSeat } from './get-seat.ts';
+import { listAgentRepositories } from './list-agent-repositories.ts';
 import { maySearch, type SearchOptions } from './may-search.ts';
 import { onOwner, type OwnersOptions } from './on-owner.ts';
 import { OwnerStore } from './owner-store.ts';
@@ -30,6 +31,7 @@ export async function startSeats(options: SeatsOptions): Promise<void> {
     agents.reportWork,
     reportWork({ deployments, assignments, workingTimes: new WorkingTimeStore(db) }),
   );
+  bus.serve(agents.listAgentRepositories, listAgentRepositories(db));
   bus.serve(agents.requestSlot, requestSlot(options));
   await inbox.consume(CONSUMERS['orchestrator-owners'], onOwner({ ...options, owners: new OwnerStore(db) }));
 }

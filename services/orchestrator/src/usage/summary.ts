@@ -1,10 +1,11 @@
 import { LIST_ITEMS_MAX, type ReplyOf, type RequestOf, usage } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type DB, isTaskInRepositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type RawBuilder, sql } from 'kysely';
-import { type BudgetLimits, budgetsOf, toUsd } from './domain/budgets.ts';
+import { type BudgetLimits, toUsd } from './domain/budgets.ts';
 import { priceAdvice } from './domain/price-overrides.ts';
 import { IS_UNSERVED } from './ledger.ts';
+import { visibleBudgets } from './visible-budgets.ts';
 
 type Filter = RequestOf<typeof usage.usageSummary>;
 type Summary = ReplyOf<typeof usage.usageSummary>;
@@ -34,6 +35,8 @@ export async function readSummary(
     .selectFrom('model_calls')
     .where('status', '<>', 'reserved')
     .where((call) => call.not(IS_UNSERVED))
+    // Not by the stored name: another repository can get it after a rename.
+    .where(isTaskInRepositories('model_calls.task_id', filter.repository_ids))
     .$if(taskId !== undefined, (query) => query.where('task_id', '=', taskId ?? ''))
     // The calls of a council under an earlier release name no brief.
     .$if(briefId !== undefined, (query) => query.where(sql<boolean>`${briefId} in (brief_id, task_id)`))
@@ -104,11 +107,11 @@ function usageView({ calls, cost, input, cache_read, cache_write, output, ...row
 async function readBudgets(
   db: Kysely<DB>,
   limits: BudgetLimits,
-  { task_id: taskId, brief_id: briefId, repository }: Filter,
+  filter: Filter,
   now: Instant,
 ): Promise<Pick<Summary, 'budgets' | 'project_budget'>> {
-  // An agent may ask for its own task, and must not learn the budget of another project that way.
-  const budgets = budgetsOf({ taskId, repository, briefId: taskId === undefined ? briefId : null }, now);
+  const budgets = await visibleBudgets(db, filter, now);
+  if (budgets.length === 0) return { budgets: [] };
   const rows = await db
     .selectFrom('model_budgets')
     .select(['scope', 'name', 'spent', 'reserved', 'refused'])

@@ -1,6 +1,6 @@
 /** The views of briefs. The monitor is the only writer of `brief_views`. */
 import { briefs, EVENT_BYTES_MAX, type Page, type project } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type DB, isInRepositories } from '@whoosh/db';
 import { type EntityType, type PageOptions, readPage } from '@whoosh/entities';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Transaction } from 'kysely';
@@ -41,9 +41,16 @@ export async function findView(db: Connection, id: string): Promise<briefs.Brief
 
 export async function listViews(
   db: Connection,
-  filter: PageOptions & { repository_id?: string | undefined; stage?: project.BriefStage | undefined },
+  filter: PageOptions & {
+    repository_id?: string | undefined;
+    repository_ids?: readonly string[] | undefined;
+    stage?: project.BriefStage | undefined;
+  },
 ): Promise<Page<briefs.BriefView>> {
-  let query = db.selectFrom('brief_views').select(['id', 'view']);
+  let query = db
+    .selectFrom('brief_views')
+    .select(['id', 'view'])
+    .where(isInRepositories('repository_id', filter.repository_ids));
   if (filter.repository_id !== undefined) query = query.where('repository_id', '=', filter.repository_id);
   if (filter.stage !== undefined) query = query.where('stage', '=', filter.stage);
   const { items, nextCursor } = await readPage(query, filter);
