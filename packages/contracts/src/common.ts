@@ -54,6 +54,8 @@ export const Principal = z.object({
   kind: z.enum(['user', 'agent', 'service', 'join', 'system']),
   id: text(200).min(1),
   role: z.enum(['admin', 'user', 'agent', 'service', 'none']),
+  /** True when Gitea has confirmed that `id` is the login of this person. The name in a token can be any text. */
+  is_gitea_login: z.boolean().optional(),
   deployment_id: Id.optional(),
   /** Instead of a deployment: the assignment that a running agent works on. */
   assignment_id: Id.optional(),

@@ -131,12 +131,6 @@ export const TaskRequest = z.object({
   goal: TaskGoal,
   gesture: z.enum(['label', 'assignment', 'mention', 'review_request']),
   by: z.string().nullable().describe('The login of the person. Null when WHOOSH itself has set the label'),
-  by_name: z
-    .string()
-    .optional()
-    .describe(
-      'Instead of `by`: the name in the token with which somebody has asked. It need not be a login in Gitea',
-    ),
   comment: z.object({ id: z.int(), body: z.string() }).optional().describe('The comment with the mention'),
   pull: z
     .object({

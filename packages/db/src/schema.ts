@@ -819,6 +819,7 @@ export interface RequestedIssues {
   number: number | null;
   repository_id: string;
   requested_by: string;
+  requester: Json | null;
   title: string;
   url: string | null;
 }
@@ -897,6 +898,7 @@ export interface TaskAttempts {
   pull_request_state: string | null;
   pull_request_url: string | null;
   request: Json | null;
+  requester: Json | null;
   result: Json | null;
   seen_base: string | null;
   seen_head: string | null;
