@@ -856,6 +856,22 @@ export interface SchemaMigrations {
   version: Int8;
 }
 
+export interface SignInSessions {
+  expires_at: Timestamp;
+  grant_key: string;
+  sealed: Buffer;
+  token_sha256: string;
+}
+
+export interface SignInSettings {
+  address: string | null;
+  changed_at: Timestamp;
+  changed_by: string;
+  client_id: string | null;
+  id: Generated<number>;
+  sealed_secret: Buffer | null;
+}
+
 export interface SlurpArtifacts {
   bytes: number;
   content: string;
@@ -1120,6 +1136,8 @@ export interface DB {
   scaling_operations: ScalingOperations;
   scaling_waves: ScalingWaves;
   schema_migrations: SchemaMigrations;
+  sign_in_sessions: SignInSessions;
+  sign_in_settings: SignInSettings;
   slurp_artifacts: SlurpArtifacts;
   slurp_forwards: SlurpForwards;
   task_attempts: TaskAttempts;

@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  69: ['sign_in_sessions', 'sign_in_settings'],
   68: ['requested_issues.requester', 'task_attempts.requester'],
   67: [
     'council_agents.is_queued',
