@@ -86,7 +86,7 @@ export const TaskEvidence = z.object({
   review: z
     .object({
       commit: z.string().nullable(),
-      outcome: z.enum(['approved', 'changes_requested', 'failed']),
+      outcome: z.enum(['approved', 'changes_requested']),
       agent: z.string(),
       summary: z.string(),
       findings: z.array(Finding),

@@ -324,12 +324,15 @@ export const getTask = call('monitor', 'task.get', {
   errors: ['not_found'],
   description: 'One task with its body',
 });
+/** The monitor replaces it with a reason that names the caller. */
+export const STOP_REASON_DEFAULT = 'an administrator stopped the work';
+
 export const cancelTask = call('monitor', 'task.cancel', {
-  request: z.strictObject({ id: Id, reason: text(500).min(1).default('an administrator stopped the work') }),
+  request: z.strictObject({ id: Id, reason: text(500).min(1).default(STOP_REASON_DEFAULT) }),
   reply: TaskView,
   errors: ['not_found', 'failed_precondition'],
   description:
-    'Ends the council or team of a task and its agents. To start again, remove the label of the issue and set it again, or mention `@whoosh`',
+    'Ends the council or team of a task and its agents. To start again, retry the task, remove the label of the issue and set it again, or mention `@whoosh`',
 });
 export const reportWait = call('monitor', 'task.report_wait', {
   request: z.strictObject({

@@ -23,6 +23,7 @@ import {
   type CommitNode,
   type CommitSignature,
   type CommitStatus,
+  type Diff,
   type Emoji,
   type Issue,
   type IssueFilter,
@@ -101,6 +102,7 @@ export interface ForgeRepository {
   readonly issues: Issues;
   readonly ci: Ci;
   readonly conflicts: Conflicts;
+  readonly diffs: Diffs;
   readonly labels: Labels;
   readonly milestones: Milestones;
   readonly pulls: PullRequests;
@@ -274,6 +276,14 @@ export interface Conflicts {
   findMergeBase(base: string, head: string): Promise<string | undefined>;
   /** The files that keep the commits from being merged. Unlike `isMergeable`, it also works for a draft. */
   list(base: string, head: string): Promise<string[] | undefined>;
+}
+
+/** Changes for people to read. A file whose lines cannot be read is listed without them. */
+export interface Diffs {
+  /** Also after the merge, and after its branch was deleted. */
+  getOfPull(number: number): Promise<Diff>;
+  /** Takes commits. A file counts as renamed only when its content is the same. */
+  getBetween(base: string, head: string): Promise<Diff>;
 }
 
 /** A merge is never repeated. When its method rejects, it may have taken effect. */

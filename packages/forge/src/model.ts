@@ -1,4 +1,5 @@
 /** What a forge reports. All times are by the forge's clock, in whole seconds. All text is free of NUL and lone surrogates. */
+import { type taskDetails } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 
 export interface Server {
@@ -233,6 +234,12 @@ export interface ChangedFile {
   readonly path: string;
   /** Null unless the file was renamed. */
   readonly previousPath: string | null;
+}
+
+export interface Diff {
+  readonly files: readonly taskDetails.DiffFile[];
+  /** False when there are too many to list. */
+  readonly hasAllFiles: boolean;
 }
 
 export interface CommitSignature {

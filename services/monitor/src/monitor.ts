@@ -172,6 +172,7 @@ export async function wireSubjects(
     access,
     comments,
     publicUrl: settings.publicUrl,
+    branchPrefix: settings.branchPrefix,
     filesMax,
     reconcileNow: pullRequests.reconcileNow,
     councilChanged: briefs.planning.councilChanged,
@@ -195,10 +196,8 @@ export async function wireSubjects(
   intake.resolve(recordIssue);
   const { webhook, checkIntervalMs } = settings;
   wireRepositories(service, { forge, webhook, checkIntervalMs, scanNow, beginGestures, endTasks });
-  bus.serve(
-    history.listMonitorHistory,
-    listHistory({ db, service: 'monitor', findEntities: findEntities(db) }),
-  );
+  const changes = listHistory({ db, service: 'monitor', findEntities: findEntities(db) });
+  bus.serve(history.listMonitorHistory, changes);
 
   return { forge, health: () => monitorHealth({ db, forge, problems, relay, inbox, connection }) };
 }

@@ -177,7 +177,7 @@ test('planned work does not wait an hour longer when the clock is set back by an
     kind: 'work',
     title: 't',
     body: '',
-    requestedBy: 'ada',
+    requester: { name: 'ada', isLogin: false },
   } as const;
   await requests.add(trx, request, { at, dueAt: at });
 

@@ -8,6 +8,7 @@ import { serverUrls } from './domain/server-urls.ts';
 import { GiteaCi } from './actions/ci.ts';
 import { GiteaBranches } from './branches.ts';
 import { GiteaConflicts } from './conflicts.ts';
+import { GiteaDiffs } from './diffs.ts';
 import { CloneDocument, RepositoryDocument, UserDocument } from './documents.ts';
 import { Api } from './http/api.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
@@ -118,6 +119,7 @@ class Gitea implements Forge {
   repository(id: number): ForgeRepository {
     const scope = this.#scope(id);
     const getOwnUser = (): Promise<User | undefined> => this.getOwnUser();
+    const pulls = new GiteaPullRequests(scope, getOwnUser);
     return {
       get: () => scope.get(),
       getWriters: () => readWriters(scope),
@@ -133,7 +135,8 @@ class Gitea implements Forge {
       conflicts: new GiteaConflicts(scope),
       labels: new GiteaLabels(scope),
       milestones: giteaMilestones(scope),
-      pulls: new GiteaPullRequests(scope, getOwnUser),
+      pulls,
+      diffs: new GiteaDiffs(scope, pulls),
       branches: new GiteaBranches(scope, getOwnUser),
       statuses: giteaStatuses(scope),
       merging: new GiteaMerging(scope),

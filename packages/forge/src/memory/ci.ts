@@ -17,7 +17,7 @@ export function memoryChecks(context: Context, commit: string): CheckList {
 }
 
 /** No branch of this forge moves, so each commit is the tip of one. */
-function branchAt(context: Context, commit: string): StoredBranch {
+export function branchAt(context: Context, commit: string): StoredBranch {
   const found = context
     .open()
     .branches.values()

@@ -4,6 +4,7 @@ import { type Forge, type ForgeRepository, type Statuses, type Webhooks, type Wr
 import { type Repository, type User } from '../model.ts';
 import { memoryCi, memoryConflicts } from './ci.ts';
 import { commit, memoryBranches, memoryPulls } from './code.ts';
+import { memoryDiffs } from './diffs.ts';
 import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
 import { memoryMerging } from './merging.ts';
 import { memoryMilestones } from './planning.ts';
@@ -178,6 +179,7 @@ function openRepository(context: Context): ForgeRepository {
     issues: memoryIssues(context),
     ci: memoryCi(context),
     conflicts: memoryConflicts(context),
+    diffs: memoryDiffs(context),
     labels: memoryLabels(context),
     milestones: memoryMilestones(context),
     pulls: memoryPulls(context),

@@ -2,6 +2,7 @@
 import { type tasks, type work } from '@whoosh/contracts';
 import { type DB, type TaskAttempts } from '@whoosh/db';
 import { type Insertable, type Selectable, type Transaction } from 'kysely';
+import { type Requester, userOf } from './domain/requester.ts';
 import { type Task } from './domain/task.ts';
 import { type Work } from './domain/work.ts';
 
@@ -11,6 +12,8 @@ export const WORK_COLUMNS = [
   'work.base_branch as work_base_branch',
   'work.files as work_files',
   'work.request as work_request',
+  'work.requester as work_requester',
+  'work.team_state as work_team_state',
   'work.head as work_head',
   'work.result as work_result',
   'work.feedback as work_feedback',
@@ -27,6 +30,8 @@ type WorkColumn =
   | 'base_branch'
   | 'files'
   | 'request'
+  | 'requester'
+  | 'team_state'
   | 'head'
   | 'result'
   | 'feedback'
@@ -52,6 +57,14 @@ export function workOf(row: WorkColumns): Work | null {
     // Only `attemptRow` writes this column.
     result: row.work_result as tasks.RoundResult | null,
   };
+}
+
+/** Only `attemptRow` and `saveTeamState` write these columns. An earlier release has stored no requester. */
+export function peopleOf(row: WorkColumns): Pick<Task, 'requester' | 'team'> {
+  const request = (row.work_request as tasks.TaskRequest | null) ?? undefined;
+  const requester = (row.work_requester as Requester | null) ?? userOf(request);
+  const team = (row.work_team_state as { readonly state: Task['team'] } | null)?.state;
+  return { ...(requester && { requester }), ...(team && { team }) };
 }
 
 /** The row of a brief has no branch, and the pull request with the plan of its council. */
@@ -85,6 +98,7 @@ export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
     branch: work?.branch ?? null,
     files: JSON.stringify(work?.files ?? []),
     request: work?.request === undefined ? null : JSON.stringify(work.request),
+    requester: task.requester === undefined ? null : JSON.stringify(task.requester),
     head: work?.head ?? null,
     result: work?.result == null ? null : JSON.stringify(work.result),
     feedback: work?.feedback ?? 0,

@@ -1,6 +1,6 @@
 /** Events of councils and teams. Each changes the status of a task and the comment on its issue, in one transaction. */
 import { type Bus } from '@whoosh/bus';
-import { type councils, deployments, type teams } from '@whoosh/contracts';
+import { type Change, type councils, deployments, type teams } from '@whoosh/contracts';
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
@@ -9,6 +9,7 @@ import { lostRoundComment, type PlacedComment, teamComment } from '../comments/d
 import { type StatusComments } from '../comments/status-comments.ts';
 import { forRequest } from '../requests/domain/request-text.ts';
 import { opensNoPullRequest } from '../requests/domain/request.ts';
+import { personOf } from './domain/requester.ts';
 import { type CouncilHappened, type Task, type TaskInput, type TeamHappened } from './domain/task.ts';
 import { teamStateOf } from './domain/team-state.ts';
 import { type TaskType } from './entity.ts';
@@ -54,6 +55,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
   return async (message) => {
     const event = inboxEvent(message);
     const [, noun = '', happened = ''] = event.type.split('.');
+    const person = personOf((event.data as { readonly change?: Change }).change?.by ?? '');
     if (noun === 'council') {
       const council = event.data as councils.CouncilView;
       // Seats and phases leave the task's state alone; the present state of the council says what it is.
@@ -65,6 +67,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
           type: 'council',
           happened: input,
           councilId: council.id,
+          ...(person !== undefined && { person }),
           revision: council.revision,
           attempt: council.attempt,
           reason: council.reason ?? council.status,
@@ -88,6 +91,7 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
           type: 'team',
           happened: input,
           teamId: team.id,
+          ...(person !== undefined && { person }),
           ...(team.queued && { queued: team.queued }),
           revision: team.revision,
           attempt: team.attempt,
@@ -97,8 +101,8 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
         (task) =>
           forRequest(
             task,
-            { happened: input, reason: team.reason },
-            teamComment(input, team, liveView) ?? lostRoundComment(team, task.work),
+            { happened: input, reason: team.reason, person },
+            teamComment(input, team, liveView, person) ?? lostRoundComment(team, task.work),
           ),
       );
     }

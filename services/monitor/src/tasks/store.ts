@@ -1,6 +1,6 @@
-import { CallError, type Page, tasks as contract, type tasks } from '@whoosh/contracts';
+import { CallError, type Page, type RequestOf, tasks as contract, type tasks } from '@whoosh/contracts';
 import { type DB, isInRepositories, type Tasks } from '@whoosh/db';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { readPage } from '@whoosh/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { followTask } from '../briefs/store.ts';
@@ -8,6 +8,7 @@ import { GestureCheckStore } from '../intake/gestures/check-store.ts';
 import { isBlocked } from '../intake/triggers/domain/blockers.ts';
 import {
   attemptRow,
+  peopleOf,
   planOf,
   endEarlierAttempts,
   saveAttempt,
@@ -15,7 +16,9 @@ import {
   workOf,
   type WorkColumns,
 } from './attempt-store.ts';
+import { taskState } from './domain/task-state.ts';
 import { isWithoutLabel, type Task } from './domain/task.ts';
+import { hasState, matchesSearch } from './search.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -142,22 +145,14 @@ export class TaskStore {
       await this.#gestureChecks.wake(trx, { repositoryId, number }, updatedAt);
   }
 
-  async list(
-    db: Connection,
-    filter: PageOptions & {
-      repository_id?: string | undefined;
-      repository_ids?: readonly string[] | undefined;
-      number?: number | undefined;
-      status?: string | undefined;
-      kind?: string | undefined;
-      unfinished?: boolean | undefined;
-    },
-  ): Promise<Page<Task>> {
+  async list(db: Connection, filter: RequestOf<typeof contract.listTasks>): Promise<Page<Task>> {
     let query = selectTasks(db).where(isInRepositories('tasks.repository_id', filter.repository_ids));
     if (filter.repository_id !== undefined) query = query.where('repository_id', '=', filter.repository_id);
     if (filter.number !== undefined) query = query.where('number', '=', filter.number);
     if (filter.status !== undefined) query = query.where('status', '=', filter.status);
     if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
+    if (filter.state !== undefined) query = query.where(hasState(filter.state));
+    if (filter.q !== undefined) query = query.where(matchesSearch(filter.q));
     if (filter.unfinished !== undefined) query = query.where(IS_UNFINISHED, '=', filter.unfinished);
     const { items, nextCursor } = await readPage(query, filter);
     return { items: items.map(fromRow), nextCursor };
@@ -254,6 +249,8 @@ export function taskView(task: Task): tasks.TaskView {
     kind: task.kind,
     issue_state: task.issueState,
     status: task.status,
+    state: taskState(task),
+    ...(task.requester && { requested_by: task.requester.name }),
     priority: task.priority,
     attempt: task.attempt,
     council_id: task.councilId,
@@ -359,6 +356,7 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     ...(row.queued !== null && { queued: row.queued as tasks.Queued }),
     providerWait: row.provider_wait as tasks.TaskWait | null,
     providerWaitEndedAt: row.provider_wait_ended_at?.getTime() ?? null,
+    ...peopleOf(row),
     work: workOf(row),
     plan: planOf(row),
     contentRevision: row.content_revision,

@@ -1,13 +1,24 @@
-import { claimedWork, CONSUMERS, git, tasks as contract, work as workContract } from '@whoosh/contracts';
+import {
+  claimedWork,
+  CONSUMERS,
+  git,
+  taskDetails,
+  tasks as contract,
+  work as workContract,
+} from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { type Inbox } from '@whoosh/outbox';
 import { listFeedback } from '../feedback/calls/list-feedback.ts';
 import { replyToTask } from '../feedback/calls/reply-to-task.ts';
+import { IssueTextStore } from '../intake/triggers/issue-text-store.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { getPushRefusal } from '../requests/get-push-refusal.ts';
+import { retryTask } from '../retries/retry-task.ts';
 import { listOverlaps } from '../rounds/list-overlaps.ts';
 import { type Service } from '../shared/service.ts';
+import { getDetails } from '../task-details/get-details.ts';
+import { getDiff } from '../task-details/get-diff.ts';
 import { getBaseResult, storeBaseResult } from './calls/base-results.ts';
 import { cancelTask } from './calls/cancel-task.ts';
 import { getPreferredProfile } from './calls/get-preferred-profile.ts';
@@ -26,6 +37,7 @@ interface Needs extends Pick<ProgressDeps, 'comments' | 'councilChanged' | 'publ
   readonly forge: Forge;
   readonly access: WriteAccess;
   readonly filesMax: number;
+  readonly branchPrefix: string;
   /** Starts the job that creates and updates pull requests. */
   readonly reconcileNow: () => void;
 }
@@ -40,6 +52,12 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   bus.serve(contract.listTasks, listTasks(db, tasks));
   bus.serve(contract.getTask, getTask(reading));
   bus.serve(contract.cancelTask, cancelTask(reading));
+  bus.serve(taskDetails.getDetails, getDetails({ ...reading, clock }));
+  bus.serve(taskDetails.getDiff, getDiff({ ...reading, forge }));
+  bus.serve(
+    taskDetails.retryTask,
+    retryTask({ ...reading, ...writing, ...needs, issueTexts: new IssueTextStore() }),
+  );
   bus.serve(contract.ingestTask, ingestTask(writing));
   bus.serve(
     workContract.getWork,

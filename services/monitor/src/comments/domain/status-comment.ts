@@ -8,6 +8,7 @@ export type CommentTopic =
   | 'order_refused'
   | 'title_missing'
   | 'work_stopped'
+  | 'retry'
   | 'blocked'
   | 'warning'
   | 'brief_status'
@@ -53,8 +54,9 @@ export function isSettled(body: string): boolean {
   return body.startsWith(SETTLED);
 }
 
-export function teamEnded(happened: 'failed' | 'cancelled', reason: string | null): string {
-  const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
+/** @param reason as Markdown */
+export function teamEnded(happened: 'failed' | 'cancelled', reason: string): string {
+  const why = reason.replace(/\.$/, '');
   return `**Team ${happened}**: ${why}. To start a new attempt, remove the label and set it again, or mention \`@whoosh\` in a comment.`;
 }
 

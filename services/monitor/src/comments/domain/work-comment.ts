@@ -4,6 +4,8 @@ import { tasks, type teams, type work } from '@whoosh/contracts';
 import { answerList, type ResultText, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { type Readiness } from '../../pull-requests/domain/readiness.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
+import { mention } from '../../tasks/domain/requester.ts';
+import { stopReason } from '../../tasks/domain/stop.ts';
 import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { sanitizeMarkdown } from './sanitize.ts';
@@ -21,11 +23,13 @@ export interface PlacedComment extends StatusComment {
 /**
  * @param happened the event, or the team's status after an event without a state of its own
  * @param liveView the address of the page that shows the agent of the current round
+ * @param person who has caused the event through the API
  */
 export function teamComment(
   happened: TeamHappened,
   team: teams.TeamView,
   liveView?: string,
+  person?: string,
 ): StatusComment | undefined {
   switch (happened) {
     case 'waiting':
@@ -36,11 +40,18 @@ export function teamComment(
       return seatComment(team, liveView);
     case 'failed':
     case 'cancelled':
-      return { topic: 'team_finished', body: teamEnded(happened, team.reason) };
+      return { topic: 'team_finished', body: teamEnded(happened, endReason(team.reason, person)) };
     default:
       // The pull request shows the rest.
       return undefined;
   }
+}
+
+/** Returns Markdown. */
+export function endReason(reason: string | null, person: string | undefined): string {
+  if (person === undefined) return escape(reason ?? 'no reason given');
+  const given = stopReason(reason ?? '', person);
+  return `${mention({ name: person, isLogin: false })} stopped the work in WHOOSH${given ? `: ${escape(given)}` : ''}`;
 }
 
 /** Why a further round has ended without a result. Otherwise, a request for changes would have no answer. */

@@ -3,8 +3,8 @@ import { CallError, type ReplyOf, type RequestOf, work as contract } from '@whoo
 import { idempotentCall } from '@whoosh/outbox';
 import { cleanText, isoTime, withoutControls } from '@whoosh/stdx';
 import { type StatusComments } from '../../comments/status-comments.ts';
+import { requesterOf } from '../../tasks/domain/requester.ts';
 import { addFeedbackIn, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
-import { readTeamState } from '../../tasks/team-state-store.ts';
 import { replyComment, whyNoAgent } from '../domain/reply.ts';
 
 interface Dependencies extends StoreFeedbackDeps {
@@ -22,21 +22,21 @@ export function replyToTask(deps: Dependencies) {
   ): Promise<ReplyOf<typeof contract.replyToTask>> => {
     const { id: taskId } = request;
     const body = withoutControls(cleanText(request.body));
-    const author = ctx.principal?.id ?? 'unknown';
+    const sender = requesterOf(ctx.principal);
     return writer.transaction(
       async (unit) => {
         const task = await taskType.lock(unit.trx, { id: taskId });
         if (task === undefined) throw new CallError('not_found', `There is no task ${taskId}.`);
         const key = { taskId, attempt: task.attempt };
-        const reason = whyNoAgent(task, await readTeamState(unit.trx, key));
+        const reason = whyNoAgent(task, task.team);
         if (reason !== undefined)
           throw new CallError('failed_precondition', `No agent would get this message. ${reason}`);
         const [id, at] = [newId(), clock.now()];
-        const message = { kind: 'comment', sourceId: `reply-${id}`, author, body } as const;
+        const message = { kind: 'comment', sourceId: `reply-${id}`, author: sender.name, body } as const;
         const feedback = await addFeedbackIn(unit, deps, task, [
           { ...message, path: null, line: null, createdAt: isoTime(at) },
         ]);
-        await comments.ensureIn(unit, key, replyComment(id, author, body));
+        await comments.ensureIn(unit, key, replyComment(id, sender, body));
         // A pull request that is ready becomes a draft again.
         await work.dueNow(unit.trx, key, at);
         unit.afterCommit(reconcileNow);

@@ -1,10 +1,12 @@
 /** Messages to the agent that come through the REST API instead of Gitea. */
 import { sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
-import { code, type StatusComment } from '../../comments/domain/status-comment.ts';
+import { type StatusComment } from '../../comments/domain/status-comment.ts';
+import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { isFinal, isOpenForWork, type Task } from '../../tasks/domain/task.ts';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
 
-const RESTART = 'To start a new attempt, mention WHOOSH on its issue, or set the label again.';
+const RESTART =
+  'To start a new attempt, retry the task, mention WHOOSH on its issue, or set the label again.';
 
 /** Why no agent would get a message. Undefined when one does, now or in a further round. */
 export function whyNoAgent(
@@ -27,7 +29,7 @@ export function whyNoAgent(
 }
 
 /** Shows the message to the people at the issue. */
-export function replyComment(id: string, sender: string, body: string): StatusComment {
-  const heading = `**Message to the agent** from ${code(sender)}, sent through WHOOSH:`;
+export function replyComment(id: string, sender: Requester, body: string): StatusComment {
+  const heading = `**Message to the agent** from ${mention(sender)}, sent through WHOOSH:`;
   return { topic: `reply_${id}`, body: `${heading}\n\n${sanitizeMarkdown(body)}` };
 }

@@ -117,7 +117,7 @@ export class GestureCheck {
     if (isWaiting) this.#waitsFor.add('blockers');
     const isAccepted =
       (isWaiting || this.#follows(label)) &&
-      (label.user !== own?.login || this.#task?.work?.request?.by !== null);
+      (label.user !== own?.login || (this.#task?.work?.request?.by !== null && !this.#task?.requester?.role));
     const reaction = isAccepted ? { issue: key.number } : undefined;
     await this.#deps.gestures.save(this.#deps.db, key, {
       entry: label.entry,

@@ -1,15 +1,10 @@
 import { type CallContext } from '@whoosh/bus';
-import {
-  CallError,
-  principalName,
-  repositories as contract,
-  type ReplyOf,
-  type RequestOf,
-} from '@whoosh/contracts';
+import { CallError, repositories as contract, type ReplyOf, type RequestOf } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { cleanText } from '@whoosh/stdx';
 import { idempotentCall } from '@whoosh/outbox';
 import { isMonitored } from '../../repositories/domain/repository.ts';
+import { requesterOf } from '../../tasks/domain/requester.ts';
 import { createIssue, type CreateIssueDeps } from './create-issue.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 
@@ -22,7 +17,7 @@ interface Dependencies extends CreateIssueDeps {
 /** The job continues a request that has not ended after this time. It is longer than the deadline of a call. */
 const INTERRUPTED_AFTER_MS = 30_000;
 
-/** Stores the request of an administrator, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
+/** Stores the request of a person, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
 export function createRequestedIssue(deps: Dependencies) {
   const { db, forge, writer, repositories, requestedIssues, clock, newId } = deps;
   return async (
@@ -42,7 +37,7 @@ export function createRequestedIssue(deps: Dependencies) {
     // A repeated call gets the id of the first one, and continues its request.
     const { id } = await writer.transaction(
       async ({ trx }) => {
-        const issue = { ...newRequest, requestedBy: principalName(ctx) };
+        const issue = { ...newRequest, requester: requesterOf(ctx.principal) };
         await requestedIssues.add(trx, issue, { at, dueAt });
         return { id: newRequest.id };
       },

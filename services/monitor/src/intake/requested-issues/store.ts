@@ -2,6 +2,7 @@ import { type DB } from '@whoosh/db';
 import { type Backoff, type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type RequestedIssue, type RequestedKind } from './domain/requested-issue.ts';
+import { type Requester } from '../../tasks/domain/requester.ts';
 import { isRowDue, retryWaitMs, timeAfter } from '../../shared/due-rows.ts';
 
 /** Longer than the job needs for one request. */
@@ -16,7 +17,7 @@ export interface StoredRequest extends RequestedIssue {
   readonly isLabelled: boolean;
 }
 
-/** The issues that administrators request in WHOOSH. The monitor is the only writer of `requested_issues`. */
+/** The issues that people request in WHOOSH. The monitor is the only writer of `requested_issues`. */
 export class RequestedIssueStore {
   /** @param dueAt when the job continues, unless the caller has finished before */
   async add(
@@ -32,7 +33,8 @@ export class RequestedIssueStore {
         kind: issue.kind,
         title: issue.title,
         body: issue.body,
-        requested_by: issue.requestedBy,
+        requested_by: `user:${issue.requester.name}`,
+        requester: JSON.stringify(issue.requester),
         due_at: new Date(dueAt),
         created_at: new Date(at),
       })
@@ -124,6 +126,27 @@ export class RequestedIssueStore {
   }
 }
 
+/** Undefined for an issue that somebody has created in Gitea. */
+export async function findRequester(
+  db: Kysely<DB>,
+  repositoryId: string,
+  number: number,
+): Promise<Requester | undefined> {
+  const row = await db
+    .selectFrom('requested_issues')
+    .select(['requested_by', 'requester'])
+    .where('repository_id', '=', repositoryId)
+    .where('number', '=', number)
+    .executeTakeFirst();
+  return row && requesterIn(row);
+}
+
+/** An earlier release has stored only the name, and accepted only administrators. */
+function requesterIn(row: Pick<Selectable<DB['requested_issues']>, 'requested_by' | 'requester'>): Requester {
+  const name = row.requested_by.replace(/^user:/, '');
+  return (row.requester as Requester | null) ?? { name, isLogin: false, role: 'admin' };
+}
+
 function isDue(now: Instant) {
   return isRowDue('due_at', now, retryWaitMs(RETRY, sql`failures`));
 }
@@ -135,7 +158,7 @@ function toRequest(row: Selectable<DB['requested_issues']>): StoredRequest {
     kind: row.kind as RequestedKind,
     title: row.title,
     body: row.body,
-    requestedBy: row.requested_by,
+    requester: requesterIn(row),
     createdAt: row.created_at.getTime(),
     number: row.number,
     url: row.url,

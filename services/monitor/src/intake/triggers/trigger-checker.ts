@@ -7,10 +7,12 @@ import { type Kysely } from 'kysely';
 import { isTrialIssue } from '../../briefs/finish/trial/store.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type Content } from '../../tasks/domain/content.ts';
+import { loginOf } from '../../tasks/domain/requester.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
+import { findRequester } from '../requested-issues/store.ts';
 import { type ReaderDeps, type RepositoryReader, checkRepository, readOnce } from './check-repository.ts';
 import { waitingText } from './domain/blockers.ts';
 import { type KnownText } from './domain/issue-text.ts';
@@ -202,12 +204,14 @@ export class TriggerChecker {
       (await this.#isOwnTrigger(id, content, user));
     const mayBeStep = isOwn || content.author === (await read.ownUser())?.login;
     const isTrial = mayBeStep && (await isTrialIssue(this.#deps.db, id, content.number ?? 0));
+    const requester = isOwn ? await findRequester(this.#deps.db, id, content.number ?? 0) : undefined;
     const request = {
       goal: isTrial ? 'answer' : 'change',
       gesture: 'label',
-      by: isOwn ? null : user,
+      by: isOwn ? loginOf(requester) : user,
     } as const;
-    return checkRepository(read, { ...trigger, request }, content, timeline.closedBy);
+    const started = { ...trigger, request, ...(requester && { requester }) };
+    return checkRepository(read, started, content, timeline.closedBy);
   }
 
   async #refusals(

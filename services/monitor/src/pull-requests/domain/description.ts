@@ -2,6 +2,7 @@
 import { type proof } from '@whoosh/contracts';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
 import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { criteriaDetails } from '../criteria/domain/criteria-text.ts';
 import { criteriaVerdict } from '../criteria/domain/step-criteria.ts';
 import { checkDetails } from './checks-text.ts';
@@ -24,7 +25,11 @@ export interface DescribedResult extends ResultText {
 }
 
 export interface DescriptionParts {
-  readonly issue: { readonly number: number; readonly title: string };
+  readonly issue: {
+    readonly number: number;
+    readonly title: string;
+    readonly requester?: Requester | undefined;
+  };
   /** Oldest first. */
   readonly results: readonly DescribedResult[];
   readonly evidence: Evidence;
@@ -49,6 +54,7 @@ export function pullRequestText(parts: DescriptionParts): { title: string; body:
     screenshots(done, evidence),
     ...details(evidence),
     recognisedList(done.findLast(({ recognised }) => recognised.length > 0)?.recognised ?? []),
+    issue.requester?.role === undefined ? '' : `Requested by ${mention(issue.requester)} in WHOOSH.`,
     `Written by ${CELL.name(newest.agent)} for this issue: closes #${issue.number}`,
   );
   return { title: title === '' ? `Issue ${issue.number}` : title, body };

@@ -3,13 +3,14 @@ import { type acceptance, type proof, work } from '@whoosh/contracts';
 import { findingsText, TRIAL_AGAIN } from '../../briefs/finish/trial/domain/findings-text.ts';
 import { codeBlock, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
 import { isQueuedText } from '../../comments/domain/seat-comment.ts';
-import { code, escape, type StatusComment } from '../../comments/domain/status-comment.ts';
+import { code, type StatusComment } from '../../comments/domain/status-comment.ts';
 import { checkDetails } from '../../pull-requests/domain/checks-text.ts';
 import { type DescribedResult, screenshotList } from '../../pull-requests/domain/description.ts';
 import { CELL } from '../../pull-requests/domain/inline-text.ts';
 import { checksVerdict, proofVerdict, weakenedVerdict } from '../../pull-requests/domain/verdicts.ts';
 import { answerList, warningList } from '../../pull-requests/domain/pull-request-text.ts';
 import { isFinal, type Task, type TeamHappened } from '../../tasks/domain/task.ts';
+import { endReason } from '../../comments/domain/work-comment.ts';
 import { type Work } from '../../tasks/domain/work.ts';
 import { goalOf, isTrial } from './request.ts';
 
@@ -105,7 +106,15 @@ function evidence(result: RequestResult): string[] {
 /** Adapts a comment about the team to a task without a label. After the end of the task, its team has nothing more to say. */
 export function forRequest(
   { work: attempt, status }: Pick<Task, 'work' | 'status'>,
-  { happened, reason }: { readonly happened: TeamHappened; readonly reason: string | null },
+  {
+    happened,
+    reason,
+    person,
+  }: {
+    readonly happened: TeamHappened;
+    readonly reason: string | null;
+    readonly person?: string | undefined;
+  },
   comment: StatusComment | undefined,
 ): StatusComment | undefined {
   if (comment === undefined || goalOf(attempt) === 'change') return comment;
@@ -118,7 +127,7 @@ export function forRequest(
     return attempt?.request?.pull
       ? { ...comment, body: comment.body.replace('this issue', 'this pull request') }
       : comment;
-  const why = escape(reason ?? 'no reason given').replace(/\.$/, '');
+  const why = endReason(reason, person).replace(/\.$/, '');
   return {
     topic: 'team_finished',
     body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${isTrial(attempt?.request) ? TRIAL_AGAIN : AGAIN}`,

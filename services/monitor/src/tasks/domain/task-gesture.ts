@@ -1,4 +1,4 @@
-/** What an assignment, a mention or a review request changes: rule T8 of `step-task.ts`. */
+/** What an assignment, a mention, a review request or a retry changes: rule T8 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
 import { plainReason, newTask, nextAttempt } from './task-reading.ts';
 import { changeTask, type GestureInput, type Task, type TaskStep } from './task.ts';
@@ -8,10 +8,14 @@ export function onGesture(task: Task | undefined, input: GestureInput): TaskStep
   switch (input.action) {
     case 'start': {
       const { trigger } = input;
-      const next = begin(task, input, { kind: 'work', notStarted: null });
-      const work = newWork(next, next.attempt, trigger) ?? null;
+      const next = begin(task, input, { kind: trigger.kind, notStarted: null });
+      const work = trigger.kind === 'work' ? (newWork(next, next.attempt, trigger) ?? null) : null;
       const { gesture = 'label', by } = trigger.request ?? {};
-      return step(task, { ...next, work }, `${gesture.replace('_', ' ')} by ${by}`, input);
+      const { requester } = trigger;
+      const reason = requester?.isRetry
+        ? `retry by ${requester.name}`
+        : `${gesture.replace('_', ' ')} by ${by}`;
+      return step(task, { ...next, work }, reason, input);
     }
     case 'wait': {
       const { reason: notStarted } = input;

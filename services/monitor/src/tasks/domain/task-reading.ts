@@ -5,6 +5,7 @@ import { labelComment, reasonToStop } from '../../intake/triggers/domain/trigger
 import { asksForWork, isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
 import { type Content, type TaskKind } from './content.ts';
+import { userOf } from './requester.ts';
 import {
   changeTask,
   isOpenForWork,
@@ -167,6 +168,7 @@ function newAttempt(task: Task, trigger: Trigger | undefined): Task {
     assignedTeamId: null,
     work: null,
     plan: null,
+    team: undefined,
     stuck: null,
     providerWait: null,
     queued: undefined,
@@ -175,8 +177,9 @@ function newAttempt(task: Task, trigger: Trigger | undefined): Task {
   return { ...kept, ...none, attempt: task.attempt + 1, ...startedBy(trigger), status: 'open' };
 }
 
-function startedBy(trigger: Trigger | undefined): Pick<Task, 'triggerEntry' | 'branchPrefix'> {
-  return { triggerEntry: trigger?.given?.entry ?? null, branchPrefix: trigger?.branchPrefix };
+function startedBy(trigger: Trigger | undefined): Pick<Task, 'triggerEntry' | 'branchPrefix' | 'requester'> {
+  const requester = trigger?.requester ?? userOf(trigger?.request);
+  return { triggerEntry: trigger?.given?.entry ?? null, branchPrefix: trigger?.branchPrefix, requester };
 }
 
 /** A new trigger for a team begins the work of this attempt, with the issue's present title. */

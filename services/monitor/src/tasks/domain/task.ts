@@ -2,6 +2,8 @@ import { type Change, type EventContract, type project, tasks } from '@whoosh/co
 import { type Instant } from '@whoosh/stdx';
 import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Content } from './content.ts';
+import { type Requester } from './requester.ts';
+import { type TeamState } from './team-state.ts';
 import { type Work } from './work.ts';
 
 export type TaskStatus = tasks.TaskView['status'];
@@ -14,6 +16,10 @@ export interface Task extends Content {
   readonly triggerEntry: number | null;
   /** Fixed when the attempt begins. Undefined: the default. */
   readonly branchPrefix?: string | undefined;
+  /** Who has asked for this attempt. Undefined for a step that its project has started. */
+  readonly requester?: Requester | undefined;
+  /** As stored when the task was read. No step of the task changes it, except that a new attempt has none. */
+  readonly team?: TeamState | undefined;
   readonly councilId: string | null;
   readonly assignedTeamId: string | null;
   /** Why its work does not start, as Markdown. The comment on the issue has the same text. */
@@ -60,6 +66,8 @@ export type TaskInput =
       readonly type: 'council';
       readonly happened: CouncilHappened;
       readonly councilId: string;
+      /** Who has caused the event through the API. */
+      readonly person?: string;
       /** The council's revision in this event. */
       readonly revision: number;
       readonly attempt: number;
@@ -70,6 +78,7 @@ export type TaskInput =
       readonly type: 'team';
       readonly happened: TeamHappened;
       readonly teamId: string;
+      readonly person?: string;
       readonly queued?: tasks.Queued | undefined;
       /** The team's revision in this event. */
       readonly revision: number;

@@ -1,6 +1,5 @@
 /** Where the team of an attempt stands. The status of the task cannot tell this: `in_review` can still be that of the round before. */
-import { type teams } from '@whoosh/contracts';
-import { type Task } from './task.ts';
+import { type tasks, type teams } from '@whoosh/contracts';
 
 export interface TeamState {
   /** No agent works, and none starts without new feedback. */
@@ -43,7 +42,7 @@ export function teamStateOf({ status, round, members, review, reason }: teams.Te
  */
 export function presentTeamState(
   stored: TeamState | undefined,
-  { status }: Pick<Task, 'status'>,
+  { status }: Pick<tasks.TaskView, 'status'>,
   results: readonly { readonly round: number; readonly outcome: string }[],
 ): TeamState {
   const isAtRest = status === 'in_review' || status === 'completed';

@@ -6,7 +6,7 @@ const issue = {
   kind: 'work',
   title: 'Add a greeting',
   body: 'Please.',
-  requestedBy: 'user:ada',
+  requester: { name: 'ada', isLogin: false },
 } as const;
 
 test.each([
@@ -24,9 +24,10 @@ test.each([
   ],
 ] as const)('%s', (_, given, title) => expect(issueText(given).title).toBe(title));
 
-test('the text names the administrator and ends with the marker', () => {
-  const { body } = issueText({ ...issue, requestedBy: 'user:`ada`' });
-  expect(body).toBe(`Please.\n\n---\nOrdered by \` ada \` in WHOOSH.\n\n${issueMarker('a1')}`);
+test('the text names the person and ends with the marker', () => {
+  const { body } = issueText({ ...issue, requester: { name: '`@ada`', isLogin: false } });
+  expect(body).toBe(`Please.\n\n---\nOrdered by \`\` \`@ada\` \`\` in WHOOSH.\n\n${issueMarker('a1')}`);
+  expect(issueText({ ...issue, requester: { name: 'ada', isLogin: true } }).body).toContain('by @ada in');
   expect(issueText({ ...issue, body: '' }).body).toMatch(/^---/);
 });
 

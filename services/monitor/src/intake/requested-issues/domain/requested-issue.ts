@@ -1,7 +1,7 @@
-/** Issues that an administrator requests in WHOOSH. The monitor creates them in Gitea, with the label that starts agents. */
+/** Issues that a person requests in WHOOSH. The monitor creates them in Gitea, with the label that starts agents. */
 import { repositories, tasks } from '@whoosh/contracts';
 import { type Content } from '../../../tasks/domain/content.ts';
-import { code } from '../../../comments/domain/status-comment.ts';
+import { mention, type Requester } from '../../../tasks/domain/requester.ts';
 
 export type RequestedKind = 'brief' | 'work';
 
@@ -10,8 +10,7 @@ export interface RequestedIssue {
   readonly kind: RequestedKind;
   readonly title: string;
   readonly body: string;
-  /** The administrator, such as `user:ada`. */
-  readonly requestedBy: string;
+  readonly requester: Requester;
 }
 
 const BRIEF_PREFIX = 'Design Brief: ';
@@ -21,14 +20,14 @@ export function labelOf(kind: RequestedKind): string {
 }
 
 /** The title and text in Gitea. A council starts only for a title with "Design Brief". */
-export function issueText({ id, kind, title, body, requestedBy }: RequestedIssue): {
+export function issueText({ id, kind, title, body, requester }: RequestedIssue): {
   readonly title: string;
   readonly body: string;
 } {
   const line = title.replaceAll(/\s+/g, ' ').trim();
   const needsPrefix = kind === 'brief' && !tasks.isBriefTitle(line);
   const whole = Array.from(needsPrefix ? BRIEF_PREFIX + line : line);
-  const origin = `Ordered by ${code(requestedBy.replace(/^user:/, ''))} in WHOOSH.`;
+  const origin = `Ordered by ${mention(requester)} in WHOOSH.`;
   return {
     title: whole.slice(0, repositories.ISSUE_TITLE_CHARACTERS_MAX).join(''),
     body: `${body.trim()}\n\n---\n${origin}\n\n${issueMarker(id)}`.trimStart(),
@@ -41,7 +40,7 @@ export function issueMarker(id: string): string {
 }
 
 /**
- * Whether the label that WHOOSH's own user has set follows the request of an administrator. Author, marker, kind and the stored request must
+ * Whether the label that WHOOSH's own user has set follows the request of a person. Author, marker, kind and the stored request must
  * match, so that no other label of this user starts agents.
  */
 export function isRequestTrigger(

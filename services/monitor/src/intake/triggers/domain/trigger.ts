@@ -7,6 +7,7 @@ import { type TimelineEvent } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { BRIEF_LABEL, isChorusLabel, WORK_LABEL } from '../../../repositories/domain/labels.ts';
 import { type Content, type TaskKind } from '../../../tasks/domain/content.ts';
+import { type Requester } from '../../../tasks/domain/requester.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { isFromBefore, type IssueText, type KnownText } from './issue-text.ts';
 
@@ -52,6 +53,8 @@ export interface Trigger {
   readonly waiting?: string;
   /** Who asks for what. Missing in old histories. */
   readonly request?: tasks.TaskRequest;
+  /** Set when a person has asked through the API. */
+  readonly requester?: Requester;
   /** The branch of a person's pull request, which gets the commits. */
   readonly branch?: string;
   /** The text that belongs to the trigger. */
