@@ -3,6 +3,7 @@
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
  */
 import { lookup } from 'node:dns/promises';
+import { readSwitch } from '@whoosh/config';
 import {
   buildImages,
   dockerCommand,
@@ -27,6 +28,7 @@ const print = (line: string) => console.log(line);
 const SETTINGS = { BACKBEAT_TEMPO_BPM: '120', WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000' };
 
 async function main(resources: AsyncDisposableStack): Promise<number> {
+  const isKept = readSwitch(process.env, 'KEEP', false);
   const docker = await dockerProgram();
   if (!process.env['DOCKER_HOST']) process.env['DOCKER_HOST'] = resources.use(await startEngine(docker)).host;
   const isManager = await dockerCommand(docker, ['info', '--format', '{{.Swarm.ControlAvailable}}']);
@@ -56,7 +58,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     WHOOSH_OPENTELEMETRY_ENABLED: 'true',
     WHOOSH_OPENTELEMETRY_JAEGER_ENDPOINT: `http://${await machineAddress(docker)}:${await freePort()}/v1/traces`,
   };
-  if (process.env['KEEP'] !== 'true') {
+  if (!isKept) {
     resources.defer(async () => await removeStack({ docker, name: options.name, deletesData: true, print }));
   }
   await rollOut({ ...options, variables, env: {}, docker, print });

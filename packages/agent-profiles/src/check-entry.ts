@@ -1,14 +1,25 @@
 /** Finds what a profile asks for and cannot get. Each sentence follows the place of the profile. */
+import { misspeltPlaceholders, nearestName } from '@whoosh/stdx';
 import { agentOfEntry, completeProfile } from './complete-profile.ts';
-import { type Entry } from './entry.ts';
+import { Entry } from './entry.ts';
 import { KNOWN_AGENT_NAMES } from './known-agents.ts';
 import { type AgentProfile } from './profile.ts';
+
+const PLACEHOLDERS = 'prompt prompt_file model model_url model_token checkout home'.split(' ');
+
+/** The end of a message about an unknown name. */
+export function didYouMean(name: string, known: readonly string[]): string {
+  const nearest = nearestName(name.toLowerCase(), known) ?? known.find((one) => name.startsWith(`${one}-`));
+  return nearest === undefined ? '' : `. Did you mean ${nearest}?`;
+}
 
 /** Returns the reasons why the profile cannot be used. */
 export function entryProblems(entry: Entry): string[] {
   const known = agentOfEntry(entry);
   if (known === undefined && entry.command === undefined) {
-    return [`the profile ${entry.id} needs a "command", or an "agent": ${KNOWN_AGENT_NAMES.join(', ')}`];
+    return [
+      `the profile ${entry.id} needs a "command", or an "agent": ${KNOWN_AGENT_NAMES.join(', ')}${didYouMean(entry.id, KNOWN_AGENT_NAMES)}`,
+    ];
   }
   if (known !== undefined && entry.provider !== undefined && !known.providers.includes(entry.provider)) {
     const possible = known.providers.join(', ') || 'none';
@@ -28,7 +39,11 @@ export function entryWarnings(entry: Entry): string[] {
   const { command, variables, files } = entry;
   const isOwnCommand = command !== undefined;
   const written = JSON.stringify([command, variables, files]);
-  const warnings: string[] = [];
+  const warnings = misspeltPlaceholders(written, PLACEHOLDERS);
+  for (const name of Object.keys(variables ?? {}).filter((key) => Object.hasOwn(Entry.shape, key)))
+    warnings.push(
+      `"${name}" below "variables" sets a variable. If you mean the key of the profile, indent it less`,
+    );
   if (entry.model === undefined && written.includes('{model}')) {
     warnings.push('{model} stays as it is, because no model is set');
   }

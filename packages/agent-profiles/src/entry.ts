@@ -11,14 +11,7 @@ const Command = z.preprocess(
   z.array(z.string().min(1), 'Expected a command line or a list of words').min(1, 'The command is empty'),
 );
 
-const McpServer = z.unknown().transform((value, context) => {
-  // A union would only report "Invalid input".
-  const isAddress = typeof value === 'object' && value !== null && 'url' in value;
-  const read = (isAddress ? McpAddress : McpProgram.extend({ command: Command })).safeParse(value);
-  if (read.success) return read.data;
-  for (const { path, message } of read.error.issues) context.addIssue({ code: 'custom', path, message });
-  return z.NEVER;
-});
+const McpServer = z.union([McpProgram.extend({ command: Command }), McpAddress]);
 
 /** One profile as a person writes it. */
 export const Entry = z.strictObject({

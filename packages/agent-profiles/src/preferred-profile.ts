@@ -1,5 +1,5 @@
-import { parseDocument } from 'yaml';
-import { cleanFile } from '@whoosh/stdx';
+import * as z from 'zod';
+import { readYaml } from '@whoosh/yaml-files';
 import { AgentProfile, profileAgentId } from './profile.ts';
 
 /**
@@ -7,8 +7,6 @@ import { AgentProfile, profileAgentId } from './profile.ts';
  * is wrong with it.
  */
 export function preferredProfile(source: string): string | undefined {
-  const document = parseDocument(cleanFile(source));
-  if (document.errors.length > 0) return undefined;
-  const id = AgentProfile.shape.id.safeParse(document.get('agent'));
-  return id.success ? profileAgentId({ id: id.data }) : undefined;
+  const { value } = readYaml(source, z.object({ agent: AgentProfile.shape.id }));
+  return value && profileAgentId({ id: value.agent });
 }

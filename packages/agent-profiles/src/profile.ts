@@ -22,7 +22,12 @@ export const McpAddress = z.strictObject({
  */
 export const AgentProfile = z.strictObject({
   /** `claude`; its id among the agents is `profile:claude`. */
-  id: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/),
+  id: z
+    .string()
+    .regex(
+      /^[a-z][a-z0-9-]{0,31}$/,
+      'an id has up to 32 small letters, digits and dashes, and begins with a letter',
+    ),
   /**
    * Program and arguments. With the protocol `command`, also `{prompt}` or `{prompt_file}`. `{node}`, `{builtin}` and `{compile_cache}` are
    * for the built-in agent.

@@ -181,13 +181,13 @@ test.each([
   ['id: pi, web_search: true', /has no web search/],
   ['id: aider, mcp_servers: {a: {command: b}}', /cannot use MCP servers/],
   ['id: own, command: "x {prompt}", mcp_servers: {a: {command: b}}', /needs the protocol acp/],
-  ['id: pi, mcp_servers: {a: {command: " "}}', /mcp_servers\.a\.command: The command is empty/],
-  ['id: pi, mcp_servers: {a: {url: "ftp://b"}}', /mcp_servers\.a\.url: /],
-  ['id: pi, mcp_servers: {a: {command: b, args: [c]}}', /mcp_servers\.a: .*"args"/],
+  ['id: pi, mcp_servers: {a: {command: " "}}', /mcp_servers\.a\.command` in line 1: The command is empty/],
+  ['id: pi, mcp_servers: {a: {url: "ftp://b"}}', /mcp_servers\.a\.url` in line 1: /],
+  ['id: pi, mcp_servers: {a: {command: b, args: [c]}}', /mcp_servers\.a\.args` in line 1: unknown key/],
   ['id: pi, api: chat', /"api" needs a "model"/],
   ['id: claude, model: m, api: chat', /only for the provider openai/],
   ['id: aider, model: m, api: responses', /only with "api: chat"/],
-  ['id: pi, model: "{model_token}"', /model: The name of a model has only/],
+  ['id: pi, model: "{model_token}"', /model` in line 1: The name of a model has only/],
 ])('the profile {%s} is a problem', (entry, problem) => {
   expect(readProfiles({}, `agents: [{${entry}}]`)).toMatchObject({
     profiles: [],
@@ -207,15 +207,19 @@ test.each<{ name: string; settings?: ProfileSettings; file?: string; problem: Re
     settings: { WHOOSH_AGENT: 'pi', WHOOSH_AGENT_PROVIDER: 'x' },
     problem: /^WHOOSH_AGENT_PROVIDER: /,
   },
-  { name: 'broken YAML', file: 'agents: [', problem: /is not valid YAML/ },
-  { name: 'another key', file: 'agent: []', problem: /needs a list "agents"/ },
-  { name: 'an unknown field', file: 'agents: [{id: pi, colour: red}]', problem: /agents\[0\].*colour/ },
+  { name: 'broken YAML', file: 'agents: [', problem: /line 1: not valid YAML/ },
+  { name: 'another key', file: 'agent: []', problem: /did you mean `agents`/ },
+  {
+    name: 'an unknown field',
+    file: 'agents: [{id: pi, colour: red}]',
+    problem: /agents\.0\.colour` in line 1/,
+  },
   { name: 'no command', file: 'agents: [{id: mine}]', problem: /needs a "command"/ },
   { name: 'an id twice', file: 'agents: [{id: pi}, {id: pi}]', problem: /agents\[1\]: the id pi is used/ },
   {
     name: 'a wrong limit',
     file: 'agents: [{id: pi, limits: {turn_minutes: -1}}]',
-    problem: /agents\[0\]\.limits\.turn_minutes: /,
+    problem: /agents\.0\.limits\.turn_minutes` in line 1: /,
   },
 ])('reports $name', ({ settings = {}, file, problem }) => {
   expect(readProfiles(settings, file).problems).toEqual([expect.stringMatching(problem)]);
@@ -224,4 +228,24 @@ test.each<{ name: string; settings?: ProfileSettings; file?: string; problem: Re
 test('a profile with an error does not remove the others', () => {
   const { profiles } = readProfiles({}, 'agents: [{id: mine}, {id: pi}]');
   expect(profiles.map(({ id }) => id)).toEqual(['pi']);
+});
+
+test('a profile takes its values as people write them', () => {
+  const file =
+    'agents:\n  - id: claude\n    model: 4.10\n    web_search: yes\n    mcp_servers: {a: {command: b, variables: {PORT: 8080}}}';
+  expect(readProfiles({}, file).profiles).toMatchObject([
+    { model: '4.10', web_search: true, mcp_servers: { a: { variables: { PORT: '8080' } } } },
+  ]);
+});
+
+test.each([
+  [{ WHOOSH_AGENT: 'Claude' }, '', 'Did you mean claude?'],
+  [{ WHOOSH_AGENT: 'claude-code' }, '', 'Did you mean claude?'],
+  [{ WHOOSH_AGENT: 'quik' }, 'agents: [{id: quick, agent: pi}]', 'Did you mean quick?'],
+  [{}, 'agents:\n  - id: codx', 'Did you mean codex?'],
+  [{}, 'agents:\n  - id: a\n    agent: claud', 'line 3: expected'],
+  [{}, 'agents:\n  - id: a\n    command: b {promt}', 'did you mean `{prompt}`?'],
+])('the near miss in %j or %j is named', (settings, file, text) => {
+  const { problems, warnings } = readProfiles(settings, file);
+  expect([...problems, ...warnings]).toEqual([expect.stringContaining(text)]);
 });

@@ -1,6 +1,6 @@
-import { parseDocument } from 'yaml';
 import * as z from 'zod';
-import { entryProblems, entryWarnings } from './check-entry.ts';
+import { problemText, readYaml } from '@whoosh/yaml-files';
+import { didYouMean, entryProblems, entryWarnings } from './check-entry.ts';
 import { completeProfile } from './complete-profile.ts';
 import { Entry } from './entry.ts';
 import { KNOWN_AGENT_NAMES, knownAgent } from './known-agents.ts';
@@ -51,7 +51,7 @@ export function readProfiles(
   const named = inFile.find((profile) => profile.id === name);
   const hasOwn = command !== undefined || (name !== undefined && named === undefined);
   if (!hasOwn) findings.warnings.push(...unusedSettings(settings, named, fileName));
-  const first = hasOwn ? readSettings(settings, { name, command }, findings) : named;
+  const first = hasOwn ? readSettings(settings, { name, command }, inFile, findings) : named;
   const others = inFile.filter((profile) => profile.id !== first?.id);
   if (hasOwn && others.length < inFile.length) {
     findings.warnings.push(`WHOOSH_AGENT_COMMAND replaces the profile ${first?.id} of ${fileName}`);
@@ -79,12 +79,14 @@ function unusedSettings(
 function readSettings(
   settings: ProfileSettings,
   { name, command }: Readonly<Record<'name' | 'command', string | undefined>>,
+  inFile: readonly AgentProfile[],
   findings: Findings,
 ): AgentProfile | undefined {
   const { problems } = findings;
   if (command === undefined && knownAgent(name ?? '') === undefined) {
+    const meant = didYouMean(name ?? '', [...inFile.map(({ id }) => id), ...KNOWN_AGENT_NAMES]);
     problems.push(
-      `WHOOSH_AGENT names no known agent. Use one of ${KNOWN_AGENT_NAMES.join(', ')}, the id of a profile in WHOOSH_AGENTS_FILE, or set WHOOSH_AGENT_COMMAND`,
+      `WHOOSH_AGENT names no known agent. Use one of ${KNOWN_AGENT_NAMES.join(', ')}, the id of a profile in WHOOSH_AGENTS_FILE, or set WHOOSH_AGENT_COMMAND${meant}`,
     );
     return undefined;
   }
@@ -120,39 +122,18 @@ function idOfCommand(command: string): string {
   return words.replace(/^[^a-z]+/, '').slice(0, 32) || 'custom';
 }
 
+const File = z.strictObject({ agents: z.array(Entry).max(PROFILES_MAX).nullish() });
+
 function readFile(source: string, fileName: string, findings: Findings): AgentProfile[] {
-  const { problems } = findings;
-  if (source.length > FILE_CHARACTERS_MAX) {
-    problems.push(`${fileName} is larger than ${FILE_CHARACTERS_MAX} characters`);
-    return [];
-  }
-  const document = parseDocument(source);
-  const [broken] = document.errors;
-  if (broken !== undefined) {
-    problems.push(`${fileName} is not valid YAML: ${broken.message.split('\n')[0]}`);
-    return [];
-  }
-  const File = z.strictObject({ agents: z.array(z.unknown()).max(PROFILES_MAX).nullable() }).nullable();
-  const file = File.safeParse(document.toJS({ maxAliasCount: 100 }));
-  if (!file.success) {
-    problems.push(
-      `${fileName} needs a list "agents" with at most ${PROFILES_MAX} profiles, and no other key`,
-    );
-    return [];
-  }
+  const { value, problems, locate } = readYaml(source, File, { charactersMax: FILE_CHARACTERS_MAX });
+  findings.problems.push(...problems.map((problem) => problemText(problem, fileName)));
   const profiles = new Map<string, AgentProfile>();
-  for (const [index, value] of (file.data?.agents ?? []).entries()) {
-    const place = `${fileName}, agents[${index}]`;
-    const read = Entry.safeParse(value);
-    if (!read.success) {
-      problems.push(
-        ...read.error.issues.map(({ path, message }) => `${[place, ...path].join('.')}: ${message}`),
-      );
-      continue;
-    }
-    const profile = accept(read.data, place, findings);
+  for (const [index, entry] of (value?.agents ?? []).entries()) {
+    const { line } = locate({ path: ['agents', index], message: '' });
+    const place = `${fileName}, line ${line}, agents[${index}]`;
+    const profile = accept(entry, place, findings);
     if (profile === undefined) continue;
-    if (profiles.has(profile.id)) problems.push(`${place}: the id ${profile.id} is used twice`);
+    if (profiles.has(profile.id)) findings.problems.push(`${place}: the id ${profile.id} is used twice`);
     else profiles.set(profile.id, profile);
   }
   return [...profiles.values()];

@@ -17,6 +17,8 @@ export interface DiscoveryOptions {
   readonly version: string;
   readonly description: string;
   readonly health: () => Promise<HealthReport>;
+  /** About the settings of this process. They become `details.setting_warnings` of its health. */
+  readonly warnings?: readonly string[];
 }
 
 const ServiceIdentity = z.looseObject({
@@ -48,6 +50,7 @@ const NANOS_PER_MS = 1_000_000;
 const HEALTH_TIMEOUT_MS = 1_500;
 /** The maximum number of processes in the result. */
 const SERVICES_MAX = 1_000;
+const WARNINGS_MAX = 50;
 
 /**
  * Answers `$SRV.PING|INFO|STATS[.name[.id]]` (NATS ADR-32), so any NATS tool lists our services. Adds the health of this process to
@@ -61,7 +64,7 @@ export function serveDiscovery(
     log,
   }: { connection: NatsConnection; service: string; instance?: string; log: Log },
   endpoints: readonly EndpointStats[],
-  { version, description, health }: DiscoveryOptions,
+  { version, description, health, warnings = [] }: DiscoveryOptions,
 ): Subscription[] {
   const identity = { name: service, id: instance ?? randomUUID(), version, metadata: {} };
   const started = new Date().toISOString();
@@ -84,7 +87,7 @@ export function serveDiscovery(
       ...identity,
       started,
       endpoints: endpoints.map((endpoint) => statsOf(endpoint, service)),
-      health: await health().catch(failedReport),
+      health: withWarnings(await health().catch(failedReport), warnings),
     }),
   };
   const answer = async (verb: string, message: Msg) => {
@@ -105,6 +108,11 @@ export function serveDiscovery(
         }),
     ),
   );
+}
+
+function withWarnings(report: HealthReport, warnings: readonly string[]): HealthReport {
+  if (warnings.length === 0) return report;
+  return { ...report, details: { ...report.details, setting_warnings: warnings.slice(0, WARNINGS_MAX) } };
 }
 
 function statsOf(endpoint: EndpointStats, service: string) {

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { decodeFile } from '@whoosh/stdx/decode-file';
 import { CliError, EXIT } from './cli-error.ts';
 
 /** What the command knows about its surroundings. Tests give it other ones. */
@@ -28,15 +29,9 @@ export function processTerminal(): Terminal {
     isInputTerminal: process.stdin.isTTY,
     write: (line) => void process.stdout.write(`${line}\n`),
     writeError: (line) => void process.stderr.write(`${line}\n`),
-    readInput: async () => decode(await buffer(process.stdin)),
+    readInput: async () => decodeFile(await buffer(process.stdin)),
     ask,
   };
-}
-
-/** PowerShell writes UTF-16. The decoder removes a byte order mark. */
-export function decode(bytes: Buffer): string {
-  const utf16 = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return new TextDecoder(utf16 ?? 'utf-8').decode(bytes);
 }
 
 async function ask(question: string, { isHidden = false } = {}): Promise<string> {

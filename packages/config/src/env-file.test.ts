@@ -116,3 +116,9 @@ test.each(['', 'a b', 'a#b', "it's $HOME", '"a"', '~/a', 'a\nb', 'a\\nb'])(
     expect(parse(formatEnvLine('A', value))).toMatchObject({ values: { A: value }, warnings: [] });
   },
 );
+
+test('a file with YAML keeps its first lines and its indent', () => {
+  const read = (path: string) =>
+    readEnv(z.object({ WHOOSH_AGENTS: z.string() }), { WHOOSH_AGENTS_FILE: path });
+  expect(withFile('\r\n  a: 1\r\n  b: 2', read)).toEqual({ WHOOSH_AGENTS: '\n  a: 1\n  b: 2' });
+});

@@ -1,7 +1,9 @@
 import * as z from 'zod';
+import { trimValue } from '@whoosh/stdx';
 import { ConfigError } from './config-error.ts';
 import { parseFlags } from './flags.ts';
-import { readValueFile } from './read-files.ts';
+import { readTextFile } from './read-files.ts';
+import { YAML_VARIABLE_NAMES } from './variable-names.ts';
 import { flag, isSwitch } from './variable-types.ts';
 
 export type EnvSource = Readonly<Record<string, string | undefined>>;
@@ -33,7 +35,7 @@ export function readEnv<Schema extends z.ZodObject>(
   source: EnvSource,
   options: ReadEnvOptions<z.infer<Schema>> = {},
 ): Readonly<z.infer<Schema>> {
-  const { argv = [], flagPrefixes = ['BACKBEAT_'], readFile = readValueFile, check } = options;
+  const { argv = [], flagPrefixes = ['BACKBEAT_'], readFile = readTextFile, check } = options;
   const names = Object.keys(schema.shape);
   const switches = new Set(names.filter((name) => isSwitch(schema.shape[name] as object)));
   const flags = parseFlags(argv, { names: new Set(names), switches, prefixes: flagPrefixes });
@@ -90,8 +92,10 @@ function valueOf(
   if (inline !== undefined && path !== undefined) return new Problem(`${name} and ${name}_FILE are both set`);
   if (path === undefined) return inline;
   try {
-    const text = readFile(path).trim();
-    return text === '' ? new Problem(`${name}_FILE names an empty file`) : text;
+    const text = readFile(path);
+    if (trimValue(text) === '') return new Problem(`${name}_FILE names an empty file`);
+    // In YAML, the first indent has a meaning, and messages count the lines.
+    return YAML_VARIABLE_NAMES.includes(name) ? text : trimValue(text);
   } catch (cause) {
     const code = (cause as { code?: unknown }).code;
     return new Problem(`${name}_FILE cannot be read${typeof code === 'string' ? ` (${code})` : ''}`);

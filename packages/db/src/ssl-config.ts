@@ -1,4 +1,5 @@
 /** `sslmode` with the meaning that libpq gives it. The driver has no `allow`, no fallback, and takes `require` for `verify-full`. */
+import { decodeFile } from '@whoosh/stdx';
 import { readFileSync } from 'node:fs';
 import { SSL_MODES } from '@whoosh/config';
 import type pg from 'pg';
@@ -22,7 +23,8 @@ export function sslConfig(
   for (const name of ['ssl', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey']) url.searchParams.delete(name);
   if (!choice.isEncrypted) return { connectionString: url.href, ssl: false };
 
-  const read = (name: string) => (given.get(name) ? readFileSync(given.get(name) ?? '', 'utf8') : undefined);
+  const read = (name: string) =>
+    given.get(name) ? decodeFile(readFileSync(given.get(name) ?? '')) : undefined;
   const isSystem = given.get('sslrootcert') === 'system';
   const ca = isSystem ? undefined : (read('sslrootcert') ?? choice.ca);
   // A public authority signs for everybody, so its signature means nothing without the host name.

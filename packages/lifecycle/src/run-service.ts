@@ -13,6 +13,7 @@ import {
   natsProblems,
   readEnv,
   unknownVariables,
+  unknownVariableWarnings,
   VARIABLE_NAMES,
 } from '@whoosh/config';
 import { type Log, newRegistry, openLog, type Registry, startTracing, type Tracing } from '@whoosh/telemetry';
@@ -41,6 +42,8 @@ export interface ServiceContext<Env> {
   /** Identifies this process among the replicas. Valid as a token of a subject. */
   readonly instance: string;
   readonly version: string;
+  /** Settings that probably do not do what the operator expects. Pass `all` to `serveDiscovery`, so that `whoosh doctor` shows them. */
+  readonly warnings: { readonly all: readonly string[]; readonly add: (warning: string) => void };
 }
 
 export interface ServiceSpec<Schema extends EnvSchema> {
@@ -112,6 +115,7 @@ export async function runService<Schema extends EnvSchema>(spec: ServiceSpec<Sch
       admin,
       instance,
       version,
+      warnings: settingWarnings(Object.keys(schema.shape), env.WHOOSH_START_WARNINGS, log),
     };
     // The start can wait for NATS or the database for ever. A stop signal must still end the process.
     await Promise.race([spec.start(context), stop.received]);
@@ -179,6 +183,21 @@ function warnAboutUnknown(ownNames: readonly string[], source: EnvSource, log: L
   for (const { name, nearest } of unknownVariables([...VARIABLE_NAMES, ...ownNames], source)) {
     log.warn({ variable: name, nearest }, 'unknown environment variable, ignored');
   }
+}
+
+/** @param fromStart the command that started this process knows files and lines, so its warnings replace those about the same names */
+function settingWarnings(ownNames: readonly string[], fromStart: string | undefined, log: Log) {
+  const given = fromStart?.split('\n').filter(Boolean) ?? [];
+  const foreign = Object.entries(process.env).filter(
+    ([name]) => !ownNames.includes(name.replace(/_FILE$/, '')) && !ownNames.includes(name),
+  );
+  const unknown = unknownVariableWarnings(Object.fromEntries(foreign));
+  const all = [...given, ...unknown.filter((own) => !given.some((warning) => warning.endsWith(own)))];
+  const add = (warning: string) => {
+    log.warn({ warning }, 'a setting has no effect');
+    all.push(warning);
+  };
+  return { all, add };
 }
 
 /** Writes a new file and renames it, so that readers never see an incomplete file. */

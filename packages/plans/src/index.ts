@@ -10,3 +10,5 @@ export {
 export { type DocumentKind, type Documents, type Plan, type Problem, type Step } from './plan.ts';
 export { type PlanReading, readPlan } from './read-plan.ts';
 export { ENVIRONMENT_KEYS, layersOf } from './steps.ts';
+export { readManifest } from './manifest.ts';
+export { readSteps } from './steps.ts';

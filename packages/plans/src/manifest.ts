@@ -1,5 +1,6 @@
 /** The kickoff manifest: the criteria of the brief, and what the council assumes. */
 import { acceptance, type project, text } from '@whoosh/contracts';
+import { editDistance } from '@whoosh/stdx';
 import * as z from 'zod';
 import { type Plan, type Reading } from './plan.ts';
 import { duplicates, listOf, readStructured } from './structured.ts';
@@ -9,6 +10,8 @@ export type Manifest = Pick<Plan, 'criteria' | 'assumptions' | 'openQuestions' |
 const NOTES_MAX = 100;
 /** In JSON or YAML. Prose such as "Acceptance criteria:" does not match. */
 const CRITERIA_KEY = /["']criteria["']\s*:|(^|[{,])[\uFEFF \t]*criteria[ \t]*:/m;
+/** A key at the top whose entries have an id, as criteria do. */
+const NEAR_CRITERIA_KEY = /^([Cc]\w{5,9}):\s+- id:/m;
 const EMPTY: Manifest = { criteria: [], assumptions: [], openQuestions: [] };
 
 const Note = z.unknown().transform((note) => (typeof note === 'string' ? note : JSON.stringify(note)));
@@ -36,6 +39,9 @@ const File = z.object({
 
 /** A manifest without the key `criteria` may have any form, because outside agents write their own. */
 export function readManifest(source = ''): Reading<Manifest> {
+  const near = NEAR_CRITERIA_KEY.exec(source)?.[1];
+  if (near !== undefined && !CRITERIA_KEY.test(source) && editDistance(near.toLowerCase(), 'criteria') <= 2)
+    return { value: EMPTY, problems: [`The key ${near} is unknown. Did you mean criteria?`] };
   const { value, problems } = readStructured(source, File);
   if (value === undefined) return { value: EMPTY, problems: CRITERIA_KEY.test(source) ? problems : [] };
   const { criteria, assumptions, open_questions: openQuestions, summary, out_of_scope: outOfScope } = value;

@@ -1,28 +1,19 @@
-import { cleanFile } from '@whoosh/stdx';
-import { parseDocument } from 'yaml';
+import { type Path, problemText, readYaml } from '@whoosh/yaml-files';
 import * as z from 'zod';
 import { type Reading } from './plan.ts';
 
-const ALIASES_MAX = 100;
 const PROBLEMS_MAX = 10;
+/** The gate tests contain files, so they can be longer than other YAML. */
+const CHARACTERS_MAX = 8 * 1_048_576;
+
+/** Only commands and ids change their meaning with a near miss. */
+const isProse = (path: Path) =>
+  !path.some((key) => key === 'run' || key === 'environment' || key === 'depends_on');
 
 /** Reads YAML or JSON. The value is undefined when there are problems. */
 export function readStructured<Value>(source: string, schema: z.ZodType<Value>): Reading<Value | undefined> {
-  const document = parseDocument(cleanFile(source), { logLevel: 'error' });
-  let content: unknown;
-  try {
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    content = document.toJS({ maxAliasCount: ALIASES_MAX });
-  } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    return { value: undefined, problems: [`Its syntax is invalid: ${message.replace(/:?\n.*/s, '')}.`] };
-  }
-  const read = schema.safeParse(content);
-  if (read.success) return { value: read.data, problems: [] };
-  const problems = read.error.issues
-    .slice(0, PROBLEMS_MAX)
-    .map(({ path, message }) => `${z.core.toDotPath(path) || 'The file'}: ${message}.`);
-  return { value: undefined, problems };
+  const { value, problems } = readYaml(source, schema, { isProse, charactersMax: CHARACTERS_MAX });
+  return { value, problems: problems.slice(0, PROBLEMS_MAX).map((problem) => `${problemText(problem)}.`) };
 }
 
 /** A key without entries has the value null in YAML, and people write a single entry without brackets. */

@@ -13,6 +13,7 @@ export { sha256Hex } from './hash.ts';
 export { isoTime, parseTime } from './iso-time.ts';
 export { LogThrottle } from './log-throttle.ts';
 export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
+export { misspeltPlaceholders } from './misspelt-placeholders.ts';
 export { editDistance, nearestName } from './nearest-name.ts';
 export { parseSwitch } from './parse-switch.ts';
 export { Random } from './random.ts';

@@ -101,10 +101,10 @@ test('all problems are reported at once', () => {
 });
 
 test.each([
-  ['nothing', '', 'my.yaml:1:1: The workload is not a list of keys. It needs the sections name, task, help'],
+  ['nothing', '', 'my.yaml:1:1: name is missing'],
   ['a list', '- 1\n- 2\n', 'my.yaml:1:1: The workload is not a list of keys'],
-  ['the same key twice', `${DEFAULT}\nname: again\n`, 'no YAML: Map keys must be unique'],
-  ['an open bracket', 'name: x\ntask: [1, 2\n', 'no YAML: '],
+  ['the same key twice', `${DEFAULT}\nname: again\n`, 'not valid YAML: this key is there twice'],
+  ['an open bracket', 'name: x\ntask: [1, 2\n', 'my.yaml:2:7: not valid YAML: '],
 ])('a file with %s is rejected', (_name, text, message) => {
   expect(complaints(text).join('\n')).toContain(message);
 });

@@ -6,20 +6,14 @@ import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
 import { CouncilEnv, councilProblems, councilSettings } from './config.ts';
 import { startCouncil } from './council.ts';
-import { CORE_ROLES } from './domain/core-seats.ts';
-import { OPTIONAL_ROLES } from './domain/optional-seats.ts';
 import { readRoles } from './roles.ts';
-
-const COUNCIL_ROLES = new Set<string>([...CORE_ROLES, ...OPTIONAL_ROLES]);
 
 await runService({
   service: 'council',
   env: CouncilEnv,
   check: councilProblems,
-  start: async ({ env, log, registry, resources, readiness, stopping, instance, version }) => {
-    const roles = readRoles(env.WHOOSH_ROLES_FILES, env.WHOOSH_ROLES);
-    const withoutSeat = [...roles.keys()].filter((id) => !COUNCIL_ROLES.has(id));
-    if (withoutSeat.length > 0) log.warn({ roles: withoutSeat }, 'no council has a seat for these roles');
+  start: async ({ env, log, registry, resources, readiness, stopping, instance, version, warnings }) => {
+    const roles = readRoles(env.WHOOSH_ROLES_FILES, env.WHOOSH_ROLES, warnings.add);
     const database = databaseConfig(env);
     await migrateOnStart(database, { log, signal: stopping, readiness });
     const db = openDatabase(database, { service: 'council', log, registry, readiness });
@@ -60,6 +54,7 @@ await runService({
       }),
     );
     bus.serveDiscovery({
+      warnings: warnings.all,
       version,
       description: 'Forms and runs project kickoff councils',
       health: () => council.health(),

@@ -45,6 +45,16 @@ test('an own file changes the fields that it names, and keeps the other fields a
   expect(roles.get('eng-lead')).toEqual(shipped.get('eng-lead'));
 });
 
+test.each([
+  ['security-lead', 'Did you mean sec-lead?'],
+  ['engineering-lead', 'Did you mean eng-lead?'],
+  ['poet', 'Known are: product-manager, eng-lead'],
+])('the role %s gets a warning', (id, cure) => {
+  const warnings: string[] = [];
+  readRoles([file('own.yaml', `roles:\n  - id: ${id}`)], undefined, (warning) => warnings.push(warning));
+  expect(warnings).toEqual([expect.stringContaining(`line 2: no council has a seat for ${id}. ${cure}`)]);
+});
+
 test('fields of role files for CHORUS are accepted', () => {
   const defaults = '{models: [llama3.1], max_tasks: 3}';
   const own = file(
@@ -56,19 +66,23 @@ test('fields of role files for CHORUS are accepted', () => {
 
 test.for([
   { name: 'does not exist', text: undefined, problem: /none\.yaml .*ENOENT/ },
-  { name: 'is not YAML', text: 'roles: [', problem: /own\.yaml cannot be read/ },
-  { name: 'has a role without an id', text: 'roles: [{name: Poet}]', problem: /own\.yaml, roles, 0, id/ },
+  { name: 'is not YAML', text: 'roles: [', problem: /own\.yaml, line 1: not valid YAML/ },
+  {
+    name: 'has a role without an id',
+    text: 'roles: [{name: Poet}]',
+    problem: /own\.yaml, `roles.0.id` in line 1: this key is missing/,
+  },
   {
     name: 'has a misspelt field',
-    text: 'roles: [{id: qa-lead, promt: x}]',
-    problem: /own\.yaml, role qa-lead.*"promt"/,
+    text: 'roles: [{id: qa-lead, system_promt: x}]',
+    problem: /own\.yaml, .* line 1: .*did you mean `system_prompt`/,
   },
   {
     name: 'has a wrong value',
     text: 'roles: [{id: qa-lead, defaults: {expertise: doubt}}]',
-    problem: /own\.yaml, role qa-lead, defaults, expertise: /,
+    problem: /own\.yaml, `roles.0.defaults.expertise` in line 1: expected a list/,
   },
-])('the error names the file, the role and the field of a file that $name', ({ text, problem }) => {
+])('the error names the file, the line and the field of a file that $name', ({ text, problem }) => {
   const path = text === undefined ? join(directory, 'none.yaml') : file('own.yaml', text);
   expect(() => readRoles([path])).toThrow(problem);
 });

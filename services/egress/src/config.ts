@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
 import { isNetwork, parseNetwork } from '@whoosh/allowed-addresses';
-import { list, port } from '@whoosh/config';
+import { readTextFile, list, port } from '@whoosh/config';
 import { EGRESS_MODES, parseHostList, parseHostRule } from './domain/egress-rules.ts';
 import { type EgressProxyOptions } from './egress-proxy.ts';
 
@@ -31,7 +30,7 @@ export function proxySettings(env: Env): Pick<EgressProxyOptions, 'rules' | 'add
   return {
     rules: {
       mode: env.WHOOSH_AGENT_EGRESS,
-      registries: parseHostList(readFileSync(REGISTRIES_FILE, 'utf8')),
+      registries: parseHostList(readTextFile(REGISTRIES_FILE)),
       allowed: env.WHOOSH_AGENT_EGRESS_ALLOW.flatMap((host) => parseHostRule(host) ?? []),
     },
     addresses: {

@@ -57,7 +57,7 @@ test('the proposal holds without a reply, an unanswered comment starts a revisio
     branch: BRANCH,
     files: { [`${FOLDER}/scaffold-plan.yaml`]: 'steps: []' },
   });
-  expect(await on.said(2, 'The plan is invalid')).toContain('scaffold-plan.yaml: steps');
+  expect(await on.said(2, 'The plan is invalid')).toContain('scaffold-plan.yaml: `steps');
   expect((await on.pull(2)).body).toMatch(/^\*\*This plan is invalid/);
   await on.council.complete({ documents: planOf('shorten', 'count') });
   expect(await on.said(2, 'The council begins again')).toContain('scaffold-plan.yaml');

@@ -22,6 +22,7 @@ import { healthReporter } from './health.ts';
 import { admitAgents } from './nats-auth/admit-agents.ts';
 import { startOrchestrator } from './orchestrator.ts';
 import { chooseRuntime } from './runtime/choose-runtime.ts';
+import { unusedPrices } from './usage/price-warnings.ts';
 import { usageSettings } from './usage/settings.ts';
 
 const service = 'orchestrator';
@@ -30,7 +31,7 @@ await runService({
   service,
   env: Env,
   check: problems,
-  start: async ({ env, log, registry, resources, readiness, stopping, instance, version }) => {
+  start: async ({ env, log, registry, resources, readiness, stopping, instance, version, warnings }) => {
     const database = databaseConfig(env);
     await migrateOnStart(database, { log, signal: stopping, readiness });
     const db = openDatabase(database, { service, log, registry, readiness });
@@ -68,8 +69,9 @@ await runService({
     const docker = new DockerClient(dockerAddress(env));
     const metrics = new DockerMetrics(registry);
     const runtime = await chooseRuntime(env, { docker, installation, metrics, log });
-    const { profiles, warnings } = agentProfiles(env);
-    for (const warning of warnings) log.warn({ warning }, 'a setting of a coding agent has no effect');
+    const { profiles, warnings: ofProfiles } = agentProfiles(env);
+    const usage = usageSettings(env);
+    for (const warning of [...ofProfiles, ...unusedPrices(usage.prices, profiles)]) warnings.add(warning);
     const orchestrator = await startOrchestrator({
       bus,
       db,
@@ -94,7 +96,7 @@ await runService({
       repositoryImages: env.WHOOSH_REPOSITORY_IMAGES,
       jwtSecret,
       profiles,
-      usage: usageSettings(env),
+      usage,
       instance,
       stopping,
       log,
@@ -103,6 +105,11 @@ await runService({
     const { relay, inbox } = resources.use(orchestrator);
     const description = 'Registers agents and runs the agents that councils and teams need';
     const health = healthReporter({ bus, db, relay, inbox, runtime, profiles });
-    bus.serveDiscovery({ version, description, health });
+    bus.serveDiscovery({
+      warnings: warnings.all,
+      version,
+      description,
+      health,
+    });
   },
 });

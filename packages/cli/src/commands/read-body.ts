@@ -2,8 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decodeFile } from '@whoosh/stdx/decode-file';
 import { CliError, EXIT } from '../cli-error.ts';
-import { decode, type Terminal } from '../terminal.ts';
+import { type Terminal } from '../terminal.ts';
 
 /** Reads a text from a file, from standard input (`-`), or from the user's editor, which starts with the template. */
 export async function readBody(
@@ -13,7 +14,7 @@ export async function readBody(
 ): Promise<string> {
   if (file === '-') return await terminal.readInput();
   if (file !== undefined) {
-    return await readFile(file).then(decode, (cause: unknown) => {
+    return await readFile(file).then(decodeFile, (cause: unknown) => {
       throw new CliError(EXIT.usage, `The file ${file} cannot be read.`, { cause });
     });
   }
@@ -37,7 +38,7 @@ async function editText({ env }: Terminal, template: string): Promise<string> {
       throw new CliError(EXIT.failed, `The editor ${editor} ended with an error. No issue was created.`, {
         cause: error,
       });
-    const text = await readFile(file, 'utf8');
+    const text = decodeFile(await readFile(file));
     if (text === template || text.trim() === '')
       throw new CliError(EXIT.failed, 'The text is unchanged. No issue was created.');
     return text;

@@ -2,6 +2,7 @@
 import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { decodeValue } from '@whoosh/stdx/decode-file';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Terminal } from '../terminal.ts';
 
@@ -57,12 +58,9 @@ async function givenToken(
 ): Promise<string | undefined> {
   const file = tokenFile ?? env['WHOOSH_TOKEN_FILE'];
   if (file === undefined) return env['WHOOSH_TOKEN'];
-  return await readFile(file, 'utf8').then(
-    (text) => text.trim(),
-    (cause: unknown) => {
-      throw new CliError(EXIT.usage, `The file ${file} with the token cannot be read.`, { cause });
-    },
-  );
+  return await readFile(file).then(decodeValue, (cause: unknown) => {
+    throw new CliError(EXIT.usage, `The file ${file} with the token cannot be read.`, { cause });
+  });
 }
 
 /** `.whoosh/dev.json` of this folder or one above it. It exists while `make run-dev` runs. */

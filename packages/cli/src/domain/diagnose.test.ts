@@ -224,3 +224,17 @@ test("the account is shown, and a person's token is a warning that names the set
     advice: expect.stringContaining('WHOOSH_GITEA_ACCOUNT=bot') as string,
   });
 });
+
+test('a warning about a setting is shown once, although several services report it', () => {
+  const text = 'WHOOSH_BUGDET_TOTAL is no setting of WHOOSH. Did you mean WHOOSH_BUDGET_TOTAL?';
+  const replica = { instance: '1', version: '1', started: '', status: 'ok', dependencies: {} } as const;
+  const services = ['council', 'orchestrator'].map((service) => ({
+    ...replica,
+    service,
+    details: { setting_warnings: [text] },
+  }));
+  const findings = diagnose({ ...observed, health: { ...health, services } });
+  expect(findings.filter(({ check }) => check === 'settings')).toEqual([
+    { check: 'settings', state: 'warning', text },
+  ]);
+});

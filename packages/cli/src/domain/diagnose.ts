@@ -50,6 +50,7 @@ export function diagnose(observed: Observed): Finding[] {
     runtimeFinding(components.docker_swarm),
     agentFinding(observed.profiles),
     ...modelFindings(observed.models),
+    ...settingFindings(health),
     ...otherProblems(health),
     ...deadLetterFinding(observed.deadLetters),
     ...(observed.briefs ?? [])
@@ -216,6 +217,13 @@ function agentFinding(profiles: Observed['profiles']): Finding {
     ({ agent_id: id, model }) => `${agentName(id)}${model === null ? '' : ` (${model})`}`,
   );
   return { check: 'coding agent', state: 'ok', text: names.join(', ') };
+}
+
+/** The services share their settings, so most of them report the same warnings. */
+function settingFindings({ services }: gateway.HealthDetails): Finding[] {
+  const all = services.flatMap(({ details }) => [details['setting_warnings']].flat());
+  const texts = new Set(all.filter((text) => typeof text === 'string'));
+  return [...texts].map((text) => ({ check: 'settings', state: 'warning', text }));
 }
 
 /** Missing services, repositories and the dependencies above have their own findings. */

@@ -1,5 +1,6 @@
 /** Branches and their files, which WHOOSH changes without a clone. */
 import * as z from 'zod';
+import { decodeFile } from '@whoosh/stdx';
 import { ForgeError } from '../errors.ts';
 import { type Branches } from '../forge.ts';
 import { type Checks, type Commit, type MissingChecks, type SignatureRule, type User } from '../model.ts';
@@ -27,12 +28,6 @@ const FolderDocument = z.union([
   z.array(z.object({ path: z.string(), type: z.string() })),
   z.object({}).transform(() => []),
 ]);
-
-/** Editors on Windows write a byte order mark, and PowerShell writes UTF-16. The decoder removes the mark. */
-function decode(bytes: Buffer): string {
-  const utf16 = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return new TextDecoder(utf16 ?? 'utf-8').decode(bytes);
-}
 
 export class GiteaBranches implements Branches {
   readonly #scope: RepositoryScope;
@@ -88,7 +83,7 @@ export class GiteaBranches implements Branches {
 
   async findFile(path: string, ref: string): Promise<string | undefined> {
     const file = await this.#findEntry(path, ref, z.object({ content: Text }));
-    return file && decode(Buffer.from(file.content, 'base64'));
+    return file && decodeFile(Buffer.from(file.content, 'base64'));
   }
 
   async listFiles(folder: string, ref: string): Promise<string[]> {

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
+import { decodeValue } from '@whoosh/stdx';
 import { type Env } from '../run/dev-settings.ts';
 import { stateDirectory } from '../paths.ts';
 import { dockerCommand, dockerLines } from '../stack/docker-command.ts';
@@ -92,5 +93,5 @@ async function containerOf(docker: string, service: string): Promise<string> {
 }
 
 async function secret(name: string): Promise<string> {
-  return (await readFile(join(secretsDirectory, name), 'utf8')).trim();
+  return decodeValue(await readFile(join(secretsDirectory, name)));
 }

@@ -47,3 +47,9 @@ test('reports all invalid settings at once, by name', () => {
     /WHOOSH_SERVER_LISTEN_ADDR.*DEV_PULSES.*DEV_AGENTS.*WHOOSH_GITEA_TOKEN/s,
   );
 });
+
+test('DEV_SAMPLE is a switch like all others', () => {
+  const values = ['False', 'no', '0', 'off', 'YES'];
+  expect(values.filter((value) => readDevSettings({ DEV_SAMPLE: value }).hasSample)).toEqual(['YES']);
+  expect(() => readDevSettings({ DEV_SAMPLE: 'flase' })).toThrow('DEV_SAMPLE is true or false');
+});

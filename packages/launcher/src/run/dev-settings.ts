@@ -2,6 +2,7 @@
  * The settings of a dev run. They also tell which servers the user provides (NATS, PostgreSQL, Gitea); the run starts
  * the others.
  */
+import { parseSwitch } from '@whoosh/stdx';
 import { stateDirectory } from '../paths.ts';
 
 export type Env = Readonly<Record<string, string | undefined>>;
@@ -55,7 +56,9 @@ export function readDevSettings(env: Env): DevSettings {
   const gatewayPort = Number(port);
   if (Number.isNaN(gatewayPort))
     problems.push('WHOOSH_SERVER_LISTEN_ADDR ends with a port, as in 127.0.0.1:8080');
-  const hasSample = env['DEV_SAMPLE'] !== 'false' && nonEmpty(env['WHOOSH_GITEA_BASE_URL']) === undefined;
+  const wantsSample = parseSwitch(env['DEV_SAMPLE'] || 'true');
+  if (wantsSample === undefined) problems.push('DEV_SAMPLE is true or false');
+  const hasSample = wantsSample === true && nonEmpty(env['WHOOSH_GITEA_BASE_URL']) === undefined;
   const directory = nonEmpty(env['DEV_DIRECTORY']) ?? stateDirectory;
   const settings: DevSettings = {
     directory,

@@ -1,6 +1,7 @@
 /** Reads the secrets in the user's environment. The services use them, so the dev run must use the same ones. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decodeValue } from '@whoosh/stdx';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type PrintLine } from '../progress.ts';
 import { type DevSettings, type Env } from './dev-settings.ts';
@@ -11,7 +12,7 @@ export async function givenValue(env: Env, name: string): Promise<string | undef
   const value = env[name];
   if (value !== undefined && value !== '') return value;
   const file = env[`${name}_FILE`];
-  return file === undefined || file === '' ? undefined : (await readFile(file, 'utf8')).trim();
+  return file === undefined || file === '' ? undefined : decodeValue(await readFile(file));
 }
 
 /** Replaces generated secrets by the user's secrets. Otherwise the gateway would reject tokens of this run. */

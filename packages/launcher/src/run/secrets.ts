@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readValueFile } from '@whoosh/config';
 import { writePrivateFile } from '../files/private-file.ts';
 import { readIfExists } from '../files/read-if-exists.ts';
 
@@ -54,9 +55,9 @@ export function generatedSecret(bytes: number): string {
 
 /** Reads a secret, or generates it and writes the file. */
 export async function openSecret(file: string, generate: () => string): Promise<DevSecret> {
-  const known = (await readIfExists(file)) ?? '';
-  if (known.trim() !== '') return { file, value: known.trim() };
-  const value = generate();
-  await writePrivateFile(file, `${value}\n`);
+  const saved = (await readIfExists(file)) ?? '';
+  const value = (saved.trim() && readValueFile(file)) || generate();
+  // PostgreSQL and Gitea read these files too, and they understand only plain UTF-8.
+  if (saved.replace(/\n$/, '') !== value) await writePrivateFile(file, `${value}\n`);
   return { file, value };
 }

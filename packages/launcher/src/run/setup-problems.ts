@@ -1,13 +1,16 @@
 /** The user's coding agents, and what would stop them: a missing program. */
-import { readFile } from 'node:fs/promises';
 import { programProblem } from '@whoosh/agent-profiles/program';
 import { readProfiles } from '@whoosh/agent-profiles/read';
+import { readTextFile } from '@whoosh/config';
 import { isInstalled } from '@whoosh/lifecycle';
+import { checkRoleFiles } from '../stack/read-role-files.ts';
 import { type Env } from './dev-settings.ts';
 
-async function profilesOf(env: Env) {
+function profilesOf(env: Env) {
   const { WHOOSH_AGENTS_FILE: file } = env;
-  return readProfiles(env, file ? await readFile(file, 'utf8') : env['WHOOSH_AGENTS']);
+  return Promise.try(() =>
+    file ? readProfiles(env, readTextFile(file), file) : readProfiles(env, env['WHOOSH_AGENTS']),
+  );
 }
 
 /** The ids of the profiles whose work can cost money: all but those of the built-in agent. */
@@ -22,5 +25,9 @@ export async function setupProblems(env: Env): Promise<string[]> {
   const programs = profiles.map((profile) =>
     programProblem(profile, (program) => isInstalled(program, env['PATH'])),
   );
-  return [...warnings, ...programs].filter((problem) => problem !== undefined);
+  const roles = checkRoleFiles(
+    env['WHOOSH_ROLES_FILES'] ?? '',
+    profiles.map(({ id }) => id),
+  );
+  return [...warnings, ...roles.warnings, ...programs].filter((problem) => problem !== undefined);
 }

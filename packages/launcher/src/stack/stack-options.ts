@@ -1,5 +1,6 @@
 /** What `make stack-deploy` deploys, from its environment. */
 import { parseDurationMs } from '@whoosh/stdx';
+import { readSwitch } from '@whoosh/config';
 import { imageReference, type ImageOptions, IMAGES } from './images.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -44,8 +45,8 @@ export function stackOptions(env: Env, images: ImageOptions, nodes: SwarmNodes):
   }
   const file = isSingle ? 'deploy/stack.single.yml' : 'deploy/stack.yml';
   const hasGitea = Boolean(env['WHOOSH_GITEA_BASE_URL']);
-  const isTrial = !hasGitea && env['STACK_SAMPLE'] !== 'false';
-  const isObserved = env['OBSERVABILITY'] === 'true';
+  const isTrial = !hasGitea && readSwitch(env, 'STACK_SAMPLE', true);
+  const isObserved = readSwitch(env, 'OBSERVABILITY', false);
   const engine = env['WHOOSH_DOCKER_HOST'] || env['DOCKER_HOST'];
   const sampleNode = nodes.withSample ?? nodes.withData.toSorted()[0];
   const agent = IMAGES.find(({ target }) => target === 'agent');

@@ -2,6 +2,7 @@
 import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nkeys } from '@nats-io/nats-core';
+import { decodeValue } from '@whoosh/stdx';
 import { generatedSecret, openSecret } from '../run/secrets.ts';
 import { repositoryRoot } from '../paths.ts';
 import { writePrivateFile } from '../files/private-file.ts';
@@ -66,5 +67,5 @@ async function writeSecret(
 async function valueOf(env: Env, name: string): Promise<string | undefined> {
   const [inline, path] = [env[name] || undefined, env[`${name}_FILE`] || undefined];
   if (inline !== undefined && path !== undefined) throw new Error(`${name} and ${name}_FILE are both set`);
-  return path === undefined ? inline : (await readFile(path, 'utf8')).trim();
+  return path === undefined ? inline : decodeValue(await readFile(path));
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readRulesFile } from './read-rules-file.ts';
+import { misnamedRulesFiles } from './misnamed-files.ts';
+import { readRulesFile, rulesFileNotices } from './read-rules-file.ts';
 import { rulesJsonSchema } from './rules-file.ts';
 
 const EMPTY = { services: {}, env: {}, secrets: [], limits: {}, paths: { protected: [], allowed: [] } };
@@ -83,10 +84,10 @@ test.each([
 });
 
 test.each([
-  ['checks: [', /^it is not valid YAML/],
-  ['setup: *missing', /^it is not valid YAML.*missing/],
+  ['checks: [', /^line 1: not valid YAML: a quote or a bracket is not closed/],
+  ['setup: *missing', /^line 1: not valid YAML.*anchor/],
   ['setup: a\0', /save it as UTF-8/],
-  ['- a', 'the file: expected keys with values'],
+  ['- a', 'line 1: expected keys with values'],
   ['setup: a\ncheck: npm test', '`check` in line 2: unknown key (did you mean `checks`?)'],
   ['install: {run: a, keys: [b]}', '`install.keys` in line 1: unknown key (did you mean `key`?)'],
   ['services: {db: {run: a, image: b}}', 'unknown key (the keys here are run, ready)'],
@@ -120,6 +121,72 @@ test.each(['a b/', '/a', '-a', 'a//', 'a..b', 'a/.b', 'a.lock/', 'refs/heads/', 
   'the branch prefix %j is rejected',
   (prefix) => expect(readRulesFile(`branch_prefix: '${prefix}'`)).toMatch('the beginning of a branch name'),
 );
+
+test.each([
+  ['paths:\n  protected:\n    - *.lock', /^line 3: .*single quotes, as in `'\*\.lock'`/],
+  ['paths:\n  protected: [**/x.json]', /^line 2: .*begins with `\*`/],
+  ['checks:\n  - a\n  - echo "a: b"', /^`checks.1` in line 3: .*`: ` inside it begins a key.*single quotes/],
+  ['review: always\nsetup: echo "a: b"', /^line 2: .*`: ` inside a value begins a key/],
+  ['checks:\n  - ! grep -r TODO src', /^`checks.0` in line 2: YAML drops `!`/],
+  ['checks:\n  - [ -f x ] && make', /^line 2: .*single quotes/],
+  ['checks:\n  - "./a b" --fast', /^line 2: .*single quotes/],
+  ['checks:\n  - echo "see #12"', /^`checks.0` in line 2: ` #` begins a comment/],
+  ['checks: [pytest -k a,b]', /^`checks.0` in line 1: the comma ends this entry/],
+  ['checks:\n  - make a\n    - make b', /^`checks.0` in line 2: the next `-` is indented further/],
+  ['checks:\n\t- make', /^line 2: .*tab. Use spaces/],
+  ['setup: make\n  review: never', /^line 2: .*the indent of this line is wrong/],
+  ['setup: "make\nreview: never\n', /^line 1: .*not closed/],
+  ['setup: a\nsetup: b', /^line 2: .*twice/],
+  ['setup: a\nreview:never', /^line 2: .*with a space after the sign/],
+  ['paths:\nprotected: [a]', /^`protected` in line 2: .*indent it below `paths`/],
+  ['limits:\n  files: 3\n  checks: [a]', /^`limits.checks` in line 3: .*indent it less/],
+  ['Checks: [a]', /did you mean `checks`/],
+  ['review: no', /^`review` in line 1: expected .*never/],
+  ['merge: aproved', /did you mean `approved`/],
+  ['setup: yes', /^`setup` in line 1: expected a text, or false/],
+  ['agent: Claude', /^`agent` in line 1: .*small letters/],
+  ['limits: {turn_minutes: 10m}', /expected a number, such as 10 or 0.5, without a unit/],
+])('%j is refused with line and cure', (source, problem) => {
+  expect(readRulesFile(source)).toMatch(problem);
+});
+
+test.each([
+  ['install: no\nsetup: Off', { install: false, setup: false }],
+  ['setup: "false"', { setup: 'false' }],
+  ['checks: [{name: 1.10, run: true}]', { checks: [{ name: '1.10', run: 'true' }] }],
+  ['env: {on: no, True: 1.10, B: null}', { env: { on: 'no', True: '1.10', B: 'null' } }],
+  ['limits: {files: "20", turn_minutes: 1.50}', { limits: { files: 20, turn_minutes: 1.5 } }],
+  ['paths:\n  protected: [“*.lock”, ‘a, b’]', { paths: { protected: ['*.lock', 'a, b'] } }],
+  ['checks:\u00A0\n\u00A0\u00A0-\u00A0npm\u00A0test\n  - "a\u00A0b"', { checks: ['npm test', 'a\u00A0b'] }],
+  ['---\nchecks: [a,b] # it\'s "fine"\n---\n', { checks: ['a', 'b'] }],
+])('%j means what it seems to', (source, expected) => {
+  expect(readRulesFile(source)).toMatchObject(expected);
+});
+
+test.each([
+  ['setup:\n  npm ci\n  npm run build', '`setup` in line 1: YAML joins these lines'],
+  ['checks:\n  - pytest -k “a b”', '`checks.0` in line 2: a shell does not understand typographic'],
+  ['env:\n  A: b\n  setup: make', '`env.setup` in line 3: this sets a variable'],
+  ["env: {A: '{chekout}/a'}", 'did you mean `{checkout}`'],
+  ['paths:\n  protected:\n    - a, b', 'this is one pattern'],
+])('%j is used, with a notice', (source, notice) => {
+  expect(rulesFileNotices(source)).toEqual([expect.stringContaining(notice)]);
+});
+
+test.each([ENVIRONMENT, 'setup: |\n  a\n  b', 'setup: >\n  a &&\n  b\n  --fast'])(
+  '%j gets no notice',
+  (source) => {
+    expect(rulesFileNotices(source)).toEqual([]);
+  },
+);
+
+test.each([
+  [true, ['.whoosh.yml', '.Whoosh.yaml', '.woosh.yaml', '.whoosh.yaml.txt', '.whoosh.yam']],
+  [false, ['whoosh.yaml', '.gitea/whoosh.yml']],
+  [undefined, ['.whoosh.yaml', '.whoosh.yaml.bak', '.gitea/workflows/whoosh.yml', 'a/.whoosh.yaml']],
+])('whether a file is certainly misnamed is %s for %j', (isCertain, paths) => {
+  expect(paths.map((path) => misnamedRulesFiles([path])[0]?.isCertain)).toEqual(paths.map(() => isCertain));
+});
 
 test('the published JSON Schema is current (run `make gen`)', () => {
   expect(readFileSync(new URL('../../whoosh.schema.json', import.meta.url), 'utf8')).toBe(rulesJsonSchema());

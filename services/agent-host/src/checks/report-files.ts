@@ -1,3 +1,4 @@
+import { decodeFile } from '@whoosh/stdx';
 import { glob, lstat, readFile, realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 
@@ -23,7 +24,7 @@ export async function watchReports(
       if (before.get(path)?.version === version) continue;
       bytes += size;
       if (bytes > REPORT_BYTES_MAX || texts.length >= REPORT_FILES_MAX) return [...texts, undefined];
-      texts.push(await readFile(path).then(decode, () => undefined));
+      texts.push(await readFile(path).then(decodeFile, () => undefined));
     }
     return texts;
   };
@@ -45,9 +46,4 @@ async function listReports(checkout: string, patterns: readonly string[]) {
       reports.set(path, { version: `${stats.ino} ${stats.ctimeNs}`, size: Number(stats.size) });
   }
   return reports;
-}
-
-function decode(bytes: Buffer): string {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return new TextDecoder(encoding ?? 'utf-8').decode(bytes);
 }

@@ -14,6 +14,7 @@ import {
   TESTS_FOLDER,
   writeGateTests,
 } from '@whoosh/plans';
+import { decodeFile, encodingOf } from '@whoosh/stdx';
 import { type ArtifactKind, fileOf } from '../domain/council/documents.ts';
 
 /** Running a test leaves these behind. */
@@ -103,9 +104,5 @@ async function readPlain(path: string): Promise<Buffer | undefined> {
 /** Text in UTF-8 keeps its byte order mark and its line ends, so that an unchanged document makes no diff. */
 function decode(bytes: Buffer | undefined): string {
   if (bytes === undefined) return '';
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return (encoding === undefined ? bytes.toString() : new TextDecoder(encoding).decode(bytes)).replaceAll(
-    '\0',
-    '',
-  );
+  return (encodingOf(bytes) === 'utf-8' ? bytes.toString() : decodeFile(bytes)).replaceAll('\0', '');
 }

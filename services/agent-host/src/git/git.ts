@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { buffer, text } from 'node:stream/consumers';
 import { inSpan } from '@whoosh/telemetry';
+import { decodeFile } from '@whoosh/stdx';
 import { decodePaths, encodePaths } from './domain/path-bytes.ts';
 
 export interface GitOptions {
@@ -93,16 +94,11 @@ async function runGit(
     child.on('close', (code) => resolve(code ?? -1));
   });
   const printed = buffer(child.stdout).then((bytes) =>
-    hasPaths ? decodePaths(bytes) : new TextDecoder(isFile ? encodingOf(bytes) : 'utf-8').decode(bytes),
+    hasPaths ? decodePaths(bytes) : isFile ? decodeFile(bytes) : new TextDecoder().decode(bytes),
   );
   const [code, output, stderr] = await Promise.all([ended, printed, text(child.stderr)]);
   if (!accept.includes(code)) throw new GitError(command, stderr);
   return { code, output };
-}
-
-function encodingOf([first, second]: Uint8Array): string {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 function settingVariables(settings: Readonly<Record<string, string>>): Record<string, string> {

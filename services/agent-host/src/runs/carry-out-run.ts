@@ -110,7 +110,7 @@ async function workOnBranch(
     session,
     commit,
     rules,
-    notices: notice === undefined ? [] : [notice],
+    notices: [...rules.notices, ...(notice === undefined ? [] : [notice])],
     options: {
       ...common,
       plan: rules.plan,

@@ -161,7 +161,7 @@ async function readRules(
   }
   const { problem, notice } = checkImage(read.plan.image, env);
   if (problem !== undefined) throw new RoundFailure(problem);
-  return { read, notices: notice === undefined ? [] : [notice] };
+  return { read, notices: [...read.notices, ...(notice === undefined ? [] : [notice])] };
 }
 
 /** The newest commit of a person that a stopped process had merged. */

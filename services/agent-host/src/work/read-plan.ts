@@ -2,9 +2,11 @@ import { RULES_FILE } from '@whoosh/agent-profiles';
 import {
   type EnvironmentPlan,
   filesToRead,
+  misnamedRulesFiles,
   planEnvironment,
   readRulesFile,
   type RulesFile,
+  rulesFileNotices,
 } from '@whoosh/repository-rules';
 import { assert, canonicalJson } from '@whoosh/stdx';
 import { type WorkRepository } from '../git/work-repository.ts';
@@ -14,13 +16,38 @@ export interface ReadPlan {
   /** The text of `.whoosh.yaml`. */
   readonly source: string | undefined;
   readonly plan: EnvironmentPlan;
+  /** Probable mistakes in the rules, for the people of the repository. */
+  readonly notices: readonly string[];
 }
 
 /** Reads the rules of a commit, and completes them by its other files. Returns the problem when `.whoosh.yaml` is invalid. */
 export async function readPlan(repository: WorkRepository, commit: string): Promise<ReadPlan | string> {
   const source = await repository.read(commit, RULES_FILE);
   const file = readRulesFile(source);
-  return typeof file === 'string' ? file : { file, source, plan: await planOf(repository, commit, file) };
+  if (typeof file === 'string') return file;
+  const paths = await repository.paths(commit);
+  const misnamed = await findMisnamed(repository, commit, paths);
+  // Work without the rules would ignore the checks and the protected paths that their author relies on.
+  if (source === undefined && misnamed[0] !== undefined)
+    return `the file has the name \`${misnamed[0]}\`, which WHOOSH does not read. Rename it to \`${RULES_FILE}\``;
+  const notices = [
+    ...misnamed.map((path) => `WHOOSH does not read \`${path}\`. Move its rules to \`${RULES_FILE}\`.`),
+    ...rulesFileNotices(source),
+  ];
+  return { file, source, plan: await planOf(repository, commit, file, paths), notices };
+}
+
+async function findMisnamed(
+  repository: WorkRepository,
+  commit: string,
+  paths: readonly string[],
+): Promise<string[]> {
+  const found: string[] = [];
+  for (const { path, isCertain } of misnamedRulesFiles(paths)) {
+    const text = isCertain ? '' : ((await repository.read(commit, path)) ?? '');
+    if (isCertain || (/^\w+:/m.test(text) && typeof readRulesFile(text) !== 'string')) found.push(path);
+  }
+  return found;
 }
 
 /** Only the limits of a commit, with a plan that runs no command. An invalid file sets none: a question can be about that file. */
@@ -29,15 +56,16 @@ export async function bareRules(repository: WorkRepository, commit: string): Pro
   const [file, empty] = [readRulesFile(source), readRulesFile('')];
   assert(typeof empty !== 'string', 'an empty file is valid');
   const plan = planEnvironment(empty, { paths: [], texts: new Map() });
-  return { file: typeof file === 'string' ? empty : file, source, plan };
+  return { file: typeof file === 'string' ? empty : file, source, plan, notices: [] };
 }
 
 export async function planOf(
   repository: WorkRepository,
   commit: string,
   file: RulesFile,
+  knownPaths?: readonly string[],
 ): Promise<EnvironmentPlan> {
-  const paths = await repository.paths(commit);
+  const paths = knownPaths ?? (await repository.paths(commit));
   const texts = new Map<string, string>();
   for (const path of filesToRead(paths)) {
     const text = await repository.read(commit, path);

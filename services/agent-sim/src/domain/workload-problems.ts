@@ -1,5 +1,6 @@
 /** Describes each problem of a workload with its key and a valid value. */
 import type * as z from 'zod';
+import { editDistance } from '@whoosh/stdx';
 import { workloadKeys, expectedValueAt } from './workload.ts';
 
 export interface WorkloadProblem {
@@ -41,7 +42,7 @@ function problemsOf(issue: z.core.$ZodIssue, value: unknown): WorkloadProblem[] 
 function unknown(parent: readonly string[], key: string): WorkloadProblem {
   const known = childrenOf(parent);
   const [nearest] = known
-    .map((name) => ({ name, distance: lettersApart(name, key) }))
+    .map((name) => ({ name, distance: editDistance(name, key) }))
     .filter(({ distance }) => distance <= SLIP_LETTERS_MAX)
     .toSorted((left, right) => left.distance - right.distance);
   const right = nearest === undefined ? `one of ${known.join(', ')}` : nearest.name;
@@ -79,18 +80,4 @@ function valueAt(value: unknown, path: readonly string[]): unknown {
 function shown(value: unknown): string {
   const text = JSON.stringify(value);
   return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}…`;
-}
-
-/** Levenshtein distance, row by row. */
-function lettersApart(left: string, right: string): number {
-  let row = Array.from({ length: right.length + 1 }, (_, at) => at);
-  for (const [at, letter] of left.split('').entries()) {
-    const next = [at + 1];
-    for (const [other, otherLetter] of right.split('').entries()) {
-      const changed = (row[other] ?? 0) + (letter === otherLetter ? 0 : 1);
-      next.push(Math.min(changed, (row[other + 1] ?? 0) + 1, (next[other] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[right.length] ?? 0;
 }

@@ -41,7 +41,13 @@ export function parseHostRule(text: string): HostRule | undefined {
 /** The hosts in a text with one per line. `#` begins a comment. */
 export function parseHostList(text: string): HostRule[] {
   const lines = text.split('\n').map((line) => line.replace(/#.*/, '').trim());
-  return lines.filter((line) => line !== '').flatMap((line) => parseHostRule(line) ?? []);
+  return lines.flatMap((line, at) => {
+    const rule = line === '' ? [] : parseHostRule(line);
+    if (rule !== undefined) return rule;
+    throw new Error(
+      `package-registries.txt, line ${at + 1}: write one host, such as example.com, *.example.com or example.com:8081`,
+    );
+  });
 }
 
 export function decideEgress({ mode, registries, allowed }: EgressRules, target: Target): EgressDecision {

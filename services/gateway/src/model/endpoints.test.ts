@@ -41,12 +41,13 @@ test.each([
   ['local: { key: the-secret }', 'local needs "provider" and "url"'],
   [
     'local: { provider: openai, url: "localhost:1", key: the-secret }',
-    'local.url: must be an http(s) address',
+    '`local.url` in line 1: must be an http(s) address',
   ],
   ['local: { api_key: the-secret }', 'api_key'],
   ['openai: { provider: google, key: the-secret }', 'Choose another name'],
   ['My Server: { key: the-secret }', 'small letters'],
-  ['openai: { key: the-secret', 'not valid YAML in line 1'],
+  ['openai: { key: the-secret', 'line 1: not valid YAML'],
+  ['openai: { key:the-secret }', 'unknown key'],
   ['openai: { key: *the-secret }', 'not valid YAML'],
   ['endpoints.yaml', 'WHOOSH_MODEL_ENDPOINTS_FILE'],
 ])('%s is refused without quoting the key', (text, expected) => {

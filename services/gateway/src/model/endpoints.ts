@@ -1,9 +1,10 @@
 /** The servers to which model calls go. */
-import { parse, YAMLError } from 'yaml';
 import * as z from 'zod';
 import { secret } from '@whoosh/config';
 import { CallError, usage } from '@whoosh/contracts';
 import { PROVIDER_URLS } from '@whoosh/model-providers';
+import { nearestName } from '@whoosh/stdx';
+import { problemText, readYaml } from '@whoosh/yaml-files';
 
 export interface Endpoint {
   readonly name: string;
@@ -21,11 +22,10 @@ const ENDPOINTS_MAX = 50;
 const SETTING = 'WHOOSH_MODEL_ENDPOINTS';
 
 const Address = z.url({ protocol: /^https?$/, error: 'must be an http(s) address' });
-/** YAML reads an unquoted `123` as a number. */
 const HeaderValue = z
-  .union([z.string(), z.number(), z.boolean()])
-  .transform((value) => String(value).trim())
-  .pipe(z.string().regex(/^[ -~]*$/, 'must be one line of ASCII'));
+  .string()
+  .trim()
+  .regex(/^[ -~]*$/, 'must be one line of ASCII');
 
 const Entries = z.record(
   usage.EndpointName,
@@ -51,29 +51,24 @@ const providerNamed = (name: string): usage.ModelProvider | undefined =>
 /** The setting contains keys. So the whole value is a secret, and problems quote nothing of it. */
 export const endpointEntries = () =>
   secret().transform((text, context): Entries => {
-    const problem = (message: string) => context.addIssue({ code: 'custom', message });
-    let value: unknown;
-    try {
-      value = parse(text.reveal(), { logLevel: 'error' });
-    } catch (cause) {
-      problem(
-        `is not valid YAML${cause instanceof YAMLError ? ` in line ${cause.linePos?.[0].line} (${cause.code})` : ''}`,
-      );
-      return {};
-    }
-    const read = Entries.safeParse(value ?? {});
-    for (const { path, message } of read.error?.issues ?? [])
-      problem(`${path.join('.')}: ${message}`.replace(/^: /, ''));
-    const entries = Object.entries(read.data ?? {});
-    if (entries.length > ENDPOINTS_MAX) problem(`must have at most ${ENDPOINTS_MAX} endpoints`);
+    const { value = {}, problems, locate } = readYaml(text.reveal(), Entries);
+    const found = [...problems];
+    const problem = (path: string[], message: string) => found.push(locate({ path, message }));
+    const entries = Object.entries(value);
+    if (entries.length > ENDPOINTS_MAX) problem([], `must have at most ${ENDPOINTS_MAX} endpoints`);
     for (const [name, { provider, url }] of entries) {
       const own = providerNamed(name);
       if (own === undefined && (provider === undefined || url === undefined))
-        problem(`${name} needs "provider" and "url"`);
+        problem([name], `${name} needs "provider" and "url"`);
       if (own !== undefined && (provider ?? own) !== own)
-        problem(`${name} cannot have the API of ${provider}. Choose another name`);
+        problem([name], `${name} cannot have the API of ${provider}. Choose another name`);
     }
-    return read.data ?? {};
+    for (const { path, ...rest } of found) {
+      // Without the space after its colon, a value becomes part of the key.
+      const keys = path.map((key) => String(key).replace(/[:= ].*/s, '…'));
+      context.addIssue({ code: 'custom', message: problemText({ ...rest, path: keys }) });
+    }
+    return value;
   });
 
 /**
@@ -108,10 +103,14 @@ export function findEndpoint(
 ): Endpoint {
   const found = endpoints.find((endpoint) => endpoint.name === name);
   if (found?.provider === provider) return found;
+  const nearest = nearestName(
+    name,
+    endpoints.map((endpoint) => endpoint.name),
+  );
   const missing =
     name === provider
       ? `The gateway has no key for ${provider}. Set WHOOSH_${provider.toUpperCase()}_API_KEY.`
-      : `The gateway has no endpoint ${name}. Add it to ${SETTING}.`;
+      : `The gateway has no endpoint ${name}. ${nearest === undefined ? '' : `Did you mean ${nearest}? `}Add it to ${SETTING}.`;
   throw new CallError(
     'disabled',
     found === undefined

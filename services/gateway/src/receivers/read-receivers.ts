@@ -12,13 +12,14 @@ export const receiverList = () =>
     const problem = (message: string) => context.addIssue({ code: 'custom', message });
     const entries = all
       .reveal()
+      .replaceAll(/^\s*#.*/gm, '')
       .split(/[,\n]/)
       .map((entry) => entry.trim())
       .filter((entry) => entry !== '');
     if (entries.length > RECEIVERS_MAX) problem(`must have at most ${RECEIVERS_MAX} receivers`);
     const receivers = entries.map((entry, at) => {
-      const [name = '', ...address] = entry.split('=');
-      const url = address.join('=');
+      const [first = '', ...address] = entry.split('=');
+      const [name, url] = [first.trim(), address.join('=').trim()];
       if (!NAME.test(name) || name === N8N) {
         problem(
           `receiver ${at + 1} needs the form name=address. A name has letters, digits and dashes, and is not ${N8N}`,

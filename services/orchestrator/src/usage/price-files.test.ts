@@ -42,12 +42,13 @@ test.each(['', '\uFEFF', '\r\n', '# None yet', '{}', 'openai:', 'openai: {}\ngoo
 );
 
 test.each([
-  ['/no/such/prices.yaml', /the file \/no\/such\/prices.yaml.*ENOENT/s],
-  ['anthropic: none', /in WHOOSH_MODEL_PRICES: .*must be free, or models.*anthropic/s],
-  ['openai: { big: 3 }', /must be free, or prices.*openai\.big/s],
-  ['openai: { big: { input: $3, output: 1 } }', /must be a number.*openai\.big\.input/s],
-  ['openai: { big: { input: 1, output: 1, cached: 1 } }', /"cached"/],
-  ['OpenAI: free', /a top key must be a provider.*OpenAI/s],
+  ['/no/such/prices.yaml', /\/no\/such\/prices.yaml.*ENOENT/s],
+  ['anthropic: none', /WHOOSH_MODEL_PRICES, `anthropic` in line 1: must be free, or models/],
+  ['openai: { big: 3 }', /openai\.big.*must be free, or prices/],
+  ['openai: { big: { input: $3, output: 1 } }', /openai\.big\.input.*must be a number/],
+  ['openai: { big: { input: 1, ouput: 1 } }', /did you mean `output`/],
+  ['openai: { big: { input: 1,5, output: 1.50 } }', /a comma ends a value/],
+  ['OpenAI: free', /OpenAI.*a top key must be a provider/],
 ])('the error about %j says what is wrong', (value, message) => {
   expect(() => readPriceFile(value)).toThrow(message);
 });

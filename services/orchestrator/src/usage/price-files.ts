@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
-import { isYamlContent, readPathOrContent } from '@whoosh/config';
+import { ConfigError, isYamlContent, readPathOrContent } from '@whoosh/config';
 import { usage } from '@whoosh/contracts';
-import { parse } from 'yaml';
+import { problemText, readYaml } from '@whoosh/yaml-files';
 import * as z from 'zod';
 import { FREE } from './domain/cost.ts';
 import { ALL_MODELS, type PriceFile } from './domain/price-overrides.ts';
@@ -41,21 +41,17 @@ const Sections = z.record(usage.EndpointName, Section, {
   error: 'a top key must be a provider or the name of an endpoint, as in "openai: free"',
 });
 
-/** Reads prices from a file, or from its content. Throws an error that names the file and the invalid entry. */
+/** Reads prices from a file, or from its content. Throws a ConfigError with file, line and cure. */
 export function readPriceFile(pathOrContent: string): PriceFile {
-  try {
-    const sections = Sections.parse(parse(readPathOrContent(pathOrContent)) ?? {});
-    return new Map(
-      Object.entries(sections).map(([name, models]) => [
-        name,
-        new Map(Object.entries(models).map(([model, price]) => [model.toLowerCase(), price])),
-      ]),
-    );
-  } catch (cause) {
-    const reason = cause instanceof z.ZodError ? z.prettifyError(cause) : String(cause);
-    const place = isYamlContent(pathOrContent) ? '' : ` (the file ${pathOrContent})`;
-    throw new Error(`Cannot read the prices of models in WHOOSH_MODEL_PRICES${place}: ${reason}`, { cause });
-  }
+  const { value, problems } = readYaml(readPathOrContent(pathOrContent), Sections);
+  const name = `WHOOSH_MODEL_PRICES${isYamlContent(pathOrContent) ? '' : ` (the file ${pathOrContent})`}`;
+  if (value === undefined) throw new ConfigError(problems.map((problem) => problemText(problem, name)));
+  return new Map(
+    Object.entries(value).map(([section, models]) => [
+      section,
+      new Map(Object.entries(models).map(([model, price]) => [model.toLowerCase(), price])),
+    ]),
+  );
 }
 
 /** @param own the value of `WHOOSH_MODEL_PRICES` */

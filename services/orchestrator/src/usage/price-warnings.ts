@@ -1,20 +1,27 @@
 import { type AgentProfile, expectedCall } from '@whoosh/agent-profiles';
 import { usage } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, nearestName } from '@whoosh/stdx';
 import { priceAdvice } from './domain/price-overrides.ts';
 import { type PriceFiles, priceSource } from './domain/prices.ts';
 
 /** What an operator should know about the prices before the first call. */
 export function priceWarnings(prices: PriceFiles, profiles: readonly AgentProfile[], at: Instant): string[] {
-  const used = new Set([...usage.MODEL_PROVIDERS, ...profiles.map(({ endpoint }) => endpoint)]);
-  const unused = [...prices.own.keys()].filter((name) => !used.has(name));
   return [
     ...profiles.flatMap((profile) => unknownPrice(prices, profile, at) ?? []),
-    ...unused.map(
-      (name) =>
-        `WHOOSH_MODEL_PRICES has prices for ${name}, which is no provider and no endpoint of a profile.`,
-    ),
+    ...unusedPrices(prices, profiles),
   ];
+}
+
+/** Sections of the operator's prices that no call can use. Most of them are misspelt. */
+export function unusedPrices(prices: PriceFiles, profiles: readonly AgentProfile[]): string[] {
+  const used = [...usage.MODEL_PROVIDERS, ...profiles.flatMap(({ endpoint }) => endpoint ?? [])];
+  return [...prices.own.keys()]
+    .filter((name) => !used.includes(name))
+    .map((name) => {
+      const nearest = nearestName(name, used);
+      const meant = nearest === undefined ? '' : ` Did you mean ${nearest}?`;
+      return `WHOOSH_MODEL_PRICES has prices for ${name}, which is no provider and no endpoint of a profile.${meant}`;
+    });
 }
 
 /** Only the gateway knows the address of the server, and a hosting provider may have a list price for the model. */

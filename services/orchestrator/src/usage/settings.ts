@@ -7,6 +7,7 @@ import { readPrices } from './price-files.ts';
 export const budget = (byDefault: string) =>
   z
     .string()
+    .overwrite((text) => text.trim().toLowerCase())
     .regex(/^(?:off|\d{1,9}(?:\.\d{1,6})?)$/, 'must be an amount in US dollars such as 5 or 0.50, or off')
     .default(byDefault)
     .transform((text) => (text === 'off' ? undefined : fromUsd(Number(text))));
