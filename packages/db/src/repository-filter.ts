@@ -14,5 +14,7 @@ export function isInRepositories(column: string, ids: RepositoryIds): RawBuilder
 /** Whether the column has the id of a task in one of the repositories. */
 export function isTaskInRepositories(column: string, ids: RepositoryIds): RawBuilder<boolean> {
   if (ids === undefined) return sql`true`;
-  return sql`${sql.ref(column)} in (select id from tasks where ${isInRepositories('repository_id', ids)})`;
+  const tasks = sql`select id as allowed_id from tasks where ${isInRepositories('repository_id', ids)}`;
+  // Below `or` and `not`, PostgreSQL would scan a large result of `in` once for each row.
+  return sql`exists (select from (${tasks}) allowed where allowed_id = ${sql.ref(column)})`;
 }
