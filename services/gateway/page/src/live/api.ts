@@ -1,3 +1,5 @@
+import { fetchShared } from './hub/link.ts';
+import { LIMITED_SECONDS, REQUEST_MS_MAX } from './hub/messages.ts';
 import { Observable } from './observable.ts';
 
 /** An error response of the API, with its stable code. */
@@ -28,9 +30,6 @@ interface Body<Data> {
   readonly details?: Readonly<Record<string, unknown>>;
 }
 
-const TIMEOUT_MS = 15_000;
-/** When the server does not say how long to wait. */
-const LIMITED_SECONDS = 60;
 const ITEMS_MAX = 1_000;
 /** The gateway shortens pages with large items, so a list can need more pages than usual. */
 const PAGES_MAX = 10;
@@ -52,9 +51,9 @@ export class Api {
   }
 
   /** Call it with each response. */
-  noteRateLimit({ status, headers }: Response): void {
+  noteRateLimit(status: number, retryAfter: string | null): void {
     if (status !== 429) return;
-    const seconds = Number(headers.get('Retry-After')) || LIMITED_SECONDS;
+    const seconds = Number(retryAfter) || LIMITED_SECONDS;
     this.limitedUntilMs.set(Date.now() + seconds * 1_000);
   }
 
@@ -67,8 +66,10 @@ export class Api {
     return new URL(path.slice(1), document.baseURI).href;
   }
 
-  async get<Data>(path: string): Promise<Data> {
-    return this.#request<Data>(path, { method: 'GET' });
+  /** @param ageMsMax with it, all tabs share the response, if it is not older than this */
+  async get<Data>(path: string, ageMsMax?: number): Promise<Data> {
+    if (ageMsMax === undefined) return this.#request<Data>(path, { method: 'GET' });
+    return this.#read<Data>(await fetchShared({ url: this.url(path), headers: this.headers }, ageMsMax));
   }
 
   /** @param key the `Idempotency-Key`: a repeated request with the same one has no second effect */
@@ -84,18 +85,22 @@ export class Api {
     return this.#request<Data>(path, { method: 'DELETE' });
   }
 
-  /** Loads the newest 1,000 items of a list. */
-  async list<Item>(path: string): Promise<Item[]> {
+  /** Loads the newest items of a list, 1,000 by default. `isCut` says that there are more. */
+  async list<Item>(
+    path: string,
+    { ageMsMax, itemsMax = ITEMS_MAX }: { ageMsMax?: number; itemsMax?: number | undefined } = {},
+  ): Promise<{ items: Item[]; isCut: boolean }> {
     const items: Item[] = [];
+    const first = `${path}${path.includes('?') ? '&' : '?'}limit=200`;
     let cursor: string | null = null;
-    for (let page = 0; page < PAGES_MAX && items.length < ITEMS_MAX; page += 1) {
+    for (let page = 0; page < PAGES_MAX && items.length < itemsMax; page += 1) {
       const more: string = cursor === null ? '' : `&cursor=${encodeURIComponent(cursor)}`;
-      const answer: Page<Item> = await this.get<Page<Item>>(`${path}?limit=200${more}`);
+      const answer: Page<Item> = await this.get<Page<Item>>(`${first}${more}`, ageMsMax);
       items.push(...answer.items);
       cursor = answer.next_cursor;
       if (cursor === null) break;
     }
-    return items;
+    return { items, isCut: cursor !== null };
   }
 
   async #request<Data>(path: string, init: RequestInit, key?: string): Promise<Data> {
@@ -106,9 +111,13 @@ export class Api {
         ...(init.body !== undefined && { 'Content-Type': 'application/json' }),
         ...(key !== undefined && { 'Idempotency-Key': key }),
       },
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      signal: AbortSignal.timeout(REQUEST_MS_MAX),
     });
-    this.noteRateLimit(response);
+    return this.#read<Data>(response);
+  }
+
+  async #read<Data>(response: Response): Promise<Data> {
+    this.noteRateLimit(response.status, response.headers.get('Retry-After'));
     const body = (await response.json().catch(() => ({}))) as Body<Data>;
     // The service still works on the request, so there is no result to show.
     if (body.status === 'accepted') throw new ApiError(response.status, body.message ?? 'In progress.', {});
@@ -128,7 +137,7 @@ export function newIdempotencyKey(): string {
 export function messageOf(error: unknown): string {
   if (error instanceof ApiError) return error.message;
   if (error instanceof DOMException && error.name === 'TimeoutError') {
-    return `The server did not answer within ${TIMEOUT_MS / 1_000} seconds.`;
+    return `The server did not answer within ${REQUEST_MS_MAX / 1_000} seconds.`;
   }
   if (error instanceof TypeError) return 'The server cannot be reached.';
   return error instanceof Error ? error.message : String(error);

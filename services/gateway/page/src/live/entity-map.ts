@@ -6,22 +6,46 @@ export interface Entity {
   readonly updated_at: string;
 }
 
+/** Events add entities for as long as a tab is open. */
+const ENTITIES_KEPT = 10_000;
+
 /** Entities of one type by id. Keeps only the newest revision of each. */
 export class EntityMap<View extends Entity> extends Observable<ReadonlyMap<string, View>> {
-  constructor() {
+  readonly #isOpen: (view: View) => boolean;
+  #doubted = new Set<string>();
+
+  /** @param isOpen such an entity stays when the map is full */
+  constructor(isOpen: (view: View) => boolean = () => false) {
     super(new Map());
+    this.#isOpen = isOpen;
   }
 
   put(views: readonly View[]): void {
+    for (const { id } of views) this.#doubted.delete(id);
     const newer = views.filter((view) => view.revision >= (this.value.get(view.id)?.revision ?? -1));
-    if (newer.length > 0)
-      this.set(new Map([...this.value, ...newer.map((view): [string, View] => [view.id, view])]));
+    if (newer.length === 0) return;
+    const all = new Map(this.value);
+    for (const view of newer) all.set(view.id, view);
+    for (const [id, view] of all) {
+      if (all.size <= ENTITIES_KEPT) break;
+      if (!this.#isOpen(view)) all.delete(id);
+    }
+    this.set(all);
   }
 
-  /** Forgets the entities of this kind that a complete list lacks. For those whose end is no event. */
-  forgetMissing(list: readonly View[], isOfKind: (view: View) => boolean): void {
-    const listed = new Set(list.map(({ id }) => id));
-    const kept = [...this.value].filter(([id, view]) => listed.has(id) || !isOfKind(view));
+  /** After lost events or changed rights: the next {@link putList} forgets what nothing has confirmed since now. */
+  doubt(): void {
+    this.#doubted = new Set(this.value.keys());
+  }
+
+  putList(views: readonly View[]): void {
+    this.put(views);
+    this.forget(({ id }) => this.#doubted.has(id));
+    this.#doubted.clear();
+  }
+
+  forget(isGone: (view: View) => boolean): void {
+    const kept = [...this.value].filter(([, view]) => !isGone(view));
     if (kept.length < this.value.size) this.set(new Map(kept));
   }
 

@@ -11,13 +11,15 @@ import type {
   teams,
 } from '@whoosh/contracts';
 import { activityOf, type Activity } from './activity.ts';
-import { ApiError, messageOf, type Api } from './api.ts';
+import { messageOf, type Api } from './api.ts';
+import { isOpenTask } from './counts.ts';
 import { EntityMap, type Entity } from './entity-map.ts';
 import { readEvents, type ConnectionState, type StreamEvent } from './event-stream.ts';
+import { SHARED_AGE_MS_MAX } from './hub/messages.ts';
 import { Observable } from './observable.ts';
 import { addBeat, type ReceivedBeat } from './received-beats.ts';
 import type { Session } from './rights.ts';
-import { type Usage, type UsageSummary, usagePath } from './usage.ts';
+import { type Part, sourceOf } from './sources.ts';
 
 export type Council = councils.CouncilView;
 export type Artifact = councils.ArtifactView;
@@ -34,52 +36,34 @@ export type Report = backbeat.BarReport;
 export type StoredReport = Pick<backbeat.StoredReport, 'report' | 'recorded_at'>;
 export type BackbeatStatus = gateway.BackbeatStatus;
 export type DeadLetter = gateway.DeadLetter;
-/** The part of `GET /admin/health/details` that the page shows. */
-export type Health = Pick<gateway.HealthDetails, 'status' | 'problems'>;
-
-/** What the page loads from the API, by the name that the user sees. */
-export type Part =
-  | 'session'
-  | 'version'
-  | 'repositories'
-  | 'councils'
-  | 'teams'
-  | 'tasks'
-  | 'agents'
-  | 'deployments'
-  | 'scaling operations'
-  | 'BarReports'
-  | 'BACKBEAT'
-  | 'costs'
-  | 'dead letters'
-  | 'health';
+export type Health = gateway.HealthDetails;
+export type { Part };
 
 const REPORTS_KEPT = 400;
 const ACTIVITIES_KEPT = 200;
-/** Agents change between idle and working without an event, so the page reads the online agents again. */
-const ONLINE_AGENTS_EVERY_MS = 5_000;
-const ALL_AGENTS_EVERY_MS = 60_000;
-const PROBLEMS_EVERY_MS = 20_000;
-const COSTS_EVERY_MS = 20_000;
+const TICK_MS = 1_000;
+/** The lists wait this long for the event stream, which a proxy may hold back. */
+const STREAM_WAIT_MS = 3_000;
 export const RETRY_EVERY_MS = 10_000;
 
-/** Everything that the page shows. It loads the lists once, and then applies the events to them. */
+/** What the views share. It loads the parts that a view watches, and then applies the events to them. */
 export class LiveData {
   readonly api: Api;
   /** Who is signed in. Undefined until it is loaded. */
   readonly session = new Observable<Session | undefined>(undefined);
-  readonly councils = new EntityMap<Council>();
-  readonly teams = new EntityMap<Team>();
-  readonly tasks = new EntityMap<Task>();
+  /** The unfinished tasks, and those that had an event or were shown. */
+  readonly tasks = new EntityMap<Task>(isOpenTask);
+  /** True when there are more unfinished tasks than the page loads. */
+  readonly areTasksCut = new Observable(false);
   /** Only those that had an event or were shown. Each task has the summary of its brief. */
   readonly briefs = new EntityMap<Brief>();
-  readonly agents = new EntityMap<Agent>();
+  readonly councils = new EntityMap<Council>();
+  readonly teams = new EntityMap<Team>();
+  readonly agents = new EntityMap<Agent>(({ status }) => status !== 'offline');
   readonly deployments = new EntityMap<Deployment>();
   /** Empty where WHOOSH starts no agents. */
   readonly scaling = new EntityMap<ScalingOperation>();
   readonly repositories = new EntityMap<Repository>();
-  /** What each task has cost, by the id of the task. */
-  readonly costs = new Observable<ReadonlyMap<string, Usage>>(new Map());
   readonly reports = new Observable<readonly StoredReport[]>([]);
   readonly beats = new Observable<readonly ReceivedBeat[]>([]);
   readonly activity = new Observable<readonly Activity[]>([]);
@@ -91,6 +75,8 @@ export class LiveData {
   readonly connection = new Observable<ConnectionState>('connecting');
   /** When the connection was lost, Unix milliseconds. */
   readonly lostAtMs = new Observable<number | undefined>(undefined);
+  /** Increases when everything must be loaded again, because events are lost or rights have changed. */
+  readonly epoch = new Observable(0);
   /** The parts that were loaded at least once. */
   readonly loaded = new Observable<ReadonlySet<Part>>(new Set());
   /** The parts that could not be loaded, with the reason. */
@@ -98,129 +84,158 @@ export class LiveData {
   readonly version = new Observable('');
   readonly #onUnauthorized: () => void;
   readonly #cleanups: (() => void)[] = [];
-  readonly #loaders: Readonly<Record<Part, () => Promise<void>>>;
+  readonly #watchers = new Set<readonly Part[]>([['session', 'tasks']]);
+  /** When each part was last asked for in this epoch, Unix milliseconds. */
+  readonly #askedMs = new Map<Part, number>();
+  /** A list that is loaded before the stream is open could miss an event. */
+  #notBeforeMs = Infinity;
 
   constructor(api: Api, onUnauthorized: () => void) {
     this.api = api;
     this.#onUnauthorized = onUnauthorized;
-    this.#loaders = {
-      session: async () => this.session.set(await api.get<Session>('/api/v1/session')),
-      version: async () => this.version.set((await api.get<{ version: string }>('/health')).version),
-      repositories: async () => this.repositories.put(await api.list('/api/v1/repositories')),
-      councils: async () => this.councils.put(await api.list('/api/v1/councils')),
-      teams: async () => this.teams.put(await api.list('/api/v1/teams')),
-      tasks: async () => this.tasks.put(await api.list('/api/v1/tasks')),
-      agents: async () => {
-        const agents = await api.list<Agent>('/api/v1/agents');
-        this.agents.put(agents);
-        this.agents.forgetMissing(agents, ({ source }) => source === 'discovered');
-      },
-      deployments: async () => this.deployments.put(await api.list('/api/v1/deployments')),
-      'scaling operations': async () =>
-        this.scaling.put((await unless('disabled', api.list('/api/v1/scaling/operations'))) ?? []),
-      BarReports: async () =>
-        this.#addReports(
-          (await api.get<{ items: StoredReport[] }>('/api/v1/backbeat/reports?limit=200')).items,
-        ),
-      BACKBEAT: async () => this.backbeat.set(await api.get<BackbeatStatus>('/api/v1/backbeat/status')),
-      costs: async () => {
-        const { items } = await api.get<UsageSummary>(usagePath({ by: 'task' }));
-        this.costs.set(new Map(items.map((item) => [item.name, item])));
-      },
-      'dead letters': async () => {
-        const page = await forAdmins(api.get<{ items: DeadLetter[] }>('/api/v1/dead-letters?limit=50'));
-        this.deadLetters.set(page?.items);
-      },
-      health: async () => this.health.set(await forAdmins(api.get<Health>('/admin/health/details'))),
-    };
   }
 
   open(): void {
+    this.#notBeforeMs = Date.now() + STREAM_WAIT_MS;
+    const timer = setInterval(() => this.#loadDue(), TICK_MS);
+    // A hidden tab gets no beats, and must not take that for a silent pulse.
+    const onVisibility = () => this.beats.set([]);
+    document.addEventListener('visibilitychange', onVisibility);
     this.#cleanups.push(
+      () => clearInterval(timer),
+      () => document.removeEventListener('visibilitychange', onVisibility),
       readEvents({
         api: this.api,
         path: '/api/v1/events?beats=1',
+        kind: 'changes',
         onEvent: (event) => this.#onEvent(event),
         onStateChange: (state) => this.#onStateChange(state),
         onUnauthorized: this.#onUnauthorized,
       }),
     );
-    void this.loadAll();
-    this.#every(ONLINE_AGENTS_EVERY_MS, () => this.#loadOnlineAgents());
-    this.#every(ALL_AGENTS_EVERY_MS, () => this.load('agents'));
-    this.#every(PROBLEMS_EVERY_MS, () => this.load('BACKBEAT', 'dead letters', 'health'));
-    this.#every(COSTS_EVERY_MS, () => this.load('costs'));
-    this.#every(RETRY_EVERY_MS, () => this.load(...this.errors.value.keys()));
   }
 
   close(): void {
+    this.#notBeforeMs = Infinity;
     for (const cleanup of this.#cleanups) cleanup();
   }
 
-  async loadAll(): Promise<void> {
-    await this.load(...(Object.keys(this.#loaders) as Part[]));
+  /** Keeps these parts loaded until the returned function is called. */
+  watch(parts: readonly Part[]): () => void {
+    const watcher = [...parts];
+    this.#watchers.add(watcher);
+    this.#loadDue();
+    return () => {
+      this.#watchers.delete(watcher);
+      for (const part of watcher) {
+        if (this.#watched().has(part) || !this.errors.value.has(part)) continue;
+        this.#askedMs.delete(part);
+        this.#setError(part, undefined);
+      }
+    };
   }
 
-  /** Loads these parts again. An error is stored in `errors`; the data that was loaded before stays. */
+  /** Loads these parts now, for example after a change. An error is stored in `errors`; the data that was loaded before stays. */
   async load(...parts: readonly Part[]): Promise<void> {
-    await Promise.all(parts.map((part) => this.#try(part, this.#loaders[part])));
+    await Promise.all(parts.map((part) => this.#load(part, 0)));
   }
 
-  /** Loads one page only, so that a fleet of thousands of agents does not use up the rate limit. */
-  async #loadOnlineAgents(): Promise<void> {
-    await this.#try('agents', async () => {
-      const { items } = await this.api.get<{ items: Agent[] }>('/api/v1/agents?status=online&limit=200');
-      this.agents.put(items);
+  setSession(session: Session): void {
+    const before = this.session.value;
+    if (JSON.stringify(before) === JSON.stringify(session)) return;
+    this.session.set(session);
+    if (before === undefined) return;
+    // What came from a repository that is no longer readable must go at once, also when the new lists fail.
+    for (const map of this.#maps()) map.forget(() => true);
+    this.activity.set([]);
+    this.loaded.set(new Set(['session']));
+    this.#beginEpoch();
+  }
+
+  addReports(reports: readonly StoredReport[]): void {
+    this.reports.update((known) => {
+      const byWindow = new Map([...known, ...reports].map((one) => [one.report.window_id, one]));
+      const ordered = [...byWindow.values()].toSorted((a, b) => (a.recorded_at < b.recorded_at ? -1 : 1));
+      return ordered.slice(-REPORTS_KEPT);
     });
   }
 
-  #every(ms: number, act: () => Promise<void>): void {
-    const timer = setInterval(() => {
-      if (document.visibilityState === 'visible' && !this.api.isLimited) void act();
-    }, ms);
-    this.#cleanups.push(() => clearInterval(timer));
+  #maps() {
+    const { tasks, briefs, councils, teams, agents, deployments, scaling, repositories } = this;
+    return [tasks, briefs, councils, teams, agents, deployments, scaling, repositories];
   }
 
-  async #try(part: Part, act: () => Promise<void>): Promise<void> {
-    try {
-      await act();
-      if (!this.loaded.value.has(part)) this.loaded.update((loaded) => new Set([...loaded, part]));
-      if (this.errors.value.has(part))
-        this.errors.update((errors) => new Map([...errors].filter(([name]) => name !== part)));
-    } catch (error) {
-      const reason = messageOf(error);
-      if (this.errors.value.get(part) !== reason)
-        this.errors.update((errors) => new Map([...errors, [part, reason]]));
+  #watched(): ReadonlySet<Part> {
+    return new Set([...this.#watchers].flat());
+  }
+
+  #loadDue(): void {
+    const nowMs = Date.now();
+    if (nowMs < this.#notBeforeMs || this.api.isLimited) return;
+    for (const part of this.#watched()) {
+      const { everyMs = Infinity } = sourceOf(part);
+      const askedMs = this.#askedMs.get(part);
+      const waitMs = this.errors.value.has(part) ? RETRY_EVERY_MS : everyMs;
+      if (askedMs === undefined || (nowMs - askedMs >= waitMs && !document.hidden))
+        void this.#load(part, Math.min(everyMs, SHARED_AGE_MS_MAX));
     }
+  }
+
+  async #load(part: Part, ageMsMax: number): Promise<void> {
+    this.#askedMs.set(part, Date.now());
+    const { api, epoch } = this;
+    const askedIn = epoch.value;
+    // An answer from an earlier epoch can lack a change, or contain what is now forbidden.
+    const current = <Data>(data: Data): Data => {
+      if (askedIn !== epoch.value) throw new Error('outdated');
+      return data;
+    };
+    try {
+      await sourceOf(part).load(this, {
+        get: async (path) => current(await api.get(path, ageMsMax)),
+        list: async (path, itemsMax) => current(await api.list(path, { ageMsMax, itemsMax })),
+      });
+      if (!this.loaded.value.has(part)) this.loaded.update((loaded) => new Set([...loaded, part]));
+      this.#setError(part, undefined);
+    } catch (error) {
+      if (askedIn !== epoch.value) return;
+      if (this.#watched().has(part)) this.#setError(part, messageOf(error));
+      else this.#askedMs.delete(part);
+    }
+  }
+
+  #setError(part: Part, reason: string | undefined): void {
+    if (this.errors.value.get(part) === reason) return;
+    const errors = new Map(this.errors.value);
+    if (reason === undefined) errors.delete(part);
+    else errors.set(part, reason);
+    this.errors.set(errors);
+  }
+
+  #beginEpoch(): void {
+    for (const map of this.#maps()) map.doubt();
+    this.#askedMs.clear();
+    this.epoch.update((epoch) => epoch + 1);
+    this.#loadDue();
   }
 
   #onStateChange(state: ConnectionState): void {
     const previous = this.connection.value;
     this.connection.set(state);
     this.lostAtMs.set(state === 'lost' ? (this.lostAtMs.value ?? Date.now()) : undefined);
-    // The stream repeats the missed events. All that has no events is loaded again.
-    if (state === 'live' && previous === 'lost') void this.loadAll();
+    this.#notBeforeMs = 0;
+    // The stream repeats missed events, but not a change of rights.
+    if (state === 'live' && previous === 'lost') this.#beginEpoch();
+    else this.#loadDue();
   }
 
   #onEvent({ event, data }: StreamEvent): void {
-    if (event === 'beat') this.#onBeat(data as backbeat.BeatFrame);
+    if (event === 'beat')
+      this.beats.update((beats) => addBeat(beats, data as backbeat.BeatFrame, performance.now()));
     else if (event === 'report')
-      this.#addReports([{ report: data as Report, recorded_at: new Date().toISOString() }]);
-    else if (event === 'reset') void this.loadAll();
+      this.addReports([{ report: data as Report, recorded_at: new Date().toISOString() }]);
+    else if (event === 'reset') this.#beginEpoch();
     else this.#onChange(data as { id: string; type: string; time: string; data: Entity });
-  }
-
-  #onBeat(frame: backbeat.BeatFrame): void {
-    const arrivedMs = performance.now();
-    this.beats.update((beats) => addBeat(beats, frame, arrivedMs));
-  }
-
-  #addReports(reports: readonly StoredReport[]): void {
-    this.reports.update((known) => {
-      const byWindow = new Map([...known, ...reports].map((one) => [one.report.window_id, one]));
-      const ordered = [...byWindow.values()].toSorted((a, b) => (a.recorded_at < b.recorded_at ? -1 : 1));
-      return ordered.slice(-REPORTS_KEPT);
-    });
   }
 
   #onChange(event: { id: string; type: string; time: string; data: Entity }): void {
@@ -238,20 +253,5 @@ export class LiveData {
     this.activity.update((known) =>
       [activity, ...known.filter(({ id }) => id !== activity.id)].slice(0, ACTIVITIES_KEPT),
     );
-  }
-}
-
-/** Undefined when this user has no permission. */
-function forAdmins<Data>(request: Promise<Data>): Promise<Data | undefined> {
-  return unless('permission_denied', request);
-}
-
-/** Undefined when the request fails with this code. */
-async function unless<Data>(code: string, request: Promise<Data>): Promise<Data | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (error instanceof ApiError && error.code === code) return undefined;
-    throw error;
   }
 }

@@ -32,8 +32,14 @@ export class Observable<Value> {
 /** Returns the value, and renders the component again when it changes. */
 export function useObservable<Value>(observable: Observable<Value>): Value {
   const [, render] = useState(0);
-  useEffect(() => observable.subscribe(() => render((count) => count + 1)), [observable]);
-  return observable.value;
+  const { value } = observable;
+  useEffect(() => {
+    const update = () => render((count) => count + 1);
+    // An effect runs some time after the rendering.
+    if (!Object.is(observable.value, value)) update();
+    return observable.subscribe(update);
+  }, [observable]);
+  return value;
 }
 
 /** Returns the time, and renders the component again in this interval, for texts such as "5 s ago". */

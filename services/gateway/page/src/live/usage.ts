@@ -2,6 +2,7 @@ import type { ReplyOf, usage } from '@whoosh/contracts';
 import { useEffect, useState } from 'preact/hooks';
 import { messageOf } from './api.ts';
 import type { LiveData } from './live-data.ts';
+import { useObservable } from './observable.ts';
 
 export type UsageSummary = ReplyOf<typeof usage.usageSummary>;
 export type Usage = UsageSummary['items'][number];
@@ -30,11 +31,12 @@ export function useUsage(
   const [summary, setSummary] = useState<UsageSummary>();
   const [error, setError] = useState('');
   const path = usagePath(query);
+  const epoch = useObservable(live.epoch);
   useEffect(() => {
     let isOpen = true;
     const load = async () => {
       try {
-        const loaded = await live.api.get<UsageSummary>(path);
+        const loaded = await live.api.get<UsageSummary>(path, EVERY_MS / 2);
         if (isOpen) setSummary(loaded);
         if (isOpen) setError('');
       } catch (cause) {
@@ -49,6 +51,6 @@ export function useUsage(
       isOpen = false;
       clearInterval(timer);
     };
-  }, [live, path]);
+  }, [live, path, epoch]);
   return { summary, error };
 }

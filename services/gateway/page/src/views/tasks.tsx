@@ -1,7 +1,7 @@
 import { compact } from '../live/format.ts';
 import type { Deployment, LiveData, Task } from '../live/live-data.ts';
 import { useObservable } from '../live/observable.ts';
-import { tokensOf } from '../live/usage.ts';
+import { tokensOf, type Usage } from '../live/usage.ts';
 import { AgentLink } from '../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../parts/bits.tsx';
 import { Chip } from '../parts/chip.tsx';
@@ -19,7 +19,6 @@ export function TasksView({ live }: { live: LiveData }) {
   useObservable(live.teams);
   useObservable(live.councils);
   useObservable(live.deployments);
-  useObservable(live.costs);
   const known = [...useObservable(live.repositories).values()];
   const repositories = new Map(known.map((one) => [one.full_name, one]));
   const groups = Map.groupBy(live.tasks.newest, (task) => task.repository ?? task.source_type);
@@ -96,7 +95,7 @@ function TaskTable({ live, tasks }: { live: LiveData; tasks: readonly Task[] }) 
 }
 
 function TaskRow({ live, task }: { live: LiveData; task: Task }) {
-  const cost = live.costs.value.get(task.id);
+  const cost = undefined as Usage | undefined;
   const agent = newestAgent(live, task);
   return (
     <tr>
