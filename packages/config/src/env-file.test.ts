@@ -8,7 +8,7 @@ import { readEnv, readSwitch } from './env.ts';
 import { loadEnvFiles, readEnvFile } from './read-files.ts';
 import { unknownVariableWarnings } from './unknown-variables.ts';
 
-const parse = (text: string) => parseEnvFile(text, '.env', '/home/me');
+const parse = (text: string) => parseEnvFile(text, '.env', '/srv/me');
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
 function withFile<Result>(content: string | Buffer, use: (path: string) => Result, name = '.env'): Result {
@@ -49,7 +49,7 @@ test.each([
   ['A=‘b’', 'b'],
   ["A=it's", "it's"],
   ['A="x\nAB==\n# y"', 'x\nAB==\n# y'],
-  ['A=~/work', '/home/me/work'],
+  ['A=~/work', '/srv/me/work'],
   ['A=b\nA=b', 'b'],
 ])('%j sets A to %j', (text, value) => {
   expect(parse(text)).toMatchObject({ values: { A: value }, problems: [], warnings: [] });

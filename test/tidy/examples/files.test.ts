@@ -56,7 +56,7 @@ function thrownBy(work: () => unknown): string[] {
 }
 
 const readEnvFile: Reader = (text) => {
-  const { values, lines, problems, warnings } = parseEnvFile(text, '.env', '/home/me');
+  const { values, lines, problems, warnings } = parseEnvFile(text, '.env', '/srv/me');
   const places = new Map([...lines].map(([name, line]) => [name, `line ${line}`]));
   // A secret cannot be shown, so an example has `…` in its place.
   const given = Object.entries(values).filter(([, value]) => value !== '' && !value.includes('…'));

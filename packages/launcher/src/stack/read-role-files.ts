@@ -25,6 +25,6 @@ export function checkRoleFiles(
 }
 
 /** The roles of several files in one text, for the council service in a stack. */
-export function readRoleFiles(list: string): string {
-  return JSON.stringify({ roles: checkRoleFiles(list).roles });
+export function readRoleFiles(list: string): Promise<string> {
+  return Promise.try(() => JSON.stringify({ roles: checkRoleFiles(list).roles }));
 }

@@ -127,7 +127,7 @@ test.each([
   ['paths:\n  protected: [**/x.json]', /^line 2: .*begins with `\*`/],
   ['checks:\n  - a\n  - echo "a: b"', /^`checks.1` in line 3: .*`: ` inside it begins a key.*single quotes/],
   ['review: always\nsetup: echo "a: b"', /^line 2: .*`: ` inside a value begins a key/],
-  ['checks:\n  - ! grep -r TODO src', /^`checks.0` in line 2: YAML drops `!`/],
+  ['checks:\n  - ! grep -r debugger src', /^`checks.0` in line 2: YAML drops `!`/],
   ['checks:\n  - [ -f x ] && make', /^line 2: .*single quotes/],
   ['checks:\n  - "./a b" --fast', /^line 2: .*single quotes/],
   ['checks:\n  - echo "see #12"', /^`checks.0` in line 2: ` #` begins a comment/],
