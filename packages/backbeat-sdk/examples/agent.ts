@@ -8,7 +8,8 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { BeatBudgetExceeded, connect } from '@whoosh/backbeat-sdk';
-import { readSigner } from '@whoosh/beat-signatures';
+import { readSigner } from '@whoosh/backbeat-sdk/keys';
+import { login } from './login.ts';
 
 const BUDGET_BEATS = 2;
 const { values } = parseArgs({
@@ -26,10 +27,7 @@ await using agent = await connect({
   clusterId: values.cluster,
   agentId: values.agent,
   signer: keyFile === undefined ? undefined : readSigner(values.agent, readFileSync(keyFile, 'utf8')),
-  log: {
-    info: () => undefined,
-    warn: (fields, message) => process.stderr.write(`${message} ${JSON.stringify(fields)}\n`),
-  },
+  natsOptions: login,
 });
 
 const task_id = 'example:1';

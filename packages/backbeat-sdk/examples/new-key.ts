@@ -3,7 +3,7 @@
  * node packages/backbeat-sdk/examples/new-key.ts <key name> <owner: agent_id or @pulse> <file>
  */
 import { writeFileSync } from 'node:fs';
-import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/beat-signatures';
+import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/backbeat-sdk/keys';
 
 const [keyName, owner, file] = process.argv.slice(2);
 if (keyName === undefined || owner === undefined || file === undefined) {

@@ -5,7 +5,8 @@
 import { parseArgs } from 'node:util';
 import { DeliverPolicy, jetstream } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
-import { backbeat, STREAMS } from '@whoosh/contracts';
+import { backbeat, STREAMS } from '@whoosh/backbeat-sdk/contracts';
+import { login } from './login.ts';
 
 const { values } = parseArgs({
   options: {
@@ -14,7 +15,7 @@ const { values } = parseArgs({
   },
 });
 
-const connection = await connect({ servers: values.nats.split(','), maxReconnectAttempts: -1 });
+const connection = await connect({ servers: values.nats.split(','), maxReconnectAttempts: -1, ...login });
 // After a lost connection, the client continues behind the last received message. A program that must
 // continue after its own restart stores the sequence with its results and starts behind it with
 // `opt_start_seq`.

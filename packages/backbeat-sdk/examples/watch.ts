@@ -1,6 +1,7 @@
 /** Prints one line per beat until Ctrl-C: node packages/backbeat-sdk/examples/watch.ts --nats nats://127.0.0.1:4222 --cluster demo */
 import { parseArgs } from 'node:util';
 import { listenToBeats } from '@whoosh/backbeat-sdk';
+import { login } from './login.ts';
 
 const { values } = parseArgs({
   options: {
@@ -12,11 +13,7 @@ const { values } = parseArgs({
 const listener = await listenToBeats({
   natsUrl: values.nats,
   clusterId: values.cluster,
-  // The warnings name a NATS server that does not answer.
-  log: {
-    info: () => undefined,
-    warn: (fields, message) => process.stderr.write(`${message} ${JSON.stringify(fields)}\n`),
-  },
+  natsOptions: login,
 });
 // The frame names the node that sent the beat. A beat that the SDK makes itself has no frame.
 let sender = '-';

@@ -4,7 +4,7 @@ import { CallError } from '@whoosh/contracts';
 import { connectToNats, NATS_CHECK, type ReadinessChecks } from '@whoosh/nats-connect';
 import { Agent } from './agent.ts';
 import { BeatLink, type LinkOptions } from './beat-link.ts';
-import { BrokerWatch } from './broker-watch.ts';
+import { BrokerWatch, PROCESS_WARNINGS } from './broker-watch.ts';
 import { Fleet } from './fleet.ts';
 import { type LinkIdentity, SharedLinks, type Opened, type Opening } from './shared-links.ts';
 import { BeatListener } from './listener.ts';
@@ -68,7 +68,8 @@ const linksOf = new WeakMap<NatsConnection, SharedLinks>();
 
 /**
  * Connects an agent. Resolves when it receives frames and can send claims. While NATS is unavailable, `log`
- * and `readiness` report the reason. Rejects at once for an invalid address.
+ * and `readiness` report the reason; without a log, a process warning does. Rejects at once for an invalid address.
+ * Without `log` and `readiness`, it also rejects at once when NATS refuses the login.
  */
 export async function connect(options: ConnectOptions): Promise<Agent> {
   const { link, release } = await acquire(options);
@@ -119,7 +120,7 @@ function identityOf(options: ListenOptions): LinkIdentity {
 function open(options: ListenOptions): Opening {
   const watch = new BrokerWatch({
     servers: 'natsUrl' in options ? addressesOf(options) : [],
-    log: options.log,
+    log: options.log ?? (options.readiness === undefined ? PROCESS_WARNINGS : undefined),
   });
   return { opened: openLink(options, watch), broker: watch.verdict };
 }
@@ -134,6 +135,7 @@ async function openLink(options: ListenOptions, watch: BrokerWatch): Promise<Ope
     const link = await BeatLink.open({ ...options, connection });
     watch.subscribed(link);
     resources.defer(() => link.close());
+    if (isOwn) resources.use(watch.expectFirstBeat(link));
     const second = isOwn ? options : secondAddresses(options);
     const servers = second === undefined ? [] : addressesOf(second);
     if (second !== undefined && servers.length > 1) {
@@ -161,10 +163,12 @@ function secondAddresses(source: SecondSource): ServerAddresses | undefined {
   return source.secondConnection ?? source.secondEar;
 }
 
-function dialAgents(source: ServerAddresses, watch: BrokerWatch): Promise<NatsConnection> {
+function dialAgents(source: ServerAddresses & LinkSettings, watch: BrokerWatch): Promise<NatsConnection> {
+  const isWatched = source.log !== undefined || source.readiness !== undefined;
   return connectToNats({
     servers: addressesOf(source),
     how: { ...AGENT_PROFILE, ...source.natsOptions },
+    rejectsRefusedLogin: !isWatched && source.natsOptions?.waitOnFirstConnect !== true,
     onFailure: watch.failed,
   });
 }

@@ -7,6 +7,7 @@ export {
   type LinkSource,
   type ListenOptions,
 } from './connect.ts';
+export { CallError } from '@whoosh/contracts';
 export { Agent } from './agent.ts';
 export { type ClaimPublisher, type EmitOptions } from './claim-publisher.ts';
 export { type ClaimInput, type ClaimProblem } from './domain/claim-body.ts';

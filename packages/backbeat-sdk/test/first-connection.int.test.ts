@@ -1,6 +1,6 @@
 import { usernamePasswordAuthenticator } from '@nats-io/nats-core';
 import { startNats, until } from '@whoosh/testkit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { connect, type LinkLog } from '../src/index.ts';
 
 const PATIENT = { timeoutMs: 60_000 };
@@ -78,6 +78,38 @@ test('reports a wrong password, and rejects at once if the caller does not want 
   pass = 'right';
   await using agent = await opening;
   expect([verdict(), agent.health().connected]).toEqual([true, true]);
+});
+
+test.each([
+  [{}, 'the server needs a login: pass user and pass in natsOptions'],
+  [
+    { user: 'me', pass: PASSWORD },
+    'the server refuses the login of the user "me": check its name and password',
+  ],
+  [{ token: PASSWORD }, 'the server refuses the login with this token'],
+])('a program without a log gets an error for the refused login %j', async (natsOptions, advice) => {
+  await using nats = await startNats({ config: 'authorization { users: [{ user: me, password: right }] }' });
+  await expect(
+    connect({ clusterId: 'c', agentId: 'a', natsUrl: nats.url, natsOptions }),
+  ).rejects.toMatchObject({
+    name: 'AuthorizationError',
+    message: `${nats.url}: authorization violation (${advice})`,
+  });
+});
+
+test('a program without a log gets warnings while NATS is unavailable and while no beat comes', async () => {
+  await using nats = await startNats();
+  await nats.kill('SIGTERM');
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const hasWarned = (text: string) => warn.mock.calls.some(([warning]) => String(warning).includes(text));
+  const opening = connect({ clusterId: 'misspelled', agentId: 'a', natsUrl: nats.url });
+  await until(() => hasWarned(`${nats.url}: connection refused`), PATIENT);
+  await nats.restart();
+  await using _agent = await opening;
+  await until(
+    () => hasWarned('no beat yet: check clusterId, and that a pulse runs {"clusterId":"misspelled"}'),
+    PATIENT,
+  );
 });
 
 test.each([

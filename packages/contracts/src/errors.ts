@@ -45,4 +45,16 @@ export class CallError extends Error {
     this.details = options?.details;
     this.service = options?.service;
   }
+
+  static {
+    // The SDK's tarball has its own copy of this class. Its errors must also be instances of the copy that a program imports.
+    const mark = Symbol.for('whoosh.CallError');
+    Object.defineProperty(this.prototype, mark, { value: true });
+    Object.defineProperty(this, Symbol.hasInstance, {
+      value(this: unknown, value: unknown): boolean {
+        if (this !== CallError) return Function.prototype[Symbol.hasInstance].call(this, value);
+        return typeof value === 'object' && value !== null && mark in value;
+      },
+    });
+  }
 }

@@ -8,6 +8,8 @@ export interface ConnectToNatsOptions {
   readonly servers: readonly string[];
   /** The options of the client. `waitOnFirstConnect: false` rejects after the first failure. */
   readonly how: NodeConnectionOptions;
+  /** Rejects when a server refuses the login. Otherwise that is retried: the server may get the user, or its auth callout may return. */
+  readonly rejectsRefusedLogin?: boolean;
   /** Called after each round in which no server accepted the connection, with the reason of each server. */
   readonly onFailure: (reasons: string) => void;
 }
@@ -25,6 +27,7 @@ const ROUND_TRIPS_PER_TIMEOUT = 4;
 export async function connectToNats({
   servers,
   how,
+  rejectsRefusedLogin = false,
   onFailure,
 }: ConnectToNatsOptions): Promise<NatsConnection> {
   const { timeout = TIMEOUT_DEFAULT_MS, user } = how;
@@ -42,7 +45,10 @@ export async function connectToNats({
       scale = needed;
       continue;
     } catch (cause) {
-      if (how.waitOnFirstConnect === false || isPermanent(cause)) throw cause;
+      const isHasty = how.waitOnFirstConnect === false;
+      if (cause instanceof AuthorizationError && (isHasty || rejectsRefusedLogin))
+        throw new AuthorizationError(await reasonsOf(servers, options, cause), { cause });
+      if (isHasty || isPermanent(cause)) throw cause;
       onFailure(await reasonsOf(servers, options, cause));
       if (cause instanceof errors.TimeoutError)
         scale = Math.min(scale * 2, Math.max(1, TIMEOUT_MAX_MS / timeout));
@@ -76,7 +82,7 @@ async function reasonsOf(
   how: NodeConnectionOptions,
   cause: unknown,
 ): Promise<string> {
-  if (servers.length === 1) return `${serverName(servers[0] ?? '')}: ${reasonOf(cause)}`;
+  if (servers.length === 1) return `${serverName(servers[0] ?? '')}: ${reasonOf(cause, how)}`;
   const reasons = await Promise.all(
     servers.map(async (server) => `${serverName(server)}: ${await reasonOfServer(server, how)}`),
   );
@@ -89,13 +95,20 @@ async function reasonOfServer(server: string, how: NodeConnectionOptions): Promi
     await connection.close();
     return 'answers now';
   } catch (cause) {
-    return reasonOf(cause);
+    return reasonOf(cause, how);
   }
 }
 
-function reasonOf(cause: unknown): string {
+function reasonOf(cause: unknown, how: NodeConnectionOptions): string {
   const reason = (cause instanceof Error ? cause.message : String(cause)).toLowerCase();
-  return cause instanceof AuthorizationError
-    ? `${reason} (check NATS_USER and NATS_PASSWORD, or NATS_CREDENTIALS_FILE)`
-    : reason;
+  return cause instanceof AuthorizationError ? `${reason} (${loginAdvice(how)})` : reason;
+}
+
+/** WHOOSH's own programs log in with an authenticator, from their settings. Programs with the SDK usually pass a user. */
+function loginAdvice({ authenticator, user, token }: NodeConnectionOptions): string {
+  if (authenticator !== undefined) return 'check NATS_USER and NATS_PASSWORD, or NATS_CREDENTIALS_FILE';
+  if (user !== undefined)
+    return `the server refuses the login of the user "${user}": check its name and password`;
+  if (token !== undefined) return 'the server refuses the login with this token';
+  return 'the server needs a login: pass user and pass in natsOptions';
 }
