@@ -1,6 +1,8 @@
 # All images of WHOOSH. `make docker` builds them: packages/launcher/src/stack/images.ts lists their names, targets and arguments.
 # They share their layers. The services differ only in their settings, and the agent image adds its programs.
 ARG NODE_IMAGE=node:26-bookworm-slim
+# The form of the code in the build context. The copy of this file in the npm package says `compiled`.
+ARG CODE=sources
 
 # Keeps only the manifests. So npm runs again when a manifest changes, and not when code changes.
 FROM ${NODE_IMAGE} AS manifests
@@ -25,13 +27,22 @@ COPY packages ./packages
 COPY services/gateway ./services/gateway
 RUN node_modules/.bin/vite build services/gateway/page
 
-FROM ${NODE_IMAGE} AS app
+FROM ${NODE_IMAGE} AS folders
 WORKDIR /opt/whoosh/app
 # A new volume takes the owner of /data. Without the folder, the volume would belong to root.
 RUN install -d -o node -g node /data /opt/whoosh/compiled && ln -s /opt/whoosh/app /app
+
+FROM folders AS sources
 COPY --from=packages /app ./
 COPY . ./
 COPY --from=page /app/services/gateway/page-dist ./services/gateway/page-dist
+
+FROM folders AS compiled
+COPY . ./
+# The links give each program the name of its source file, so the same entry points fit both forms.
+RUN chmod -R a+rX . && for program in services/*/src/*.js packages/*/src/*.js; do ln -s "${program##*/}" "${program%.js}.ts"; done
+
+FROM ${CODE} AS app
 USER node
 ENV NODE_ENV=production WHOOSH_ADMIN_HOST=0.0.0.0 WHOOSH_STATE_DIR=/data NODE_COMPILE_CACHE=/opt/whoosh/compiled
 # Stores compiled code in the image, which halves the processor time of a start. The invalid level ends each program after its imports.

@@ -1,25 +1,21 @@
-/** The tarballs of `make pack`, unpacked into a project outside the repository. Programs for this and for earlier releases run there. */
+/** The libraries of `make pack`, unpacked into a project outside the repository. Programs for this and for earlier releases run there. */
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { backbeat, STREAMS } from '@whoosh/contracts';
-import { repositoryRoot, stateDirectory } from '@whoosh/devkit';
+import { repositoryRoot } from '@whoosh/devkit';
+import { packLibraries } from '@whoosh/devkit/pack';
 import { startNats, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
-interface CommandManifest {
-  readonly bin: { readonly whoosh: string };
-  readonly dependencies: Readonly<Record<string, string>>;
-}
-
 const run = promisify(execFile);
 const tool = (name: string): string => join(repositoryRoot, 'node_modules', '.bin', name);
-const packed = join(stateDirectory, 'pack');
+const packed = join(repositoryRoot, '.whoosh', 'test-pack');
 
 const PROGRAM = `
 import { Hlc } from 'hlc-ts';
@@ -27,6 +23,7 @@ import { type Ready, RaftNode } from 'raft-ts';
 import { FileStorage } from 'raft-ts/node';
 import { type Beat, connect, listenToBeats } from '@whoosh/backbeat-sdk';
 import { windowIdOf } from '@whoosh/beat-rules';
+import { CallError } from '@whoosh/contracts';
 import { newPrivateKey } from '@whoosh/beat-signatures';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 
@@ -34,6 +31,8 @@ const told: (beat: Beat) => string = ({ index }) => String(index);
 const ready: Ready | undefined = undefined;
 const entryPoints = [Hlc, RaftNode, FileStorage, connect, listenToBeats, windowIdOf, newPrivateKey, TestPulse, told];
 console.log(entryPoints.map((entryPoint) => typeof entryPoint).join(' '), ready);
+const error = await connect({ clusterId: 'c', agentId: 'a', natsUrl: '' }).catch((cause: unknown) => cause);
+console.log(error instanceof CallError, new Error() instanceof CallError);
 `;
 
 const resources = new AsyncDisposableStack();
@@ -45,15 +44,18 @@ const contents: string[][] = [];
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'whoosh-packed-'));
   resources.defer(() => rm(directory, { recursive: true, force: true }));
-  await run(tool('node'), [join(repositoryRoot, 'packages', 'devkit', 'src', 'pack.ts')]);
+  await rm(packed, { recursive: true, force: true });
+  resources.defer(() => rm(packed, { recursive: true, force: true }));
+  tarballs = await packLibraries(packed);
   project = join(directory, 'project');
   const modules = join(project, 'node_modules');
-  tarballs = (await readdir(packed)).filter((name) => name.endsWith('.tgz'));
   for (const tarball of tarballs) {
-    const name = tarball.replace(/-\d+\.\d+\.\d+\.tgz$/, '').replace(/^whoosh-/, '@whoosh/');
+    const name = basename(tarball)
+      .replace(/-\d+\.\d+\.\d+\.tgz$/, '')
+      .replace(/^whoosh-/, '@whoosh/');
     await mkdir(join(modules, name), { recursive: true });
-    await run('tar', ['-xzf', join(packed, tarball), '-C', join(modules, name), '--strip-components=1']);
-    contents.push(await readdir(join(modules, name)));
+    await run('tar', ['-xzf', tarball, '-C', join(modules, name), '--strip-components=1']);
+    contents.push((await readdir(join(modules, name))).filter((file) => file !== 'node_modules'));
   }
   // An installation would fetch the packages that are not ours.
   for (const name of ['@nats-io', '@types', 'ajv', 'markdown-it', 'zod', 'undici-types']) {
@@ -65,9 +67,9 @@ beforeAll(async () => {
 }, 240_000);
 afterAll(() => resources.disposeAsync());
 
-async function typeCheck(files: readonly string[]): Promise<void> {
+async function typeCheck(files: readonly string[], cwd = project): Promise<void> {
   const options = ['--strict', '--noEmit', '--module', 'nodenext', '--target', 'esnext', '--types', 'node'];
-  await run(tool('tsc'), [...options, ...files], { cwd: project });
+  await run(tool('tsc'), [...options, '--allowImportingTsExtensions', ...files], { cwd });
 }
 
 test('each of the nine tarballs has its licence, README, code and manifest', () => {
@@ -77,23 +79,38 @@ test('each of the nine tarballs has its licence, README, code and manifest', () 
 test('the packed libraries type-check and run outside the repository', async () => {
   await typeCheck(['program.ts']);
   const { stdout } = await run(tool('node'), ['program.ts'], { cwd: project });
-  expect(stdout.trim()).toBe(`${'function '.repeat(9)}undefined`);
+  expect(stdout.trim()).toBe(`${'function '.repeat(9)}undefined\ntrue false`);
 });
 
-test('the packed command runs with nothing but its dependencies', async () => {
-  const command = join(directory, 'command');
-  await mkdir(join(command, 'node_modules'), { recursive: true });
-  const [tarball = ''] = tarballs.filter((name) => name.startsWith('whoosh-cli-'));
-  await run('tar', ['-xzf', join(packed, tarball), '-C', command, '--strip-components=1']);
-  const manifest = JSON.parse(await readFile(join(command, 'package.json'), 'utf8')) as CommandManifest;
-  for (const name of Object.keys(manifest.dependencies)) {
-    await mkdir(dirname(join(command, 'node_modules', name)), { recursive: true });
-    await symlink(join(repositoryRoot, 'node_modules', name), join(command, 'node_modules', name));
-  }
-  const help = await run(tool('node'), [join(command, manifest.bin.whoosh), '--help']);
+/** Installs one tarball with npm into an empty project, and returns its folder. */
+async function installAlone(name: string, ...more: string[]): Promise<string> {
+  const folder = join(directory, name);
+  await mkdir(folder);
+  await writeFile(join(folder, 'package.json'), '{ "type": "module" }');
+  const tarball = tarballs.find((path) => basename(path).startsWith(name)) ?? name;
+  await run('npm', ['install', '--prefer-offline', '--no-audit', tarball, ...more], { cwd: folder });
+  return folder;
+}
+
+test('the client command installs alone', async () => {
+  const command = join(await installAlone('whoosh-cli'), 'node_modules', '.bin', 'whoosh');
+  const help = await run(tool('node'), [command, '--help']);
   expect(help.stdout).toContain('Usage: whoosh [options] [command]');
-  const version = await run(tool('node'), [join(command, manifest.bin.whoosh), '--version']);
+  const version = await run(tool('node'), [command, '--version']);
   expect(version.stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
+});
+
+test('the SDK installs alone, with types and all entry points', async () => {
+  const folder = await installAlone('whoosh-backbeat-sdk', '@types/node@26.6.12');
+  await cp(join(repositoryRoot, 'packages', 'backbeat-sdk', 'examples'), folder, { recursive: true });
+  const manifest = await readFile(join(folder, 'node_modules/@whoosh/backbeat-sdk/package.json'), 'utf8');
+  const entryPoints = Object.keys((JSON.parse(manifest) as { exports: object }).exports);
+  const imports = entryPoints.map((entryPoint) => `import '${join('@whoosh/backbeat-sdk', entryPoint)}';`);
+  await writeFile(join(folder, 'all.ts'), imports.join('\n'));
+  await typeCheck(['all.ts', 'agent.ts', 'reports.ts', 'watch.ts'], folder);
+  await run(tool('node'), ['all.ts'], { cwd: folder });
+  const { stdout } = await run(tool('node'), ['new-key.ts', 'k', 'agent:7', 'key.pem'], { cwd: folder });
+  expect(stdout).toContain('agent:7');
 });
 
 describe('the programs for release 36ee9ab4', () => {

@@ -9,7 +9,10 @@ const THREADS_MAX = 4;
 /** Batches of one thread: the present one, and the next one without a pause. */
 const BATCHES_PER_THREAD_MAX = 2;
 /** The worker has the same file type as this file. An installed package contains only JavaScript. */
-const WORKER = new URL(`./verify-worker${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url);
+const WORKER = new URL(
+  import.meta.url.endsWith('.ts') ? './verify-worker.ts' : './verify-worker.js',
+  import.meta.url,
+);
 const HEAP = { maxOldGenerationSizeMb: 64, maxYoungGenerationSizeMb: 8 } as const;
 
 interface Thread {

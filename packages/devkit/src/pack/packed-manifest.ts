@@ -61,3 +61,22 @@ export function packedManifest(
     return known;
   }
 }
+
+/** The manifest of a library that contains those of `ours` that it needs. So it also has their dependencies. */
+export function bundlingManifest(
+  library: PackedManifest,
+  ours: readonly PackedManifest[],
+): PackedManifest & { readonly bundleDependencies: readonly string[] } {
+  const dependencies = new Map(Object.entries(library.dependencies ?? {}));
+  // The loop also visits the entries that it adds.
+  for (const name of dependencies.keys()) {
+    const part = ours.find((other) => other.name === name);
+    for (const [other, version] of Object.entries(part?.dependencies ?? {})) {
+      if ((dependencies.get(other) ?? version) !== version)
+        throw new Error(`${library.name} needs ${other} in two versions`);
+      dependencies.set(other, version);
+    }
+  }
+  const bundleDependencies = ours.map(({ name }) => name).filter((name) => dependencies.has(name));
+  return { ...library, dependencies: Object.fromEntries(dependencies), bundleDependencies };
+}

@@ -1,0 +1,6 @@
+/** Compiles WHOOSH into `dist/` of the repository, where npm packs it. See `prepare.sh`. */
+import { join } from 'node:path';
+import { repositoryRoot } from '@whoosh/launcher';
+import { buildProduct } from './pack/build-product.ts';
+
+await buildProduct(join(repositoryRoot, 'dist'));

@@ -1,0 +1,108 @@
+/** Bundles programs with all that they import, and also the programs that they start. */
+import { globSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { repositoryRoot } from '@whoosh/launcher';
+import { type Plugin, rolldown, RolldownMagicString } from 'rolldown';
+import { compiledName, findOwnPaths, PACKAGE_PATH, PACKAGE_URL } from './own-paths.ts';
+
+/** Native addons of ssh2, which dockerode loads. Without them, ssh2 uses its JavaScript code. */
+const NATIVE_ADDONS = [/\.node$/, 'cpu-features'];
+const MAY_NAME_A_PATH = /import\.meta|repositoryRoot|\.ts['"`](?<!from '[^']*')/;
+const USES_OWN_FOLDER = /\b__dirname\b|\b__filename\b|\bimport\.meta\.(?:url|dirname|filename|resolve)\b/;
+/** These dependencies name files beside their code, for features that WHOOSH does not use. */
+const UNUSED_FILES: Readonly<Record<string, string>> = {
+  '@grpc/grpc-js': 'BuildKit sessions of dockerode',
+  dockerode: 'BuildKit sessions',
+  openpgp: 'none: it loads only modules of Node',
+  pino: 'transports in worker threads',
+  ssh2: 'Pageant on Windows',
+  'thread-stream': 'transports of pino',
+};
+
+export interface Bundled {
+  /** The folders of the dependencies whose code is in the bundle. */
+  readonly dependencies: readonly string[];
+  /** Each file of the repository that the code names, with the module that names it. */
+  readonly namedFiles: ReadonlyMap<string, string>;
+}
+
+/** @param programs paths in the repository. Each program gets the same path below `folder` */
+export async function bundlePrograms(programs: readonly string[], folder: string): Promise<Bundled> {
+  const namedFiles = new Map<string, string>();
+  await using bundle = await rolldown({
+    cwd: repositoryRoot,
+    input: Object.fromEntries(programs.map((file) => [file.replace(/\.ts$/, ''), `./${file}`])),
+    platform: 'node',
+    external: NATIVE_ADDONS,
+    plugins: [keepPaths(new Set(programs), namedFiles)],
+    transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
+    onLog(level, log, handle) {
+      if (log.code === 'UNRESOLVED_IMPORT') handle('error', log);
+      else if (!['EVAL', 'INEFFECTIVE_DYNAMIC_IMPORT', 'PLUGIN_TIMINGS'].includes(log.code ?? ''))
+        handle(level, log);
+    },
+  });
+  const { output } = await bundle.write({
+    dir: folder,
+    chunkFileNames: 'chunks/[name]-[hash].js',
+    // Stack traces and logs show the names of functions and classes.
+    keepNames: true,
+    comments: false,
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+    sourcemapPathTransform: (source, map) =>
+      relative(dirname(map), join(folder, relative(repositoryRoot, join(dirname(map), source)))),
+    intro: ({ fileName }) => pathFunctions(fileName),
+  });
+  const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
+  return { dependencies: dependencyFolders(modules), namedFiles };
+}
+
+/** The folders of the dependencies to which these modules belong, relative to the repository. */
+export function dependencyFolders(moduleIds: readonly string[]): string[] {
+  const files = moduleIds.filter((id) => id.startsWith('/')).map((id) => relative(repositoryRoot, id));
+  return [...new Set(files.flatMap((file) => dependencyFolder(file) ?? []))];
+}
+
+function keepPaths(programs: Set<string>, namedFiles: Map<string, string>): Plugin {
+  const find = (pattern: string) => globSync(pattern, { cwd: repositoryRoot });
+  return {
+    name: 'keep-paths',
+    transform(code, id) {
+      if (!id.startsWith('/')) return undefined;
+      const file = relative(repositoryRoot, id);
+      if (dependencyFolder(file) !== undefined) return void requireNoOwnFiles(file, code);
+      if (!MAY_NAME_A_PATH.test(code)) return undefined;
+      const paths = findOwnPaths(file, code, find);
+      for (const named of paths.files) namedFiles.set(named, file);
+      for (const program of new Set(paths.programs).difference(programs)) {
+        programs.add(program);
+        this.emitFile({ type: 'chunk', id: join(repositoryRoot, program), fileName: compiledName(program) });
+      }
+      if (paths.edits.length === 0) return undefined;
+      const changed = new RolldownMagicString(code);
+      for (const { start, end, text } of paths.edits) changed.overwrite(start, end, text);
+      return { code: changed.toString(), map: changed.generateMap({ hires: 'boundary' }).toString() };
+    },
+  };
+}
+
+function requireNoOwnFiles(file: string, code: string): void {
+  const name = dependencyFolder(file)?.split('node_modules/').at(-1) ?? '';
+  if (!USES_OWN_FOLDER.test(code) || name in UNUSED_FILES) return;
+  throw new Error(
+    `${file} names a file beside its code, which a bundle does not have. If WHOOSH never needs it, add ${name} to UNUSED_FILES.`,
+  );
+}
+
+function dependencyFolder(file: string): string | undefined {
+  return /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0];
+}
+
+function pathFunctions(chunk: string): string {
+  const root = JSON.stringify(`${relative(dirname(chunk), '.')}/`);
+  return (
+    `function ${PACKAGE_URL}(path) { return new URL(${root} + path, import.meta.url).href; }\n` +
+    `function ${PACKAGE_PATH}(path) { return process.getBuiltinModule('node:url').fileURLToPath(${PACKAGE_URL}(path)); }`
+  );
+}
