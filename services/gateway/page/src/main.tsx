@@ -9,6 +9,7 @@ import './styles/views.css';
 import './styles/backbeat.css';
 import './styles/reader.css';
 import './styles/agent.css';
+import './styles/tasks.css';
 import './styles/new-work.css';
 import './styles/setup.css';
 

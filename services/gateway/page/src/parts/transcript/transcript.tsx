@@ -10,32 +10,49 @@ const ENTRIES_SHOWN = 200;
 /** The page follows new entries while its end is at most this far away. */
 const END_PIXELS = 120;
 
+const EXPIRED = 'WHOOSH keeps transcripts for 30 days.';
+
+interface TranscriptProps {
+  readonly live: LiveData;
+  readonly agentId: string;
+  readonly isOnline: boolean;
+  /** Whether its beginning is older than WHOOSH keeps transcripts. */
+  readonly hasExpired?: boolean;
+  /** Shows only this many entries at first. */
+  readonly newest?: number | undefined;
+  /** Shows only the entries of this time, for an agent that also works on other tasks. */
+  readonly between?: readonly [from: string, to: string | null] | undefined;
+}
+
 /** What an agent says and does, from its beginning and live. */
 export function Transcript({
   live,
   agentId,
   isOnline,
-}: {
-  live: LiveData;
-  agentId: string;
-  isOnline: boolean;
-}) {
+  hasExpired = false,
+  newest,
+  between,
+}: TranscriptProps) {
   const { entries, connection } = useTranscript(live, agentId);
-  const [shown, setShown] = useState(ENTRIES_SHOWN);
-  const all = [...entries.values()];
+  const [shown, setShown] = useState(newest ?? ENTRIES_SHOWN);
+  const [from = 0, to = Infinity] =
+    between?.map((time) => (time === null ? Infinity : Date.parse(time))) ?? [];
+  const all = [...entries.values()].filter(({ at }) => Date.parse(at) >= from && Date.parse(at) <= to);
   const { isAtEnd, goToEnd } = useFollow(all.at(-1));
   if (all.length === 0) {
+    if (hasExpired) return <Empty title="The transcript has expired">{EXPIRED}</Empty>;
     if (connection !== 'live') return <Empty title="Loading the transcript …">{null}</Empty>;
     return (
-      <Empty title="No transcript yet">
-        Messages, tools and changes of a coding agent appear here while it works. WHOOSH keeps them for 30
-        days. Simulated agents have no transcript.
+      <Empty title={isOnline ? 'No transcript yet' : 'No transcript'}>
+        Messages, tools and changes of a coding agent appear here while it works. {EXPIRED} Simulated agents
+        have none.
       </Empty>
     );
   }
   const hidden = Math.max(0, all.length - shown);
   return (
     <section class="card transcript" aria-label="Transcript">
+      {hasExpired && <p class="hint">Its beginning may have expired. {EXPIRED}</p>}
       {hidden > 0 && (
         <button type="button" onClick={() => setShown((count) => count + ENTRIES_SHOWN)}>
           Show earlier entries ({hidden})
@@ -51,7 +68,7 @@ export function Transcript({
           The connection is lost. The page connects again automatically.
         </p>
       )}
-      {!isAtEnd && (
+      {!isAtEnd && all.length - hidden > (newest ?? 0) && (
         <button type="button" class="newest" onClick={goToEnd}>
           Go to the newest entry
         </button>

@@ -1,40 +1,29 @@
 import type { teams } from '@whoosh/contracts';
-import { useEffect, useState } from 'preact/hooks';
-import { messageOf } from '../live/api.ts';
-import { percent, plain, profileName } from '../live/format.ts';
-import type { LiveData, Team } from '../live/live-data.ts';
+import { useState } from 'preact/hooks';
+import { percent, plain, profileName } from '../../live/format.ts';
+import type { LiveData, Team } from '../../live/live-data.ts';
+import { useResource } from '../../live/use-resource.ts';
 
 type Decision = teams.CompositionDecision;
 
 const CANDIDATES_SHOWN = 8;
 
 /** Explains on request why a team has these roles and these agents. */
-export function TeamDecision({ live, team }: { live: LiveData; team: Team }) {
+export function TeamDecision({ live, teamId }: { live: LiveData; teamId: string }) {
   const [isOpen, setOpen] = useState(false);
-  const [decision, setDecision] = useState<Decision>();
-  const [error, setError] = useState('');
-  useEffect(() => {
-    if (!isOpen) return;
-    const load = async () => {
-      try {
-        setDecision(await live.api.get<Decision>(`/api/v1/teams/${team.id}/decision`));
-        setError('');
-      } catch (cause) {
-        setError(messageOf(cause));
-      }
-    };
-    void load();
-  }, [isOpen, live, team.id, team.attempt]);
+  const path = isOpen ? `/api/v1/teams/${teamId}` : undefined;
+  const { data: decision, error } = useResource<Decision>(live, path && `${path}/decision`);
+  const team = useResource<Team>(live, path).data;
   return (
     <details class="decision" onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>Why this team?</summary>
+      <summary>Why this agent?</summary>
       {error && (
         <p class="refused" role="alert">
           {error}
         </p>
       )}
       {decision ? (
-        <Explanation decision={decision} review={team.review} />
+        <Explanation decision={decision} review={team?.review} />
       ) : (
         !error && <p class="hint">Loading …</p>
       )}

@@ -1,0 +1,165 @@
+/** The checks, the proof and the review. Only a pass on the newest commit is green. */
+import type { taskDetails, work } from '@whoosh/contracts';
+import type { ComponentChildren } from 'preact';
+import { Chip, type Tone } from '../../parts/chip.tsx';
+import { Prose } from '../../parts/prose.tsx';
+
+type Found = taskDetails.TaskEvidence;
+type Verdict = readonly [text: string, tone: Tone];
+
+const COMMIT_CHARACTERS = 10;
+const CHECKS: Readonly<Record<NonNullable<Found['checks']>['verdict'], Verdict>> = {
+  passed: ['Passed', 'good'],
+  failed: ['Failed', 'bad'],
+  unknown: ['Unknown', 'wait'],
+  none: ['None defined', 'quiet'],
+};
+const CHECK: Readonly<Record<work.CheckResult['status'], string>> = {
+  passed: 'passed',
+  failed: 'failed',
+  failed_before: 'fails on the base too',
+  could_not_run: 'could not run',
+};
+const PROOFS: Readonly<Record<NonNullable<Found['proof']>['verdict'], readonly [...Verdict, string]>> = {
+  proven: ['Proven', 'good', 'These tests fail without the change and pass with it:'],
+  passes_without: ['No proof', 'wait', 'The tests also pass without the change.'],
+  no_test: ['No proof', 'wait', 'The change has no test.'],
+  unknown: ['Unknown', 'wait', 'The tests could not decide.'],
+};
+const STATUSES = {
+  none: 'none',
+  pending: 'pending',
+  success: 'all green',
+  failure: 'one has failed',
+} as const;
+
+export function Evidence({ details: { evidence, task } }: { details: taskDetails.TaskDetails }) {
+  const { head, checks, proof, review, notices } = evidence;
+  return (
+    <>
+      {notices.map((notice) => (
+        <p key={notice} class="task-warning">
+          {notice}
+        </p>
+      ))}
+      <Part name="Checks" head={head} of={checks} verdict={checks && CHECKS[checks.verdict]}>
+        <ul>
+          {checks?.items.map((check, index) => (
+            <Check key={index} check={check} />
+          ))}
+        </ul>
+        {task.pull_request && <p class="hint">Statuses in Gitea: {STATUSES[task.pull_request.checks]}</p>}
+      </Part>
+      <Part
+        name="Proof"
+        head={head}
+        of={proof}
+        verdict={proof && [PROOFS[proof.verdict][0], PROOFS[proof.verdict][1]]}
+      >
+        {proof && <Proof proof={proof} />}
+      </Part>
+      <Part
+        name="Review"
+        head={head}
+        of={review}
+        verdict={
+          review &&
+          (review.outcome === 'approved' ? ['No blocking defect', 'good'] : ['Changes needed', 'bad'])
+        }
+      >
+        {evidence.no_review_reason !== null && (
+          <p class="hint">No review of the newest commit: {evidence.no_review_reason}</p>
+        )}
+        <ul>
+          {review?.findings.map(({ path, line, blocking, text }, index) => (
+            <li key={index}>
+              <details>
+                <summary>
+                  {blocking ? 'Blocking' : 'Remark'} <small>{[path, line].filter(Boolean).join(':')}</small>
+                </summary>
+                <Prose text={text} mediaType="text/markdown" />
+              </details>
+            </li>
+          ))}
+        </ul>
+      </Part>
+    </>
+  );
+}
+
+interface PartProps {
+  readonly name: string;
+  readonly head: string | null;
+  readonly of: { readonly commit: string | null } | null;
+  readonly verdict: Verdict | null;
+  readonly children: ComponentChildren;
+}
+
+function Part({ name, head, of, verdict, children }: PartProps) {
+  const [text, tone] = verdict ?? ['No result', 'quiet'];
+  const commit = of?.commit ?? null;
+  const isEarlier = commit !== null && commit !== head;
+  return (
+    <section class="task-evidence" aria-label={name}>
+      <header>
+        <h2>{name}</h2>
+        <Chip state={text} tone={isEarlier ? 'quiet' : tone} />
+      </header>
+      {commit !== null && (
+        <p class={isEarlier ? 'task-warning' : 'hint'}>
+          {isEarlier ? 'About the earlier commit' : 'Commit'}{' '}
+          <code>{commit.slice(0, COMMIT_CHARACTERS)}</code>
+        </p>
+      )}
+      {children}
+    </section>
+  );
+}
+
+function Check({ check }: { check: work.CheckResult }) {
+  const { name, status, output, note, new_failures: failures = [] } = check;
+  return (
+    <li>
+      <details>
+        <summary>
+          <code>{name}</code>{' '}
+          <small class={status === 'failed' ? 'refused' : ''}>
+            {check.has_no_tests ? 'ran no test' : CHECK[status]}
+          </small>
+        </summary>
+        {note !== undefined && <p>{note}</p>}
+        {failures.length > 0 && <p>Fail only with the change: {failures.join(', ')}</p>}
+        <pre class="verbatim">{output.trim() || 'No output.'}</pre>
+      </details>
+    </li>
+  );
+}
+
+function Proof({ proof }: { proof: NonNullable<Found['proof']> }) {
+  const { verdict, kind, tests, weakened, note, is_kind_claimed: isClaimed } = proof;
+  const needsNone = verdict !== 'proven' && ['documentation', 'tests', 'refactoring'].includes(kind);
+  return (
+    <>
+      <p>{PROOFS[verdict][2]}</p>
+      <ul>
+        {tests.map((name) => (
+          <li key={name}>
+            <code>{name}</code>
+          </li>
+        ))}
+      </ul>
+      {needsNone && (
+        <p>
+          It needs none as a change of the kind “{kind}”{isClaimed && ', which is only the word of the agent'}
+          .
+        </p>
+      )}
+      {weakened.map((line) => (
+        <p key={line} class="task-warning">
+          Test removed or weakened: {line}
+        </p>
+      ))}
+      {note !== undefined && <p class="hint">{note}</p>}
+    </>
+  );
+}
