@@ -9,6 +9,7 @@ import * as environments from './environments.ts';
 import * as git from './git.ts';
 import * as gitea from './gitea.ts';
 import * as history from './history.ts';
+import * as insights from './insights.ts';
 import * as mergeQueue from './merge-queue.ts';
 import * as proof from './proof.ts';
 import * as repositories from './repositories.ts';
@@ -46,6 +47,7 @@ const AREAS = [
   assignments,
   transcripts,
   usage,
+  insights,
   backbeat,
 ];
 

@@ -47,6 +47,7 @@ export * as deployments from './deployments.ts';
 export * as history from './history.ts';
 export * as transcripts from './transcripts.ts';
 export * as usage from './usage.ts';
+export * as insights from './insights.ts';
 export {
   VOUCHED_KEY,
   VOUCHED_PUBLIC_KEY_BYTES,

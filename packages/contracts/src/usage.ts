@@ -1,6 +1,6 @@
 /** What agents spend on language models. The gateway reserves the cost of each call before it, and settles it after it. */
 import * as z from 'zod';
-import { Id, LIST_ITEMS_MAX, RepositoryFilter } from './common.ts';
+import { Id, LIST_ITEMS_MAX, RepositoryFilter, Timestamp } from './common.ts';
 import { call } from './define.ts';
 import { text } from './text.ts';
 
@@ -152,4 +152,31 @@ export const usageSummary = call('orchestrator', 'usage.summary', {
   }),
   errors: [],
   description: 'The finished model calls of agents with their tokens and cost, and the budgets',
+});
+
+/** The tasks on one page of costs. */
+export const TASK_COSTS_MAX = 500;
+
+/** What one agent has spent on a task on one day. Costs are in millionths of a US dollar, so that sums stay exact. */
+const AgentCost = z.object({
+  first_call_at: Timestamp,
+  profile: z.string().nullable().describe('Null for an agent that WHOOSH has not started'),
+  cost: Sum,
+  estimated_cost: Sum,
+});
+export type AgentCost = z.infer<typeof AgentCost>;
+
+const CostPosition = z.strictObject({ day: z.iso.date(), after_task: Id.optional() });
+
+export const listTaskCosts = call('orchestrator', 'usage.list_task_costs', {
+  request: z.strictObject({ from: CostPosition.optional().describe('The default is the oldest call') }),
+  reply: z.object({
+    day: z.iso.date().describe('In UTC. All items are about this day'),
+    items: z.array(z.object({ task_id: Id, agents: z.array(AgentCost) })).max(TASK_COSTS_MAX),
+    next: CostPosition.nullable(),
+    open_day: z.iso.date().describe('The costs of earlier days no longer change'),
+    kept_since: Timestamp.describe('Earlier calls may have been deleted'),
+  }),
+  errors: [],
+  description: 'The cost of each task, day by day. The monitor keeps a copy for the insights',
 });

@@ -76,6 +76,22 @@ export interface Assignments {
   updated_at: Timestamp;
 }
 
+export interface AttemptCosts {
+  attempt: number;
+  cost: Int8;
+  day: Timestamp;
+  estimated_cost: Int8;
+  profile: string | null;
+  repository_id: string;
+  task_id: string;
+}
+
+export interface AttemptCostsCursor {
+  complete_since: Timestamp;
+  next_day: Timestamp;
+  only_row: Generated<boolean>;
+}
+
 export interface BarReports {
   agents_reporting: number;
   cluster_id: string;
@@ -751,6 +767,18 @@ export interface ProviderWaits {
   until: Timestamp | null;
 }
 
+export interface PullOutcomes {
+  attempt: number;
+  ended_at: Timestamp | null;
+  has_requested_changes: boolean;
+  is_changed: boolean | null;
+  opened_at: Timestamp | null;
+  profile: string | null;
+  repository_id: string;
+  state: string | null;
+  task_id: string;
+}
+
 export interface Repositories {
   chorus_labels_only: Generated<boolean>;
   claim_key: Generated<string>;
@@ -905,6 +933,7 @@ export interface TaskAttempts {
   issue_context: Json | null;
   last_error: string | null;
   merge_refusal: string | null;
+  outcome_seen: string | null;
   pull_request: number | null;
   pull_request_checks: string | null;
   pull_request_draft_reason: string | null;
@@ -1076,6 +1105,8 @@ export interface WorkingTimes {
 export interface DB {
   agents: Agents;
   assignments: Assignments;
+  attempt_costs: AttemptCosts;
+  attempt_costs_cursor: AttemptCostsCursor;
   bar_reports: BarReports;
   base_results: BaseResults;
   brief_points: BriefPoints;
@@ -1129,6 +1160,7 @@ export interface DB {
   orchestrator_processed: OrchestratorProcessed;
   order_checks: OrderChecks;
   provider_waits: ProviderWaits;
+  pull_outcomes: PullOutcomes;
   repositories: Repositories;
   repository_secrets: RepositorySecrets;
   repository_sync_logs: RepositorySyncLogs;

@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  70: ['attempt_costs', 'attempt_costs_cursor', 'pull_outcomes', 'task_attempts.outcome_seen'],
   69: ['sign_in_sessions', 'sign_in_settings'],
   68: ['requested_issues.requester', 'task_attempts.requester'],
   67: [

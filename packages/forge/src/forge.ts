@@ -34,6 +34,7 @@ import {
   type MissingChecks,
   type NewReview,
   type MergeOutcome,
+  type PullCommit,
   type PullRequest,
   type ReactionTarget,
   type ReadAccess,
@@ -214,6 +215,8 @@ export interface PullRequests {
   /** Only a verdict ends a request for a review, and a comment does not. Without such a request, nothing changes. */
   removeReviewRequest(number: number, login: string): Promise<void>;
   listFiles(number: number): Promise<ChangedFile[]>;
+  /** Without the commits of its base. Also works after the merge, and after its branch was deleted. */
+  listCommits(number: number): Promise<PullCommit[]>;
   listSignatures(number: number): Promise<CommitSignature[]>;
   /** Undefined when the diff is too large to read. */
   getDiff(number: number): Promise<string | undefined>;

@@ -215,6 +215,7 @@ export interface PullRequest {
   readonly isMerged: boolean;
   /** Null when the forge does not tell, as for a draft. Also false while the forge looks for conflicts. */
   readonly isMergeable: boolean | null;
+  readonly openedAt?: Instant | null;
   readonly closedAt: Instant | null;
   readonly mergeCommit: string | null;
   readonly mergedBy: User | null;
@@ -362,6 +363,12 @@ export type MergeOutcome =
 export interface CommitNode {
   readonly id: string;
   readonly parents: readonly string[];
+}
+
+/** `author` and `committer` are e-mail addresses in lower case. Whoever makes a commit can write any. */
+export interface PullCommit extends CommitNode {
+  readonly author: string;
+  readonly committer: string;
 }
 
 export interface Webhook {

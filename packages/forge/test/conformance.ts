@@ -222,6 +222,7 @@ export function testConformance(openWorld: () => Promise<World>): void {
       isDraft: true,
       isMergeable: null,
       isMerged: false,
+      openedAt: expect.any(Number) as number,
       closedAt: null,
       baseBranch: 'main',
       headBranch: 'whoosh/1-retry',

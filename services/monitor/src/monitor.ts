@@ -17,6 +17,7 @@ import { type MonitorSettings } from './config.ts';
 import { wireConnection } from './connection/wiring.ts';
 import { wireEnvironments } from './environments/wiring.ts';
 import { monitorHealth } from './health.ts';
+import { wireInsights } from './insights/wiring.ts';
 import { wireRequestedIssues } from './intake/requested-issues/wiring.ts';
 import { WriteAccess } from './intake/triggers/write-access.ts';
 import { type IntakeSubject, wireIntake } from './intake/wiring.ts';
@@ -128,14 +129,9 @@ export async function wireSubjects(
   const comments = wireComments(service, { forge, installation, isEnabled: isCommenting });
   bus.serve(proof.attachScreenshot, attachScreenshot({ db, forge, installation, mayComment: isCommenting }));
   const reconcileNow = (): void => pullRequests.reconcileNow();
-  const mergeQueue = wireMergeQueue(service, {
-    forge,
-    reviewer,
-    access,
-    comments,
-    ciStartMs: settings.ciLimits.startMs,
-    reconcileNow,
-  });
+  const ciStartMs = settings.ciLimits.startMs;
+  const mergeQueue = wireMergeQueue(service, { forge, reviewer, access, comments, ciStartMs, reconcileNow });
+  const insights = wireInsights(service, forge, registry);
   const pullRequests = wirePullRequests(service, {
     forge,
     reviewer,
@@ -145,6 +141,7 @@ export async function wireSubjects(
     installation,
     filesMax,
     mergeQueue,
+    onEnded: insights.pullRequestEnded,
     onStepChanged: () => briefs.reconcileNow(),
     deployRuns: () => deployRuns(),
     ciLimits: settings.ciLimits,
@@ -190,7 +187,7 @@ export async function wireSubjects(
     isConnected,
     webhooks: giteaWebhooks,
     readPullRequest: pullRequests.read,
-    listeners: [pullRequests, briefs.listener],
+    listeners: [pullRequests, briefs.listener, insights],
     ownTriggers: [briefs.steps.isOwnTrigger, isRequested],
   });
   intake.resolve(recordIssue);

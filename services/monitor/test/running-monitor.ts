@@ -3,7 +3,7 @@ import { Secret } from '@whoosh/config';
 import { type CloudEvent, repositories, STREAMS } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { connectTestBus, openTestEnvironment, openTestDatabase } from '@whoosh/outbox/testing';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry, type Registry } from '@whoosh/telemetry';
 import {
   type GiteaPerson,
   type GiteaProxy,
@@ -145,6 +145,8 @@ export interface MonitorTestOptions {
   readonly triggers?: Partial<MonitorSettings['triggers']>;
   /** Replaces Gitea. */
   readonly forge?: Forge;
+  /** For a test that reads the metrics. */
+  readonly registry?: Registry;
 }
 
 interface MonitorAddresses extends MonitorTestOptions {
@@ -168,7 +170,7 @@ export async function openMonitorOptions(
   addresses: MonitorAddresses,
 ): Promise<{ readonly options: MonitorOptions } & AsyncDisposable> {
   await using resources = new AsyncDisposableStack();
-  const registry = newRegistry('monitor');
+  const registry = addresses.registry ?? newRegistry('monitor');
   const db = openTestDatabase(addresses.database, 'monitor');
   resources.defer(() => db.destroy());
   const bus = resources.use(await connectTestBus(addresses.nats, 'monitor', { registry }));

@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BudgetLimits, fromUsd } from '../src/usage/domain/budgets.ts';
 import { type Settlement, UsageLedger } from '../src/usage/ledger.ts';
 import { readSummary } from '../src/usage/summary.ts';
+import { listTaskCosts } from '../src/usage/task-costs.ts';
 
 const resources = new AsyncDisposableStack();
 let db: Kysely<DB>;
@@ -232,4 +233,28 @@ test('a call that was not served does not count, is recognised when it is repeat
   await ledger.deleteBefore(0, NOW + 3 * HOUR_MS);
   const rows = await db.selectFrom('model_calls').select('id').where('task_id', '=', taskId).execute();
   expect(rows).toEqual([{ id: free.id }]);
+});
+
+test('the costs of tasks come day by day, and the day of an unsettled call stays open', async () => {
+  const ledger = new UsageLedger(db, NO_LIMITS);
+  const [taskId, first] = [newId(), Date.parse('2001-05-01T23:00:00Z')];
+  const spend = async (cost: number, at: number, more?: Partial<Settlement>) => {
+    const call = newCall(taskId, cost);
+    await ledger.reserve(call, at);
+    if (more) await ledger.settle(call.id, costing(cost, more), at);
+  };
+  await spend(10, first, {});
+  await spend(5, first + 1, { hasEstimatedTokens: true });
+  await spend(7, first + 72 * HOUR_MS);
+  const page = await listTaskCosts(db, {}, { now: NOW, historyMs: HOUR_MS });
+  const agent = { first_call_at: '2001-05-01T23:00:00.000Z', profile: null, cost: 15, estimated_cost: 5 };
+  expect(page).toEqual({
+    day: '2001-05-01',
+    items: [{ task_id: taskId, agents: [agent] }],
+    next: { day: '2001-05-04' },
+    open_day: '2001-05-04',
+    kept_since: '2026-03-31T22:59:00.000Z',
+  });
+  const rest = { from: { day: page.day, after_task: taskId } };
+  expect((await listTaskCosts(db, rest, { now: NOW, historyMs: HOUR_MS })).items).toEqual([]);
 });

@@ -23,6 +23,7 @@ const DETAILS_OF_GITEA = [
     'criteria',
     'gesture-delivery',
     'gitea-connection',
+    'insights',
     'merge-queue',
     'one-bad-object',
     'planning',

@@ -5,6 +5,7 @@ import {
   type CommitSignature,
   type LineComment,
   type NewReview,
+  type PullCommit,
   type PullRequest,
   type Review,
   type User,
@@ -12,7 +13,7 @@ import {
 } from '../model.ts';
 import { encodePath } from './domain/address.ts';
 import { closedIssues } from './domain/closing-words.ts';
-import { Author, Flag, OptionalTime, orElse, Text, Time } from './documents.ts';
+import { Author, Flag, listOf, OptionalTime, orElse, Text, Time } from './documents.ts';
 import { bareTitle } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
@@ -44,6 +45,7 @@ const PullDocument = z.object({
   body: Text,
   draft: Flag,
   merged: Flag,
+  created_at: OptionalTime,
   closed_at: OptionalTime,
   mergeable: z.boolean().nullable().default(null),
   merge_commit_sha: z.string().nullable().default(null),
@@ -69,6 +71,19 @@ const SignatureDocument = z
     const failed = verification?.signature ? 'unverified' : 'unsigned';
     return { commit: sha, state: verification?.verified ? 'verified' : failed };
   });
+
+const Address = z.object({ email: Text }).transform(({ email }) => email.toLowerCase());
+const PullCommitDocument = z
+  .object({
+    sha: z.string(),
+    parents: listOf(z.object({ sha: z.string() })),
+    commit: z.object({ author: Address, committer: Address }),
+  })
+  .transform(({ sha, parents, commit }): PullCommit => ({
+    id: sha,
+    parents: parents.map((parent) => parent.sha),
+    ...commit,
+  }));
 
 const ReviewDocument = z.object({
   id: z.number(),
@@ -179,6 +194,11 @@ export class GiteaPullRequests implements PullRequests {
 
   async listFiles(number: number): Promise<ChangedFile[]> {
     return this.#api.list(await this.#scope.path(`pulls/${number}/files`), FileDocument);
+  }
+
+  async listCommits(number: number): Promise<PullCommit[]> {
+    const path = await this.#scope.path(`pulls/${number}/commits`);
+    return this.#api.list(path, PullCommitDocument, { verification: 'false', files: 'false' });
   }
 
   async listSignatures(number: number): Promise<CommitSignature[]> {
@@ -302,6 +322,7 @@ export class GiteaPullRequests implements PullRequests {
       isMerged: document.merged,
       // Gitea never calls a draft mergeable.
       isMergeable: isDraft ? null : document.mergeable,
+      openedAt: document.created_at,
       closedAt: document.closed_at,
       mergeCommit: document.merge_commit_sha,
       mergedBy: document.merged_by,

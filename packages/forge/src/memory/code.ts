@@ -4,7 +4,7 @@ import { summarizeChecks } from '../gitea/checks.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
 import { matchesBranch } from '../gitea/domain/glob.ts';
 import { blockingRule, missingChecks, needsSignatures } from '../gitea/domain/protections.ts';
-import { type Commit, type PullRequest } from '../model.ts';
+import { type Commit, type PullCommit, type PullRequest } from '../model.ts';
 import { memoryChecks } from './ci.ts';
 import { addIssue } from './issues.ts';
 import { historyOf } from './merging.ts';
@@ -134,6 +134,7 @@ function pullView({ branches, facts }: StoredRepository, { issue, pull }: Stored
     isDraft: pull.isDraft,
     isMerged: pull.merged !== undefined,
     isMergeable: pull.isDraft ? null : true,
+    openedAt: issue.createdAt,
     closedAt: state === 'closed' ? updatedAt : null,
     mergeCommit: pull.merged?.commit ?? null,
     mergedBy: pull.merged?.by ?? null,
@@ -144,6 +145,16 @@ function pullView({ branches, facts }: StoredRepository, { issue, pull }: Stored
     headCommit: head?.commit ?? '',
     closes: closedIssues(title, body),
   };
+}
+
+/** This forge does not store who has made a commit. */
+function pullCommits(repository: StoredRepository, { pull }: StoredPull): PullCommit[] {
+  const base = branch(repository, pull.base);
+  const tip = base.history.find(({ id }) => id === pull.merged?.commit)?.parents[0] ?? base.commit;
+  const inBase = new Set(historyOf(repository.branches.values(), tip).map(({ id }) => id));
+  return branch(repository, pull.head)
+    .history.filter(({ id }) => !inBase.has(id))
+    .map(({ id, parents }) => ({ id, parents, author: '', committer: '' }));
 }
 
 export function memoryPulls(context: Context): PullRequests {
@@ -193,6 +204,7 @@ export function memoryPulls(context: Context): PullRequests {
     requestReview: (number, login) => context.open('write') && get(number).issue.author?.login !== login,
     removeReviewRequest: () => void context.open('write'),
     listFiles: (number) => added(number).map(([path]) => ({ path, previousPath: null })),
+    listCommits: (number) => pullCommits(context.open(), get(number)),
     listSignatures: (number) => [
       { commit: pullView(context.open(), get(number)).headCommit, state: 'unsigned' },
     ],

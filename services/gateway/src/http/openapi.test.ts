@@ -65,6 +65,7 @@ describe('the table of routes', () => {
       'task.attach_screenshot',
       'task.get_preferred_profile',
       'usage.get_price',
+      'usage.list_task_costs',
       'usage.reserve',
       'usage.settle',
       'window.get',

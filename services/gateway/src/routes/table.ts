@@ -6,6 +6,7 @@ import { COUNCIL_ROUTES } from './councils.ts';
 import { DEAD_LETTER_ROUTES } from './dead-letters.ts';
 import { GITEA_ROUTES } from './gitea.ts';
 import { HISTORY_ROUTES } from './history.ts';
+import { INSIGHT_ROUTES } from './insights.ts';
 import { PROVIDER_ROUTES } from './providers.ts';
 import { PROJECT_ROUTES, REPOSITORY_ROUTES } from './repositories.ts';
 import { RUN_ROUTES } from './runs.ts';
@@ -40,6 +41,7 @@ export const ROUTES: readonly Route[] = [
   ...SCALING_ROUTES,
   ...ASSIGNMENT_ROUTES,
   ...USAGE_ROUTES,
+  ...INSIGHT_ROUTES,
   ...PROVIDER_ROUTES,
   ...HISTORY_ROUTES,
   ...DEAD_LETTER_ROUTES,

@@ -31,6 +31,8 @@ interface Needs {
   readonly mergeQueue: MergeQueue;
   /** The steps that depend on a merged one start at once. */
   readonly onStepChanged: () => void;
+  /** A pull request was merged or closed. */
+  readonly onEnded: () => void;
   readonly deployRuns: () => void;
   readonly ciLimits: CiLimits;
   readonly pollIntervalMs: number;
@@ -52,7 +54,10 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
     conflicts: new ConflictReader({ ...needs, clock, log }),
   };
   const ciFeedback = new CiFeedback({ ...needs, ...readers });
-  const onTransition: TaskType['onTransition'] = ({ state }) => state.step && needs.onStepChanged();
+  const onTransition: TaskType['onTransition'] = ({ state }) => {
+    if (state.step) needs.onStepChanged();
+    if (['merged', 'closed'].includes(state.work?.pullRequest?.state ?? '')) needs.onEnded();
+  };
   const writing = { writer, clock, taskType: { ...taskType(tasks), onTransition } };
   const feedbackReader = new FeedbackReader({ ...needs, ...writing, db, work, log });
   const setStuck = stuckSetter(writing);

@@ -15,6 +15,7 @@ import { UsageMetrics } from './metrics.ts';
 import { priceWarnings } from './price-warnings.ts';
 import { type UsageSettings } from './settings.ts';
 import { readSummary } from './summary.ts';
+import { listTaskCosts } from './task-costs.ts';
 
 /** A reservation that nobody settled counts in full after this time. No relayed call lasts longer than an hour. */
 const RESERVATION_VALID_MS = 65 * 60_000;
@@ -74,6 +75,7 @@ export function startUsage({
   bus.serve(usage.usageSummary, async (filter) => readSummary(db, limits, filter, clock.now()));
 
   const { historyMs } = retention ?? RETENTION_DEFAULT;
+  bus.serve(usage.listTaskCosts, (request) => listTaskCosts(db, request, { now: clock.now(), historyMs }));
   return supervise(
     'model budgets',
     async (signal) => {

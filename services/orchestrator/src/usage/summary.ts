@@ -14,7 +14,7 @@ const DAY = sql<string>`to_char(reserved_at at time zone 'UTC', 'YYYY-MM-DD')`;
 
 const ENDPOINT = sql<string>`coalesce(endpoint, provider)`;
 /** An older orchestrator lets reservations expire without a mark. */
-const IS_ESTIMATE = sql`has_unknown_price or has_estimated_tokens or status = 'expired'`;
+export const IS_ESTIMATE = sql`has_unknown_price or has_estimated_tokens or status = 'expired'`;
 
 const GROUPS: Readonly<Record<Filter['by'], RawBuilder<string>>> = {
   model: sql`provider || '/' || model`,

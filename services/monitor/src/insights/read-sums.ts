@@ -1,0 +1,110 @@
+/** The one query behind the REST API and the metrics. */
+import { insights, type RequestOf } from '@whoosh/contracts';
+import { type DB, isInRepositories, readSnapshot } from '@whoosh/db';
+import { type Kysely, type RawBuilder, sql } from 'kysely';
+import { arrangeInsights, type Period, rankGroups, type SumRow } from './domain/figures.ts';
+import { DAY_MS } from './period.ts';
+
+type Filter = Pick<
+  RequestOf<typeof insights.getInsights>,
+  'by' | 'repository_id' | 'repository_ids' | 'profile'
+>;
+export type StoredInsights = Omit<insights.Insights, 'is_current'>;
+
+const SUMS = sql`
+  count(*) filter (where state = 'merged')::int as merged,
+  count(*) filter (where state = 'closed')::int as closed,
+  count(*) filter (where state = 'merged' and not is_changed)::int as unchanged,
+  count(*) filter (where state = 'merged' and is_changed)::int as changed,
+  count(*) filter (where state = 'merged' and has_requested_changes)::int as requested,
+  count(seconds)::int as timed,
+  percentile_cont(0.5) within group (order by seconds) as seconds,
+  count(cost) filter (where state = 'merged')::int as priced,
+  coalesce(sum(cost) filter (where state in ('merged', 'closed', 'failed')), 0) as cost,
+  coalesce(sum(cost) filter (where state in ('closed', 'failed')), 0) as unmerged,
+  coalesce(sum(estimated_cost) filter (where state in ('merged', 'closed', 'failed')), 0) as estimated,
+  coalesce(sum(cost) filter (where state = 'unfinished'), 0) as unfinished,
+  coalesce(sum(cost) filter (where state = 'other'), 0) as other`;
+
+/** What an attempt is whose pull request has no outcome. `other` repeats `opensNoPullRequest`. */
+const STATE_WITHOUT_OUTCOME = sql`case
+  when work.branch is null or coalesce(work.request ->> 'goal', 'change') <> 'change'
+    or (work.head is null and work.result ->> 'is_answer' = 'true') then 'other'
+  when work.pull_request is not null or (work.attempt = tasks.attempt and (
+    tasks.status in ('open', 'forming', 'assigned', 'in_progress')
+    or (tasks.status = 'in_review' and (work.head is not null or work.result ->> 'outcome' = 'question'))
+  )) then 'unfinished'
+  else 'failed' end`;
+
+export function readInsights(db: Kysely<DB>, period: Period, filter: Filter): Promise<StoredInsights> {
+  return readSnapshot(db, async (trx) => {
+    // Compiling takes longer than these queries, and a sort on disk too.
+    await sql`select set_config('jit', 'off', true), set_config('work_mem', '32MB', true)`.execute(trx);
+    const { rows: sums } = await sql<SumRow>`
+      select sums.*, coalesce(repositories.full_name, key) as name from (
+        select case when grouping(repository_id) = 0 then 'repository' when grouping(profile) = 0 then 'profile' end as by,
+          coalesce(repository_id::text, profile) as key, repository_id, part, ${SUMS}
+        from ${facts(period, filter)} group by grouping sets ((), (part), (repository_id), (profile))
+      ) sums left join repositories on repositories.id = sums.repository_id`.execute(trx);
+    const { by } = filter;
+    const series = by === undefined ? [] : await readSeries(trx, period, { ...filter, by }, sums);
+    const { undated } = await trx
+      .selectFrom('pull_outcomes')
+      .select(sql<number>`count(*)::int`.as('undated'))
+      .where('ended_at', 'is', null)
+      .where(matches(filter))
+      .executeTakeFirstOrThrow();
+    return { ...arrangeInsights(period, [...sums, ...series], by), undated };
+  });
+}
+
+async function readSeries(
+  db: Kysely<DB>,
+  period: Period,
+  { by, ...filter }: Filter & { readonly by: insights.Grouping },
+  sums: readonly SumRow[],
+): Promise<SumRow[]> {
+  const largest = rankGroups(sums, by).slice(0, insights.GROUPS_WITH_SERIES_MAX);
+  const keys = largest.map(({ key }) => key ?? '');
+  const column = sql.ref(by === 'repository' ? 'repository_id' : 'profile');
+  const isWanted =
+    by === 'repository' ? isInRepositories('repository_id', keys) : sql`coalesce(profile, '') = any(${keys})`;
+  const { rows } = await sql<SumRow>`
+    select ${by}::text as by, ${column}::text as key, null as name, part, ${SUMS}
+    from ${facts(period, filter)} where ${isWanted} group by ${column}, part`.execute(db);
+  return rows;
+}
+
+function matches({ repository_id: id, repository_ids: ids, profile }: Filter): RawBuilder<boolean> {
+  const isProfile = profile === undefined ? sql`true` : sql`profile = ${profile}`;
+  const isRepository = isInRepositories('repository_id', id === undefined ? undefined : [id]);
+  return sql`${isInRepositories('repository_id', ids)} and ${isRepository} and ${isProfile}`;
+}
+
+/** One row for each pull request that has ended in the period, and one for each day of other work. */
+function facts({ from, to, parts }: Period, filter: Filter): RawBuilder<unknown> {
+  const starts = parts.map((part) => part.from);
+  return sql`(
+    select repository_id, profile collate "C" as profile, width_bucket(day, ${starts}::date[]) - 1 as part, state, is_changed,
+      has_requested_changes, seconds, cost, estimated_cost
+    from (
+      select pull.repository_id, pull.profile, (ended_at at time zone 'UTC')::date as day, state, is_changed, has_requested_changes,
+        case when state = 'merged' and opened_at is not null
+          then greatest(0, date_part('epoch', ended_at - opened_at)) end as seconds,
+        sum(cost::float8) as cost, sum(estimated_cost::float8) as estimated_cost
+      from pull_outcomes pull left join attempt_costs using (task_id, attempt)
+      where ended_at >= ${new Date(from)} and ended_at < ${new Date(Date.parse(to) + DAY_MS)}
+      group by pull.task_id, pull.attempt
+      union all
+      select spent.repository_id,
+        coalesce(spent.profile, (
+          select agent from task_results where (task_id, attempt) = (spent.task_id, spent.attempt) order by round limit 1)),
+        day, ${STATE_WITHOUT_OUTCOME}, null, null, null, cost::float8, estimated_cost::float8
+      from attempt_costs spent
+      join task_attempts work using (task_id, attempt)
+      join tasks on tasks.id = spent.task_id
+      where day between ${from}::date and ${to}::date
+        and not exists (select from pull_outcomes where (task_id, attempt) = (spent.task_id, spent.attempt))
+    ) work where ${matches(filter)}
+  ) facts`;
+}

@@ -1,0 +1,138 @@
+/** The periods, groups and unknown facts of the insights, from stored rows. It begins with the rows of the release before. */
+import { Secret } from '@whoosh/config';
+import { type DB, migrate } from '@whoosh/db';
+import { openTestDatabase } from '@whoosh/outbox/testing';
+import { cloneDatabase } from '@whoosh/testkit';
+import { type Kysely, sql } from 'kysely';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { listDueOutcomes } from '../src/insights/outcome-store.ts';
+import { choosePeriod } from '../src/insights/period.ts';
+import { readInsights } from '../src/insights/read-sums.ts';
+
+const BEFORE_INSIGHTS = 69;
+const resources = new AsyncDisposableStack();
+let db: Kysely<DB>;
+
+const id = (number: number) => `00000000-0000-7000-8000-${String(number).padStart(12, '0')}`;
+const run = (text: string) => sql.raw(text).execute(db);
+const read = (to: string, days: number, filter: Parameters<typeof readInsights>[2] = {}) =>
+  readInsights(db, choosePeriod({ days, to }, 0), filter);
+
+/** The task `number` is in the repository 1, unless `repository` says otherwise. */
+async function addTask(
+  number: number,
+  { state = 'merged', status = 'completed', repository = 1, goal = 'change' },
+) {
+  const [pull, pullState] = state === 'none' ? ['null', 'null'] : [number, `'${state}'`];
+  await run(`
+    insert into tasks (id, source_type, external_id, repository_id, title, body_sha256, content_revision, kind, issue_state, status, created_at, updated_at)
+    values ('${id(number)}', 'gitea', '${number}', '${id(repository)}', 't', '', '', 'work', 'open', '${status}', now(), now());
+    insert into task_attempts (task_id, attempt, title, body, base_branch, branch, request, pull_request, pull_request_state, created_at)
+    values ('${id(number)}', 1, 't', '', 'main', 'b', '{"goal": "${goal}"}', ${pull}, ${pullState}, now())`);
+}
+
+const addCost = (task: number, day: string, usd: number, repository = 1) =>
+  run(
+    `insert into attempt_costs values ('${id(task)}', 1, '${day}', '${id(repository)}', 'codex', ${usd * 1e6}, 0)`,
+  );
+
+async function addMerge(task: number, endedAt: string, hours: number, repository = 1): Promise<void> {
+  await addTask(task, { repository });
+  await run(`
+    insert into pull_outcomes values ('${id(task)}', 1, '${id(repository)}', 'claude', 'merged',
+      '${endedAt}'::timestamptz - interval '${hours} h', '${endedAt}', false, false)`);
+}
+
+beforeAll(async () => {
+  const database = resources.use(await cloneDatabase({ empty: true }));
+  const url = new Secret(database.url);
+  await migrate({ url, direction: 'up', target: BEFORE_INSIGHTS });
+  db = openTestDatabase(database.url, 'monitor');
+  resources.defer(() => db.destroy());
+  for (const number of [1, 2])
+    await run(`
+      insert into repositories (id, gitea_id, owner, name, full_name, url, sync_status, created_at, updated_at)
+      values ('${id(number)}', ${number}, 'acme', 'r${number}', 'acme/r${number}', '', 'active', now(), now())`);
+  await addTask(11, {});
+  await addTask(12, { state: 'closed' });
+  await addTask(13, { state: 'open' });
+  await run(`
+    insert into task_results (id, task_id, attempt, round, outcome, head, agent, summary, submitted_at, published_at)
+    values ('${id(1)}', '${id(11)}', 1, 1, 'done', 'a', 'claude', '', now(), '2026-01-10T10:00Z');
+    insert into monitor_history (life, life_id, revision, at, hlc, by, reason, to_state, input)
+    values ('task', '${id(11)}', 5, '2026-01-10T12:00Z', '', 'monitor', '', 'completed',
+      '{"type": "pull_request", "attempt": 1, "pullRequest": {"state": "merged"}}')`);
+  await migrate({ url, direction: 'up' });
+  await addMerge(21, '2026-03-01T00:00:00Z', 1);
+  await addMerge(22, '2026-03-02T23:59:59Z', 2);
+  await addMerge(23, '2026-03-02T12:00:00Z', 30, 2);
+  await addMerge(24, '2026-03-03T00:00:00Z', 5);
+  await addTask(25, { state: 'none', status: 'cancelled' });
+  await addTask(26, { state: 'none', status: 'in_progress' });
+  await addTask(27, { state: 'none', goal: 'review' });
+  await addCost(21, '2026-02-20', 1);
+  await addCost(21, '2026-02-21', 1);
+  await addCost(22, '2026-03-02', 4);
+  await addCost(23, '2026-03-01', 8, 2);
+  await addCost(24, '2026-03-02', 100);
+  for (const task of [25, 26, 27]) await addCost(task, '2026-03-02', task - 24);
+}, 120_000);
+afterAll(() => resources.disposeAsync());
+
+test('pull requests from before the upgrade count with their stored facts, and the rest is unknown', async () => {
+  expect(await read('2026-01-31', 31)).toMatchObject({
+    undated: 1,
+    total: {
+      merged: 1,
+      closed: 0,
+      median_seconds_to_merge: 7_200,
+      unchanged_share: null,
+      change_unknown: 1,
+      cost_per_merged_usd: null,
+      cost_unknown: 1,
+    },
+    profiles: [{ name: 'claude' }],
+  });
+  const due = await listDueOutcomes(db, 50);
+  expect(due.filter(({ pullRequest }) => pullRequest < 20)).toEqual([]);
+});
+
+test('a pull request counts with its whole cost on the day of its end, and failed work on its own day', async () => {
+  const { total, series } = await read('2026-03-02', 3);
+  expect(total).toMatchObject({ merged: 3, median_seconds_to_merge: 7_200, cost_per_merged_usd: 5 });
+  expect(total).toMatchObject({ unmerged_usd: 1, unfinished_usd: 2, other_usd: 3 });
+  expect(series.map((point) => [point.from, point.merged_share, point.cost_per_merged_usd])).toEqual([
+    ['2026-02-28', null, null],
+    ['2026-03-01', 1, 2],
+    ['2026-03-02', 1, 6.5],
+  ]);
+});
+
+test('groups have figures of their own, and those of the chosen kind have a series', async () => {
+  const { repositories, profiles } = await read('2026-03-02', 2, { by: 'repository' });
+  expect(repositories).toMatchObject([
+    { name: 'acme/r1', repository_id: id(1), cost_usd: 7, series: [{ merged: 1 }, { merged: 1 }] },
+    { name: 'acme/r2', cost_usd: 8, series: [{ merged: 0 }, { merged: 1 }] },
+  ]);
+  expect(profiles.map(({ name, cost_usd: cost, series }) => [name, cost, series])).toEqual([
+    ['claude', 14, undefined],
+    ['codex', 1, undefined],
+  ]);
+  const byProfile = await read('2026-03-02', 2, { by: 'profile', profile: 'claude' });
+  expect(byProfile.profiles).toMatchObject([{ series: [{ cost_usd: 2 }, { cost_usd: 12 }] }]);
+});
+
+test('a caller with some repositories learns nothing about the others', async () => {
+  const limited = await read('2026-03-02', 2, { repository_ids: [id(2)], by: 'profile' });
+  expect(limited).toMatchObject({
+    undated: 0,
+    total: { merged: 1, cost_usd: 8, unfinished_usd: 0, other_usd: 0 },
+    repositories: [{ name: 'acme/r2' }],
+    profiles: [{ merged: 1, series: [{ merged: 0 }, { merged: 1 }] }],
+  });
+  for (const filter of [{ repository_ids: [] }, { repository_ids: [id(2)], repository_id: id(1) }])
+    expect(await read('2026-03-02', 2, { ...filter, by: 'repository' })).toMatchObject({
+      total: { merged: 0, merged_share: null, cost_usd: 0 },
+      repositories: [],
+    });
+});
