@@ -15,6 +15,8 @@ export interface PlayedTeam {
   readonly feedback?: number;
   readonly review?: teams.TeamReview;
   readonly reason?: string;
+  /** Who has caused the change, such as `user:ada`. */
+  readonly by?: string;
 }
 
 const NEXT_REVISION = `
@@ -51,7 +53,7 @@ export async function playTeam(
     reason: played.reason ?? null,
     ...(played.review && { review: played.review }),
   });
-  const data = { ...team, change: { from: 'working', to: status, reason: 'test', by: 'test' } };
+  const data = { ...team, change: { from: 'working', to: status, reason: 'test', by: played.by ?? 'test' } };
   const event = cloudEventOf(teams.teamChanged, { id: randomUUID(), subject: id, data });
   await bus.publishToStream(teams.teamChanged.subject.at({ id }), event, { id: event.id });
   await until(async () => (await sql.query(IS_READ, [taskId, attempt, revision])).rowCount === 1, {

@@ -102,6 +102,22 @@ test('for an administrator of WHOOSH, the rights of its user count', async () =>
   await expect(ask('tools/vault')).rejects.toMatchObject(refusal('dev, who started this task'));
 });
 
+test('work that a limited caller requests reads no private submodule with the rights of WHOOSH', async () => {
+  const { bus } = on.environment;
+  const issue = { id: task.repository_id!, kind: 'work', title: 'Requested', body: 'Do it.' } as const;
+  for (const [isLogin, reason] of [
+    [true, 'dev, who started this task'],
+    [false, 'is private'],
+  ] as const) {
+    const principal = { kind: 'user', id: 'dev', role: 'user', is_gitea_login: isLogin } as const;
+    const { number } = await bus.call(repositories.createIssue, issue, { principal });
+    const find = async () =>
+      (await bus.call(tasks.listTasks, { number, limit: 1 })).items.find(({ kind }) => kind === 'work');
+    const requested = await until(find, { describe: 'the requested task' });
+    await expect(ask('tools/vault', requested.id)).rejects.toMatchObject(refusal(reason));
+  }
+});
+
 test('the code of a fork reads only public submodules, also when a maintainer has started the task', async () => {
   const request = {
     goal: 'suggestion',

@@ -16,6 +16,7 @@ const KILLS_AND_OUTAGES = [
 const DETAILS_OF_GITEA = [
   ...integration('packages/forge/test', ['ci', 'gitea', 'merging', 'planning', 'settings', 'versions']),
   ...integration('services/monitor/test', [
+    'task-details',
     'branch-rules',
     'brief-endings',
     'ci',

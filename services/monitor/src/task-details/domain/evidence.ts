@@ -26,7 +26,7 @@ export function checksVerdict(
  * @param pushed the newest commit that no agent has submitted
  */
 export function evidenceOf(
-  { team }: Task,
+  { team }: Pick<Task, 'team'>,
   results: readonly Result[],
   pushed: Pick<LaterHead, 'commit' | 'at' | 'checks'> | undefined,
 ): Evidence {
