@@ -52,7 +52,7 @@ function whyNotInState(task: Task): string | undefined {
 
 /** The request of the last attempt, by another person. Work without its label goes on as if a mention had started it. */
 export function repeatedRequest(task: Task, content: Content, requester: Requester): tasks.TaskRequest {
-  const hasLabel = task.kind === content.kind && !needsNoLabel(task);
+  const hasLabel = content.kind !== 'other' && task.kind === content.kind && !needsNoLabel(task);
   const { goal = 'change', ...rest } = task.work?.request ?? {};
   return { ...rest, goal, gesture: hasLabel ? 'label' : 'mention', by: loginOf(requester) };
 }
