@@ -15,6 +15,7 @@ import * as proof from './proof.ts';
 import * as repositories from './repositories.ts';
 import * as scaling from './scaling.ts';
 import * as secrets from './secrets.ts';
+import * as signIn from './sign-in.ts';
 import * as slurp from './slurp.ts';
 import * as taskDetails from './task-details.ts';
 import * as tasks from './tasks.ts';
@@ -27,6 +28,7 @@ import { type CallContract, type EventContract, type MessageContract } from './d
 const AREAS = [
   gitea,
   git,
+  signIn,
   repositories,
   secrets,
   tasks,

@@ -2,3 +2,4 @@ export { FORGE, ForgeError, type ForgeErrorKind, isForgeError, isUnavailableAfte
 export type * from './events.ts';
 export type * from './forge.ts';
 export type * from './model.ts';
+export type * from './sign-in.ts';

@@ -9,6 +9,7 @@ export type { ActionsRunner, JobResult, JobStep, TakenJob } from './gitea/action
 export { openTestGitea, type TestGitea } from './gitea/open-test-gitea.ts';
 export { GiteaPerson, GiteaRefusal } from './gitea/person.ts';
 export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/person.ts';
+export { authorizeInGitea, GITEA_PASSWORD, type GiteaAccount, signInWithGitea } from './gitea/sign-in.ts';
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
 export { INHERITED_VARIABLES } from './inherited-variables.ts';

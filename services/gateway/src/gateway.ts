@@ -46,6 +46,7 @@ import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
 import { limitEvents, limitTranscript } from './scope/limited-sources.ts';
 import { RepositoryFinder } from './scope/repository-finder.ts';
 import { LimitedTokens } from './sign-in/limited-tokens.ts';
+import { Sessions } from './sign-in/sessions.ts';
 import { spanForwarder } from './spans/span-forwarder.ts';
 import { transcriptOf } from './transcripts/transcript-feed.ts';
 import { secretMask } from './domain/secret-mask.ts';
@@ -188,11 +189,12 @@ export function buildGateway(options: GatewayOptions): Gateway {
     onRefused: (limit) => metrics.refusedByRate.inc({ limit }),
   });
   const tokens = new LimitedTokens(bus, config.jwtSecrets[0] ?? '');
+  const sessions = new Sessions(bus);
   const authenticator = new Authenticator(
     { jwt: config.jwtSecrets, serviceTokens: config.serviceTokens },
-    tokens,
+    { tokens, sessions },
   );
-  const authenticate = authenticator.middleware((path) => path === REGISTER_PATH);
+  const authenticate = authenticator.middleware((path) => path === REGISTER_PATH, limits.checkAddress);
 
   const app = createApp(options, metrics);
   // Before all readers of bodies: a relayed request can be large and take an hour.
@@ -230,6 +232,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
         transcripts: new TranscriptStore(bus, mask),
         mask,
         tokens,
+        sessions,
         forwardSpans: spanForwarder(options.collector, log),
       },
       finder,

@@ -4,6 +4,7 @@ import { type BeatSubscriber } from './events/beat-subscriber.ts';
 import { type PulseStatusCache } from './events/pulse-status-cache.ts';
 import { type HistoryReader } from './history/history-reader.ts';
 import { type LimitedTokens } from './sign-in/limited-tokens.ts';
+import { type Sessions } from './sign-in/sessions.ts';
 import { type TranscriptStore } from './transcripts/transcript-store.ts';
 
 /** The data sources of the routes that the gateway answers without a call. */
@@ -18,6 +19,7 @@ export interface RouteContext {
     readonly principal: Principal;
   }): Promise<gateway.ProfileCheck[]>;
   readonly tokens: LimitedTokens;
+  readonly sessions: Sessions;
   readonly transcripts: TranscriptStore;
   /** Masks the secrets that this process knows, and those with a known form. */
   readonly mask: (text: string) => string;

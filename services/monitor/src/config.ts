@@ -13,7 +13,7 @@ import {
   tableRetention,
 } from '@whoosh/config';
 import { work } from '@whoosh/contracts';
-import { type Connection } from '@whoosh/forge';
+import { type Application, type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
 import { BranchPrefix } from '@whoosh/repository-rules';
 import { type CiLimits } from './pull-requests/ci/domain/judge-ci.ts';
@@ -21,6 +21,7 @@ import { type AccountSetting } from './intake/gestures/domain/account.ts';
 import { BRANCH_PREFIX_DEFAULT } from './tasks/domain/work.ts';
 
 const SECRET_KEY_CHARACTERS_MIN = 32;
+const SIGN_IN_MS_MAX = 90 * 86_400_000;
 
 /** What the monitor reads from its environment. Outside addresses and secrets have no default. */
 export const MonitorEnv = z.object({
@@ -48,6 +49,14 @@ export const MonitorEnv = z.object({
   WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
   WHOOSH_COUNCIL_QUESTION_WAIT: duration('30m'),
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
+  WHOOSH_SIGN_IN: flag(true),
+  WHOOSH_SIGN_IN_CLIENT_ID: z.string().regex(/^\S+$/, 'must be a text without spaces').optional(),
+  WHOOSH_SIGN_IN_ADMINS: list(),
+  WHOOSH_SIGN_IN_LIFETIME: duration('7d').refine(
+    (ms) => ms >= 60_000 && ms <= SIGN_IN_MS_MAX,
+    'must be from 1m to 90d',
+  ),
+  WHOOSH_SIGN_IN_DEFAULT_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
   WHOOSH_CI_START_TIMEOUT: duration('15m'),
   WHOOSH_CI_RUN_TIMEOUT: duration('3h'),
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
@@ -77,6 +86,21 @@ export interface InstallSettings {
   readonly msMax: number;
   readonly oneMibMax: number;
   readonly allMibMax: number;
+}
+
+export interface SignInSettings {
+  readonly isEnabled: boolean;
+  /** The address of the page. An administrator can enter one when it is undefined. */
+  readonly publicUrl?: string | undefined;
+  /** The address until an administrator has entered one. */
+  readonly defaultUrl?: string | undefined;
+  /** Has priority over the application that an administrator has entered. */
+  readonly application?: Application | undefined;
+  /** These logins administer WHOOSH, as the administrators of Gitea do. */
+  readonly administrators: readonly string[];
+  readonly lifetimeMs: number;
+  /** After this time, the rights of a person are read again. See `RightsCache`. */
+  readonly rightsIntervalMs: number;
 }
 
 /** What the monitor's parts need of the environment, with the names that the code uses. */
@@ -114,6 +138,7 @@ export interface MonitorSettings {
   readonly questionWaitMs: number;
   /** The address of WHOOSH's page for people, for links in comments. */
   readonly publicUrl?: string | undefined;
+  readonly signIn: SignInSettings;
   readonly ciLimits: CiLimits;
   readonly pollIntervalMs: number;
   readonly sweepIntervalMs: number;
@@ -124,10 +149,16 @@ export interface MonitorSettings {
 
 /** A renamed label is detected within 30 s. */
 const CHECK_INTERVAL_MS = 15_000;
+/** Rights are at most 20 s old in the monitor. The gateway and its streams add 7 s, and people are promised 30 s. */
+const RIGHTS_INTERVAL_MS = 5_000;
 
 export function monitorSettings(env: MonitorEnv): MonitorSettings {
   const { WHOOSH_GITEA_WEBHOOK_URL: url, WHOOSH_GITEA_WEBHOOK_TOKEN: secret } = env;
-  const { WHOOSH_GITEA_BASE_URL: baseUrl, WHOOSH_GITEA_TOKEN: token } = env;
+  const {
+    WHOOSH_GITEA_BASE_URL: baseUrl,
+    WHOOSH_GITEA_TOKEN: token,
+    WHOOSH_SIGN_IN_CLIENT_ID: clientId,
+  } = env;
   return {
     retention: tableRetention(env),
     gitea: {
@@ -152,6 +183,15 @@ export function monitorSettings(env: MonitorEnv): MonitorSettings {
     createsIssues: env.WHOOSH_COUNCIL_CREATE_ISSUES,
     questionWaitMs: env.WHOOSH_COUNCIL_QUESTION_WAIT,
     publicUrl: env.WHOOSH_PUBLIC_URL,
+    signIn: {
+      isEnabled: env.WHOOSH_SIGN_IN,
+      publicUrl: env.WHOOSH_PUBLIC_URL,
+      defaultUrl: env.WHOOSH_SIGN_IN_DEFAULT_URL,
+      application: clientId === undefined ? undefined : { clientId },
+      administrators: env.WHOOSH_SIGN_IN_ADMINS.map((login) => login.replace(/^@/, '')),
+      lifetimeMs: env.WHOOSH_SIGN_IN_LIFETIME,
+      rightsIntervalMs: RIGHTS_INTERVAL_MS,
+    },
     ciLimits: { startMs: env.WHOOSH_CI_START_TIMEOUT, runMs: env.WHOOSH_CI_RUN_TIMEOUT },
     pollIntervalMs: env.WHOOSH_MONITOR_POLL_INTERVAL,
     sweepIntervalMs: env.WHOOSH_MONITOR_SWEEP_INTERVAL,

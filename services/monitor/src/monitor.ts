@@ -31,6 +31,7 @@ import { attachScreenshot } from './screenshots/attach-screenshot.ts';
 import { wireSecrets } from './secrets/wiring.ts';
 import { findEntities } from './shared/find-entities.ts';
 import { type Service } from './shared/service.ts';
+import { wireSignIn } from './sign-in/wiring.ts';
 import { wireSubmodules } from './submodules/wiring.ts';
 import { wireTasks } from './tasks/wiring.ts';
 
@@ -123,6 +124,7 @@ export async function wireSubjects(
   const inbox = resources.use(new Inbox({ service: 'monitor', db, bus, log, registry, probes }));
   const access = new WriteAccess({ forge, clock, ...settings.triggers });
 
+  wireSignIn(service, settings, connection);
   const secrets = wireSecrets(service, settings.gitea.secretKeys);
   wireProposals(service, { forge, tokens, branchPrefix: settings.branchPrefix });
   const { filesMax, createsIssues, questionWaitMs, commenting: isCommenting } = settings;

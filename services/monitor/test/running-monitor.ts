@@ -140,6 +140,7 @@ export interface MonitorTestOptions {
   readonly commenting?: boolean;
   readonly questionWaitMs?: number;
   readonly publicUrl?: string;
+  readonly signIn?: Partial<MonitorSettings['signIn']>;
   readonly filesMax?: number;
   readonly branchPrefix?: string;
   readonly triggers?: Partial<MonitorSettings['triggers']>;
@@ -210,6 +211,13 @@ function settingsOf(addresses: MonitorAddresses): MonitorSettings {
     createsIssues: true,
     questionWaitMs: addresses.questionWaitMs ?? 1_800_000,
     publicUrl: addresses.publicUrl,
+    signIn: {
+      isEnabled: true,
+      administrators: [],
+      lifetimeMs: 3_600_000,
+      rightsIntervalMs: 1,
+      ...addresses.signIn,
+    },
     triggers: { bots: ['renovate'], acceptOwnUser: false, account: 'auto', ...addresses.triggers },
     pollIntervalMs: addresses.pollIntervalMs ?? 100,
     sweepIntervalMs: addresses.sweepIntervalMs ?? 3_600_000,

@@ -4,3 +4,4 @@ export { giteaWebhooks } from './domain/deliveries.ts';
 export { type GiteaOptions } from './http/requests.ts';
 export { openGitea } from './gitea.ts';
 export { signatureOf } from './domain/signatures.ts';
+export { openGiteaSignIn } from './sign-in/open-sign-in.ts';

@@ -78,6 +78,7 @@ export function serviceStages(
         ...plain('monitor'),
         values: {
           ...gitea.values,
+          WHOOSH_SIGN_IN_DEFAULT_URL: gateway,
           WHOOSH_GITEA_WEBHOOK_URL: `${gateway}${webhookPath(settings)}`,
           // On the user's own Gitea, one token serves both the monitor and the user who opens the brief.
           WHOOSH_GITEA_ACCEPT_OWN_LABELS: String(!settings.hasSample),

@@ -2,8 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type GiteaSettings } from '@whoosh/devkit';
 import { GiteaPerson, GiteaRefusal } from './person.ts';
 import { adoptRepository, returnServer, startServer, takeServer } from './shared-server.ts';
-
-const PASSWORD = 'Password-of-a-test-1';
+import { GITEA_PASSWORD as PASSWORD } from './sign-in.ts';
 
 export interface TestGitea extends AsyncDisposable {
   /** Without a slash at its end. */

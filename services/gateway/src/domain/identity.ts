@@ -42,6 +42,8 @@ export function callerOfLimitedClaims(
   return { principal, expiresAtMs: exp * 1_000, readRights: rightsReader({ ids, mayWrite }) };
 }
 
+export const SESSION_ENDED = 'This sign-in has ended. Sign in again.';
+
 const KIND_OF_ROLE = { admin: 'user', user: 'user', agent: 'agent', service: 'service' } as const;
 
 export interface KnownCaller {

@@ -5,6 +5,9 @@ export const WEBHOOKS_PER_SECOND_MAX = 100;
 /** Per agent. An agent sends its new spans once a second. */
 export const SPAN_REQUESTS_PER_MINUTE_MAX = 120;
 
+/** All tabs of a browser share one sign-in, so its limit is this many times that of a token. */
+export const SESSION_RATE_FACTOR = 10;
+
 export type RateClass = 'service' | 'token' | 'address';
 
 /**

@@ -6,7 +6,10 @@ const NOW = 'a-secret-of-at-least-32-characters!';
 const BEFORE = 'the-secret-that-was-in-use-before-it';
 const authenticator = new Authenticator(
   { jwt: [NOW, BEFORE], serviceTokens: ['token-a', 'token-b'] },
-  { rightsReader: () => () => Promise.resolve({ kind: 'limited', repositories: new Map() }) },
+  {
+    tokens: { rightsReader: () => () => Promise.resolve({ kind: 'limited', repositories: new Map() }) },
+    sessions: { identify: () => Promise.resolve(undefined) },
+  },
 );
 
 const signed = (secret: string, claims: Record<string, unknown>, alg = 'HS256') =>

@@ -1,5 +1,6 @@
 import { errors, jwtVerify } from 'jose';
-import { type RequestHandler } from 'express';
+import { type Request, type RequestHandler } from 'express';
+import { signIn } from '@whoosh/contracts';
 import {
   bearerToken,
   callerOfClaims,
@@ -12,12 +13,18 @@ import {
   tokenDigest,
 } from '../domain/identity.ts';
 import { type LimitedTokens } from '../sign-in/limited-tokens.ts';
+import { type Sessions } from '../sign-in/sessions.ts';
 import { stateOf, type Identity } from './request-state.ts';
 
 export interface AuthSecrets {
   /** The current secret first, then the previous ones during a rotation. */
   readonly jwt: readonly string[];
   readonly serviceTokens: readonly string[];
+}
+
+interface People {
+  readonly tokens: Pick<LimitedTokens, 'rightsReader'>;
+  readonly sessions: Pick<Sessions, 'identify'>;
 }
 
 /** The allowed difference between the clocks of two machines. */
@@ -27,19 +34,28 @@ const CLOCK_TOLERANCE_SECONDS = 5;
 export class Authenticator {
   readonly #jwtKeys: readonly Uint8Array[];
   readonly #serviceDigests: readonly Buffer[];
-  readonly #tokens: Pick<LimitedTokens, 'rightsReader'>;
+  readonly #people: People;
 
-  constructor(secrets: AuthSecrets, tokens: Pick<LimitedTokens, 'rightsReader'>) {
-    this.#tokens = tokens;
+  constructor(secrets: AuthSecrets, people: People) {
+    this.#people = people;
     this.#jwtKeys = secrets.jwt.map((secret) => new TextEncoder().encode(secret));
     this.#serviceDigests = secrets.serviceTokens.map(tokenDigest);
   }
 
-  async identify(authorization: string | undefined, takesJoinTokens: boolean): Promise<Identity> {
+  async identify(
+    authorization: string | undefined,
+    takesJoinTokens: boolean,
+    beforeSearch?: () => Promise<void>,
+  ): Promise<Identity> {
     if (authorization === undefined || authorization === '') return { known: false, why: 'missing' };
     const token = bearerToken(authorization);
     if (token === undefined) return { known: false, why: 'malformed' };
-    return this.identifyToken(token, takesJoinTokens);
+    if (!token.startsWith(signIn.SESSION_TOKEN_PREFIX)) return this.identifyToken(token, takesJoinTokens);
+    const digest = tokenDigest(token);
+    const caller =
+      callerOfServiceToken(digest, this.#serviceDigests) ??
+      (await this.#people.sessions.identify(digest, beforeSearch));
+    return caller ? { known: true, caller, digest } : { known: false, why: 'ended' };
   }
 
   async identifyToken(token: string | undefined, takesJoinTokens = false): Promise<Identity> {
@@ -60,7 +76,8 @@ export class Authenticator {
 
   #callerOf(claims: unknown): KnownCaller | undefined {
     return (
-      callerOfClaims(claims) ?? callerOfLimitedClaims(claims, (limit) => this.#tokens.rightsReader(limit))
+      callerOfClaims(claims) ??
+      callerOfLimitedClaims(claims, (limit) => this.#people.tokens.rightsReader(limit))
     );
   }
 
@@ -83,10 +100,16 @@ export class Authenticator {
     return { known: false, why: isExpired ? 'expired' : 'unknown' };
   }
 
-  middleware(isRegistration: (path: string) => boolean): RequestHandler {
+  /** @param checkAddress throws for an address above its rate limit, so that invented tokens cannot keep the monitor busy */
+  middleware(
+    isRegistration: (path: string) => boolean,
+    checkAddress: (request: Request) => Promise<void>,
+  ): RequestHandler {
     return async (request, _response, next) => {
       const takesJoinTokens = request.method === 'POST' && isRegistration(request.path);
-      stateOf(request).identity = await this.identify(request.get('authorization'), takesJoinTokens);
+      stateOf(request).identity = await this.identify(request.get('authorization'), takesJoinTokens, () =>
+        checkAddress(request),
+      );
       next();
     };
   }

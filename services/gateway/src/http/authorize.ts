@@ -1,7 +1,7 @@
 import { type Request, type Response } from 'express';
 import { ACCESS, isAllowed, type Access } from '../domain/access.ts';
 import { HttpError } from '../domain/failure.ts';
-import { type KnownCaller } from '../domain/identity.ts';
+import { type KnownCaller, SESSION_ENDED } from '../domain/identity.ts';
 import { type LimitedAccess, LIMITED_REFUSAL } from '../domain/limited-access.ts';
 import { stateOf } from './request-state.ts';
 
@@ -9,6 +9,7 @@ const SENTENCES = {
   missing: 'This request needs a token. Send the header `Authorization: Bearer <token>`.',
   malformed: 'The Authorization header is invalid. Send `Authorization: Bearer <token>`.',
   unknown: 'The token is invalid.',
+  ended: SESSION_ENDED,
   expired: 'The token has expired. Ask an operator for a new one.',
 } as const;
 

@@ -90,7 +90,8 @@ export function openApiDocument(routes: readonly Route[], version: string): Json
         bearer: {
           type: 'http',
           scheme: 'bearer',
-          description: 'A JWT (HS256 with the claims user_id, role, iat and exp) or a service token',
+          description:
+            'A JWT (HS256 with the claims user_id, role, iat and exp), a service token, or the token of a sign-in with Gitea',
         },
       },
     },
@@ -119,7 +120,9 @@ function operationOf(route: Route, schemaOf: SchemaOf): Json {
     operationId: route.operation,
     tags: [route.tag],
     summary: route.description,
-    description: `Needs: ${ACCESS[route.who].label}. ${describeLimitedAccess(route.limited)}`,
+    ...(route.who === 'anyone'
+      ? { description: 'Needs: no token.', security: [] }
+      : { description: `Needs: ${ACCESS[route.who].label}. ${describeLimitedAccess(route.limited)}` }),
     parameters,
     ...(hasBody && {
       requestBody: {

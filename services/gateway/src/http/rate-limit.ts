@@ -6,10 +6,13 @@ import {
   rateClass,
   rateKey,
   SERVICE_REQUESTS_PER_SECOND_MAX,
+  SESSION_RATE_FACTOR,
   SPAN_REQUESTS_PER_MINUTE_MAX,
 } from '../domain/rate-class.ts';
 import { SPANS_PATH } from '../routes/spans.ts';
 import { stateOf } from './request-state.ts';
+
+const TOO_MANY = 'Too many requests. Wait for the number of seconds in the header Retry-After.';
 
 /** Creates the rate limits. Each replica counts in its own memory, so n replicas together allow n times as many requests. */
 export function rateLimits(options: {
@@ -19,17 +22,28 @@ export function rateLimits(options: {
 }) {
   const { onRefused } = options;
   const perMinute = limiter('general', 60_000, options.perMinute, onRefused);
+  const people = limiter('general', 60_000, options.perMinute * SESSION_RATE_FACTOR, onRefused);
   const services = limiter('service', 1_000, SERVICE_REQUESTS_PER_SECOND_MAX, onRefused);
   const webhooks = limiter('webhook', 1_000, options.webhooksPerSecond, onRefused);
   const spans = limiter('spans', 60_000, SPAN_REQUESTS_PER_MINUTE_MAX, onRefused);
   const general: RequestHandler = (request, response, next) => {
     const principal = principalOf(request);
+    if (principal?.is_gitea_login) return people(request, response, next);
     // The spans of an agent do not use up the requests for its work.
     const isForSpans = principal?.role === 'agent' && stateOf(request).route === SPANS_PATH;
     const others = rateClass(principal) === 'service' ? services : perMinute;
     return (isForSpans ? spans : others)(request, response, next);
   };
-  return { general, webhooks };
+  /** Throws when the address has no requests without a valid token left. It counts nothing. */
+  const checkAddress = async (request: Request): Promise<void> => {
+    const { totalHits = 0, resetTime } = (await perMinute.getKey(keyOf(request))) ?? {};
+    const waitMs = (resetTime?.getTime() ?? 0) - Date.now();
+    if (totalHits < options.perMinute || waitMs <= 0) return;
+    onRefused('general');
+    request.res?.setHeader('Retry-After', Math.ceil(waitMs / 1_000));
+    throw new HttpError('rate_limited', TOO_MANY);
+  };
+  return { general, webhooks, checkAddress };
 }
 
 function limiter(kind: string, windowMs: number, limit: number, onRefused: (kind: string) => void) {
@@ -43,12 +57,7 @@ function limiter(kind: string, windowMs: number, limit: number, onRefused: (kind
     keyGenerator: (request) => keyOf(request),
     handler: (_request, _response, next) => {
       onRefused(kind);
-      next(
-        new HttpError(
-          'rate_limited',
-          'Too many requests. Wait for the number of seconds in the header Retry-After.',
-        ),
-      );
+      next(new HttpError('rate_limited', TOO_MANY));
     },
   });
 }

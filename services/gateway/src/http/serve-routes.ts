@@ -1,5 +1,6 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
 import { CallError, type Principal } from '@whoosh/contracts';
+import { assert } from '@whoosh/stdx';
 import { isAllowed } from '../domain/access.ts';
 import { HttpError } from '../domain/failure.ts';
 import { LIMITED_REFUSAL } from '../domain/limited-access.ts';
@@ -19,6 +20,8 @@ import { readJsonBody } from './read-body.ts';
 import { requestReader } from './read-request.ts';
 import { knownCallerOf, stateOf } from './request-state.ts';
 import { noStore } from './security-headers.ts';
+
+const NOBODY: Principal = { kind: 'user', id: 'nobody', role: 'none' };
 
 export interface RouterOptions {
   readonly caller: Caller;
@@ -45,15 +48,14 @@ export function serveRoutes(routes: readonly Route[], options: RouterOptions): R
   const router = Router();
   for (const [path, atPath] of byPath(routes)) {
     for (const route of atPath) {
+      const isOpen = route.who === 'anyone';
       router[route.method](
         expressPath(path),
         setRouteName(path),
         noStore,
-        options.authenticate,
-        options.limit,
-        authorizeRoute(route),
+        ...(isOpen ? [options.limit] : [options.authenticate, options.limit, authorizeRoute(route)]),
         ...(inputOf(route) === 'body' ? [readJsonBody] : []),
-        routeHandler(route, options),
+        (isOpen ? openRouteHandler : routeHandler)(route, options),
       );
     }
     const methods = atPath.map(({ method }) => method);
@@ -80,6 +82,17 @@ function authorizeRoute(route: Route): RequestHandler {
   return (request, response, next) => {
     authorize(route.who, request, response, route);
     next();
+  };
+}
+
+/** Serves a route that needs no token. It ignores the token of the request, which may be one that has ended. */
+function openRouteHandler(route: Route, { context, onUnknownField }: RouterOptions): RequestHandler {
+  const { answer, message, path } = route;
+  assert(answer.by === 'gateway', `the gateway answers ${path} itself, because a call needs a caller`);
+  const read = requestReader(route, (field) => onUnknownField(path, field));
+  return async (request, response) => {
+    const data = await answer.handle(read(request) as never, context, NOBODY, { principal: NOBODY });
+    response.json({ status: 'success', data, message });
   };
 }
 

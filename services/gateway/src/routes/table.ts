@@ -13,6 +13,7 @@ import { RUN_ROUTES } from './runs.ts';
 import { SCALING_ROUTES } from './scaling.ts';
 import { SECRET_ROUTES } from './secrets.ts';
 import { SESSION_ROUTES } from './session.ts';
+import { SIGN_IN_ROUTES } from './sign-in.ts';
 import { SLURP_ROUTES } from './slurp.ts';
 import { SPAN_ROUTES } from './spans.ts';
 import { TASK_ROUTES } from './tasks.ts';
@@ -24,6 +25,7 @@ import { type Route } from './route.ts';
 /** All routes of the REST API. The router and the OpenAPI document are created from this list. */
 export const ROUTES: readonly Route[] = [
   ...SESSION_ROUTES,
+  ...SIGN_IN_ROUTES,
   ...GITEA_ROUTES,
   ...REPOSITORY_ROUTES,
   ...RUN_ROUTES,

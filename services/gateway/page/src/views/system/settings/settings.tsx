@@ -4,9 +4,11 @@ import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
 import { CostsView } from './costs.tsx';
 import { RepositoriesView } from './repositories.tsx';
+import { SignInSettings } from './sign-in.tsx';
 
 const PAGES = [
   { id: 'repositories', name: 'Repositories', View: RepositoriesView, isForAdmins: false },
+  { id: 'sign-in', name: 'Sign-in', View: SignInSettings, isForAdmins: true },
   { id: 'costs', name: 'Budgets and costs', View: CostsView, isForAdmins: false },
 ];
 

@@ -1,0 +1,31 @@
+import { type Log } from '@whoosh/telemetry';
+import { type Connection } from '../../forge.ts';
+import { type PersonTokens, type SignIn } from '../../sign-in.ts';
+import { giteaAddress } from '../domain/address.ts';
+import { Api } from '../http/api.ts';
+import { GiteaRequests } from '../http/requests.ts';
+import { ensureApplication } from './applications.ts';
+import { OpenId } from './openid.ts';
+import { readAccess, readPerson } from './person-access.ts';
+
+const LIMITS = { retriesMax: 1, retryDelayMs: 100, debugUrls: false };
+
+/**
+ * Opening makes no request. The requests of people do not count for the health of WHOOSH's own connection.
+ * @param signal ends all requests to the API
+ */
+export function openGiteaSignIn(connection: Connection, log: Log, signal: AbortSignal): SignIn {
+  const api = (current: Connection) =>
+    new Api(new GiteaRequests({ ...LIMITS, log, connection: { current } }), log, { signal });
+  const asPerson = ({ access }: PersonTokens) => api({ ...connection, token: { reveal: () => access } });
+  const openId = new OpenId(giteaAddress(connection.baseUrl));
+  return {
+    ensureApplication: (redirectUrl) => ensureApplication(api(connection), redirectUrl),
+    checkApplication: (application, redirectUrl) => openId.checkApplication(application, redirectUrl),
+    start: (application, redirectUrl) => openId.start(application, redirectUrl),
+    finish: (application, attempt, responseUrl) => openId.finish(application, attempt, responseUrl),
+    refresh: (application, tokens) => openId.refresh(application, tokens),
+    readPerson: (tokens) => readPerson(asPerson(tokens)),
+    readAccess: (tokens, ids, before) => readAccess(asPerson(tokens), ids, before),
+  };
+}

@@ -1,0 +1,70 @@
+/** What a person does to sign in to WHOOSH with Gitea, without a browser. */
+
+/** The password of the users that `TestGitea.createUser` makes. */
+export const GITEA_PASSWORD = 'Password-of-a-test-1';
+
+export interface GiteaAccount {
+  readonly login: string;
+  readonly password?: string;
+}
+
+/** Signs in to Gitea and answers its question. Returns the address to which Gitea sends the browser back. */
+export async function authorizeInGitea(
+  authorizationUrl: string,
+  { login, password = GITEA_PASSWORD }: GiteaAccount,
+  { isGranted = true } = {},
+): Promise<URL> {
+  const cookies = new Map<string, string>();
+  const visit = async (path: string, form?: Record<string, string>) => {
+    const response = await fetch(new URL(path, authorizationUrl), {
+      redirect: 'manual',
+      headers: { cookie: [...cookies].map((cookie) => cookie.join('=')).join('; ') },
+      ...(form && {
+        method: 'POST',
+        body: new URLSearchParams({ ...form, _csrf: cookies.get('_csrf') ?? '' }),
+      }),
+    });
+    const text = await response.text();
+    if (response.status >= 400)
+      throw new Error(`Gitea answers ${response.status} to ${path}: ${text.slice(0, 300)}`);
+    for (const cookie of response.headers.getSetCookie()) {
+      const [, name = '', value = ''] = /^([^=]*)=([^;]*)/.exec(cookie) ?? [];
+      cookies.set(name, value);
+    }
+    return response.headers.get('location');
+  };
+  await visit('../../user/login', { user_name: login, password });
+  const fields = {
+    ...Object.fromEntries(new URL(authorizationUrl).searchParams),
+    granted: String(isGranted),
+  };
+  return new URL((await visit(authorizationUrl)) ?? (await visit('grant', fields)) ?? '');
+}
+
+/**
+ * Returns the token of a new session.
+ * @param digest of the token of `whoosh login`, which then gets the session. The result is empty then
+ */
+export async function signInWithGitea(
+  gatewayUrl: string,
+  account: GiteaAccount,
+  digest?: string,
+): Promise<string> {
+  const post = async (step: string, body: object) => {
+    const init = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    };
+    const response = await fetch(`${gatewayUrl}/api/v1/sign-in/${step}`, init);
+    const { data, error } = (await response.json()) as {
+      data?: Record<string, string | null>;
+      error?: string;
+    };
+    if (data === undefined) throw new Error(error);
+    return (name: string) => data[name] ?? '';
+  };
+  const started = await post('start', {});
+  const { search: response } = await authorizeInGitea(started('authorization_url'), account);
+  return (await post('finish', { attempt: started('attempt'), response, token_sha256: digest }))('token');
+}
