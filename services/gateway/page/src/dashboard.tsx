@@ -5,10 +5,11 @@ import { type Address, addressOf, formatAddress } from './live/address.ts';
 import type { LiveData } from './live/live-data.ts';
 import { useObservable } from './live/observable.ts';
 import { replaceAddress, useAddress } from './live/use-address.ts';
-import { AttentionView } from './views/inbox/attention-view.tsx';
+import { InboxView } from './views/inbox/inbox.tsx';
 import { InsightsView } from './views/insights/insights-view.tsx';
 import { NewWorkView } from './views/new-work/new-work.tsx';
-import { CouncilsView } from './views/projects/councils.tsx';
+import { ProjectPage } from './views/projects/project-page.tsx';
+import { ProjectsView } from './views/projects/projects.tsx';
 import { SystemView } from './views/system/system.tsx';
 import { TaskPage } from './views/tasks/task-page.tsx';
 import { TasksView } from './views/tasks/tasks-view.tsx';
@@ -50,9 +51,9 @@ function View({ live, address: { place, path } }: { live: LiveData; address: Add
   const [id] = path;
   switch (place) {
     case 'inbox':
-      return <AttentionView live={live} />;
+      return <InboxView live={live} />;
     case 'projects':
-      return <CouncilsView live={live} />;
+      return id === undefined ? <ProjectsView live={live} /> : <ProjectPage key={id} live={live} id={id} />;
     case 'tasks':
       return id === undefined ? <TasksView live={live} /> : <TaskPage key={id} live={live} id={id} />;
     case 'insights':

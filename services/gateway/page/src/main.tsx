@@ -1,11 +1,14 @@
 import { render } from 'preact';
 import { App } from './app.tsx';
+import '@fontsource-variable/inter/wght.css';
 import 'uplot/dist/uPlot.min.css';
 import './styles/base.css';
 import './styles/frame.css';
 import './styles/parts.css';
 import './styles/sign-in.css';
 import './styles/views.css';
+import './styles/inbox.css';
+import './styles/projects.css';
 import './styles/backbeat.css';
 import './styles/reader.css';
 import './styles/agent.css';

@@ -8,7 +8,7 @@ import { Icon } from '../parts/icon.tsx';
 import { useKeys } from '../parts/keys.ts';
 import { Mark } from '../parts/mark.tsx';
 import { pageTitle } from '../parts/page-header.tsx';
-import { useAttention } from '../views/inbox/use-attention.ts';
+import { useInbox } from '../views/inbox/use-inbox.ts';
 import { Help } from './help.tsx';
 import { useTheme } from './theme.ts';
 
@@ -24,7 +24,10 @@ interface NavigationProps {
 export function Navigation({ live, place, onSignOut }: NavigationProps) {
   const mayOrder = mayWriteSomewhere(useObservable(live.session));
   const connection = useObservable(live.connection);
-  const count = useAttention(live).length;
+  const count = useInbox(live).length;
+  const hasProblems = (useObservable(live.health)?.problems.length ?? 0) > 0;
+  const hasErrors = useObservable(live.errors).size > 0;
+  const isTroubled = hasProblems || hasErrors;
   const title = useObservable(pageTitle) || capitalized(place);
   useEffect(() => {
     document.title = `${count > 0 ? `(${count}) ` : ''}${title} – WHOOSH`;
@@ -49,10 +52,11 @@ export function Navigation({ live, place, onSignOut }: NavigationProps) {
       )}
       <nav class="places" aria-label="Places">
         {PLACES.map((name) => (
-          <a key={name} href={addressOf(name)} aria-current={name === place ? 'page' : undefined}>
+          <a key={name} href={name === 'system' && isTroubled ? addressOf(name, 'health') : addressOf(name)} aria-current={name === place ? 'page' : undefined}>
             <Icon name={name} />
             {capitalized(name)}
             {name === 'inbox' && count > 0 && <b class="count">{count}</b>}
+            {name === 'system' && isTroubled && <i class="troubled" role="img" aria-label="has problems" />}
           </a>
         ))}
       </nav>

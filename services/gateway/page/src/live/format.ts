@@ -86,3 +86,8 @@ export function withoutEscapes(text: string): string {
 export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** Such as `acme/orders#7`. */
+export function issueName({ repository, number }: { repository: string | null; number: number | null }): string {
+  return `${repository ?? 'no repository'}${number === null ? '' : `#${number}`}`;
+}

@@ -51,3 +51,14 @@ export function useNow(everyMs = 1_000): number {
   }, [everyMs]);
   return now;
 }
+
+/** Returns a number that increases in this interval. It stands still without an interval. */
+export function useTick(everyMs: number | undefined): number {
+  const [tick, setTick] = useState(0);
+  useEffect(() => {
+    if (everyMs === undefined) return undefined;
+    const timer = setInterval(() => setTick((count) => count + 1), everyMs);
+    return () => clearInterval(timer);
+  }, [everyMs]);
+  return tick;
+}

@@ -15,7 +15,7 @@ interface Source {
   readonly everyMs?: number;
 }
 
-const RECENT_MAX = 200;
+export const RECENT_MAX = 200;
 
 /** The keys are the names that the user sees. */
 export const SOURCES = {

@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { ago } from '../live/format.ts';
 import type { LiveData, Part } from '../live/live-data.ts';
 import { useNow, useObservable } from '../live/observable.ts';
+import { Icon } from './icon.tsx';
 
 export function Ago({ at }: { at: string | null | undefined }) {
   const now = useNow();
@@ -12,7 +13,7 @@ export function Ago({ at }: { at: string | null | undefined }) {
 export function Empty({ title, children }: { title: string; children: ComponentChildren }) {
   return (
     <div class="empty">
-      <h3>{title}</h3>
+      <h2>{title}</h2>
       <p>{children}</p>
     </div>
   );
@@ -29,17 +30,12 @@ interface EmptyListProps {
 export function EmptyList({ live, part, title, children }: EmptyListProps) {
   const loaded = useObservable(live.loaded);
   const connection = useObservable(live.connection);
+  const limitedUntilMs = useObservable(live.api.limitedUntilMs);
   const error =
     useObservable(live.errors).get(part) ??
+    (limitedUntilMs > Date.now() ? 'Too many requests.' : undefined) ??
     (connection === 'lost' ? 'The connection to WHOOSH is lost.' : undefined);
-  if (error !== undefined) {
-    return (
-      <Empty title={`Cannot load ${part}`}>
-        <span role="alert">{error}</span> The page tries again automatically.
-      </Empty>
-    );
-  }
-  if (!loaded.has(part)) return <Empty title={`Loading ${part} …`}>{null}</Empty>;
+  if (error !== undefined || !loaded.has(part)) return <Unloaded what={part} error={error} />;
   return <Empty title={title}>{children}</Empty>;
 }
 
@@ -60,5 +56,43 @@ export function Meter({ share, label }: { share: number; label: string }) {
     <span class="meter" role="img" aria-label={label} title={label}>
       <span style={{ inlineSize: `${Math.round(Math.min(1, Math.max(0, share)) * 100)}%` }} />
     </span>
+  );
+}
+
+/** In place of something that is not loaded yet, or could not be loaded. */
+export function Unloaded({ what, error }: { what: string; error: string | undefined }) {
+  if (error === undefined) return <Empty title={`Loading ${what} …`}>{null}</Empty>;
+  return (
+    <Empty title={`Cannot load ${what}`}>
+      <span role="alert">{error}</span> The page tries again automatically.
+    </Empty>
+  );
+}
+
+/** Opens in a new tab. An address that is not HTTP stays text, because other programs supply it. */
+export function ExternalLink({ href, children }: { href: string | null; children: ComponentChildren }) {
+  if (href === null || !/^https?:/.test(href)) return <span>{children}</span>;
+  return (
+    <a href={href} target="_blank" rel="noreferrer noopener">
+      {children}
+    </a>
+  );
+}
+
+interface LinkButtonProps {
+  /** An address of this page, or one of another server. */
+  readonly href: string;
+  readonly isPrimary?: boolean;
+  readonly children: ComponentChildren;
+}
+
+export function LinkButton({ href, isPrimary, children }: LinkButtonProps) {
+  const isExternal = /^https?:/.test(href);
+  if (!isExternal && !href.startsWith('#')) return null;
+  return (
+    <a class={isPrimary ? 'button primary' : 'button'} href={href} {...(isExternal && { target: '_blank', rel: 'noreferrer noopener' })}>
+      <span>{children}</span>
+      {isExternal && <Icon name="external" />}
+    </a>
   );
 }

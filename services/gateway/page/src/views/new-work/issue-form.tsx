@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
+import { issueAddress, parseAddress } from '../../live/address.ts';
 import { messageOf, newIdempotencyKey } from '../../live/api.ts';
 import type { LiveData, Repository } from '../../live/live-data.ts';
-import { followAddress } from './follow-work.tsx';
 import { TEMPLATES, type Template } from './templates.ts';
 
 const [FIRST] = TEMPLATES as [Template];
@@ -9,8 +9,8 @@ const TITLE_CHARACTERS_MAX = 200;
 
 /** Creates an issue in Gitea that starts agents. */
 export function IssueForm({ live, repositories }: { live: LiveData; repositories: readonly Repository[] }) {
-  const [template, setTemplate] = useState(FIRST);
-  const [text, setText] = useState({ title: FIRST.title, body: FIRST.body });
+  const [template, setTemplate] = useState(askedTemplate);
+  const [text, setText] = useState({ title: template.title, body: template.body });
   const [repositoryId, setRepositoryId] = useState(repositories[0]?.id ?? '');
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState('');
@@ -35,7 +35,7 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
         { kind: template.kind, ...text },
         key.current,
       );
-      location.hash = followAddress(repositoryId, number);
+      location.hash = issueAddress(repositoryId, number);
     } catch (cause) {
       setError(messageOf(cause));
       setBusy(false);
@@ -43,7 +43,7 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
   };
   return (
     <form class="card new-work" onSubmit={(event) => void submit(event)}>
-      <h3>What should agents do?</h3>
+      <h2>What should agents do?</h2>
       <fieldset>
         <legend>Template</legend>
         {TEMPLATES.map((one) => (
@@ -87,6 +87,11 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
       </button>
     </form>
   );
+}
+
+function askedTemplate(): Template {
+  const kind = parseAddress(location.hash).query.get('kind');
+  return TEMPLATES.find((one) => one.kind === kind) ?? FIRST;
 }
 
 interface Text {

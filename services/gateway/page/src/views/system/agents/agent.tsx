@@ -1,32 +1,33 @@
-import { useEffect, useState } from 'preact/hooks';
-import { messageOf } from '../../../live/api.ts';
+import { useEffect } from 'preact/hooks';
+import { workAddress } from '../../../live/address.ts';
 import { compact, dollars, duration, percent, profileName } from '../../../live/format.ts';
 import { latenessOf, openPromise, quietText } from '../../../live/lateness.ts';
-import type { Agent, Deployment, LiveData } from '../../../live/live-data.ts';
+import type { Agent, Deployment, LiveData, Task } from '../../../live/live-data.ts';
 import { useNow, useObservable } from '../../../live/observable.ts';
 import { beatMsOfTempo } from '../../../live/received-beats.ts';
 import { tokensOf, useUsage } from '../../../live/usage.ts';
+import { useParts, useResource } from '../../../live/use-resource.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, Empty } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
 import { Cost } from '../../../parts/cost.tsx';
-import { StopButton } from '../../../parts/work/stop-button.tsx';
-import { IssueLink, PullRequestLink } from '../../../parts/work/task-links.tsx';
+import { PullRequestLink } from '../../../parts/work/task-links.tsx';
 import { Transcript } from '../../../parts/transcript/transcript.tsx';
 
 /** One agent: who it is, what it works on, and what it says and does. */
 export function AgentView({ live, agentId }: { live: LiveData; agentId: string }) {
+  useParts(live, 'online agents');
   useObservable(live.agents);
   const deployments = [...useObservable(live.deployments).values()];
   const agent = live.agents.newest.find(({ agent_id: id }) => id === agentId);
   const deployment = deployments.find(({ agent_id: id }) => id === agentId);
-  const error = useMissingAgent(live, agentId, agent);
+  const error = useAgentWithWork(live, agentId, agent, deployment);
   if (agent === undefined && deployment === undefined) {
     return error === '' ? (
       <Empty title="Loading the agent …">{null}</Empty>
     ) : (
       <Empty title={`No agent ${agentId}`}>
-        <span role="alert">{error}</span> <a href="#agents">Show all agents</a>
+        <span role="alert">{error}</span> <a href="#/system/agents">Show all agents</a>
       </Empty>
     );
   }
@@ -45,7 +46,6 @@ export function AgentView({ live, agentId }: { live: LiveData; agentId: string }
           {deployment?.task_id && <TaskCost live={live} taskId={deployment.task_id} />}
         </dl>
         {deployment && <Colleagues deployments={deployments} deployment={deployment} />}
-        {deployment && !hasEnded(deployment) && <Stop live={live} deployment={deployment} />}
       </article>
       <Transcript live={live} agentId={agentId} isOnline={agent?.status !== 'offline'} />
     </div>
@@ -57,18 +57,18 @@ function hasEnded(deployment: Deployment | undefined): boolean {
   return deployment?.status === 'draining' || deployment?.status === 'removed';
 }
 
-/** The list has the newest agents only. */
-function useMissingAgent(live: LiveData, agentId: string, agent: Agent | undefined): string {
-  const [error, setError] = useState('');
-  const isMissing = agent === undefined;
+/** The shared lists have only the newest entries. Returns why the agent could not be loaded. */
+function useAgentWithWork(live: LiveData, agentId: string, agent: Agent | undefined, deployment: Deployment | undefined): string {
+  const loaded = useResource<Agent>(live, `/api/v1/agents/${encodeURIComponent(agentId)}`);
+  const owner = deployment?.owner_id ?? agent?.team_id ?? agent?.council_id;
+  const colleagues = useResource<{ items: Deployment[] }>(live, owner ? `/api/v1/deployments?owner_id=${owner}` : undefined);
+  const task = useResource<Task>(live, deployment?.task_id ? `/api/v1/tasks/${deployment.task_id}` : undefined);
   useEffect(() => {
-    if (!isMissing) return;
-    live.api
-      .get<Agent>(`/api/v1/agents/${agentId}`)
-      .then((loaded) => live.agents.put([loaded]))
-      .catch((cause: unknown) => setError(messageOf(cause)));
-  }, [live, agentId, isMissing]);
-  return error;
+    if (loaded.data) live.agents.put([loaded.data]);
+    if (colleagues.data) live.deployments.put(colleagues.data.items);
+    if (task.data) live.tasks.put([task.data]);
+  }, [live, loaded.data, colleagues.data, task.data]);
+  return loaded.error ?? '';
 }
 
 interface TitleProps {
@@ -80,9 +80,7 @@ interface TitleProps {
 
 function Title({ live, agentId, agent, deployment }: TitleProps) {
   const tasks = useObservable(live.tasks);
-  const teams = useObservable(live.teams);
   const task = deployment && tasks.get(deployment.task_id ?? '');
-  const round = deployment && teams.get(deployment.owner_id)?.round;
   const isTeam = deployment?.owner_kind === 'team';
   const parts = [
     deployment?.role ?? agent?.role,
@@ -96,7 +94,7 @@ function Title({ live, agentId, agent, deployment }: TitleProps) {
       <header>
         <div>
           <p class="line">{parts.filter(Boolean).join(' · ')}</p>
-          <h3>{task ? <IssueLink task={task} /> : (agent?.name ?? agentId)}</h3>
+          <h3>{task ? <a href={workAddress(task)}>{task.title}</a> : (agent?.name ?? agentId)}</h3>
           {task?.pull_request && <PullRequestLink {...task.pull_request} />}
         </div>
         {hasEnded(deployment) ? (
@@ -105,9 +103,6 @@ function Title({ live, agentId, agent, deployment }: TitleProps) {
           <Chip state={agent?.status ?? deployment?.status ?? 'unknown'} />
         )}
       </header>
-      {isTeam && round?.number === deployment.slot && (
-        <p class="line">This round began because {round.reason}</p>
-      )}
     </>
   );
 }
@@ -121,18 +116,6 @@ function BrokenPromise({ live, agent }: { live: LiveData; agent: Agent }) {
     <p>
       <b class="lateness">{late.by}</b> <small>promised {late.promise}</small>
     </p>
-  );
-}
-
-/** An agent works for a team or council, and ends with it. */
-function Stop({ live, deployment: { owner_id: id } }: { live: LiveData; deployment: Deployment }) {
-  const team = useObservable(live.teams).get(id);
-  const council = useObservable(live.councils).get(id);
-  return (
-    <footer>
-      {team && <StopButton live={live} team={team} />}
-      {council && <StopButton live={live} council={council} />}
-    </footer>
   );
 }
 

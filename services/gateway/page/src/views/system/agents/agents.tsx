@@ -5,12 +5,14 @@ import { type Lateness, latenessOf, openPromise, quietText } from '../../../live
 import type { Agent, LiveData } from '../../../live/live-data.ts';
 import { useNow, useObservable } from '../../../live/observable.ts';
 import { beatMsOfTempo } from '../../../live/received-beats.ts';
+import { useParts } from '../../../live/use-resource.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError, Meter } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
 import { ViewCount } from '../../../parts/view-count.tsx';
 
 export function AgentsView({ live }: { live: LiveData }) {
+  useParts(live, 'agents', 'online agents');
   useObservable(live.agents);
   const nowMs = useNow(2_000);
   const beatMs = beatMsOfTempo(live.beats.value);

@@ -2,6 +2,8 @@ import { lateStart } from '../../../live/lateness.ts';
 import { useNow, useObservable } from '../../../live/observable.ts';
 import type { Deployment, LiveData } from '../../../live/live-data.ts';
 import { short } from '../../../live/format.ts';
+import { RECENT_MAX } from '../../../live/sources.ts';
+import { useParts } from '../../../live/use-resource.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
@@ -11,6 +13,7 @@ import { ScalingProgress } from './scaling-operation.tsx';
 const STEPS = ['wanted', 'creating', 'running', 'healthy'] as const;
 
 export function DeploymentsView({ live }: { live: LiveData }) {
+  useParts(live, 'deployments', 'scaling operations', 'teams', 'councils');
   useObservable(live.deployments);
   useObservable(live.councils);
   useObservable(live.teams);
@@ -27,6 +30,7 @@ export function DeploymentsView({ live }: { live: LiveData }) {
   return (
     <div class="deployments">
       <ViewCount live={live} view="deployments" />
+      {live.deployments.value.size >= RECENT_MAX && <p class="hint">This list begins with the newest {RECENT_MAX} deployments. The API has the older ones.</p>}
       <LoadError live={live} part="deployments" />
       {[...groups].map(([owner, deployments]) => (
         <section key={owner} class="card">

@@ -20,7 +20,7 @@ export function CostsView({ live }: { live: LiveData }) {
     );
   }
   return (
-    <div class="costs">
+    <div class="costs stack">
       {error !== '' && (
         <p class="reason" role="alert">
           Cannot update the costs: {error} The numbers may be out of date.
@@ -38,7 +38,6 @@ export function CostsView({ live }: { live: LiveData }) {
           <UsageTable title="Days" head="Day in UTC" items={newestFirst(days.items)} />
           <UsageTable title="Repositories" head="Repository" items={repositories?.items ?? []} />
           <UsageTable title="Models" head="Model" items={models?.items ?? []} />
-          <p class="hint">The costs of each task are in the list of tasks.</p>
         </>
       )}
     </div>
@@ -50,6 +49,7 @@ function newestFirst(items: readonly Usage[]): readonly Usage[] {
 }
 
 function Budgets({ budgets }: { budgets: UsageSummary['budgets'] }) {
+  if (budgets.length === 0) return null;
   return (
     <section class="card budgets" aria-label="Budgets">
       {budgets.map(({ scope, spent_usd: spent, reserved_usd: reserved, limit_usd: limit }) => (

@@ -4,6 +4,7 @@ import { messageOf } from '../../../live/api.ts';
 import type { LiveData, Repository } from '../../../live/live-data.ts';
 import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
+import { useParts } from '../../../live/use-resource.ts';
 import { EmptyList } from '../../../parts/bits.tsx';
 import { AddRepository } from './add-repository.tsx';
 import { Connection } from './connection.tsx';
@@ -15,6 +16,7 @@ type Available = repositories.AvailableRepository;
 
 /** The repositories in which agents work, and those that an admin can add. */
 export function RepositoriesView({ live }: { live: LiveData }) {
+  useParts(live, 'repositories');
   const present = [...useObservable(live.repositories).values()]
     .filter(({ removed_at: removedAt }) => removedAt === null)
     .toSorted((a, b) => a.full_name.localeCompare(b.full_name));
@@ -32,7 +34,7 @@ export function RepositoriesView({ live }: { live: LiveData }) {
       )}
       {isConnected && present.length === 0 && (
         <EmptyList live={live} part="repositories" title="No repositories yet">
-          Add a repository below. Then agents can work in it.
+          Agents work in the repositories that an admin adds here.
         </EmptyList>
       )}
       {present.map((repository) => (
@@ -81,7 +83,7 @@ function RepositoryActions({ live, repository }: { live: LiveData; repository: R
 }
 
 /** What the user of WHOOSH can see in Gitea. A public repository of somebody else is missing here, and can be added by its name. */
-function AvailableRepositories({ live, present }: { live: LiveData; present: number }) {
+export function AvailableRepositories({ live, present }: { live: LiveData; present: number }) {
   const [items, setItems] = useState<readonly Available[]>();
   const [error, setError] = useState('');
   const [busy, setBusy] = useState('');
