@@ -4,7 +4,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { browserPath } from '@whoosh/testkit';
 import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
-import { openView } from './page-checks.ts';
 
 const STEP_MS_MAX = 120_000;
 
@@ -24,12 +23,12 @@ afterAll(async () => {
   await gitea?.[Symbol.asyncDispose]();
 });
 
-test('address and token are enough for the first pull request', async () => {
+test('the inbox leads from address and token to the first pull request', async () => {
   const context = await browser.newContext();
   context.setDefaultTimeout(STEP_MS_MAX);
   const page = await context.newPage();
   await page.goto(whoosh.run.file().page_url);
-  await openView(page, 'repositories');
+  await page.getByRole('heading', { name: 'Four steps to the first pull request' }).waitFor();
   await page.getByLabel('Address of Gitea').fill(gitea.url);
   expect(await page.getByRole('button', { name: 'Add repository' }).count()).toBe(0);
   await page.getByLabel('Access token').fill('wrong');
@@ -37,12 +36,13 @@ test('address and token are enough for the first pull request', async () => {
   await page.getByText('Gitea rejected the token').waitFor();
   await page.getByLabel('Access token').fill(await gitea.createToken());
   await page.getByRole('button', { name: 'Connect Gitea' }).click();
-  await page.getByText('Signed in to Gitea as operator').waitFor();
-  expect(await page.locator('.checks .problem').count()).toBe(0);
+  await page.getByRole('heading', { name: /Connect Gitea is done/ }).waitFor();
+  await page.getByRole('heading', { name: /coding agent is done: builtin/ }).waitFor();
 
   await page.getByRole('button', { name: 'Add acme/orders' }).click();
-  await page.getByRole('link', { name: 'acme/orders', exact: true }).waitFor();
-  await page.getByRole('link', { name: 'New work' }).click();
+  await page.getByRole('link', { name: 'Describe the work' }).click();
   await page.getByRole('button', { name: 'Start agents' }).click();
-  await page.getByRole('link', { name: /review pull request/ }).waitFor();
+  await page.waitForURL(/#\/tasks\/./);
+  await page.getByRole('link', { name: /^Inbox/ }).click();
+  await page.getByRole('link', { name: /^Review pull request/ }).waitFor();
 });

@@ -4,7 +4,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { browserPath } from '@whoosh/testkit';
 import { addRepository, REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
-import { addAxe, DESKTOP, expectAccessible, expectNoSidewaysScroll, openView, PHONE } from './page-checks.ts';
+import {
+  addAxe,
+  DESKTOP,
+  expectAccessible,
+  expectNoSidewaysScroll,
+  openView,
+  PHONE,
+} from '@whoosh/testkit/page-checks';
 
 const STEP_MS_MAX = 60_000;
 const MAKEFILE = 'test:\n\t@echo "<b>total is 1, not 0</b>"; exit 3\n';
@@ -22,7 +29,7 @@ beforeAll(async () => {
   await addAxe(context);
   page = await context.newPage();
   await page.goto(whoosh.run.file().page_url);
-  await openView(page, 'repositories');
+  await openView(page, 'system/settings');
 });
 afterAll(async () => {
   await browser?.close();

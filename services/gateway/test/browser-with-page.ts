@@ -8,6 +8,9 @@ import { browserPath } from '@whoosh/testkit';
 
 const PAGE = fileURLToPath(new URL('../page/vite.config.ts', import.meta.url));
 
+/** The browser resolves it to 127.0.0.1. Unlike that address, it is no secure context. */
+export const PLAIN_HOST = 'whoosh.test';
+
 export interface BrowserWithPage extends AsyncDisposable {
   readonly browser: Browser;
   /** The folder with the built page, for a gateway. */
@@ -22,7 +25,13 @@ export async function startBrowserWithPage(): Promise<BrowserWithPage> {
   await build({ configFile: PAGE, logLevel: 'error', build: { outDir: pageDirectory, emptyOutDir: true } });
   const browser = await chromium.launch({
     executablePath: browserPath() ?? '',
-    args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'],
+    args: [
+      '--no-sandbox',
+      '--disable-gpu',
+      '--disable-dev-shm-usage',
+      '--no-proxy-server',
+      `--host-resolver-rules=MAP ${PLAIN_HOST} 127.0.0.1`,
+    ],
   });
   stack.defer(() => browser.close());
   const running = stack.move();

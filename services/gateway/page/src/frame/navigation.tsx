@@ -52,7 +52,11 @@ export function Navigation({ live, place, onSignOut }: NavigationProps) {
       )}
       <nav class="places" aria-label="Places">
         {PLACES.map((name) => (
-          <a key={name} href={name === 'system' && isTroubled ? addressOf(name, 'health') : addressOf(name)} aria-current={name === place ? 'page' : undefined}>
+          <a
+            key={name}
+            href={name === 'system' && isTroubled ? addressOf(name, 'health') : addressOf(name)}
+            aria-current={name === place ? 'page' : undefined}
+          >
             <Icon name={name} />
             {capitalized(name)}
             {name === 'inbox' && count > 0 && <b class="count">{count}</b>}

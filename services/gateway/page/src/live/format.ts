@@ -88,6 +88,12 @@ export function capitalized(text: string): string {
 }
 
 /** Such as `acme/orders#7`. */
-export function issueName({ repository, number }: { repository: string | null; number: number | null }): string {
+export function issueName({
+  repository,
+  number,
+}: {
+  repository: string | null;
+  number: number | null;
+}): string {
   return `${repository ?? 'no repository'}${number === null ? '' : `#${number}`}`;
 }

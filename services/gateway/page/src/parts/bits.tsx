@@ -61,7 +61,12 @@ export function Meter({ share, label }: { share: number; label: string }) {
 
 /** In place of something that is not loaded yet, or could not be loaded. */
 export function Unloaded({ what, error }: { what: string; error: string | undefined }) {
-  if (error === undefined) return <Empty title={`Loading ${what} …`}>{null}</Empty>;
+  if (error === undefined)
+    return (
+      <p class="empty" aria-busy="true">
+        Loading {what} …
+      </p>
+    );
   return (
     <Empty title={`Cannot load ${what}`}>
       <span role="alert">{error}</span> The page tries again automatically.
@@ -90,7 +95,11 @@ export function LinkButton({ href, isPrimary, children }: LinkButtonProps) {
   const isExternal = /^https?:/.test(href);
   if (!isExternal && !href.startsWith('#')) return null;
   return (
-    <a class={isPrimary ? 'button primary' : 'button'} href={href} {...(isExternal && { target: '_blank', rel: 'noreferrer noopener' })}>
+    <a
+      class={isPrimary ? 'button primary' : 'button'}
+      href={href}
+      {...(isExternal && { target: '_blank', rel: 'noreferrer noopener' })}
+    >
       <span>{children}</span>
       {isExternal && <Icon name="external" />}
     </a>

@@ -14,7 +14,13 @@ interface Line {
 
 type Evidence = taskDetails.TaskEvidence;
 
-const ICONS: Readonly<Record<Tone, IconName>> = { good: 'check', bad: 'cross', wait: 'alert', busy: 'clock', quiet: 'dash' };
+const ICONS: Readonly<Record<Tone, IconName>> = {
+  good: 'check',
+  bad: 'cross',
+  wait: 'alert',
+  busy: 'clock',
+  quiet: 'dash',
+};
 const OUTPUT_LINES_SHOWN = 8;
 const CHECKS = {
   passed: ['good', 'The checks pass'],
@@ -72,11 +78,19 @@ function linesOf({ checks, proof, review, notices }: Evidence): Line[] {
     checks &&
       line(CHECKS[checks.verdict], {
         commit: checks.commit,
-        note: checks.items.map(({ name, status }) => (status === 'passed' ? name : `${name}: ${plain(status)}`)).join(' · '),
+        note: checks.items
+          .map(({ name, status }) => (status === 'passed' ? name : `${name}: ${plain(status)}`))
+          .join(' · '),
         output: failed?.output.trimEnd().split('\n').slice(-OUTPUT_LINES_SHOWN).join('\n'),
       }),
-    proof && line(PROOFS[proof.verdict], { commit: proof.commit, note: [...proof.tests, proof.note].filter(Boolean).join(' · ') }),
-    proof?.weakened.length ? line(['wait', 'The change weakens tests'], { note: proof.weakened.join(' · ') }) : null,
+    proof &&
+      line(PROOFS[proof.verdict], {
+        commit: proof.commit,
+        note: [...proof.tests, proof.note].filter(Boolean).join(' · '),
+      }),
+    proof?.weakened.length
+      ? line(['wait', 'The change weakens tests'], { note: proof.weakened.join(' · ') })
+      : null,
     review && line(REVIEWS[review.outcome], { commit: review.commit, note: `${review.summary}${findings}` }),
     ...notices.map((notice) => line(['wait', notice])),
   ].filter((one) => one !== null);

@@ -5,7 +5,7 @@ import type { Agent, LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { isAdmin, mayWriteSomewhere, readsAll } from '../../live/rights.ts';
 import { useResource } from '../../live/use-resource.ts';
-import { Empty, EmptyList, LinkButton } from '../../parts/bits.tsx';
+import { Empty, EmptyList, LinkButton, Unloaded } from '../../parts/bits.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { AddRepository } from '../system/settings/add-repository.tsx';
 import { Connection } from '../system/settings/connection.tsx';
@@ -23,8 +23,12 @@ export function FirstSteps({ live, isInboxEmpty }: { live: LiveData; isInboxEmpt
     return <Steps live={live} repositories={added.map(({ full_name: name }) => name)} />;
   if (!isInboxEmpty) return null;
   if (mayBeNew && !loaded.has('repositories'))
-    return <EmptyList live={live} part="repositories" title="">{null}</EmptyList>;
-  if (mayBeNew && !anyTask.data && !anyTask.error) return <Empty title="Loading …">{null}</Empty>;
+    return (
+      <EmptyList live={live} part="repositories" title="">
+        {null}
+      </EmptyList>
+    );
+  if (mayBeNew && !anyTask.data && !anyTask.error) return <Unloaded what="tasks" error={undefined} />;
   if (session?.repositories?.length === 0) {
     return (
       <Empty title="No repository for you yet">

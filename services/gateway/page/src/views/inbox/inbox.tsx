@@ -39,7 +39,8 @@ export function InboxView({ live }: { live: LiveData }) {
       <div role="status">
         {left && (
           <p class="notice">
-            <Icon name="check" /> <span class="cut">Left your inbox: {left.title}</span> <a href={left.page}>Open</a>
+            <Icon name="check" /> <span class="cut">Left your inbox: {left.title}</span>{' '}
+            <a href={left.page}>Open</a>
           </p>
         )}
       </div>
@@ -85,7 +86,11 @@ function useSelection(items: readonly InboxItem[]) {
   const [left, setLeft] = useState<InboxItem>();
   const indexOf = (key: string | null | undefined) => items.findIndex((item) => item.key === key);
   const before = last.current;
-  const candidates = [indexOf(chosen), indexOf(before?.item.key), Math.min(before?.at ?? 0, items.length - 1)];
+  const candidates = [
+    indexOf(chosen),
+    indexOf(before?.item.key),
+    Math.min(before?.at ?? 0, items.length - 1),
+  ];
   const at = candidates.find((index) => index >= 0) ?? -1;
   const selected = items[at];
   last.current = selected && { item: selected, at };

@@ -29,7 +29,11 @@ export function ItemDetail({ live, item }: { live: LiveData; item: InboxItem }) 
     if ((article.current?.getBoundingClientRect().top ?? 0) < 0) scrollTo(0, 0);
   }, []);
   return (
-    <article ref={article} class={`inbox-detail stack ${item.urgency}`} aria-busy={task && !details && !error}>
+    <article
+      ref={article}
+      class={`inbox-detail stack ${item.urgency}`}
+      aria-busy={task && !details && !error}
+    >
       <a class="back" href="#/inbox">
         <span aria-hidden="true">‹ </span>All items
       </a>
@@ -47,7 +51,11 @@ export function ItemDetail({ live, item }: { live: LiveData; item: InboxItem }) 
       )}
       {item.advice && <p class="advice">{item.advice}</p>}
       <div class="actions">
-        {link && <LinkButton href={link.href} isPrimary>{link.text}</LinkButton>}
+        {link && (
+          <LinkButton href={link.href} isPrimary>
+            {link.text}
+          </LinkButton>
+        )}
         {mayAct && details?.refusals.retry === null && <RetryButton live={live} task={task} />}
         {deadLetter && <DeadLetterActions live={live} letter={deadLetter} />}
         {link?.href !== item.page && <LinkButton href={item.page}>{pageName(task)}</LinkButton>}
@@ -77,7 +85,11 @@ function useEvidence(live: LiveData, task: Task | undefined) {
     return () => clearTimeout(timer);
   }, []);
   const wanted = isSettled ? task : undefined;
-  const details = useResource<taskDetails.TaskDetails>(live, wanted && `/api/v1/tasks/${wanted.id}/details`, task?.revision);
+  const details = useResource<taskDetails.TaskDetails>(
+    live,
+    wanted && `/api/v1/tasks/${wanted.id}/details`,
+    task?.revision,
+  );
   const brief = useResource<Brief>(live, wanted?.brief && `/api/v1/briefs/${wanted.id}`, task?.revision);
   return { details: details.data, brief: brief.data, error: details.error ?? brief.error };
 }

@@ -28,7 +28,11 @@ export function Running({ live }: { live: LiveData }) {
           </li>
         ))}
       </ul>
-      {running.length > SHOWN_MAX && <a class="more" href="#/tasks">All tasks</a>}
+      {running.length > SHOWN_MAX && (
+        <a class="more" href="#/tasks">
+          All tasks
+        </a>
+      )}
     </section>
   );
 }

@@ -1,6 +1,13 @@
 import { addressOf } from '../../live/address.ts';
 import { capitalized, plain } from '../../live/format.ts';
-import type { DeadLetter, Deployment, Health, LiveData, Repository, ScalingOperation } from '../../live/live-data.ts';
+import type {
+  DeadLetter,
+  Deployment,
+  Health,
+  LiveData,
+  Repository,
+  ScalingOperation,
+} from '../../live/live-data.ts';
 import { isSilent } from '../../live/received-beats.ts';
 import type { InboxItem } from './item.ts';
 

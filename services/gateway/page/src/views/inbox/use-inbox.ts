@@ -6,7 +6,13 @@ import { byUrgency, type InboxItem } from './item.ts';
 import { systemItems } from './system-items.ts';
 import { workItems } from './work-items.ts';
 
-const ADMIN_PARTS: readonly Part[] = ['health', 'dead letters', 'repositories', 'deployments', 'scaling operations'];
+const ADMIN_PARTS: readonly Part[] = [
+  'health',
+  'dead letters',
+  'repositories',
+  'deployments',
+  'scaling operations',
+];
 
 /** What needs this person now, the most urgent first. */
 export function useInbox(live: LiveData): InboxItem[] {

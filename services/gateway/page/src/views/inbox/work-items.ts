@@ -40,7 +40,8 @@ function needOf(task: Task): Need | undefined {
     const link = task.url === null ? undefined : { text: 'Open the issue', href: task.url };
     return { urgency: 'stopped', kind: 'Not started', reason: withoutEscapes(notStarted), link };
   }
-  if (state === 'waiting' && task.status === 'waiting') return { urgency: 'stopped', kind: 'No suitable agent' };
+  if (state === 'waiting' && task.status === 'waiting')
+    return { urgency: 'stopped', kind: 'No suitable agent' };
   return state === 'needs_you' || state === 'in_review' ? resultNeed(task) : undefined;
 }
 
@@ -76,7 +77,13 @@ function review(what: 'plan' | 'change', pull: NonNullable<Task['pull_request']>
   const common = { urgency: 'review', link: pullLink('Review', pull) } as const;
   if (what === 'change') return { ...common, kind: 'Ready for review' };
   const advice = 'Merge the pull request to start the work, or request a change there.';
-  return { ...common, kind: 'Plan to review', icon: 'projects', reason: 'The council has written a plan.', advice };
+  return {
+    ...common,
+    kind: 'Plan to review',
+    icon: 'projects',
+    reason: 'The council has written a plan.',
+    advice,
+  };
 }
 
 function pullLink(verb: string, { number, url }: NonNullable<Task['pull_request']>): Link {

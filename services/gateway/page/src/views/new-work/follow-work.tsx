@@ -23,7 +23,8 @@ export function FollowWork({ live, issue }: { live: LiveData; issue: string }) {
   useEffect(() => {
     if (address) replaceAddress(address);
   }, [address]);
-  if (isMissing) return <Empty title="No such issue">It does not exist, or you may not read its repository.</Empty>;
+  if (isMissing)
+    return <Empty title="No such issue">It does not exist, or you may not read its repository.</Empty>;
   if (data === undefined) return <Unloaded what="the issue" error={error} />;
   return (
     <Empty title={`WHOOSH has no task for issue #${number} yet`}>

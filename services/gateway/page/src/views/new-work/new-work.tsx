@@ -33,8 +33,8 @@ function Order({ live }: { live: LiveData }) {
   }
   return (
     <Empty title="You may not start work here">
-      It needs write access to a repository. With that, you can also set the label <code>bzzz-task</code> on an
-      issue in Gitea.
+      It needs write access to a repository. With that, you can also set the label <code>bzzz-task</code> on
+      an issue in Gitea.
     </Empty>
   );
 }

@@ -11,14 +11,22 @@ import { Artifacts, PhaseSteps, Seats } from './council-parts.tsx';
 
 /** The councils of a project: what the newest one does, and what each has written. */
 export function Councils({ live, brief }: { live: LiveData; brief: Brief }) {
-  const { data, error } = useResource<{ items: Council[] }>(live, `/api/v1/councils?task_id=${brief.id}`, brief.council_id);
+  const { data, error } = useResource<{ items: Council[] }>(
+    live,
+    `/api/v1/councils?task_id=${brief.id}`,
+    brief.council_id,
+  );
   useEffect(() => live.councils.put(data?.items ?? []), [live, data]);
   const [newest, ...earlier] = [...useObservable(live.councils).values()]
     .filter(({ task_id: id }) => id === brief.id)
     .toSorted((a, b) => b.created_at.localeCompare(a.created_at));
   return (
     <>
-      {error && <p class="reason" role="alert">Cannot load the council: {error}</p>}
+      {error && (
+        <p class="reason" role="alert">
+          Cannot load the council: {error}
+        </p>
+      )}
       {newest && <CouncilSection live={live} council={newest} brief={brief} />}
       {earlier.length > 0 && (
         <details>
@@ -52,7 +60,14 @@ function CouncilSection({ live, council, brief }: { live: LiveData; council: Cou
         <summary>Who takes part, and why</summary>
         <Seats council={council} />
       </details>
-      {reading && <ArtifactReader live={live} council={council} artifact={reading} onClose={() => setReading(undefined)} />}
+      {reading && (
+        <ArtifactReader
+          live={live}
+          council={council}
+          artifact={reading}
+          onClose={() => setReading(undefined)}
+        />
+      )}
     </section>
   );
 }

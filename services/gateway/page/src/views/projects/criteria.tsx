@@ -2,16 +2,19 @@ import type { Brief } from '../../live/live-data.ts';
 import { Chip } from '../../parts/chip.tsx';
 import { inline } from '../../parts/markdown.ts';
 
-const STATES = { passed: 'passed', failed: 'failed', unknown: 'not tested', for_person: 'for_a_person' } as const;
+const STATES = {
+  passed: 'passed',
+  failed: 'failed',
+  unknown: 'not tested',
+  for_person: 'for_a_person',
+} as const;
 
 /** The acceptance criteria of a project, each with what was run for it. */
 export function Criteria({ brief: { criteria, tested_commit: commit } }: { brief: Brief }) {
   if (criteria.length === 0) return null;
   return (
     <section class="criteria">
-      <h2>
-        Criteria {commit && <small>tested at {commit.slice(0, 7)}</small>}
-      </h2>
+      <h2>Criteria {commit && <small>tested at {commit.slice(0, 7)}</small>}</h2>
       <ul class="rows" aria-label="Criteria">
         {criteria.map(({ id, status, text, evidence }) => (
           <li key={id}>

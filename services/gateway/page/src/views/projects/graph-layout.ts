@@ -40,7 +40,9 @@ const LAYERED_EDGES_MAX = 300;
 export function layOut(steps: readonly Dependent[], width: number): Layout {
   const known = new Set(steps.map(({ step }) => step));
   const links = steps.flatMap(({ step, depends_on: before }) =>
-    [...new Set(before)].filter((from) => known.has(from) && from !== step).map((from) => ({ from, to: step })),
+    [...new Set(before)]
+      .filter((from) => known.has(from) && from !== step)
+      .map((from) => ({ from, to: step })),
   );
   if (links.length <= LAYERED_EDGES_MAX) {
     for (const direction of ['LR', 'TB'] as const) {
@@ -82,15 +84,25 @@ function stretch(layered: ReturnType<typeof inLayers>, factor: number, direction
     const [x, y] = [(x0 + x1) / 2, (y0 + y1) / 2];
     return `${x0},${y0}C${isAcross ? `${x},${y0} ${x},${y1}` : `${x0},${y} ${x1},${y}`} ${x1},${y1}`;
   };
-  const ordered = layered.centres.toSorted((a, b) => (isAcross ? a.x - b.x || a.y - b.y : a.y - b.y || a.x - b.x));
+  const ordered = layered.centres.toSorted((a, b) =>
+    isAcross ? a.x - b.x || a.y - b.y : a.y - b.y || a.x - b.x,
+  );
   return {
     width: layered.width * factor,
     height: layered.height,
-    boxes: new Map(ordered.map(({ step, x, y }) => [step, { x: x * factor - width / 2, y: y - height / 2, width, height }])),
+    boxes: new Map(
+      ordered.map(({ step, x, y }) => [
+        step,
+        { x: x * factor - width / 2, y: y - height / 2, width, height },
+      ]),
+    ),
     edges: layered.edges.map(({ from, to, stops }) => ({
       from,
       to,
-      path: `M${stops.slice(1).map((stop, index) => curve(stops[index] ?? stop, stop)).join('L')}`,
+      path: `M${stops
+        .slice(1)
+        .map((stop, index) => curve(stops[index] ?? stop, stop))
+        .join('L')}`,
     })),
   };
 }
@@ -99,7 +111,9 @@ const ROW = { height: 52, gap: 8, railMax: 60, lane: 6 } as const;
 
 function inColumn(steps: readonly Dependent[], links: Links, width: number): Layout {
   const depths = depthsOf(steps, links);
-  const order = steps.map(({ step }) => step).toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || a - b);
+  const order = steps
+    .map(({ step }) => step)
+    .toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || a - b);
   const reach = ({ from, to }: Links[number]) =>
     Math.min(ROW.railMax, 8 + Math.abs(order.indexOf(to) - order.indexOf(from)) * ROW.lane);
   const x = MARGIN + Math.max(0, ...links.map(reach));
@@ -107,9 +121,15 @@ function inColumn(steps: readonly Dependent[], links: Links, width: number): Lay
   return {
     width,
     height: 2 * MARGIN + order.length * (ROW.height + ROW.gap) - ROW.gap,
-    boxes: new Map(order.map((step) => [step, { x, y: top(step), width: width - x - MARGIN, height: ROW.height }])),
+    boxes: new Map(
+      order.map((step) => [step, { x, y: top(step), width: width - x - MARGIN, height: ROW.height }]),
+    ),
     edges: links.map((link) => {
-      const [y0, y1, left] = [top(link.from) + ROW.height * 0.7, top(link.to) + ROW.height * 0.3, x - reach(link)];
+      const [y0, y1, left] = [
+        top(link.from) + ROW.height * 0.7,
+        top(link.to) + ROW.height * 0.3,
+        x - reach(link),
+      ];
       return { ...link, path: `M${x},${y0}H${left + 8}q-8,0 -8,8V${y1 - 8}q0,8 8,8H${x}` };
     }),
   };
@@ -119,6 +139,7 @@ function inColumn(steps: readonly Dependent[], links: Links, width: number): Lay
 function depthsOf(steps: readonly Dependent[], links: Links): ReadonlyMap<number, number> {
   const depths = new Map<number, number>();
   for (let pass = 0; pass < steps.length; pass += 1)
-    for (const { from, to } of links) depths.set(to, Math.max(depths.get(to) ?? 0, (depths.get(from) ?? 0) + 1));
+    for (const { from, to } of links)
+      depths.set(to, Math.max(depths.get(to) ?? 0, (depths.get(from) ?? 0) + 1));
   return depths;
 }

@@ -12,15 +12,33 @@ export function ProjectFigures({ brief }: { brief: Brief }) {
       <div>
         <dt>Steps done</dt>
         <dd>
-          <span>{all === 0 ? <small>None before the plan is merged</small> : <>{done} <small>of {all}</small></>}</span>
+          <span>
+            {all === 0 ? (
+              <small>None before the plan is merged</small>
+            ) : (
+              <>
+                {done} <small>of {all}</small>
+              </>
+            )}
+          </span>
           <StepBar steps={steps} />
         </dd>
       </div>
       <div>
         <dt>Criteria that pass</dt>
         <dd>
-          <span>{criteria.length === 0 ? <small>None yet</small> : <>{passed} <small>of {criteria.length}</small></>}</span>
-          {criteria.length > 0 && <Meter share={passed / criteria.length} label={`${passed} of ${criteria.length} criteria pass`} />}
+          <span>
+            {criteria.length === 0 ? (
+              <small>None yet</small>
+            ) : (
+              <>
+                {passed} <small>of {criteria.length}</small>
+              </>
+            )}
+          </span>
+          {criteria.length > 0 && (
+            <Meter share={passed / criteria.length} label={`${passed} of ${criteria.length} criteria pass`} />
+          )}
         </dd>
       </div>
       <div class={cost !== null && budget !== null && cost >= budget ? 'over' : 'within'}>
@@ -31,7 +49,10 @@ export function ProjectFigures({ brief }: { brief: Brief }) {
             {estimated > 0 && <small> ({dollars(estimated)} estimated)</small>}
           </span>
           {cost !== null && budget !== null && (
-            <Meter share={budget > 0 ? cost / budget : 1} label={`${dollars(cost)} of ${dollars(budget)} spent`} />
+            <Meter
+              share={budget > 0 ? cost / budget : 1}
+              label={`${dollars(cost)} of ${dollars(budget)} spent`}
+            />
           )}
         </dd>
       </div>

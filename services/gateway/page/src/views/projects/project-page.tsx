@@ -27,7 +27,11 @@ export function ProjectPage({ live, id }: { live: LiveData; id: string }) {
   const changed = useObservable(live.briefs).get(id);
   const tick = useTick(task?.state === 'working' ? COST_EVERY_MS : undefined);
   const path = `/api/v1/briefs/${encodeURIComponent(id)}`;
-  const { data, error, isMissing } = useResource<Brief>(live, path, `${changed?.revision} ${task?.revision} ${tick}`);
+  const { data, error, isMissing } = useResource<Brief>(
+    live,
+    path,
+    `${changed?.revision} ${task?.revision} ${tick}`,
+  );
   if (data === undefined) {
     return (
       <>
@@ -38,12 +42,17 @@ export function ProjectPage({ live, id }: { live: LiveData; id: string }) {
             <a href={addressOf('tasks', id)}>Its task</a> says what it waits for.
           </Empty>
         )}
-        {isMissing && !task && <Empty title="No such project">It does not exist, or you may not read its repository.</Empty>}
+        {isMissing && !task && (
+          <Empty title="No such project">It does not exist, or you may not read its repository.</Empty>
+        )}
       </>
     );
   }
   const brief = changed && !changed.is_shortened && changed.revision > data.revision ? changed : data;
-  const mayRetry = task !== undefined && (task.state === 'failed' || task.state === 'stopped') && brief.plan?.state !== 'merged';
+  const mayRetry =
+    task !== undefined &&
+    (task.state === 'failed' || task.state === 'stopped') &&
+    brief.plan?.state !== 'merged';
   return (
     <>
       <PageHeader title={projectName(brief.title)} parent={PARENT} facts={<Facts brief={brief} />}>
@@ -52,7 +61,11 @@ export function ProjectPage({ live, id }: { live: LiveData; id: string }) {
         <LinkButton href={addressOf('tasks', id)}>Timeline</LinkButton>
       </PageHeader>
       <div class="project stack">
-        {error && <p class="reason" role="alert">Cannot update the project: {error}</p>}
+        {error && (
+          <p class="reason" role="alert">
+            Cannot update the project: {error}
+          </p>
+        )}
         <Needs brief={brief} />
         <ProjectFigures brief={brief} />
         {brief.steps.length > 0 && <StepGraph steps={brief.steps} />}
@@ -117,7 +130,9 @@ function OpenPoints({ brief: { open, question } }: { brief: Brief }) {
             {question.answer === null ? 'Proposal' : 'Answer'}: {inline(question.answer ?? question.proposal)}
           </p>
           {question.state === 'open' && (
-            <p class="hint">Without a comment on the issue by {dayAndTime(question.answer_by)}, the proposal holds.</p>
+            <p class="hint">
+              Without a comment on the issue by {dayAndTime(question.answer_by)}, the proposal holds.
+            </p>
           )}
         </section>
       )}

@@ -26,7 +26,11 @@ export function ProjectsView({ live }: { live: LiveData }) {
   return (
     <>
       <PageHeader title="Projects">
-        <select aria-label="Stage" value={stage} onChange={(event) => setFilters({ stage: event.currentTarget.value })}>
+        <select
+          aria-label="Stage"
+          value={stage}
+          onChange={(event) => setFilters({ stage: event.currentTarget.value })}
+        >
           <option value="">All stages</option>
           {STAGES.map((one) => (
             <option key={one} value={one}>
@@ -45,7 +49,11 @@ export function ProjectsView({ live }: { live: LiveData }) {
 function ProjectRows({ live, stage, cursor }: { live: LiveData; stage: string; cursor: string }) {
   const changed = useObservable(live.briefs);
   const [isContinued, setContinued] = useState(false);
-  const query = new URLSearchParams({ limit: String(PAGE_ITEMS), ...(stage && { stage }), ...(cursor && { cursor }) });
+  const query = new URLSearchParams({
+    limit: String(PAGE_ITEMS),
+    ...(stage && { stage }),
+    ...(cursor && { cursor }),
+  });
   // Only a new project, or a new stage under a filter, changes which rows there are.
   const version = cursor ? '' : stage ? [...changed.values()].map((one) => one.stage).join() : changed.size;
   const { data, error } = useResource<Page<Brief>>(live, `/api/v1/briefs?${query.toString()}`, version);
@@ -64,7 +72,11 @@ function ProjectRows({ live, stage, cursor }: { live: LiveData; stage: string; c
   };
   return (
     <>
-      {error && <p class="reason" role="alert">Cannot update the projects: {error}</p>}
+      {error && (
+        <p class="reason" role="alert">
+          Cannot update the projects: {error}
+        </p>
+      )}
       <ul class="rows projects">
         {data.items.map((brief) => (
           <ProjectRow key={brief.id} brief={newest(brief)} />

@@ -94,19 +94,21 @@ function StepTable({ steps }: { steps: readonly Step[] }) {
         </tr>
       </thead>
       <tbody>
-        {steps.map(({ step, title, issue, depends_on: after, criteria, status, reason, pull_request: pull }) => (
-          <tr key={step}>
-            <td class="main">
-              {step}. {title} {issue !== null && <span class="number">#{issue}</span>}
-              {pull && <PullRequestLink {...pull} />}
-            </td>
-            <td data-label="After">{after.join(', ') || '–'}</td>
-            <td data-label="Criteria">{criteria.join(', ') || '–'}</td>
-            <td data-label="State">
-              <Chip state={status} tone={STEP_TONES[status]} /> {reason && <small>{reason}</small>}
-            </td>
-          </tr>
-        ))}
+        {steps.map(
+          ({ step, title, issue, depends_on: after, criteria, status, reason, pull_request: pull }) => (
+            <tr key={step}>
+              <td class="main">
+                {step}. {title} {issue !== null && <span class="number">#{issue}</span>}
+                {pull && <PullRequestLink {...pull} />}
+              </td>
+              <td data-label="After">{after.join(', ') || '–'}</td>
+              <td data-label="Criteria">{criteria.join(', ') || '–'}</td>
+              <td data-label="State">
+                <Chip state={status} tone={STEP_TONES[status]} /> {reason && <small>{reason}</small>}
+              </td>
+            </tr>
+          ),
+        )}
       </tbody>
     </table>
   );

@@ -6,7 +6,15 @@ import { useObservable } from '../../live/observable.ts';
 import { mayWrite } from '../../live/rights.ts';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
 
-export function StopCouncil({ live, council, repositoryId }: { live: LiveData; council: Council; repositoryId: string }) {
+export function StopCouncil({
+  live,
+  council,
+  repositoryId,
+}: {
+  live: LiveData;
+  council: Council;
+  repositoryId: string;
+}) {
   const [error, setError] = useState('');
   const session = useObservable(live.session);
   if (!isActiveCouncil(council) || !mayWrite(session, repositoryId)) return null;
@@ -20,7 +28,11 @@ export function StopCouncil({ live, council, repositoryId }: { live: LiveData; c
   };
   return (
     <>
-      <ConfirmButton label="Stop council" question="Stop this council and its agents?" onConfirm={() => void stop()} />
+      <ConfirmButton
+        label="Stop council"
+        question="Stop this council and its agents?"
+        onConfirm={() => void stop()}
+      />
       {error && (
         <p class="refused" role="alert">
           {error}

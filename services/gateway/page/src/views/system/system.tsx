@@ -38,7 +38,13 @@ export function SystemView({ live, path: [wanted, id] }: { live: LiveData; path:
         ))}
       </nav>
       <h2 class="unseen">{SECTIONS[section]}</h2>
-      {session === undefined ? <EmptyList live={live} part="session" title="">{null}</EmptyList> : <SectionView live={live} section={section} id={id} />}
+      {session === undefined ? (
+        <EmptyList live={live} part="session" title="">
+          {null}
+        </EmptyList>
+      ) : (
+        <SectionView live={live} section={section} id={id} />
+      )}
     </>
   );
 }

@@ -58,11 +58,22 @@ function hasEnded(deployment: Deployment | undefined): boolean {
 }
 
 /** The shared lists have only the newest entries. Returns why the agent could not be loaded. */
-function useAgentWithWork(live: LiveData, agentId: string, agent: Agent | undefined, deployment: Deployment | undefined): string {
+function useAgentWithWork(
+  live: LiveData,
+  agentId: string,
+  agent: Agent | undefined,
+  deployment: Deployment | undefined,
+): string {
   const loaded = useResource<Agent>(live, `/api/v1/agents/${encodeURIComponent(agentId)}`);
   const owner = deployment?.owner_id ?? agent?.team_id ?? agent?.council_id;
-  const colleagues = useResource<{ items: Deployment[] }>(live, owner ? `/api/v1/deployments?owner_id=${owner}` : undefined);
-  const task = useResource<Task>(live, deployment?.task_id ? `/api/v1/tasks/${deployment.task_id}` : undefined);
+  const colleagues = useResource<{ items: Deployment[] }>(
+    live,
+    owner ? `/api/v1/deployments?owner_id=${owner}` : undefined,
+  );
+  const task = useResource<Task>(
+    live,
+    deployment?.task_id ? `/api/v1/tasks/${deployment.task_id}` : undefined,
+  );
   useEffect(() => {
     if (loaded.data) live.agents.put([loaded.data]);
     if (colleagues.data) live.deployments.put(colleagues.data.items);

@@ -30,7 +30,11 @@ export function DeploymentsView({ live }: { live: LiveData }) {
   return (
     <div class="deployments">
       <ViewCount live={live} view="deployments" />
-      {live.deployments.value.size >= RECENT_MAX && <p class="hint">This list begins with the newest {RECENT_MAX} deployments. The API has the older ones.</p>}
+      {live.deployments.value.size >= RECENT_MAX && (
+        <p class="hint">
+          This list begins with the newest {RECENT_MAX} deployments. The API has the older ones.
+        </p>
+      )}
       <LoadError live={live} part="deployments" />
       {[...groups].map(([owner, deployments]) => (
         <section key={owner} class="card">

@@ -8,7 +8,13 @@ import { Ago } from '../../../parts/bits.tsx';
 import { Chip, type Tone } from '../../../parts/chip.tsx';
 
 const EVENTS_SHOWN = 60;
-const COMPONENTS = { database: 'PostgreSQL', nats: 'NATS', gitea: 'Gitea', backbeat: 'BACKBEAT', docker_swarm: 'Docker Swarm' } as const;
+const COMPONENTS = {
+  database: 'PostgreSQL',
+  nats: 'NATS',
+  gitea: 'Gitea',
+  backbeat: 'BACKBEAT',
+  docker_swarm: 'Docker Swarm',
+} as const;
 const TONES: Readonly<Record<gateway.ComponentHealth['status'], Tone>> = {
   healthy: 'good',
   degraded: 'wait',
@@ -40,7 +46,8 @@ export function HealthView({ live }: { live: LiveData }) {
         {!isAdmin(session) && <p class="hint">Only admins see the state of the services.</p>}
         {jobs.length > 0 && (
           <p class="line">
-            Background jobs: {jobs.map(({ id, phase, notes }) => notes ?? `${plain(id)} (${plain(phase)})`).join(', ')}
+            Background jobs:{' '}
+            {jobs.map(({ id, phase, notes }) => notes ?? `${plain(id)} (${plain(phase)})`).join(', ')}
           </p>
         )}
       </section>
@@ -54,7 +61,14 @@ function Components({ health: { components, problems } }: { health: Health }) {
     <>
       {problems.length === 0 && <Line name="Services" state="no problems" tone="good" />}
       {problems.map(({ kind, service, name, error, since }) => (
-        <Line key={`${kind} ${service} ${name}`} name={name === service ? name : `${service}: ${name}`} state="problem" tone="bad" note={error} since={since} />
+        <Line
+          key={`${kind} ${service} ${name}`}
+          name={name === service ? name : `${service}: ${name}`}
+          state="problem"
+          tone="bad"
+          note={error}
+          since={since}
+        />
       ))}
       {Object.entries(COMPONENTS).map(([key, name]) => {
         const { status, note } = components[key as keyof typeof COMPONENTS];

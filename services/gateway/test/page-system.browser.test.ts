@@ -1,4 +1,4 @@
-/** Tests the page in a real browser with a real gateway. The test itself answers in the role of the pulse. */
+/** Tests the System pages in a real browser with a real gateway. The test itself answers in the role of the pulse. */
 import { randomUUID } from 'node:crypto';
 import { type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -6,17 +6,16 @@ import {
   agents,
   backbeat,
   CallError,
-  councils,
   deployments,
   type ReplyOf,
   type RequestOf,
   scaling,
-  teams,
   type transcripts,
   usage,
 } from '@whoosh/contracts';
-import { agentView, councilView, deploymentView, teamView } from '@whoosh/contracts/testing';
+import { agentView, deploymentView } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
+import { openView } from '@whoosh/testkit/page-checks';
 import { startBrowserWithPage } from './browser-with-page.ts';
 import { proxyBelow } from './path-proxy.ts';
 import { playBeat } from './played-beat.ts';
@@ -34,6 +33,7 @@ type Answer = ReplyOf<typeof backbeat.setTempo>;
 describe('in a browser', () => {
   let run: RunningGateway;
   let browser: Browser;
+  let pageDirectory: string;
   let answer: (change: Change) => Answer;
   const asked: Change[] = [];
   const decisions: string[] = [];
@@ -41,7 +41,7 @@ describe('in a browser', () => {
 
   beforeAll(async () => {
     const built = running.use(await startBrowserWithPage());
-    ({ browser } = built);
+    ({ browser, pageDirectory } = built);
     run = running.use(await runGateway({}, built.pageDirectory));
     playPulse(run, asked, (change) => answer(change));
     serveAgents(run, decisions);
@@ -69,7 +69,7 @@ describe('in a browser', () => {
         complaints.push(message.text());
     });
     await page.goto(`${run.url}/#token=${await token(role)}`);
-    await page.locator('.tabs a[href="#/backbeat"]').click();
+    await openView(page, 'system/backbeat');
     await page.locator('.pulse-nodes tbody tr').first().waitFor();
     return { page, foreign, complaints, [Symbol.asyncDispose]: () => context.close() };
   }
@@ -108,6 +108,7 @@ describe('in a browser', () => {
     });
     await page.goto(`${proxy.url}#token=${await token('user')}`);
     await page.locator('.link.live').waitFor();
+    await openView(page, 'system/backbeat');
     await page.locator('.beat-figures', { hasText: String(TEMPO_BPM) }).waitFor();
     await page.goto(`${proxy.url}docs`);
     await page.locator('.opblock').first().waitFor();
@@ -115,13 +116,25 @@ describe('in a browser', () => {
     await context.close();
   });
 
-  test('shows the error of a list that cannot be loaded, and not a count of 0', async () => {
-    // No service answers for tasks and repositories in this test.
+  test('shows the error of a list that cannot be loaded, and not an empty inbox', async () => {
+    // No service answers for tasks in this test.
     await using opened = await open('user');
     const { page } = opened;
-    await page.locator('.tabs a[href="#/tasks"] b', { hasText: '!' }).waitFor();
-    await page.locator('.tabs a[href="#/tasks"]').click();
-    await page.locator('.empty h3', { hasText: 'Cannot load repositories' }).waitFor();
+    await openView(page, 'inbox');
+    await page.getByRole('heading', { name: 'Cannot load tasks' }).waitFor();
+    await page.getByRole('link', { name: 'System has problems' }).click();
+    await page.getByText('List of tasks').waitFor();
+  });
+
+  test('shows the rate limit as such, and never as an empty system', async () => {
+    await using limited = await runGateway({ requestsPerMinute: 1 }, pageDirectory);
+    await using page = await browser.newPage();
+    await page.goto(`${limited.url}/#token=${await token('admin')}`);
+    await page.locator('.trouble', { hasText: 'Too many requests' }).waitFor();
+    for (const view of ['inbox', 'projects', 'system/agents', 'new']) {
+      await openView(page, view);
+      await page.getByRole('heading', { name: /^Cannot load/ }).waitFor();
+    }
   });
 
   test('an admin changes the tempo, and sees the allowed range or the error', async () => {
@@ -173,32 +186,10 @@ describe('in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
-  test('an admin stops a team and a council after a confirmation, and a user has no button', async () => {
-    const stopped = serveOwners(run);
-    await run.other.flush();
-    await using user = await open('user');
-    await user.page.locator('.tabs a[href="#/teams"]').click();
-    await user.page.locator('.team').waitFor();
-    expect(await user.page.getByRole('button', { name: 'Stop team' }).count()).toBe(0);
-
-    await using opened = await open('admin');
-    const { page, complaints } = opened;
-    for (const owner of ['team', 'council']) {
-      await page.locator(`.tabs a[href="#/${owner}s"]`).click();
-      await page.getByRole('button', { name: `Stop ${owner}` }).click();
-      expect(stopped).not.toContain(owner);
-      await page.getByRole('button', { name: `Stop this ${owner} and its agents?` }).click();
-      await page.locator(`.${owner}`, { hasText: 'cancelled' }).waitFor();
-      expect(await page.getByRole('button', { name: 'Stop' }).count()).toBe(0);
-    }
-    expect(stopped).toEqual(['team', 'council']);
-    expect(complaints).toEqual([]);
-  });
-
   test('shows the waves of a scaling operation, and an admin accepts one that is held', async () => {
     await using opened = await open('admin');
     const { page, complaints } = opened;
-    await page.locator('.tabs a[href="#/deployments"]').click();
+    await openView(page, 'system/deployments');
     const card = page.locator('.deployments section', { hasText: '3 × developer' });
     expect(await card.locator('.steps li').allTextContents()).toEqual(['wave 1 (1) open', 'wave 2 (2) ']);
     expect(await card.textContent()).toContain(HOSTILE);
@@ -229,7 +220,7 @@ describe('in a browser', () => {
     await using opened = await open('user');
     const { page, complaints } = opened;
     await page.setViewportSize({ width: 390, height: 800 });
-    await page.locator('.tabs a[href="#/agents"]').click();
+    await openView(page, 'system/agents');
     await page.locator('tr', { hasText: /quiet for 11 min.*no estimate/ }).waitFor();
     await page.getByRole('link', { name: AGENT }).click();
     await page.locator('.facts', { hasText: /no estimate.*quiet for 11 min/ }).waitFor();
@@ -249,26 +240,6 @@ describe('in a browser', () => {
     expect(complaints).toEqual([]);
   });
 });
-
-/** Answers in the role of composer and council: one team and one council. Returns which of them were stopped. */
-function serveOwners({ other }: RunningGateway): string[] {
-  const stopped: string[] = [];
-  let team = teamView();
-  let council = councilView();
-  other.serve(teams.listTeams, async () => Promise.resolve({ items: [team], next_cursor: null }));
-  other.serve(councils.listCouncils, async () => Promise.resolve({ items: [council], next_cursor: null }));
-  other.serve(teams.setTeamStatus, async ({ status }) => {
-    stopped.push('team');
-    team = { ...team, status, revision: 2 };
-    return Promise.resolve(team);
-  });
-  other.serve(councils.cancelCouncil, async () => {
-    stopped.push('council');
-    council = { ...council, status: 'cancelled', revision: 2 };
-    return Promise.resolve(council);
-  });
-  return stopped;
-}
 
 /** Answers in the role of the orchestrator: one agent that works on a task, and one of a wave that is held. */
 function serveAgents({ other }: RunningGateway, decisions: string[]): void {

@@ -13,17 +13,38 @@ export async function addAxe(context: BrowserContext): Promise<void> {
   await context.addInitScript({ path: AXE });
 }
 
-/** The names of all views, from the links of the page. */
-export async function viewsOf(page: Page): Promise<string[]> {
-  const links = await page.locator('.tabs a, a.new').all();
-  const addresses = await Promise.all(links.map((link) => link.getAttribute('href')));
-  expect(addresses).toContain('#/now');
-  return addresses.map((address) => address?.replace(/^#\/?/, '') ?? '');
-}
+/** The pages that need no id. */
+export const VIEWS = [
+  'inbox',
+  'projects',
+  'tasks',
+  'insights',
+  'system/agents',
+  'system/deployments',
+  'system/backbeat',
+  'system/health',
+  'system/settings',
+  'system/settings/costs',
+  'new',
+] as const;
 
 export async function openView(page: Page, view: string): Promise<void> {
-  await page.evaluate(`location.hash = ${JSON.stringify(view)}`);
-  await page.locator(`main[data-view="${view.split('/')[0]}"]`).waitFor();
+  await page.evaluate(`location.hash = ${JSON.stringify(`/${view}`)}`);
+  await page.locator(`main[data-view="${view.split(/[/?]/)[0]}"]`).waitFor();
+  await expect.poll(() => page.locator('[aria-busy="true"]').count(), { timeout: 30_000 }).toBe(0);
+}
+
+/** Checks the open page at the width of a computer and of a phone, with both themes. */
+export async function expectUsable(page: Page, where: string): Promise<void> {
+  for (const [size, colorScheme] of [
+    [PHONE, 'dark'],
+    [DESKTOP, 'light'],
+  ] as const) {
+    await page.setViewportSize(size);
+    await page.emulateMedia({ colorScheme });
+    await expectAccessible(page, `${where}, ${size.width} px wide`);
+    await expectNoSidewaysScroll(page, `${where}, ${size.width} px wide`);
+  }
 }
 
 interface Violation {
@@ -49,13 +70,6 @@ export async function expectNoSidewaysScroll(page: Page, where: string): Promise
   expect({ where, isTooWide: size.page > size.screen }).toEqual({ where, isTooWide: false });
 }
 
-/** The part of the screen's height that the beat takes. */
-export async function beatShare(page: Page): Promise<number> {
-  return page.evaluate<number>(
-    'document.querySelector(".beat").getBoundingClientRect().height / innerHeight',
-  );
-}
-
 const CONTROLS = 'a[href], button:not(:disabled), input, select, textarea, summary';
 /** Runs in the browser: marks the focused control, and says whether its focus is visible. */
 const FOCUSED = `(() => {
@@ -76,7 +90,9 @@ export async function expectKeyboardReachesAll(page: Page, where: string): Promi
   // A part that still loads would add controls behind the focus.
   await expect.poll(() => page.locator('[aria-busy="true"]').count(), { timeout: 15_000 }).toBe(0);
   const count = await page.locator(CONTROLS).count();
-  await page.evaluate('document.activeElement?.blur()');
+  // Tab begins at the last focus, also after a blur.
+  await page.locator('.skip').focus();
+  await page.evaluate(FOCUSED);
   const invisible: string[] = [];
   for (let presses = 0; presses < count + 5; presses += 1) {
     await page.keyboard.press('Tab');

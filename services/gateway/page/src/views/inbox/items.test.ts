@@ -1,0 +1,82 @@
+import { agentView, deploymentView, taskView } from '@whoosh/contracts/testing';
+import { expect, test } from 'vitest';
+import { Api } from '../../live/api.ts';
+import { type Health, LiveData, type Task } from '../../live/live-data.ts';
+import type { ReceivedBeat } from '../../live/received-beats.ts';
+import type { Session } from '../../live/rights.ts';
+import { systemItems } from './system-items.ts';
+import { workItems } from './work-items.ts';
+
+const SHOP = crypto.randomUUID();
+const ADMIN: Session = { name: 'ada', role: 'admin', signed_in_with: 'token', repositories: null };
+const PULL = { number: 8, url: 'http://gitea/8', state: 'open', checks: 'none' } as const;
+const result = (outcome: 'question' | 'no_change') => ({ round: 1, outcome, reason: 'Why', feedback: 0 });
+const project = (stage: NonNullable<Task['brief']>['stage'], needs: string[] = []): Partial<Task> => ({
+  kind: 'brief',
+  brief: { stage, text: 'half done', needs },
+});
+const kindsOf = (task: Partial<Task>, session = ADMIN) =>
+  workItems([taskView({ repository_id: SHOP, ...task })], [], session).map(({ kind }) => kind);
+
+test.each<[Partial<Task>, string?]>([
+  [{ state: 'working', pull_request: PULL }],
+  [{ state: 'in_review', pull_request: PULL }, 'Ready for review'],
+  [{ state: 'in_review', pull_request: { ...PULL, state: 'draft' } }],
+  [{ state: 'needs_you', pull_request: { ...PULL, state: 'draft', draft_reason: 'CI fails' } }, 'Not ready'],
+  [{ state: 'needs_you', result: result('question'), pull_request: PULL }, 'Question'],
+  [{ state: 'needs_you', result: result('no_change') }, 'Nothing to change'],
+  [{ state: 'needs_you', stuck: 'Pull requests are off.', pull_request: PULL }, 'Stuck'],
+  [{ state: 'failed' }, 'Failed'],
+  [{ state: 'failed', issue_state: 'closed' }],
+  [{ state: 'stopped', status: 'cancelled' }],
+  [{ state: 'waiting', status: 'waiting' }, 'No suitable agent'],
+  [{ state: 'waiting', status: 'in_progress', queued: { position: 1, reason: 'a limit' } }],
+  [{ state: 'needs_you', kind: 'other', not_started: 'No title.' }, 'Not started'],
+  [{ state: 'waiting', kind: 'other', not_started: 'Blocked.', is_blocked: true }],
+  [{ ...project('planning'), state: 'failed' }, 'Council failed'],
+  [{ ...project('plan_in_review'), pull_request: PULL }, 'Plan to review'],
+  [project('needs_you'), 'Project is held'],
+  [project('building', ['Merge #6.']), 'Project needs you'],
+  [project('building')],
+])('the task %j is in the inbox as %s', (task, kind) => {
+  expect(kindsOf(task)).toEqual(kind ? [kind] : []);
+});
+
+test.each([true, false])('a limited person gets an item only with write access: %s', (may) => {
+  const repositories = [{ id: SHOP, full_name: 'acme/shop', may_write: may }];
+  expect(kindsOf({ state: 'failed' }, { ...ADMIN, role: 'user', repositories })).toHaveLength(may ? 1 : 0);
+});
+
+test('a quiet agent is an item of its task, unless it waits for its model provider', () => {
+  const task = taskView({ state: 'working' });
+  const beat = { beat_index: 9, due_beat: null, beats_left: null, progress: null, at: task.updated_at };
+  const agent = agentView({ last_claim: { ...beat, state: 'executing', task_id: task.id, is_quiet: true } });
+  expect(workItems([task], [agent], ADMIN)).toMatchObject([{ kind: 'Agent is quiet' }]);
+  expect(workItems([{ ...task, state: 'waiting' }], [agent], ADMIN)).toEqual([]);
+});
+
+test('the system has items for what does not repair itself, and none without a connection', () => {
+  const live = new LiveData(new Api('token', () => {}), () => {});
+  const kinds = () => systemItems(live).map(({ kind }) => kind);
+  const beatAt = (atMs: number) =>
+    live.beats.set([
+      { frame: { beat_index: 7, tempo_bpm: 2 } as ReceivedBeat['frame'], arrivedMs: atMs, atMs },
+    ]);
+  const problem = {
+    kind: 'dependency',
+    service: 'monitor',
+    name: 'gitea',
+    error: 'none',
+    attempts: null,
+    since: null,
+  };
+  live.health.set({ problems: [problem] } as unknown as Health);
+  live.deployments.put([deploymentView({ status: 'failed', retry_at: '2026-01-01T00:00:00.000Z' })]);
+  beatAt(performance.now() - 80_000);
+  expect(kinds()).toEqual([]);
+  live.deployments.put([deploymentView({ status: 'failed' })]);
+  beatAt(performance.now() - 90_000);
+  expect(kinds()).toEqual(['No beat', 'Agent not started']);
+  live.connection.set('lost');
+  expect(kinds()).toEqual([]);
+});
