@@ -60,12 +60,13 @@ function Node({ step, box, onPoint }: { step: Step; box: Box; onPoint: (step: nu
   const { step: number, title, status, depends_on: before, task_id: taskId, reason } = step;
   const after = before.length > 0 ? `, after ${before.join(', ')}` : '';
   const label = `${number}. ${title}: ${plain(status)}${after}${reason ? `. ${reason}` : ''}`;
+  const link = taskId === null ? {} : { href: addressOf('tasks', taskId) };
   const [point, leave] = [() => onPoint(number), () => onPoint(undefined)];
   return (
     <foreignObject {...box}>
       <a
         class={`step ${STEP_TONES[status]} ${status} ${box.height < 60 ? 'low' : ''}`}
-        href={taskId === null ? undefined : addressOf('tasks', taskId)}
+        {...link}
         title={label}
         onFocus={point}
         onBlur={leave}
