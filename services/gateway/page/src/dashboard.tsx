@@ -1,7 +1,7 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { Navigation } from './frame/navigation.tsx';
 import { Trouble } from './frame/trouble.tsx';
-import { type Address, addressOf, formatAddress } from './live/address.ts';
+import { type Address, addressOf, formatAddress, parseAddress } from './live/address.ts';
 import type { LiveData } from './live/live-data.ts';
 import { useObservable } from './live/observable.ts';
 import { replaceAddress, useAddress } from './live/use-address.ts';
@@ -19,7 +19,7 @@ export function Dashboard({ live, onSignOut }: { live: LiveData; onSignOut: () =
   const main = useRef<HTMLElement>(null);
   const page = addressOf(address.place, ...address.path);
   // An old address becomes the present one, so that people copy that.
-  useLayoutEffect(() => replaceAddress(formatAddress(address)), [address]);
+  useLayoutEffect(() => replaceAddress(formatAddress(parseAddress(location.hash))), [address]);
   useEffect(() => {
     scrollTo(0, 0);
     // The link that had the focus may be gone with its page.
