@@ -15,8 +15,9 @@ const project = (stage: NonNullable<Task['brief']>['stage'], needs: string[] = [
   kind: 'brief',
   brief: { stage, text: 'half done', needs },
 });
+const mapOf = (...tasks: Task[]) => new Map(tasks.map((task) => [task.id, task]));
 const kindsOf = (task: Partial<Task>, session = ADMIN) =>
-  workItems([taskView({ repository_id: SHOP, ...task })], [], session).map(({ kind }) => kind);
+  workItems(mapOf(taskView({ repository_id: SHOP, ...task })), [], session).map(({ kind }) => kind);
 
 test.each<[Partial<Task>, string?]>([
   [{ state: 'working', pull_request: PULL }],
@@ -47,12 +48,22 @@ test.each([true, false])('a limited person gets an item only with write access: 
   expect(kindsOf({ state: 'failed' }, { ...ADMIN, role: 'user', repositories })).toHaveLength(may ? 1 : 0);
 });
 
+test.each([
+  [[], 1],
+  [['whoosh-project-branch'], 0],
+])('the pull request of a step whose brief has the labels %j makes %d items', (labels, count) => {
+  const brief = taskView({ ...project('building'), id: SHOP, labels });
+  const step = { brief_id: brief.id, brief_attempt: 1, step: 1, kind: 'planned' } as const;
+  const task = taskView({ state: 'in_review', pull_request: PULL, step });
+  expect(workItems(mapOf(brief, task), [], ADMIN)).toHaveLength(count);
+});
+
 test('a quiet agent is an item of its task, unless it waits for its model provider', () => {
   const task = taskView({ state: 'working' });
   const beat = { beat_index: 9, due_beat: null, beats_left: null, progress: null, at: task.updated_at };
   const agent = agentView({ last_claim: { ...beat, state: 'executing', task_id: task.id, is_quiet: true } });
-  expect(workItems([task], [agent], ADMIN)).toMatchObject([{ kind: 'Agent is quiet' }]);
-  expect(workItems([{ ...task, state: 'waiting' }], [agent], ADMIN)).toEqual([]);
+  expect(workItems(mapOf(task), [agent], ADMIN)).toMatchObject([{ kind: 'Agent is quiet' }]);
+  expect(workItems(mapOf({ ...task, state: 'waiting' }), [agent], ADMIN)).toEqual([]);
 });
 
 test('the system has items for what does not repair itself, and none without a connection', () => {

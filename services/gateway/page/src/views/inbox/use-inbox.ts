@@ -30,6 +30,6 @@ export function useInbox(live: LiveData): InboxItem[] {
   useObservable(live.repositories);
   useObservable(live.deployments);
   useObservable(live.scaling);
-  const work = workItems(useObservable(live.tasks).values(), useObservable(live.agents).values(), session);
+  const work = workItems(useObservable(live.tasks), useObservable(live.agents).values(), session);
   return [...(isAdmin(session) ? systemItems(live) : []), ...work].toSorted(byUrgency);
 }

@@ -5,6 +5,9 @@ import type { Agent, BriefSummary, Task } from '../../live/live-data.ts';
 import { mayWrite, readsAll, type Session } from '../../live/rights.ts';
 import type { InboxItem, Link } from './item.ts';
 
+/** As in the contracts, whose code the page does not load. */
+const PROJECT_BRANCH_LABEL = 'whoosh-project-branch';
+
 type Need = Pick<InboxItem, 'urgency' | 'kind' | 'icon' | 'reason' | 'advice' | 'link'>;
 
 /**
@@ -12,21 +15,31 @@ type Need = Pick<InboxItem, 'urgency' | 'kind' | 'icon' | 'reason' | 'advice' | 
  * holder sees all such work.
  */
 export function workItems(
-  tasks: Iterable<Task>,
+  tasks: ReadonlyMap<string, Task>,
   agents: Iterable<Agent>,
   session: Session | undefined,
 ): InboxItem[] {
   const quiet = new Map(
     [...agents].flatMap((agent) => (quietText(agent) ? [[agent.last_claim?.task_id, agent] as const] : [])),
   );
-  return [...tasks].flatMap((task) => {
+  return [...tasks.values()].flatMap((task) => {
     const isMine = readsAll(session) || mayWrite(session, task.repository_id);
     if (!isMine || task.issue_state !== 'open' || task.removed_at !== null) return [];
+    if (isLeftToProject(task, tasks.get(task.step?.brief_id ?? ''))) return [];
     const need = needOf(task) ?? quietAgent(task, quiet.get(task.id));
     if (need === undefined) return [];
     const { id, title, updated_at: since } = task;
     return [{ ...need, key: id, title, where: issueName(task), page: workAddress(task), since, task }];
   });
+}
+
+/** A project judges its trial itself. With a branch of its own, it also merges its steps, and names those that it cannot merge. */
+function isLeftToProject({ step, state, result }: Task, brief: Task | undefined): boolean {
+  if (step?.kind === 'trial') return result?.outcome === 'no_change';
+  return (
+    state === 'in_review' &&
+    (brief?.labels.some((label) => label.toLowerCase() === PROJECT_BRANCH_LABEL) ?? false)
+  );
 }
 
 function needOf(task: Task): Need | undefined {

@@ -3,7 +3,7 @@ import { addressOf } from '../../live/address.ts';
 import { plain } from '../../live/format.ts';
 import { Chip } from '../../parts/chip.tsx';
 import { useRowKeys } from '../../parts/keys.ts';
-import { PullRequestLink } from '../../parts/work/task-links.tsx';
+import { PullRequestLink } from '../../parts/pull-request-link.tsx';
 import { type Box, layOut } from './graph-layout.ts';
 import { type Step, STEP_TONES } from './progress.ts';
 

@@ -11,7 +11,7 @@ import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, Empty } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
 import { Cost } from '../../../parts/cost.tsx';
-import { PullRequestLink } from '../../../parts/work/task-links.tsx';
+import { PullRequestLink } from '../../../parts/pull-request-link.tsx';
 import { Transcript } from '../../../parts/transcript/transcript.tsx';
 
 /** One agent: who it is, what it works on, and what it says and does. */
