@@ -107,10 +107,11 @@ restore: ## Replace the data with a backup (FROM=folder, TRIAL=true only tries i
 page: ## Build the web page alone
 	$(DEVKIT)/page.ts
 
-gen: ## Write the generated files: message schemas, API documents, the schema of .whoosh.yaml and the types of the database tables
+gen: ## Write the generated files: message schemas, API documents, the schema of .whoosh.yaml, the types of the tables, and docs/reference
 	$(NODE) packages/contracts/scripts/generate.ts
 	$(NODE) packages/repository-rules/scripts/generate-schema.ts
 	$(NODE) packages/db/scripts/generate-schema.ts
+	$(DEVKIT)/references/generate.ts
 
 record-release: ## Store the public surface of the last commit, which all later commits must keep (CHECKOUT=folder)
 	$(NODE) test/releases/surface/record.ts "$(or $(CHECKOUT),.)"

@@ -55,7 +55,7 @@ test('names, comments, messages and documentation contain no banned word', () =>
     (name) =>
       existsSync(join(ROOT, name)) &&
       /\.(ts|tsx|mjs|md|sql|ya?ml|sh|css|html)$|Makefile$|\.env\.example$/.test(name) &&
-      !/(^|\/)(fixtures|testdata|deprecated)\/|^test\/tidy\/words\.test\.ts$/.test(name),
+      !/(^|\/)(fixtures|testdata|deprecated)\/|^test\/tidy\/words\.test\.ts$|^docs\/reference\//.test(name),
   );
   expect(files.length).toBeGreaterThan(1_000);
   const found = files.flatMap((name) =>

@@ -14,7 +14,7 @@ import {
 } from '../src/index.ts';
 
 const [, EXAMPLE = ''] = readFileSync(new URL('../../../docs/PROTOCOL.md', import.meta.url), 'utf8').split(
-  'Use this example to test an implementation.',
+  '## Signatures',
 );
 /** The beginning of a private key in PKCS #8 (RFC 8410, section 7). */
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');

@@ -1,7 +1,6 @@
-/** Generates schemas/, asyncapi.json, deploy/nats-server.conf and the tables of docs/PROTOCOL.md from the definitions. `make gen` runs it. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Generates schemas/, asyncapi.json and deploy/nats-server.conf from the definitions. `make gen` runs it. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { natsServerConfig } from '../src/nats-users/server-config.ts';
-import { fillTables } from '../src/protocol-tables.ts';
 import { asyncApi, schemaFiles } from '../src/schemas.ts';
 
 const at = (path: string) => new URL(path, import.meta.url);
@@ -18,5 +17,3 @@ for (const [draft, folder] of [
 }
 writeFileSync(at('../asyncapi.json'), json(asyncApi()));
 writeFileSync(at('../../../deploy/nats-server.conf'), natsServerConfig());
-const protocol = at('../../../docs/PROTOCOL.md');
-writeFileSync(protocol, fillTables(readFileSync(protocol, 'utf8')));

@@ -7,7 +7,7 @@ import { CONSUMERS, retrySubject, STREAMS, type ConsumerDecl, type StreamDecl } 
 const HOUR_MS = 3_600_000;
 const MIB = 1024 * 1024;
 
-/** The generated tables of docs/PROTOCOL.md, by the names of their markers. */
+/** The generated tables of docs/reference/messages.md, by the names of their markers. */
 export function protocolTables(): Record<string, string> {
   return {
     messages: table(

@@ -11,7 +11,6 @@ import {
   CONSUMERS,
   ERROR_CODES,
   EVENTS,
-  fillTables,
   MESSAGES,
   natsServerConfig,
   schemaFiles,
@@ -40,10 +39,6 @@ describe('the generated files match the definitions (make gen writes them)', () 
     expect(read('../asyncapi.json')).toEqual(JSON.parse(JSON.stringify(asyncApi()))));
   test('deploy/nats-server.conf', () => {
     expect(readFileSync(at('../../../deploy/nats-server.conf'), 'utf8')).toBe(natsServerConfig());
-  });
-  test('docs/PROTOCOL.md', () => {
-    const document = readFileSync(at('../../../docs/PROTOCOL.md'), 'utf8');
-    expect(fillTables(document)).toBe(document);
   });
 });
 

@@ -1,3 +1,6 @@
 /** What tests need: real servers, a whole WHOOSH, and the runner of test files. */
 export * from '@whoosh/launcher';
+export { GENERATED } from './references/markdown.ts';
+export { referencePages } from './references/pages.ts';
+export { readSections } from './references/settings.ts';
 export { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';

@@ -365,7 +365,7 @@ export interface CommitNode {
   readonly parents: readonly string[];
 }
 
-/** `author` and `committer` are e-mail addresses in lower case. Whoever makes a commit can write any. */
+/** `author` and `committer` are e-mail addresses in lower case. The maker of a commit can write any. */
 export interface PullCommit extends CommitNode {
   readonly author: string;
   readonly committer: string;

@@ -171,9 +171,9 @@ test('twenty tabs share one stream within the rate limit, and closing the first 
   await Promise.all([first.close(), system.change(system.byNumber(6), { state: 'failed' })]);
   await expect.poll(titles, PATIENT).toEqual(new Set(['(5) Projects – WHOOSH']));
 
-  const stranger = await system.open(await limitedToken([randomUUID()], { mayWrite: true }));
-  await stranger.getByRole('heading', { name: 'No repository for you yet' }).waitFor();
-  expect([await system.streams(), await stranger.title()]).toEqual([2, 'Inbox – WHOOSH']);
+  const outsider = await system.open(await limitedToken([randomUUID()], { mayWrite: true }));
+  await outsider.getByRole('heading', { name: 'No repository for you yet' }).waitFor();
+  expect([await system.streams(), await outsider.title()]).toEqual([2, 'Inbox – WHOOSH']);
 });
 
 async function setHidden(page: Page, isHidden: boolean): Promise<void> {

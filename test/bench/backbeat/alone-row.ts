@@ -84,7 +84,7 @@ const rounded = (ppm: number): number => Math.round(ppm * 100) / 100;
 export const alone: Row = {
   name: 'B10',
   what: `the SDK alone after its pulse was killed: error of the rate of its beats, by least squares over the least late of each ${GROUP_SIZE}. A real pulse at ${BPM} BPM for ${LOCK_S} s (its 1,200 beats), then ${ALONE_S} s alone; listeners whose clocks are made to run ${OSCILLATORS_PPM.join(', ')} ppm fast. The hour after 15 minutes is a unit test in virtual time`,
-  aim: `≤ ${AIM_PPM} ppm (PER-003: 1 %)`,
+  aim: `≤ ${AIM_PPM} ppm (the objective is 1 %)`,
   baseline: `setTimeout chained at ${CHAIN_MS} ms, in the same ${ALONE_S} s`,
   async measure() {
     await using stack = new AsyncDisposableStack();

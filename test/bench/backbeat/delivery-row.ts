@@ -110,7 +110,7 @@ function figuresOf(name: string, counts: Counts): Figures {
 export const delivery: Row = {
   name: 'B5',
   what: `a beat of a real pulse at ${BPM} BPM to the agent’s callback (SDK), from the beat’s place on the grid, so with the pulse’s own lateness and up to 1 ms by which its wall clock is rounded: one agent beside 50,000 claims/s that a stream stores and a subscriber parses; ${AGENTS} agents on ${CONNECTIONS} connections of ${PROCESSES} processes`,
-  aim: `p95 ≤ ${TIMES_BARE_MAX} × the p95 of the bare subscription: beside the claims, and for ${AGENTS} agents (PER-001: 100 ms)`,
+  aim: `p95 ≤ ${TIMES_BARE_MAX} × the p95 of the bare subscription: beside the claims, and for ${AGENTS} agents (the objective is 100 ms)`,
   baseline:
     'at the same time through the same server and connections: bare publish to bare subscription (one per connection)',
   async measure() {

@@ -11,27 +11,43 @@ const PERIOD_DAYS = [7, 30];
 export const METRIC_GROUPS_MAX = 50;
 const CACHE_MS = 60_000;
 
-const GAUGES: readonly (readonly [name: string, figure: keyof insights.Figures, help: string])[] = [
-  ['merged_ratio', 'merged_share', 'Share of the ended pull requests that are merged'],
-  ['unchanged_ratio', 'unchanged_share', "Share of the merged pull requests without a person's change"],
-  [
-    'time_to_merge_seconds',
-    'median_seconds_to_merge',
+const GAUGES = [
+  gauge('whoosh_insights_merged_ratio', 'Share of the ended pull requests that are merged', 'merged_share'),
+  gauge(
+    'whoosh_insights_unchanged_ratio',
+    "Share of the merged pull requests without a person's change",
+    'unchanged_share',
+  ),
+  gauge(
+    'whoosh_insights_time_to_merge_seconds',
     'Median time from opening a pull request to its merge',
-  ],
-  [
-    'cost_per_merged_usd',
-    'cost_per_merged_usd',
+    'median_seconds_to_merge',
+  ),
+  gauge(
+    'whoosh_insights_cost_per_merged_usd',
     'Cost of merged, closed and failed work per merged pull request',
-  ],
-  ['merged', 'merged', 'Merged pull requests'],
-  ['closed', 'closed', 'Pull requests that were closed without a merge'],
-  ['changes_requested', 'changes_requested', 'Merged pull requests in which a person has asked for a change'],
-  ['change_unknown', 'change_unknown', "Merged pull requests for which a person's change is not known"],
-  ['cost_unknown', 'cost_unknown', 'Merged pull requests whose cost is not known'],
-  ['cost_usd', 'cost_usd', 'Cost of merged, closed and failed work'],
-  ['estimated_usd', 'estimated_usd', 'The estimated part of whoosh_insights_cost_usd'],
+    'cost_per_merged_usd',
+  ),
+  gauge('whoosh_insights_merged', 'Merged pull requests', 'merged'),
+  gauge('whoosh_insights_closed', 'Pull requests that were closed without a merge', 'closed'),
+  gauge(
+    'whoosh_insights_changes_requested',
+    'Merged pull requests in which a person has asked for a change',
+    'changes_requested',
+  ),
+  gauge(
+    'whoosh_insights_change_unknown',
+    "Merged pull requests for which a person's change is not known",
+    'change_unknown',
+  ),
+  gauge('whoosh_insights_cost_unknown', 'Merged pull requests whose cost is not known', 'cost_unknown'),
+  gauge('whoosh_insights_cost_usd', 'Cost of merged, closed and failed work', 'cost_usd'),
+  gauge('whoosh_insights_estimated_usd', 'The estimated part of whoosh_insights_cost_usd', 'estimated_usd'),
 ];
+
+function gauge(name: string, help: string, figure: keyof insights.Figures) {
+  return { name, help, figure };
+}
 
 interface Sample {
   readonly labels: Readonly<Record<string, string>>;
@@ -53,17 +69,17 @@ export function registerInsightMetrics(registry: Registry, clock: Clock, read: R
       cached = { at: clock.now(), samples: read(PERIOD_DAYS).then(listSamples) };
     return cached.samples;
   };
-  for (const [name, figure, help] of GAUGES) {
-    const gauge: Gauge = new Gauge({
-      name: `whoosh_insights_${name}`,
+  for (const { name, figure, help } of GAUGES) {
+    const metric: Gauge = new Gauge({
+      name,
       help: `${help}. By period (7d, 30d) and by all, repository or profile. Missing while unknown. All replicas report the same.`,
       labelNames: ['period', 'by', 'repository', 'profile'],
       registers: [registry],
       async collect() {
         const samples = await load();
-        gauge.reset();
+        metric.reset();
         for (const { labels, figures } of samples)
-          if (figures[figure] !== null) gauge.set(labels, figures[figure]);
+          if (figures[figure] !== null) metric.set(labels, figures[figure]);
       },
     });
   }

@@ -1,6 +1,6 @@
 /** The objectives cover this time. */
 const JUDGED_MS = 5 * 60_000;
-/** BACKBEAT-PER-001: a beat arrives within 100 ms. */
+/** A beat arrives within 100 ms. */
 export const DELIVERY_MAX_MS = 100;
 /** A beat is sent within 20 ms of its grid time. */
 export const JITTER_MAX_MS = 20;

@@ -1,8 +1,8 @@
 /** The objectives cover this time. */
 const JUDGED_MS = 5 * 60_000;
-/** BACKBEAT-PER-002: the report is stored within one beat after the downbeat. */
+/** The report is stored within one beat after the downbeat. */
 const ROLLUP_BEATS_MAX = 1;
-/** BACKBEAT-PER-003: one per cent of the window's length. */
+/** The drift may be one per cent of the window's length. */
 const DRIFT_PART_MAX = 0.01;
 /** This part of the windows must meet the limit. */
 const QUANTILE = 0.95;

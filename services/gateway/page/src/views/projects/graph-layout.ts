@@ -107,7 +107,7 @@ function stretch(layered: ReturnType<typeof inLayers>, factor: number, direction
   };
 }
 
-const ROW = { height: 52, gap: 8, railMax: 60, lane: 6 } as const;
+const ROW = { height: 52, gap: 8, railMax: 60, railGap: 6 } as const;
 
 function inColumn(steps: readonly Dependent[], links: Links, width: number): Layout {
   const depths = depthsOf(steps, links);
@@ -115,7 +115,7 @@ function inColumn(steps: readonly Dependent[], links: Links, width: number): Lay
     .map(({ step }) => step)
     .toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || a - b);
   const reach = ({ from, to }: Links[number]) =>
-    Math.min(ROW.railMax, 8 + Math.abs(order.indexOf(to) - order.indexOf(from)) * ROW.lane);
+    Math.min(ROW.railMax, 8 + Math.abs(order.indexOf(to) - order.indexOf(from)) * ROW.railGap);
   const x = MARGIN + Math.max(0, ...links.map(reach));
   const top = (step: number) => MARGIN + order.indexOf(step) * (ROW.height + ROW.gap);
   return {

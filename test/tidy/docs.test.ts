@@ -1,0 +1,52 @@
+/** The manual stays short, its references are current, and its links lead to headings that exist. */
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { GENERATED, referencePages } from '@whoosh/devkit';
+import { ROOT, trackedFiles } from './repository.ts';
+
+const WRITTEN_WORDS_MAX = 15_000;
+
+const read = (name: string) => readFileSync(join(ROOT, name), 'utf8');
+const PAGES = trackedFiles().filter(
+  (name) => name.endsWith('.md') && !/(^|\/)(fixtures|testdata)\//.test(name) && existsSync(join(ROOT, name)),
+);
+
+/** Counts as `wc -w` does, with code and tables. */
+function countWrittenWords(page: string): number {
+  if (page.startsWith(GENERATED)) return 0;
+  return page.replaceAll(/<!-- generated:.*?<!-- \/generated:\w+ -->/gs, '').match(/\S+/g)?.length ?? 0;
+}
+
+function findAnchors(page: string): string[] {
+  return [...page.replaceAll(/^```.*?^```/gms, '').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test(`docs/ has at most ${WRITTEN_WORDS_MAX} written words`, () => {
+  const counts = PAGES.filter((name) => name.startsWith('docs/')).map((name) =>
+    countWrittenWords(read(name)),
+  );
+  expect(counts.length).toBeGreaterThan(10);
+  expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(WRITTEN_WORDS_MAX);
+});
+
+test.each(Object.entries(referencePages()))('%s is what `make gen` writes', (name, content) => {
+  expect(read(name)).toBe(content);
+});
+
+test('each link to a heading finds it', () => {
+  const broken = PAGES.flatMap((name) =>
+    [...read(name).matchAll(/\]\((?!https?:)([^)\s#]+\.md)?#([^)]+)\)/g)]
+      .filter(([, file, anchor = '']) => {
+        const target = file === undefined ? name : join(dirname(name), file);
+        return !existsSync(join(ROOT, target)) || !findAnchors(read(target)).includes(anchor);
+      })
+      .map(([link]) => `${name}: ${link}`),
+  );
+  expect(broken).toEqual([]);
+});
