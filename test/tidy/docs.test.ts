@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { GENERATED, referencePages } from '@whoosh/devkit';
+import { GENERATED, readSections, referencePages } from '@whoosh/devkit';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const WRITTEN_WORDS_MAX = 15_000;
@@ -49,4 +49,10 @@ test('each link to a heading finds it', () => {
       .map(([link]) => `${name}: ${link}`),
   );
   expect(broken).toEqual([]);
+});
+
+test('each setting has a description', () => {
+  const groups = readSections(read('.env.example')).sections.flatMap((section) => section.groups);
+  expect(groups.length).toBeGreaterThan(100);
+  expect(groups.filter(({ meaning }) => meaning === '').map(({ settings }) => settings[0]?.name)).toEqual([]);
 });

@@ -58,7 +58,6 @@ test.each([
 test.each([
   ['A=1\nWHOOSH_BUDGET_DAY: 5', 'line 2: this line is no setting. Write WHOOSH_BUDGET_DAY=value'],
   ['hunter2', 'line 1: this line is no setting. Write NAME=value'],
-  ['A=hunter2#x', 'line 1: the value of A contains #. Put the value into single quotes'],
   ['A="hunter2\nB_C="d"', 'line 1: the value of A has no closing quote'],
   ['A="hunter2" x', 'line 1: the value of A goes on after its closing quote'],
   ['A=1\nB\0=\0', 'line 2: this is not text'],
@@ -66,6 +65,13 @@ test.each([
   expect(parse(text).problems).toEqual([expect.stringContaining(`.env, ${problem}`)]);
   expect(parse(text).problems.join()).not.toContain('hunter2');
   expect(() => withFile(text, readEnvFile)).toThrow(problem);
+});
+
+test('a value without quotes ends before #, as in all releases, and gets a warning', () => {
+  expect(parse('A=hunter2#x')).toMatchObject({
+    values: { A: 'hunter2' },
+    warnings: [expect.stringContaining('line 1: the value of A ends before its #')],
+  });
 });
 
 test('loading keeps the environment, and warns with file and line', () => {

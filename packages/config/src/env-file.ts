@@ -81,10 +81,10 @@ function noSetting(row: string): string {
 
 function plainValue(rest: string, home: string | undefined): Value {
   const text = trimValue(rest.replace(/\s#.*/s, ''));
-  // Node cuts the value there, and a shell does not. Either guess could change a password.
+  // Releases have cut the value there, so stored data may be encrypted with the shorter key.
   if (text.includes('#')) {
-    const problem = 'contains #. Put the value into single quotes, or a space before a comment';
-    return { text, moreLines: 0, problem };
+    const warning = 'ends before its #. Put the value into single quotes, or a space before a comment';
+    return { text: text.slice(0, text.indexOf('#')), moreLines: 0, warning };
   }
   const expanded = home === undefined ? text : text.replace(/^~(?=\/)/, () => home);
   return { text: expanded, moreLines: 0, ...expansionWarning(text) };

@@ -55,11 +55,11 @@ test('each count has its metric', async () => {
   });
 });
 
-test('the README lists every metric, and no other', async () => {
+test('the reference lists every metric, and no other', async () => {
   const registry = new Registry();
   new FleetMetrics(new SimMetrics(registry), registry);
   const made = registry.getMetricsAsArray().map(({ name }) => name);
-  const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
-  const listed = readme.match(/agent_sim_[a-z_]*[a-z]/g) ?? [];
+  const reference = readFileSync(new URL('../../../docs/reference/metrics.md', import.meta.url), 'utf8');
+  const listed = reference.match(/agent_sim_[a-z_]*[a-z]/g) ?? [];
   expect([...new Set(listed)].toSorted()).toEqual(made.toSorted());
 });

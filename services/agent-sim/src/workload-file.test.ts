@@ -5,6 +5,7 @@ import { workloadKeys } from './domain/workload.ts';
 import { parseWorkload } from './workload-file.ts';
 
 const FOLDER = new URL('../workloads/', import.meta.url);
+const EXAMPLES = readdirSync(FOLDER).filter((name) => name.endsWith('.yaml'));
 const DEFAULT = readFileSync(new URL('default.yaml', FOLDER), 'utf8');
 
 function complaints(text: string): readonly string[] {
@@ -109,12 +110,12 @@ test.each([
   expect(complaints(text).join('\n')).toContain(message);
 });
 
-test.each(readdirSync(FOLDER))('the example %s is valid', (file) => {
+test.each(EXAMPLES)('the example %s is valid', (file) => {
   expect(parseWorkload(readFileSync(new URL(file, FOLDER), 'utf8'), file).name).not.toBe('');
 });
 
 test('the README lists every key and every example', () => {
-  const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
+  const readme = readFileSync(new URL('../workloads/README.md', import.meta.url), 'utf8');
   for (const { path } of workloadKeys()) expect(readme).toContain(`\`${path.join('.')}\``);
-  for (const file of readdirSync(FOLDER)) expect(readme).toContain(`\`${file}\``);
+  for (const file of EXAMPLES) expect(readme).toContain(`\`${file}\``);
 });

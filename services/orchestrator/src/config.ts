@@ -204,7 +204,7 @@ function missingAgentCredentials(env: Partial<Env>): string[] {
 function missingAgentSeed({ NATS_USER: user, WHOOSH_AGENT_NATS_SEED: seed }: Partial<Env>): string[] {
   if (user === undefined || seed !== undefined) return [];
   return [
-    'WHOOSH_AGENT_NATS_SEED is required with NATS_USER: without it, NATS rejects the agents. See services/orchestrator/README.md',
+    'WHOOSH_AGENT_NATS_SEED is required with NATS_USER: without it, NATS rejects the agents. See docs/reference/settings.md',
   ];
 }
 

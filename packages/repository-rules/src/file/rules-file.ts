@@ -159,7 +159,9 @@ export const RulesFile = z
       .describe("They can only lower the operator's limits"),
     paths: z
       .strictObject({
-        protected: Patterns.describe('Files that agents must not change'),
+        protected: Patterns.describe(
+          'Files that agents must not change. `*` is any text without a slash, `**` any text, and case is ignored. A final slash matches a folder, and a pattern without a slash matches in every folder',
+        ),
         allowed: Patterns.describe('Files that agents may change, although WHOOSH protects them by default'),
       })
       .prefault({}),
