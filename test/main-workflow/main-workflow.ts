@@ -140,11 +140,12 @@ export async function councilBecomes(
   number: number,
   status: councils.CouncilView['status'],
   timeoutMs = 120_000,
+  fullName: string = REPOSITORY,
 ): Promise<councils.CouncilView> {
   let last: councils.CouncilView | undefined;
   const reached = until(
     async () => {
-      const task = await tolerant(() => taskOf(whoosh, number));
+      const task = await tolerant(() => taskOf(whoosh, number, fullName));
       last = task === undefined ? undefined : (await tolerant(() => councilsOf(whoosh, task.id)))?.[0];
       return last?.status === status;
     },
