@@ -1,6 +1,6 @@
-import { agentView, deploymentView, taskView, teamView } from '@whoosh/contracts/testing';
+import { agentView, deploymentView, taskView } from '@whoosh/contracts/testing';
 import { expect, test } from 'vitest';
-import { isActiveDeployment, isActiveTeam, isConnectedAgent, isOpenTask } from './counts.ts';
+import { isActiveDeployment, isConnectedAgent, isOpenTask } from './counts.ts';
 
 test.each([
   [
@@ -9,8 +9,6 @@ test.each([
     true,
   ],
   ['a profile is no agent', isConnectedAgent(agentView({ source: 'profile', status: 'online' })), false],
-  ['a team in review is active', isActiveTeam(teamView({ status: 'in_review' })), true],
-  ['a cancelled team is not', isActiveTeam(teamView({ status: 'cancelled' })), false],
   ['a task that waits is open', isOpenTask(taskView({ status: 'waiting' })), true],
   ['a deleted issue is not', isOpenTask(taskView({ removed_at: '2026-01-01T00:00:00Z' })), false],
   ['a wanted agent is an active deployment', isActiveDeployment(deploymentView({ status: 'wanted' })), true],

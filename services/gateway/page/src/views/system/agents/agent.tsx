@@ -16,7 +16,7 @@ import { Transcript } from '../../../parts/transcript/transcript.tsx';
 
 /** One agent: who it is, what it works on, and what it says and does. */
 export function AgentView({ live, agentId }: { live: LiveData; agentId: string }) {
-  useParts(live, 'online agents');
+  useParts(live, 'online agents', 'deployments');
   useObservable(live.agents);
   const deployments = [...useObservable(live.deployments).values()];
   const agent = live.agents.newest.find(({ agent_id: id }) => id === agentId);
@@ -65,7 +65,11 @@ function useAgentWithWork(
   deployment: Deployment | undefined,
 ): string {
   const loaded = useResource<Agent>(live, `/api/v1/agents/${encodeURIComponent(agentId)}`);
-  const owner = deployment?.owner_id ?? agent?.team_id ?? agent?.council_id;
+  const own = useResource<Deployment>(
+    live,
+    agent?.deployment_id ? `/api/v1/deployments/${agent.deployment_id}` : undefined,
+  );
+  const owner = (deployment ?? own.data)?.owner_id;
   const colleagues = useResource<{ items: Deployment[] }>(
     live,
     owner ? `/api/v1/deployments?owner_id=${owner}` : undefined,

@@ -9,7 +9,7 @@ import { useParts } from '../../../live/use-resource.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError, Meter } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
-import { ViewCount } from '../../../parts/view-count.tsx';
+import { ViewCount } from '../view-count.tsx';
 
 export function AgentsView({ live }: { live: LiveData }) {
   useParts(live, 'agents', 'online agents');
@@ -41,7 +41,11 @@ export function AgentsView({ live }: { live: LiveData }) {
     <section class="card agents">
       <header>
         <div>
-          <ViewCount live={live} view="agents" />
+          <ViewCount
+            active={known.filter(isConnectedAgent).length}
+            all={known.filter(isAgent).length}
+            noun="connected agent"
+          />
           <p class={troubles === '' ? 'hint' : 'lateness'}>{troubles || 'No agent is late.'}</p>
         </div>
         <label class="switch">

@@ -1,3 +1,4 @@
+import { isActiveDeployment } from '../../../live/counts.ts';
 import { lateStart } from '../../../live/lateness.ts';
 import { useNow, useObservable } from '../../../live/observable.ts';
 import type { Deployment, LiveData } from '../../../live/live-data.ts';
@@ -7,7 +8,7 @@ import { useParts } from '../../../live/use-resource.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
-import { ViewCount } from '../../../parts/view-count.tsx';
+import { ViewCount } from '../view-count.tsx';
 import { ScalingProgress } from './scaling-operation.tsx';
 
 const STEPS = ['wanted', 'creating', 'running', 'healthy'] as const;
@@ -29,7 +30,11 @@ export function DeploymentsView({ live }: { live: LiveData }) {
   }
   return (
     <div class="deployments">
-      <ViewCount live={live} view="deployments" />
+      <ViewCount
+        active={live.deployments.newest.filter(isActiveDeployment).length}
+        all={live.deployments.value.size}
+        noun="active deployment"
+      />
       {live.deployments.value.size >= RECENT_MAX && (
         <p class="hint">
           This list begins with the newest {RECENT_MAX} deployments. The API has the older ones.
