@@ -39,7 +39,7 @@ test-unit: ## The unit tests alone, without any server
 	$(DEVKIT)/check.ts unit
 
 test-slow: export TEST_SUITE = slow
-test-slow: ## The other integration and end-to-end tests: kills and outages, details of Gitea, backups
+test-slow: ## The other integration and end-to-end tests: details of Gitea, long work of agents, backups
 	$(DEVKIT)/check.ts integration e2e
 
 test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
@@ -134,7 +134,7 @@ migrate-create: ## Add an empty pair of migration files (NAME=add_something)
 bench: ## Measure beside baselines, write docs/BENCHMARKS.md (ROW=M1 for one)
 	$(NODE) test/bench/bench.ts
 
-chaos: ## Faults by seed: simulation, fuzz, nemesis, main-workflow, suite, webhooks, mutants (PART=suite SEED=7 for one)
+chaos: ## Faults by seed: simulation, fuzz, nemesis, crashes, main-workflow, suite, webhooks, mutants (PART=suite SEED=7 for one)
 	$(NODE) test/chaos/chaos.ts
 
 soak: ## Constant work beside simulated agents: memory, handles, connections and disks must stay flat (MINUTES=60 AGENTS=10000)

@@ -10,6 +10,8 @@ interface Part {
   readonly name: string;
   readonly what: string;
   readonly program: string;
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 const PARTS: readonly Part[] = [
@@ -23,6 +25,13 @@ const PARTS: readonly Part[] = [
     name: 'nemesis',
     what: 'real pulses, brokers and reverbs under faults, every frame recorded',
     program: 'backbeat/nemesis.ts',
+  },
+  {
+    name: 'crashes',
+    what: 'the tests that kill services, also in each stage of a project and of the merge queue',
+    program: '../../packages/devkit/src/check.ts',
+    args: ['integration', 'e2e'],
+    env: { TEST_SUITE: 'crashes' },
   },
   {
     name: 'main-workflow',
@@ -70,9 +79,9 @@ console.log(failed.length === 0 ? `\n${parts.length} parts ok` : `\nfailed: ${fa
 process.exit(failed.length === 0 ? 0 : 1);
 
 /** Returns the exit status, 130 after an interrupt. The part is in this process group, so Ctrl-C reaches it too. */
-async function play({ program }: Part): Promise<number> {
+async function play({ program, args = [], env }: Part): Promise<number> {
   const file = fileURLToPath(new URL(program, import.meta.url));
-  const child = spawn(process.execPath, [file], { stdio: 'inherit', env: { ...process.env, SEED: seed } });
+  const child = spawn(process.execPath, [file, ...args], { stdio: 'inherit', env: { ...process.env, ...env, SEED: seed } });
   let isInterrupted = false;
   const interrupt = (signal: NodeJS.Signals): void => {
     isInterrupted = true;

@@ -1,16 +1,19 @@
-/** The integration and end-to-end tests that `make test-slow` runs and `make test` leaves out. */
+/** The integration and end-to-end tests that `make test` leaves out. `make test-slow` and `make chaos` run them. */
 
 const integration = (folder: string, names: readonly string[]) =>
   names.map((name) => `${folder}/${name}.int.test.ts`);
 
-const KILLS_AND_OUTAGES = [
+/** `make chaos PART=crashes` runs these. They do not fit into the time limit of CI. */
+export const CRASH_TESTS: readonly string[] = [
   ...integration('packages/db/test', ['connection-pool', 'transaction-pooler']),
   ...integration('packages/outbox/test', ['inbox', 'inbox-crash']),
   ...integration('services/gateway/test', ['process', 'receivers-process']),
   ...integration('services/monitor/test', ['merge-queue-crash']),
-  ...integration('services/orchestrator/test', ['agents', 'assignments', 'crash', 'scaling']),
+  ...integration('services/orchestrator/test', ['crash', 'scaling']),
   ...integration('services/pulse/test', ['brokers', 'five', 'lost-log', 'refused', 'single', 'tempo']),
   ...integration('services/reverb/test', ['process']),
+  'test/e2e/project-kills.e2e.test.ts',
+  'test/e2e/without-beat.e2e.test.ts',
 ];
 
 const DETAILS_OF_GITEA = [
@@ -59,6 +62,7 @@ const LONG_WORK_OF_AGENTS = [
     'rounds',
     'stop-and-resume',
   ]),
+  ...integration('services/orchestrator/test', ['agents', 'assignments']),
   ...integration('services/agent-sim/test', ['fleet-runner']),
   ...integration('services/gateway/test', ['transcripts']),
   ...integration('test/integration', ['own-role']),
@@ -80,18 +84,15 @@ const END_TO_END = [
   'backup',
   'claimed-seats',
   'command-line',
-  'project-kills',
   'projects',
   'repository-secrets',
   'rest-fuzz',
   'reviewer',
   'running-agents',
   'trace',
-  'without-beat',
 ].map((name) => `test/e2e/${name}.e2e.test.ts`);
 
 export const SLOW_TESTS: readonly string[] = [
-  ...KILLS_AND_OUTAGES,
   ...DETAILS_OF_GITEA,
   ...LONG_WORK_OF_AGENTS,
   ...INSTALLATION_AND_BACKUP,
@@ -105,6 +106,8 @@ export function filesOfSuite(
   all: readonly string[],
 ): { readonly include: string[]; readonly exclude: string[] } {
   const slow = SLOW_TESTS.filter((file) => file.endsWith(ending));
+  const crashes = CRASH_TESTS.filter((file) => file.endsWith(ending));
   if (suite === 'slow') return { include: slow, exclude: [] };
-  return { include: [...all], exclude: suite === 'quick' ? slow : [] };
+  if (suite === 'crashes') return { include: crashes, exclude: [] };
+  return { include: [...all], exclude: suite === 'quick' ? [...slow, ...crashes] : [] };
 }
