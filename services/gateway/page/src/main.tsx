@@ -13,6 +13,7 @@ import './styles/backbeat.css';
 import './styles/reader.css';
 import './styles/agent.css';
 import './styles/tasks.css';
+import './styles/insights.css';
 import './styles/new-work.css';
 import './styles/setup.css';
 

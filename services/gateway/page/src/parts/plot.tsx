@@ -1,7 +1,8 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useCallback, useMemo } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { StoredReport } from '../live/live-data.ts';
 import { clock, signed } from '../live/format.ts';
+import { axisStyle, themeColour, usePlot } from './use-plot.ts';
 
 export interface Series {
   readonly label: string;
@@ -26,36 +27,10 @@ const GAP_BARS = 5;
 
 /** A plot of values of BarReports over time. */
 export function Plot({ reports, series, height }: PlotProps) {
-  const ref = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot | null>(null);
-  const data = columns(reports, series);
-  const newest = useRef(data);
-  newest.current = data;
-
-  useEffect(() => {
-    const place = ref.current;
-    if (!place) return undefined;
-    const make = () => {
-      plot.current?.destroy();
-      plot.current = new uPlot(optionsOf(place, series, height), newest.current, place);
-    };
-    make();
-    const resized = new ResizeObserver(() => plot.current?.setSize({ width: place.clientWidth, height }));
-    resized.observe(place);
-    // The canvas contains the colours, so create it again when the theme changes.
-    const themed = new MutationObserver(make);
-    themed.observe(document.documentElement, { attributeFilter: ['data-theme'] });
-    const dark = matchMedia('(prefers-color-scheme: dark)');
-    dark.addEventListener('change', make);
-    return () => {
-      resized.disconnect();
-      themed.disconnect();
-      dark.removeEventListener('change', make);
-      plot.current?.destroy();
-      plot.current = null;
-    };
-  }, [series, height]);
-  useEffect(() => plot.current?.setData(data), [reports]);
+  const ref = usePlot(
+    useCallback((place: HTMLElement) => optionsOf(place, series, height), [series, height]),
+    useMemo(() => columns(reports, series), [reports, series]),
+  );
   return <div class="plot" ref={ref} role="img" aria-label={series.map(({ label }) => label).join(', ')} />;
 }
 
@@ -76,14 +51,7 @@ function columns(reports: readonly StoredReport[], series: readonly Series[]): u
 }
 
 function optionsOf(place: HTMLElement, series: readonly Series[], height: number): uPlot.Options {
-  const style = getComputedStyle(place);
-  const colour = (name: string) => style.getPropertyValue(name).trim();
-  const axis = {
-    stroke: colour('--ink-faint'),
-    grid: { stroke: colour('--rule'), width: 1 },
-    ticks: { show: false },
-    font: '11px ui-sans-serif, system-ui',
-  };
+  const axis = axisStyle(place);
   const stepped = uPlot.paths.stepped?.({ align: 1 });
   const isCount = series.every((one) => one.stepped);
   return {
@@ -101,7 +69,7 @@ function optionsOf(place: HTMLElement, series: readonly Series[], height: number
         label: one.label,
         // Without a pointer on the plot, the legend shows the newest value.
         value: (plot: uPlot, value: number | null, at: number) => formatValue(value ?? newestOf(plot, at)),
-        stroke: colour(one.colour),
+        stroke: themeColour(place, one.colour),
         width: 1.75,
         points: { show: false },
         ...(one.stepped && stepped && { paths: stepped }),
