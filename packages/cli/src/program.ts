@@ -10,6 +10,7 @@ import { addBackbeatCommands } from './commands/backbeat.ts';
 import { type Run } from './commands/command.ts';
 import { addGiteaCommands } from './commands/gitea.ts';
 import { addHistoryCommands } from './commands/history.ts';
+import { addInsightsCommand } from './commands/insights.ts';
 import { addIssueCommands } from './commands/issues.ts';
 import { addLanguageModelCommand } from './commands/language-model.ts';
 import { addCouncilCommands, addTeamCommands } from './commands/owners.ts';
@@ -73,6 +74,7 @@ function createProgram(terminal: Terminal): Command {
   addRepositoryCommands(program, run);
   addIssueCommands(program, run, 'brief');
   addIssueCommands(program, run, 'work');
+  addInsightsCommand(program, run);
   addCouncilCommands(program, run);
   addTeamCommands(program, run);
   addAgentCommand(program, run);

@@ -103,15 +103,17 @@ function serveStreams(
   const events = serveEvents({
     ...shared,
     who: 'any',
+    parameter: 'beats=1',
     beats,
     sourceOf: (_request, reader) => Promise.resolve(reader ? limitEvents(feed, reader, finder) : feed),
   });
   const transcripts = serveEvents({
     ...shared,
     who: 'people',
+    parameter: 'follow=false',
     sourceOf: async (request, reader) => {
       const agentId = String(request.params['agentID']);
-      const source = transcriptOf(bus, agentId);
+      const source = transcriptOf(bus, agentId, request.query['follow']);
       return reader ? limitTranscript(source, agentId, reader, { bus, finder }) : source;
     },
   });

@@ -43,6 +43,16 @@ test('a person reads a transcript from the beginning, live, and after a lost con
   expect(textsOf(again.got)).toEqual(['three']);
 });
 
+test('with follow=false, the stream ends after the stored parts', async () => {
+  const read = async (headers = {}, query = 'follow=false') =>
+    (await run.fetch(`${PATH}?${query}`, { token: user, headers })).text;
+  const all = await read();
+  expect(all.match(/^event: .*/gm)).toEqual(['event: transcript', 'event: transcript', 'event: end']);
+  const last = all.match(/(?<=^id: ).*/gm)?.at(-1);
+  expect((await read({ 'last-event-id': last })).match(/^event: .*/gm)).toEqual(['event: end']);
+  expect(await read({}, 'follow=no')).toContain('must be true or false');
+});
+
 test('secrets are masked before they are stored', async () => {
   const path = '/api/v1/agents/agent-2/transcript';
   const other = await token('agent', { user_id: 'agent-2' });

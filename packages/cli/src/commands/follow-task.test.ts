@@ -40,6 +40,7 @@ async function follow(moments: readonly Moment[], until: Until, { hasBriefs = tr
     if (moment === undefined) throw new Error('The command has not ended.');
     if (moment === 'outage') throw new CliError(EXIT.unavailable, 'No answer.');
     const brief = moment.brief && briefView(moment.brief);
+    if (path.endsWith('/details')) return { task: taskView({ kind: 'brief' }) };
     if (path.includes('/tasks/')) return taskView({ kind: 'brief', ...(brief && { brief }), ...moment.task });
     if (path.includes('/briefs/') && !hasBriefs) throw new CliError(EXIT.notFound, 'No route.');
     if (path.includes('/briefs/')) return brief;
@@ -100,7 +101,7 @@ test('a brief is shown with its dependencies, evidence and needs', () => {
   const steps = [stepView(3, { issue: 7, depends_on: [1, 2], reason: 'It waits for #5.' })];
   const criteria = [criterionView('C1', { status: 'failed', evidence: 'exit 1' })];
   const text = briefText(briefView({ steps, criteria, needs: ['Rename `a\\_b` \\#5.'] }), {});
-  expect(text).toMatch(/^3 +#7 +1,2 +waiting +– +Step 3 \(It waits for #5\.\)$/m);
+  expect(text).toMatch(/^○ +3 +#7 +1,2 +waiting +– +Step 3 \(It waits for #5\.\)$/m);
   expect(text).toContain('C1  fails: Text of C1\n    exit 1');
   expect(text).toContain('For you:\n- Rename `a\\_b` #5.');
 });

@@ -4,31 +4,56 @@ import { type Context } from '../context.ts';
 import { type Until } from '../domain/brief-text.ts';
 import { type End, endOf } from '../domain/follow.ts';
 import { historyLines } from '../domain/history-text.ts';
+import { withoutMarkup } from '../domain/plain-text.ts';
 import { waitText } from '../domain/task-state.ts';
+import { timelineText } from '../domain/task-text.ts';
+import { findDetails } from '../rest/find-entity.ts';
 import { briefPrinter } from './follow-brief.ts';
+import { endReader, surviveOutages } from './following.ts';
 
 /** Three requests each time stay below the limit of 100 per minute. */
 const EVERY_MS = 3_000;
 
-/** A project takes hours, and a restart of WHOOSH must not end the command. */
-const OUTAGE_MS_MAX = 300_000;
-
-/** Prints each change of a task and of its agents, until a person must act or the work has ended. Throws when it failed. */
+/** Prints what happens to a task, until a person must act or the work has ended. Throws when it failed. */
 export async function followTask(context: Context, taskId: string, until: Until = 'plan'): Promise<void> {
-  const { terminal, isJson, nowMs } = context;
-  const look = watch(context, taskId, until);
-  let answeredAtMs: number | undefined;
+  const { terminal, isJson } = context;
+  const byHistory = watch(context, taskId, until);
+  // Scripts read the entries of the history. A brief has stages of its own, and an older WHOOSH has no timeline.
+  let byTimeline = isJson ? undefined : watchTimeline(context, taskId);
+  const look = surviveOutages(context, async () => {
+    const seen = await byTimeline?.();
+    if (seen === undefined) byTimeline = undefined;
+    return seen ?? byHistory();
+  });
   for (;;) {
-    const seen = await look().catch((error: unknown) => {
-      const isOutage = error instanceof CliError && error.exitCode === EXIT.unavailable;
-      if (!isOutage || answeredAtMs === undefined || nowMs() - answeredAtMs > OUTAGE_MS_MAX) throw error;
-      return undefined;
-    });
-    if (seen?.task.brief !== undefined) answeredAtMs = nowMs();
+    const seen = await look();
     if (seen?.end?.isSuccess === false) throw new CliError(EXIT.failed, seen.end.text);
     if (seen?.end !== undefined) return terminal.write(isJson ? JSON.stringify(seen.task) : seen.end.text);
     await context.wait(EVERY_MS);
   }
+}
+
+/** The returned function prints the new entries of the timeline. It returns undefined for a task that has none to follow. */
+function watchTimeline(context: Context, taskId: string) {
+  const { rest, terminal } = context;
+  const readEnd = endReader(context);
+  const printed = new Set<string>();
+  let waitingFor = '';
+  return async () => {
+    const details = await findDetails(rest, taskId);
+    if (details === undefined || details.task.kind === 'brief') return undefined;
+    const { task, timeline } = details;
+    const news = timeline.filter(({ key, attempt }) => attempt === task.attempt && !printed.has(key));
+    for (const entry of news) {
+      printed.add(entry.key);
+      terminal.write(timelineText(entry));
+    }
+    const end = await readEnd(details);
+    const now = end === undefined ? withoutMarkup(details.now) : '';
+    if (now !== waitingFor && now !== '') terminal.writeError(`  … ${now}`);
+    waitingFor = now;
+    return { task, end };
+  };
 }
 
 /** Returns a function that reads the task once, and prints what is new. */

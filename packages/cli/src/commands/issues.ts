@@ -5,21 +5,40 @@ import { type Command, Option } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
 import { briefText, type Until } from '../domain/brief-text.ts';
-import { fields, table } from '../domain/table.ts';
-import { holdOf, nameOf, queuedText, waitText } from '../domain/task-state.ts';
+import { table } from '../domain/table.ts';
+import { nameOf, waitText } from '../domain/task-state.ts';
+import { pullRequestOf, stateOf, taskText } from '../domain/task-text.ts';
 import { TEMPLATES } from '../domain/templates.ts';
 import { ago, words } from '../domain/words.ts';
-import { findBrief, findRepository, findTask, taskOfIssue } from '../rest/find-entity.ts';
+import {
+  findBrief,
+  findDetails,
+  findRepository,
+  findTask,
+  stopReason,
+  taskOfIssue,
+} from '../rest/find-entity.ts';
 import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
 import { readBody } from './read-body.ts';
 import { addReplyCommand } from './reply.ts';
 import { warnOfObstacle } from './repositories.ts';
+import { addRetryCommand } from './retry.ts';
+import { addLogsCommand } from './task-logs.ts';
 
 type Kind = 'brief' | 'work';
 type Task = tasks.TaskView;
 
+const STATES = [
+  'waiting',
+  'working',
+  'needs_you',
+  'in_review',
+  'failed',
+  'stopped',
+  'done',
+] satisfies tasks.TaskState[];
 const APPEARS_EVERY_MS = 2_000;
 const APPEARS_MS_MAX = 60_000;
 
@@ -31,7 +50,13 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
 
   const list = group.command('list', { isDefault: true }).description(`list the newest ${noun}s`);
   list.option('--limit <number>', 'how many', '20');
-  run<{ limit: string }>(list, async (context, _args, { limit }) => listTasks(context, kind, Number(limit)));
+  list.option(
+    '-s, --search <words>',
+    'in the title, the repository or the name of a person; also #7 and @name',
+  );
+  list.addOption(new Option('--state <state>', 'only those in this state').choices(STATES));
+  list.option('--repo <owner/name>', 'only those of this repository');
+  run<ListOptions>(list, async (context, _args, options) => listTasks(context, kind, options));
 
   const create = group.command('new').description(`create an issue that starts ${creates}`);
   create
@@ -44,11 +69,21 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     createIssue(context, { kind, title, ...options }),
   );
 
-  const show = group.command('show').argument('<issue>').description(`show one ${noun}`);
+  const show = group
+    .command('show')
+    .argument('<issue>')
+    .description(
+      kind === 'brief'
+        ? 'show its stage, the graph of its steps, its criteria and its cost'
+        : 'show its state, its checks and review, and its timeline',
+    );
   run(show, async (context, [issue = '']) => {
     const task = await findTask(context.rest, issue);
     const brief = await findBrief(context.rest, task);
-    if (brief === undefined) return context.print(task, taskText(task));
+    if (brief === undefined) {
+      const details = context.isJson ? undefined : await findDetails(context.rest, task.id);
+      return context.print(task, taskText(task, details, context.nowMs()));
+    }
     const wait = task.provider_wait ? `\n\nWaits for ${waitText(task.provider_wait)}` : '';
     // Scripts read the fields of the task.
     context.print({ ...task, brief }, briefText(brief, context.terminal) + wait);
@@ -75,12 +110,16 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
     );
   });
 
-  if (kind === 'work') addReplyCommand(group, run);
+  addLogsCommand(group, run);
+  if (kind === 'work') {
+    addReplyCommand(group, run);
+    addRetryCommand(group, run);
+  }
 
   const stop = group.command('stop').argument('<issue>').description('stop its agents; the issue stays');
-  stop.option('--reason <text>', 'for the people at the issue', 'an administrator stopped the work');
-  run<{ reason: string }>(stop, async (context, [issue = ''], { reason }) =>
-    stopWork(context, issue, reason),
+  stop.option('--reason <text>', 'for the people at the issue; the default names you');
+  run<{ reason?: string }>(stop, async (context, [issue = ''], { reason }) =>
+    stopWork(context, issue, reason ?? (await stopReason(context.rest))),
   );
 
   const template = group.command('template').description('print the template of the text');
@@ -94,10 +133,24 @@ function untilOption(usual: string): Option {
   return new Option('--until <point>', description).choices(['plan', 'end']);
 }
 
-async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: number): Promise<void> {
-  const started = await rest.list<Task>('/api/v1/tasks', { kind, limit });
+interface ListOptions {
+  readonly limit: string;
+  readonly search?: string;
+  readonly state?: string;
+  readonly repo?: string;
+}
+
+async function listTasks(
+  { rest, terminal, print }: Context,
+  kind: Kind,
+  options: ListOptions,
+): Promise<void> {
+  const { search: q, state, repo } = options;
+  const limit = Number(options.limit);
+  const filter = { q, state, repository_id: repo && (await findRepository(rest, repo)).id };
+  const started = await rest.list<Task>('/api/v1/tasks', { ...filter, kind, limit });
   // A blocked issue gets its kind only when its work starts.
-  const blocked = (await unfinishedTasks({ rest, terminal })).filter(
+  const blocked = (await unfinishedTasks({ rest, terminal }, filter)).filter(
     (task) => task.is_blocked === true && isBrief(task) === (kind === 'brief'),
   );
   const items = [...blocked, ...started].slice(0, limit);
@@ -107,7 +160,10 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
     pullRequestOf(task),
     task.brief === undefined ? task.title : `${task.title} (${task.brief.text})`,
   ]);
-  const empty = `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
+  const empty =
+    (q ?? state ?? repo) !== undefined
+      ? 'None matches.'
+      : `There is none yet. Create one with \`whoosh ${kind === 'brief' ? 'brief' : 'task'} new TITLE\`.`;
   print(
     items,
     items.length === 0 ? empty : table(['ISSUE', 'STATE', 'PULL REQUEST', 'TITLE'], rows, terminal),
@@ -116,51 +172,6 @@ async function listTasks({ rest, terminal, print }: Context, kind: Kind, limit: 
 
 function isBrief({ labels }: Task): boolean {
   return labels.some((label) => label.toLowerCase() === 'chorus-entrypoint');
-}
-
-function stateOf({
-  brief,
-  stuck,
-  queued,
-  not_started: reason,
-  status,
-  result,
-  pull_request: pull,
-  is_blocked: isBlocked,
-}: Task): string {
-  if (stuck) return 'stuck';
-  if (isBlocked) return 'blocked';
-  if (brief) return words(brief.stage);
-  if (queued) return `queued (position ${queued.position})`;
-  if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
-  return reason && status === 'open' ? 'not started' : words(status);
-}
-
-function pullRequestOf({ pull_request: pull }: Task): string {
-  return pull === null || pull === undefined ? '–' : `#${pull.number} ${pull.state}`;
-}
-
-function taskText(task: Task): string {
-  const { pull_request: pull, result } = task;
-  return [
-    `${nameOf(task)}  ${task.title}`,
-    '',
-    fields([
-      ['state', stateOf(task)],
-      ['queued', task.queued && queuedText(task.queued)],
-      ['attention', holdOf(task)],
-      ['issue', task.url],
-      ['attempt', String(task.attempt)],
-      ['branch', task.branch],
-      ['pull request', pull && `${pull.url} (${pull.state}, CI: ${pull.checks})`],
-      [
-        'last result',
-        result && `${words(result.outcome)}${result.reason === null ? '' : `: ${result.reason}`}`,
-      ],
-      ['council', task.council_id],
-      ['team', task.assigned_team_id],
-    ]),
-  ].join('\n');
 }
 
 interface NewOptions {

@@ -8,7 +8,7 @@ import { decisionText } from '../domain/decision-text.ts';
 import { parseReference } from '../domain/reference.ts';
 import { fields, table } from '../domain/table.ts';
 import { words } from '../domain/words.ts';
-import { findBrief, findTask } from '../rest/find-entity.ts';
+import { findBrief, findTask, stopReason } from '../rest/find-entity.ts';
 import { type Run } from './command.ts';
 
 type Council = councils.CouncilView;
@@ -74,7 +74,7 @@ export function addTeamCommands(program: Command, run: Run): void {
   const stop = group.command('stop').argument('<issue or id>').description('stop it and its agent');
   run(stop, async (context, [name = '']) => {
     const { id } = await findTeam(context, name);
-    const body = { status: 'cancelled', reason: 'an administrator stopped the team' };
+    const body = { status: 'cancelled', reason: await stopReason(context.rest) };
     context.print(
       await context.rest.send('PUT', `/api/v1/teams/${id}/status`, body, randomUUID()),
       'Stopped the team. Its agent ends now.',

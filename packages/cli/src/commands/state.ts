@@ -4,11 +4,12 @@ import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
 import { tokenClaims } from '../connection/token-claims.ts';
 import { type Context } from '../context.ts';
-import { diagnose } from '../domain/diagnose.ts';
+import { diagnose, diagnoseLimited, type Readiness } from '../domain/diagnose.ts';
 import { diagnosisText } from '../domain/diagnosis-text.ts';
 import { fields } from '../domain/table.ts';
 import { attentionOf, countTasks, stagesOf } from '../domain/task-state.ts';
-import { count } from '../domain/words.ts';
+import { count, limitText } from '../domain/words.ts';
+import { findSession, isLimited, type LimitedSession } from '../rest/find-entity.ts';
 import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
 import { type Run } from './command.ts';
 
@@ -27,8 +28,9 @@ export function addStateCommands(program: Command, run: Run): void {
 }
 
 async function showStatus({ rest, terminal, print }: Context): Promise<void> {
-  const [readiness, beat, allAgents, allTasks] = await Promise.all([
-    rest.getHealth<{ status: string; failing?: Record<string, string> }>('/health/ready'),
+  const [readiness, session, beat, allAgents, allTasks] = await Promise.all([
+    rest.getHealth<Readiness>('/health/ready'),
+    findSession(rest),
     rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
     rest.list<agents.AgentView>('/api/v1/agents', { limit: SHOWN_MAX }),
     unfinishedTasks({ rest, terminal }),
@@ -52,10 +54,12 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
       tasks: { ...counts, plans_in_review: plans.length },
       briefs,
       attention,
+      ...(isLimited(session) && { limited_to: session.repositories }),
     },
     fields([
       ['WHOOSH', `${readiness.status === 'ready' ? 'ready' : 'not ready'} at ${rest.connection.url}`],
       ['failing', failing.join('; ')],
+      ['shown', isLimited(session) ? limitText(session.repositories) : undefined],
       ['BACKBEAT', beat.enabled ? tempo : 'disabled'],
       [
         'agents',
@@ -72,7 +76,11 @@ async function showStatus({ rest, terminal, print }: Context): Promise<void> {
 }
 
 async function examine({ rest, terminal, print }: Context): Promise<void> {
-  const findings = diagnose(await observe({ rest, terminal }));
+  // The findings say why, if the session cannot be read.
+  const session = await findSession(rest).catch(() => undefined);
+  const findings = isLimited(session)
+    ? diagnoseLimited(await observeLimited({ rest, terminal }, session))
+    : diagnose(await observe({ rest, terminal }));
   print(findings, diagnosisText(findings));
   const problems = findings.filter(({ state }) => state === 'problem').length;
   if (problems > 0) throw new CliError(EXIT.failed, `${count(problems, 'problem')} found.`);
@@ -107,6 +115,27 @@ async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
     stuck: attentionOf(unfinished),
     rights: connection?.checks ?? [],
     connection,
+  };
+}
+
+async function observeLimited(
+  { rest, terminal }: Pick<Context, 'rest' | 'terminal'>,
+  session: LimitedSession,
+) {
+  const [readiness, beat, all, unfinished] = await Promise.all([
+    rest.getHealth<Readiness>('/health/ready'),
+    rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
+    orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
+    orEmpty(unfinishedTasks({ rest, terminal })),
+  ]);
+  return {
+    url: rest.connection.url,
+    session,
+    readiness,
+    beat,
+    repositories: all.filter(({ removed_at: removedAt }) => removedAt === null),
+    briefs: stagesOf(unfinished),
+    stuck: attentionOf(unfinished),
   };
 }
 

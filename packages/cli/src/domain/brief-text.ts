@@ -2,6 +2,7 @@
 import type { briefs, project, tasks } from '@whoosh/contracts';
 import { type End } from './follow.ts';
 import { withoutMarkup } from './plain-text.ts';
+import { drawGraph } from './step-graph.ts';
 import { fields, table, type TableOptions } from './table.ts';
 import { words } from './words.ts';
 
@@ -94,19 +95,24 @@ function resultText(brief: Brief): string {
   return paragraphs([brief.criteria.map(criterionLine).join('\n'), list('Open', brief.open), cost]);
 }
 
-function stepTable(steps: Brief['steps'], options: TableOptions): string {
-  const rows = steps.map(
-    ({ step, kind, issue, depends_on: after, status, pull_request: pull, title, reason }) => [
+function stepTable(steps: Brief['steps'], { width }: TableOptions): string {
+  const graph = drawGraph(steps);
+  const rows = graph
+    .map(({ step }) => step)
+    .map(({ step, kind, issue, depends_on: after, status, pull_request: pull, title, reason }) => [
       String(step),
       issue === null ? '–' : `#${issue}`,
       after.join(',') || '–',
       kind === 'trial' && status === 'unchanged' ? 'tried' : words(status),
       pull === null ? '–' : `#${pull.number} ${pull.state}`,
       reason === null ? title : `${title} (${reason})`,
-    ],
-  );
+    ]);
   if (rows.length === 0) return '';
-  return table(['STEP', 'ISSUE', 'AFTER', 'STATE', 'PULL REQUEST', 'TITLE'], rows, options);
+  const indent = Math.max(...graph.map(({ row }) => row.length)) + 2;
+  const titles = ['STEP', 'ISSUE', 'AFTER', 'STATE', 'PULL REQUEST', 'TITLE'];
+  const [head = '', ...lines] = table(titles, rows, { width: width && width - indent }).split('\n');
+  const drawn = graph.flatMap(({ row, below }, index) => [row.padEnd(indent) + (lines[index] ?? ''), below]);
+  return [' '.repeat(indent) + head, ...drawn].join('\n').trimEnd();
 }
 
 function criterionLine({ id, status, text }: briefs.CriterionView): string {

@@ -2,7 +2,7 @@
 import type { agents, gateway, gitea, repositories } from '@whoosh/contracts';
 import { type TokenClaims } from '../connection/token-claims.ts';
 import { modelFindings } from './model-findings.ts';
-import { agentName, count } from './words.ts';
+import { agentName, count, limitText } from './words.ts';
 
 export interface Finding {
   readonly check: string;
@@ -53,6 +53,53 @@ export function diagnose(observed: Observed): Finding[] {
     ...settingFindings(health),
     ...otherProblems(health),
     ...deadLetterFinding(observed.deadLetters),
+    ...workFindings(observed),
+  ];
+}
+
+export interface Readiness {
+  readonly status: string;
+  readonly failing?: Readonly<Record<string, string>>;
+}
+
+interface ObservedByLimited extends Pick<Observed, 'url' | 'beat' | 'repositories' | 'briefs' | 'stuck'> {
+  readonly session: gateway.Session;
+  readonly readiness: Readiness;
+}
+
+/** For a person who may read only some repositories. */
+export function diagnoseLimited({ session, readiness, ...observed }: ObservedByLimited): Finding[] {
+  const failing = Object.entries(readiness.failing ?? {}).map(([name, why]) => `${name}: ${why}`);
+  const advice = 'An administrator sees these with `whoosh doctor`.';
+  const until = session.expires_at ? `, valid until ${session.expires_at}` : '';
+  return [
+    readiness.status === 'ready'
+      ? { check: 'gateway', state: 'ok', text: `ready at ${observed.url}` }
+      : {
+          check: 'gateway',
+          state: 'problem',
+          text: `not ready: ${failing.join('; ')}`,
+          advice: 'Tell an administrator.',
+        },
+    {
+      check: 'token',
+      state: 'ok',
+      text: `${session.name}${until}; shows ${limitText(session.repositories ?? [])}`,
+    },
+    beatFinding(observed.beat),
+    ...(observed.repositories.length === 0 ? [] : repositoryFindings(observed.repositories)),
+    ...workFindings(observed),
+    {
+      check: 'not checked',
+      state: 'warning',
+      text: 'services, database, Gitea, coding agent, models and dead letters',
+      advice,
+    },
+  ];
+}
+
+function workFindings(observed: Pick<Observed, 'briefs' | 'stuck'>): Finding[] {
+  return [
     ...(observed.briefs ?? [])
       .filter(({ issue }) => !observed.stuck?.some((held) => held.issue === issue))
       .map(({ issue, text }): Finding => ({ check: issue, state: 'ok', text })),

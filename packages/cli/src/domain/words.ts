@@ -25,3 +25,30 @@ export function duration(ms: number): string {
 export function ago(at: string | null, nowMs: number): string {
   return at === null ? 'never' : `${duration(nowMs - unixMs(at))} ago`;
 }
+
+const NAMES_SHOWN_MAX = 5;
+
+/** What a person sees who is limited to these repositories. */
+export function limitText(repositories: readonly { readonly full_name: string }[]): string {
+  if (repositories.length === 0) return 'no work and no agents, because you may read no repository of WHOOSH';
+  const names = repositories.slice(0, NAMES_SHOWN_MAX).map(({ full_name: name }) => name);
+  const more = repositories.length - names.length;
+  return `only the work and the agents of ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+const CLOCK = new Intl.DateTimeFormat('sv', { timeStyle: 'medium' });
+const DAY = new Intl.DateTimeFormat('sv', { dateStyle: 'short' });
+
+/** The local time, such as `14:05:09`. */
+export function clock(at: string): string {
+  return CLOCK.format(unixMs(at));
+}
+
+export function day(at: string): string {
+  return DAY.format(unixMs(at));
+}
+
+/** Aligns lines with the text behind a {@link clock}. */
+export function indent(text: string): string {
+  return text.replaceAll(/^(?=.)/gm, ' '.repeat('14:05:09  '.length));
+}

@@ -1,5 +1,5 @@
 /** Finds what a user names on the command line. */
-import type { agents, briefs, repositories, tasks } from '@whoosh/contracts';
+import type { agents, briefs, gateway, repositories, taskDetails, tasks } from '@whoosh/contracts';
 import { CliError, EXIT } from '../cli-error.ts';
 import { parseReference, type Reference } from '../domain/reference.ts';
 import { type RestClient } from './rest-client.ts';
@@ -10,12 +10,20 @@ const TASKS_SEARCHED_MAX = 400;
 
 type Repository = repositories.RepositoryView;
 type Task = tasks.TaskView;
+export type LimitedSession = gateway.Session & {
+  readonly repositories: NonNullable<gateway.Session['repositories']>;
+};
 
 export async function findRepository(rest: RestClient, name: string | undefined): Promise<Repository> {
   const all = await rest.list<Repository>('/api/v1/repositories', { limit: REPOSITORIES_MAX });
   const added = all.filter(({ removed_at: removedAt }) => removedAt === null);
   const [only, ...others] = name === undefined ? added : added.filter((one) => isSame(one.full_name, name));
   if (only !== undefined && others.length === 0) return only;
+  if (only === undefined && isLimited(await findSession(rest)))
+    throw new CliError(
+      name === undefined ? EXIT.usage : EXIT.notFound,
+      `WHOOSH has no repository ${name === undefined ? '' : `${name} `}that you may read. Ask an administrator.`,
+    );
   if (name !== undefined)
     throw new CliError(
       EXIT.notFound,
@@ -51,10 +59,35 @@ export async function findBrief(
   { id, brief }: Task,
 ): Promise<briefs.BriefView | undefined> {
   if (brief === undefined) return undefined;
-  return await rest.get<briefs.BriefView>(`/api/v1/briefs/${id}`).catch((error: unknown) => {
-    if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
-    throw error;
-  });
+  return await rest.get<briefs.BriefView>(`/api/v1/briefs/${id}`).catch(unlessMissing);
+}
+
+/** Undefined with an older WHOOSH. */
+export async function findDetails(
+  rest: RestClient,
+  id: string,
+): Promise<taskDetails.TaskDetails | undefined> {
+  return await rest.get<taskDetails.TaskDetails>(`/api/v1/tasks/${id}/details`).catch(unlessMissing);
+}
+
+/** Undefined with an older WHOOSH. */
+export async function findSession(rest: RestClient): Promise<gateway.Session | undefined> {
+  return await rest.get<gateway.Session>('/api/v1/session').catch(unlessMissing);
+}
+
+/** Whether the person sees only some repositories, and nothing about the installation as a whole. */
+export function isLimited(session: gateway.Session | undefined): session is LimitedSession {
+  return session !== undefined && session.repositories !== null && session.role !== 'admin';
+}
+
+/** What the issue says when a person gives no reason. */
+export async function stopReason(rest: RestClient): Promise<string> {
+  return `${(await findSession(rest))?.name ?? 'an administrator'} stopped the work`;
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
+  throw error;
 }
 
 /** The task of an issue, or the one whose pull request has this number. Undefined when there is none yet. */

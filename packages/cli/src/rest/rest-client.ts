@@ -1,8 +1,10 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Connection } from '../connection/connection.ts';
 
 const TIMEOUT_MS = 15_000;
+const STREAM_TIMEOUT_MS = 60_000;
 /** A request that changes nothing is repeated when the gateway is busy or a service restarts. */
 const ATTEMPTS_MAX = 4;
 const RETRY_MS = 1_000;
@@ -22,6 +24,13 @@ interface Body {
 interface Page<Item> {
   readonly items: readonly Item[];
   readonly next_cursor: string | null;
+}
+
+interface RequestParts {
+  readonly body?: object | undefined;
+  readonly key?: string | undefined;
+  readonly lastId?: string | undefined;
+  readonly onEvent?: (event: EventSourceMessage) => void;
 }
 
 type Query = Readonly<Record<string, string | number | undefined>>;
@@ -65,12 +74,22 @@ export class RestClient {
     body?: object,
     key?: string,
   ): Promise<Data> {
-    return (await this.#request(method, path, body, key)).data as Data;
+    return (await this.#request(method, path, { body, key })).data as Data;
   }
 
-  async #request(method: string, path: string, body?: object, key?: string): Promise<Body> {
+  /** Reads an event stream that ends by itself. When the connection breaks, the events so far have been passed on. */
+  async readEvents(
+    path: string,
+    lastId: string | undefined,
+    onEvent: (event: EventSourceMessage) => void,
+  ): Promise<void> {
+    await this.#request('GET', path, { lastId, onEvent });
+  }
+
+  async #request(method: string, path: string, parts: RequestParts = {}): Promise<Body> {
+    const { key } = parts;
     for (let attempt = 1; ; attempt += 1) {
-      const answer = await this.#send(method, path, body, key);
+      const answer = await this.#send(method, path, parts);
       if (answer.status < 300) return answer.body;
       const isRepeatable = method === 'GET' || key !== undefined || answer.status === 429;
       if (attempt === ATTEMPTS_MAX || !isRepeatable || !RETRYABLE.has(answer.status))
@@ -79,26 +98,29 @@ export class RestClient {
     }
   }
 
-  async #send(method: string, path: string, body?: object, key?: string) {
+  async #send(method: string, path: string, { body, key, lastId, onEvent }: RequestParts = {}) {
     const { url, token } = this.connection;
     const headers = {
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
       ...(key !== undefined && { 'idempotency-key': key }),
+      ...(lastId !== undefined && { 'last-event-id': lastId }),
     };
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = AbortSignal.timeout(onEvent ? STREAM_TIMEOUT_MS : TIMEOUT_MS);
     const request = { method, headers, signal, ...(body !== undefined && { body: JSON.stringify(body) }) };
-    const response = await fetch(`${url}${path}`, request).catch((cause: unknown) => {
+    const unanswered = (cause: unknown): never => {
       throw new CliError(
         EXIT.unavailable,
         `${url} does not answer (${reasonOf(cause)}). Check the address, and that WHOOSH runs.`,
         { cause },
       );
-    });
+    };
+    const response = await fetch(`${url}${path}`, request).catch(unanswered);
+    const reading = onEvent && response.ok ? passEvents(response, onEvent) : response.text();
     const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);
     return {
       status: response.status,
-      body: parse(await response.text()),
+      body: parse(await reading.catch(unanswered)),
       retryAfterMs: Number.isFinite(seconds) ? seconds * 1_000 : undefined,
     };
   }
@@ -113,6 +135,12 @@ export class RestClient {
     const advice = status === 401 ? ['Save a valid token with `whoosh connect`.'] : [];
     return new CliError(exitCodeOf(status), [body.error, ...fields, ...advice].join('\n'));
   }
+}
+
+async function passEvents({ body }: Response, onEvent: (event: EventSourceMessage) => void): Promise<string> {
+  const parser = createParser({ onEvent });
+  for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) parser.feed(text);
+  return '';
 }
 
 function exitCodeOf(status: number): number {

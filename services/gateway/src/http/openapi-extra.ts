@@ -109,6 +109,13 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
       parameters: [
         { name: 'agentID', in: 'path', required: true, schema: { type: 'string' } },
         {
+          name: 'follow',
+          in: 'query',
+          required: false,
+          schema: { type: 'boolean', default: true },
+          description: 'With `false`, the stream sends the stored parts and the event `end`, and closes',
+        },
+        {
           name: 'Last-Event-ID',
           in: 'header',
           required: false,

@@ -22,6 +22,7 @@ const END_WAIT_MS = 2_000;
 const RETRY_MS = 2_000;
 /** The maximum delay of a timer. A stream ends then, even if its token is valid for longer, and the client reconnects. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
+const COMPLETE = sseFrame({ event: 'end', data: '{}' });
 const RESET = sseFrame({ event: 'reset', data: '{}' });
 
 export interface SubscribeOptions {
@@ -35,6 +36,8 @@ export interface SubscribeOptions {
   readonly reset: () => void;
   /** Ends the response. The client reconnects. */
   readonly end: () => void;
+  /** Ends the response, and tells the client that it has everything. */
+  readonly complete?: () => void;
 }
 
 /** Where the frames of an event stream come from. */
@@ -57,6 +60,8 @@ export interface EventStreamOptions {
   readonly who: Access;
   /** With `reader`, the source must leave out the frames of other repositories. */
   readonly sourceOf: (request: Request, reader: ReaderRights | undefined) => Promise<FrameSource>;
+  /** The one query parameter of the path, with its value. */
+  readonly parameter: `${string}=${string}`;
   /** Undefined: the stream has no beats. */
   readonly beats?: BeatSubscriber | undefined;
   readonly log: Log;
@@ -76,7 +81,7 @@ export function serveEvents(options: EventStreamOptions): RequestHandler {
     if (limitedSeatOf(principal) !== undefined)
       throw new CallError('permission_denied', 'Agents that WHOOSH has started may not read all events.');
     const after = lastIdOf(request);
-    const beats = wantsBeats(request, options.beats !== undefined) ? options.beats : undefined;
+    const beats = wantsBeats(request, options.parameter) ? options.beats : undefined;
     const rights = (await readRights?.()) ?? ALL_RIGHTS;
     const source = await options.sourceOf(request, readRights && { rights, readRights });
     if (!source.isOpen || options.stopping.aborted)
@@ -149,7 +154,11 @@ class Reader {
       const replay = async (frame: Frame) => this.#sendPatiently(sseFrame(frame));
       const after = wanted.isGone ? undefined : wanted.after;
       const reset = () => this.#send(RESET);
-      cleanups.push(await source.subscribe(live, { after, replay, signal, reset, end: stop }));
+      const complete = () => {
+        if (!this.#response.writableEnded) this.#response.write(COMPLETE);
+        stop();
+      };
+      cleanups.push(await source.subscribe(live, { after, replay, signal, reset, end: stop, complete }));
       if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
     } finally {
       for (const cleanup of cleanups) cleanup();
@@ -227,11 +236,10 @@ function lastIdOf(request: Request): number | undefined {
   return after;
 }
 
-function wantsBeats(request: Request, hasBeats: boolean): boolean {
+function wantsBeats(request: Request, parameter: string): boolean {
   for (const name of Object.keys(request.query)) {
-    if (name === 'beats' && hasBeats) continue;
-    const supported = hasBeats ? 'only the query parameter beats=1' : 'no query parameters';
-    throw new HttpError('invalid_argument', `This path supports ${supported}.`);
+    if (name === parameter.split('=')[0]) continue;
+    throw new HttpError('invalid_argument', `This path supports only the query parameter ${parameter}.`);
   }
   const beats = request.query['beats'];
   return beats === '1' || beats === 'true';

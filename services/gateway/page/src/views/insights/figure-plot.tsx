@@ -24,7 +24,12 @@ export function Swatch({ index }: { index: number }) {
   const { colour = '--busy', dash = [] } = STROKES[index] ?? {};
   return (
     <svg class="swatch" viewBox="0 0 24 8" aria-hidden="true">
-      <path d="M0 4h24" style={{ stroke: `var(${colour})` }} stroke-width="2" stroke-dasharray={dash.join()} />
+      <path
+        d="M0 4h24"
+        style={{ stroke: `var(${colour})` }}
+        stroke-width="2"
+        stroke-dasharray={dash.join()}
+      />
     </svg>
   );
 }
@@ -36,13 +41,20 @@ export function FigurePlot({ figure, lines }: { figure: Figure; lines: readonly 
   const ref = usePlot(
     useCallback((place: HTMLElement) => optionsOf(place, figure, lines, setAt), [figure, lines]),
     useMemo<uPlot.AlignedData>(
-      () => [parts.map((_, index) => index), ...lines.map(({ points }) => points.map((one) => one[figure.key]))],
+      () => [
+        parts.map((_, index) => index),
+        ...lines.map(({ points }) => points.map((one) => one[figure.key])),
+      ],
       [figure, lines],
     ),
   );
   const part = at === undefined ? undefined : parts[at];
   return (
-    <div class="figure-plot" role="img" aria-label={`${figure.title} over time. A table below has the numbers.`}>
+    <div
+      class="figure-plot"
+      role="img"
+      aria-label={`${figure.title} over time. A table below has the numbers.`}
+    >
       <div ref={ref} />
       {part && at !== undefined && (
         <div class={`readout ${at < parts.length / 2 ? 'at-end' : ''}`}>
@@ -71,7 +83,8 @@ function optionsOf(
     const from = parts[index]?.from;
     return from === undefined ? '' : formatDays({ from, to: from });
   };
-  const tick = (value: number): string => (value === 0 ? '0' : formatAmount(unit, value).replace(/\.0+\b/, ''));
+  const tick = (value: number): string =>
+    value === 0 ? '0' : formatAmount(unit, value).replace(/\.0+\b/, '');
   const topOf = (max: number | null): number => Math.max(max ?? 0, unit === 'usd' ? 0.02 : 5) * 1.1;
   const axis = axisStyle(place);
   return {
@@ -85,7 +98,14 @@ function optionsOf(
       y: { range: (_plot, _min, max) => [0, unit === 'share' ? 1 : topOf(max)] },
     },
     axes: [
-      { ...axis, grid: { show: false }, size: 26, space: 64, incrs: WHOLE_STEPS, values: (_plot, all) => all.map(startOf) },
+      {
+        ...axis,
+        grid: { show: false },
+        size: 26,
+        space: 64,
+        incrs: WHOLE_STEPS,
+        values: (_plot, all) => all.map(startOf),
+      },
       { ...axis, size: 52, space: 26, incrs: STEPS[unit], values: (_plot, all) => all.map(tick) },
     ],
     series: [

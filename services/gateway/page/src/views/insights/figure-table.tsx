@@ -7,18 +7,28 @@ export interface FigureRow {
   readonly figures: insights.Figures;
 }
 
-export function FigureTable({ label, first, rows }: { label: string; first: string; rows: readonly FigureRow[] }) {
+export function FigureTable({
+  label,
+  first,
+  rows,
+}: {
+  label: string;
+  first: string;
+  rows: readonly FigureRow[];
+}) {
   return (
     <div class="figure-table" role="group" aria-label={label} tabIndex={0}>
       <table>
         <caption class="unseen">{label}</caption>
         <thead>
           <tr>
-            {[first, 'Merged', 'Closed', 'Share merged', ...FIGURES.slice(1).map(({ title }) => title)].map((title) => (
-              <th key={title} scope="col">
-                {title}
-              </th>
-            ))}
+            {[first, 'Merged', 'Closed', 'Share merged', ...FIGURES.slice(1).map(({ title }) => title)].map(
+              (title) => (
+                <th key={title} scope="col">
+                  {title}
+                </th>
+              ),
+            )}
           </tr>
         </thead>
         <tbody>

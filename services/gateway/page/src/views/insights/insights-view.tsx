@@ -27,7 +27,11 @@ export function InsightsView({ live }: { live: LiveData }) {
   const ended = [...useObservable(live.tasks).values()].filter(({ pull_request: pull }) =>
     ['merged', 'closed'].includes(pull?.state ?? ''),
   ).length;
-  const { data, error, isMissing } = useResource<Insights>(live, `/api/v1/insights?${filters.toString()}`, ended);
+  const { data, error, isMissing } = useResource<Insights>(
+    live,
+    `/api/v1/insights?${filters.toString()}`,
+    ended,
+  );
   return (
     <div class="insights">
       <PageHeader title="Insights" facts={<Facts data={data} query={query} />}>
@@ -35,7 +39,8 @@ export function InsightsView({ live }: { live: LiveData }) {
       </PageHeader>
       {error !== undefined && (
         <p class="refused" role="alert">
-          Cannot load the insights: {error} {isMissing && <a href={addressOf('insights')}>Remove the filters</a>}
+          Cannot load the insights: {error}{' '}
+          {isMissing && <a href={addressOf('insights')}>Remove the filters</a>}
         </p>
       )}
       {data && <Report data={data} query={query} />}
@@ -47,7 +52,11 @@ export function InsightsView({ live }: { live: LiveData }) {
 function Facts({ data, query }: { data: Insights | undefined; query: URLSearchParams }) {
   const remove = (filter: string, name: string | null) =>
     query.has(filter) && (
-      <button type="button" aria-label={`Remove the filter ${name}`} onClick={() => setFilters({ [filter]: '' })}>
+      <button
+        type="button"
+        aria-label={`Remove the filter ${name}`}
+        onClick={() => setFilters({ [filter]: '' })}
+      >
         {name} ×
       </button>
     );
@@ -104,7 +113,9 @@ function Report({ data, query }: { data: Insights; query: URLSearchParams }) {
   const by = query.get('by');
   const groups = by === 'profile' ? data.profiles.length : data.repositories.length;
   const overTime = lines.flatMap(({ name, points }) =>
-    points.toReversed().map((figures) => ({ name: `${by ? `${name}, ` : ''}${formatDays(figures)}`, figures })),
+    points
+      .toReversed()
+      .map((figures) => ({ name: `${by ? `${name}, ` : ''}${formatDays(figures)}`, figures })),
   );
   return (
     <>
@@ -115,7 +126,9 @@ function Report({ data, query }: { data: Insights; query: URLSearchParams }) {
               <Swatch index={index} /> {name}
             </li>
           ))}
-          {groups > lines.length && <li class="hint">These have the most pull requests. Choose another one in the table.</li>}
+          {groups > lines.length && (
+            <li class="hint">These have the most pull requests. Choose another one in the table.</li>
+          )}
         </ul>
       )}
       <div class="figures">
@@ -138,7 +151,12 @@ function Report({ data, query }: { data: Insights; query: URLSearchParams }) {
         <summary>The plots as a table</summary>
         <FigureTable label="Figures over time" first="Period" rows={overTime} />
       </details>
-      <Groups title="Repositories" groups={data.repositories} leftOut={data.left_out.repositories} query={query} />
+      <Groups
+        title="Repositories"
+        groups={data.repositories}
+        leftOut={data.left_out.repositories}
+        query={query}
+      />
       <Groups title="Profiles" groups={data.profiles} leftOut={data.left_out.profiles} query={query} />
       <Notes data={data} />
     </>
@@ -182,15 +200,23 @@ function Groups({ title, groups, leftOut, query }: GroupsProps) {
 function Notes({ data: { total, undated, is_current: isCurrent, definitions } }: { data: Insights }) {
   const apart = [
     total.unfinished_usd > 0 && `${dollars(total.unfinished_usd)} for work that has not ended`,
-    total.other_usd > 0 && `${dollars(total.other_usd)} for planning, answers and the pull requests of people`,
+    total.other_usd > 0 &&
+      `${dollars(total.other_usd)} for planning, answers and the pull requests of people`,
   ].filter(Boolean);
   return (
     <ul class="notes">
-      {!isCurrent && <li role="status">The newest merges or costs may be missing: WHOOSH could not read them yet.</li>}
-      {total.estimated_usd > 0 && <li>≈ marks a cost that contains estimates, for example for an unknown price.</li>}
+      {!isCurrent && (
+        <li role="status">The newest merges or costs may be missing: WHOOSH could not read them yet.</li>
+      )}
+      {total.estimated_usd > 0 && (
+        <li>≈ marks a cost that contains estimates, for example for an unknown price.</li>
+      )}
       {apart.length > 0 && <li>Not in the figures: {apart.join(', and ')}.</li>}
       {undated > 0 && (
-        <li>An earlier release has not stored the end of {plural(undated, 'pull request')}. No period counts them.</li>
+        <li>
+          An earlier release has not stored the end of {plural(undated, 'pull request')}. No period counts
+          them.
+        </li>
       )}
       <li>{definitions.scope}</li>
     </ul>

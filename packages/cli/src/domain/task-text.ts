@@ -1,0 +1,87 @@
+/** A task for the terminal. */
+import type { taskDetails, tasks } from '@whoosh/contracts';
+import { unixMs } from '../unix-ms.ts';
+import { withoutMarkup } from './plain-text.ts';
+import { fields } from './table.ts';
+import { holdOf, nameOf, queuedText } from './task-state.ts';
+import { clock, count, day, duration, indent, words } from './words.ts';
+
+type Task = tasks.TaskView;
+
+const BODY_LINES_MAX = 6;
+
+export function stateOf(task: Task): string {
+  const { brief, stuck, queued, not_started: reason, status, result, pull_request: pull } = task;
+  if (stuck) return 'stuck';
+  if (task.is_blocked) return 'blocked';
+  if (brief) return words(brief.stage);
+  if (queued) return `queued (position ${queued.position})`;
+  if (status === 'completed' && result?.is_answer === true && pull == null) return 'answered';
+  return reason && status === 'open' ? 'not started' : words(task.state ?? status);
+}
+
+export function pullRequestOf({ pull_request: pull }: Task): string {
+  return pull === null || pull === undefined ? '–' : `#${pull.number} ${pull.state}`;
+}
+
+export function timelineText({ at, text, body, url, kind }: taskDetails.TimelineEntry): string {
+  const lines = body?.split('\n').filter((line) => line.trim() !== '') ?? [];
+  const hidden = lines.length - BODY_LINES_MAX;
+  const quote = [
+    ...lines.slice(0, BODY_LINES_MAX),
+    ...(hidden > 0 ? [`(${count(hidden, 'more line')})`] : []),
+  ];
+  const link = url !== undefined && kind === 'pull_request' ? ` ${url}` : '';
+  return [`${clock(at)}  ${text}${link}`, ...quote.map((line) => indent(`│ ${line}`))].join('\n');
+}
+
+/** @param details undefined with an older WHOOSH */
+export function taskText(task: Task, details: taskDetails.TaskDetails | undefined, nowMs: number): string {
+  const { pull_request: pull, result } = task;
+  const last = result && `${words(result.outcome)}${result.reason === null ? '' : `: ${result.reason}`}`;
+  const head = fields([
+    ['state', stateOf(task)],
+    ['queued', task.queued && queuedText(task.queued)],
+    ['attention', details ? undefined : holdOf(task)],
+    ['issue', task.url],
+    ['asked by', task.requested_by],
+    ['attempt', String(task.attempt)],
+    ['elapsed', details && elapsed(details, nowMs)],
+    ['branch', task.branch],
+    ['pull request', pull && `${pull.url} (${pull.state}, CI: ${pull.checks})`],
+    ...(details ? evidenceFields(details.evidence) : [['last result', last] as const]),
+  ]);
+  const parts = details ? [withoutMarkup(details.now), head, wholeTimeline(details)] : [head];
+  return [`${nameOf(task)}  ${task.title}`, ...parts].filter(Boolean).join('\n\n');
+}
+
+function elapsed(
+  { started_at: start, ended_at: end }: taskDetails.TaskDetails,
+  nowMs: number,
+): string | null {
+  return start && duration((end === null ? nowMs : unixMs(end)) - unixMs(start));
+}
+
+function evidenceFields({ head, checks, proof, review, notices }: taskDetails.TaskEvidence) {
+  const older = ({ commit }: { readonly commit: string | null }): string =>
+    commit === null || commit === head ? '' : `, on the earlier commit ${commit.slice(0, 7)}`;
+  const each = checks?.items.map(({ name, status }) => `${name}: ${words(status)}`).join(', ');
+  return [
+    [
+      'checks',
+      checks &&
+        `${checks.verdict === 'none' ? 'the repository has none' : checks.verdict}${each ? ` (${each})` : ''}${older(checks)}`,
+    ],
+    ['proof', proof && words(proof.verdict) + older(proof)],
+    ['review', review && `${words(review.outcome)} by ${review.agent}${older(review)}`],
+    ...notices.map((notice) => ['notice', withoutMarkup(notice)] as const),
+  ] as const;
+}
+
+function wholeTimeline({ timeline, is_timeline_cut: isCut }: taskDetails.TaskDetails): string {
+  const lines = timeline.flatMap((entry, index) => {
+    const before = timeline[index - 1];
+    return [...(before && day(before.at) === day(entry.at) ? [] : [day(entry.at)]), timelineText(entry)];
+  });
+  return [...(isCut ? ['Older entries are left out.'] : []), ...lines].join('\n');
+}
