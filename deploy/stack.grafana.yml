@@ -21,6 +21,7 @@ services:
       - { source: grafana_beat, target: /etc/grafana/dashboards/beat.json }
       - { source: grafana_messages, target: /etc/grafana/dashboards/messages.json }
       - { source: grafana_agents, target: /etc/grafana/dashboards/agents.json }
+      - { source: grafana_insights, target: /etc/grafana/dashboards/insights.json }
       - { source: grafana_services, target: /etc/grafana/dashboards/services.json }
     deploy:
       restart_policy: { condition: any, delay: 2s }
@@ -42,5 +43,7 @@ configs:
   grafana_messages:
     { file: grafana/dashboards/messages.json, name: '${STACK:-whoosh}_grafana_messages_${VERSION}' }
   grafana_agents: { file: grafana/dashboards/agents.json, name: '${STACK:-whoosh}_grafana_agents_${VERSION}' }
+  grafana_insights:
+    { file: grafana/dashboards/insights.json, name: '${STACK:-whoosh}_grafana_insights_${VERSION}' }
   grafana_services:
     { file: grafana/dashboards/services.json, name: '${STACK:-whoosh}_grafana_services_${VERSION}' }

@@ -9,6 +9,7 @@ export interface PanelQuery {
 }
 
 interface Dashboard {
+  readonly templating: { readonly list: readonly { name: string; current: { value?: string } }[] };
   readonly title: string;
   readonly panels: readonly {
     readonly title: string;
@@ -23,12 +24,14 @@ const RATE_INTERVAL = '$__rate_interval';
 /** All queries of all dashboards, as Grafana sends them. */
 export function panelQueries(rateInterval: string): PanelQuery[] {
   return readdirSync(FOLDER).flatMap((file) => {
-    const { title, panels } = JSON.parse(readFileSync(join(FOLDER, file), 'utf8')) as Dashboard;
+    const { title, panels, templating } = JSON.parse(readFileSync(join(FOLDER, file), 'utf8')) as Dashboard;
+    const valueOf = (variable: string) =>
+      templating.list.find(({ name }) => `$${name}` === variable)?.current.value ?? variable;
     return panels.flatMap((panel) =>
       panel.targets.map(({ expr }) => ({
         dashboard: title,
         panel: panel.title,
-        query: expr.replaceAll(RATE_INTERVAL, rateInterval),
+        query: expr.replaceAll(RATE_INTERVAL, rateInterval).replaceAll(/\$\w+/g, valueOf),
       })),
     );
   });
