@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { giteaProblems, repositoryRoot } from '@whoosh/devkit';
 import { Gitea } from '../main-workflow/gitea.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
+import { addModelCall } from '../main-workflow/model-call.ts';
 import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 
@@ -94,9 +95,27 @@ test('adds a repository, orders a task and follows it to the pull request', asyn
   const body = 'Add the file `hello.md`:\n```\nHello!\n```\n';
   const order = ['task', 'new', 'Add a greeting', '--repo', REPOSITORY, '--body-file', '-', '--follow'];
   const { code, out, errors } = await whoosh(order, body);
-  expect([code, errors]).toEqual([0, expect.stringContaining('waiting for')]);
+  expect([code, errors]).toEqual([0, expect.stringContaining('  … ')]);
+  expect(out).toMatch(/^\d\d:\d\d:\d\d +.* pushed /m);
+  expect(out + errors).not.toMatch(/deployment|[0-9a-f]{8}-[0-9a-f]{4}-/i);
   expect(out).toMatch(/The pull request waits for your review: http\S+\/pulls\/\d+\n$/);
 }, 180_000);
+
+test('finds the task, and shows it with the transcript of its agent', async () => {
+  expect((await whoosh(['task', 'list', '--search', 'nothing'])).out).toBe('None matches.\n');
+  const found = await whoosh(['task', 'list', '--search', 'GREETING', '--state', 'in_review']);
+  const [issue = ''] = /^acme\/orders#\d+/m.exec(found.out) ?? [];
+  expect((await whoosh(['task', 'show', issue])).out).toMatch(/is ready\.[^]*^elapsed +\d+[^]* pushed /m);
+  const logs = await whoosh(['task', 'logs', issue]);
+  expect([logs.code, logs.out]).toEqual([
+    0,
+    expect.stringMatching(/^── executor \(builtin\), round 1 ──\n[^]*hello\.md/),
+  ]);
+  const lines = (await whoosh(['task', 'logs', issue, '--json'])).out.trim().split('\n');
+  expect(lines.map((line) => JSON.parse(line) as unknown)).toContainEqual(
+    expect.objectContaining({ role: 'executor', kind: 'diff' }),
+  );
+});
 
 test('tells the history of the task, and why its team was chosen', async () => {
   const [task] = JSON.parse((await whoosh(['task', '--json'])).out) as {
@@ -197,6 +216,50 @@ test('sends a message to the agent, stops the work, and finds no problem', async
   const { code, out } = await whoosh(['doctor']);
   expect([code, out]).toEqual([0, expect.stringMatching(/^ok +coding agent +builtin$/m)]);
 });
+
+test('a person with one repository retries the task, follows its agent, and sees the insights', async () => {
+  const request = { user: 'ann', repositories: [REPOSITORY], may_write: true };
+  const { token } = await suite.rest.post<{ token: string }>('/api/v1/tokens', request);
+  await writeFile(join(suite.directory, 'ann'), token);
+  const ann = (...args: string[]) => whoosh(['--token-file', 'ann', ...args]);
+  const [{ number }] = JSON.parse((await ann('task', '--json')).out) as [{ number: number }];
+  await addModelCall(suite, number);
+  expect((await ann('task', 'retry', `#${number}`)).out).toContain('Started attempt 2.');
+  const { code, out } = await ann('task', 'logs', `#${number}`, '--follow');
+  expect([code, out]).toEqual([
+    0,
+    expect.stringMatching(/^── executor \(builtin\), attempt 2[^]*waits for your review/),
+  ]);
+  await addModelCall(suite, number);
+  const path = `/repos/${REPOSITORY}/pulls/${/(\d+)\n$/.exec(out)?.[1]}/merge`;
+  const developer = new Gitea(gitea.url, await gitea.createToken());
+  // Gitea refuses a merge while it looks for conflicts.
+  await until(
+    () =>
+      developer.send('POST', path, { Do: 'merge' }).then(
+        () => true,
+        () => false,
+      ),
+    { everyMs: 500 },
+  );
+  await expect
+    .poll(async () => (await ann('insights', '--by', 'profile')).out, { timeout: 30_000, interval: 1_000 })
+    .toMatch(/^builtin +1 +1 +50 % +100 % +\d+ (s|min) +\$0\.50$/m);
+  expect(await ann('status')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^shown +only .* of acme\/orders$/m),
+  });
+  expect(await ann('doctor')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/not checked +services, /),
+  });
+  expect(await ann('task', 'show', 'acme/secret#1')).toMatchObject({
+    code: 5,
+    errors: expect.stringContaining('that you may read'),
+  });
+  for (const command of ['repos', 'brief', 'councils', 'teams', 'agents', 'reports', 'tempo'])
+    expect([command, (await ann(command)).code]).toEqual([command, 0]);
+}, 180_000);
 
 test('names the problem, and what to do, when a service is missing', async () => {
   await writeFile(join(suite.directory, 'user-token'), suite.run.file().tokens.user);

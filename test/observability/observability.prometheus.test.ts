@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { insights } from '@whoosh/contracts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { OtlpReceiver, until } from '@whoosh/testkit';
@@ -20,6 +21,7 @@ import {
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { expectTaskTrace, tracingSettings } from '../main-workflow/task-trace.ts';
 import { Collector } from './collector.ts';
+import { addModelCall } from '../main-workflow/model-call.ts';
 import { panelQueries } from './dashboards.ts';
 import { metricsIn } from './metrics-in.ts';
 import { Prometheus, PROMETHEUS_FOLDER } from './prometheus.ts';
@@ -68,6 +70,7 @@ beforeAll(async () => {
   await fleetOnline(whoosh);
   task = await openTask(whoosh);
   const { pull_request: pull } = await pullRequestReady(whoosh, task);
+  await addModelCall(whoosh, task);
   await merge(whoosh, pull.number);
   await teamBecomes(whoosh, task, ['completed'], 60_000);
   const merged = 'sum(whoosh_composer_states_total{status="completed"})';
@@ -150,6 +153,14 @@ test('the metrics of all alerts exist', async () => {
 test('each query of each dashboard has data', async () => {
   expect(panelQueries('1m').length).toBeGreaterThan(50);
   await expect.poll(queriesWithoutData, SAMPLES).toEqual([]);
+});
+
+test('the dashboard has the insights of the REST API', async () => {
+  const { total } = await whoosh.rest.get<insights.Insights>('/api/v1/insights');
+  const headlines = panelQueries('1m').filter(({ query }) => query.startsWith('max(whoosh_insights_'));
+  const read = () =>
+    Promise.all(headlines.map(async ({ query }) => Number((await prometheus.query(query))[0]?.value[1])));
+  await expect.poll(read, SAMPLES).toEqual([1, 1, total.median_seconds_to_merge, total.cost_per_merged_usd]);
 });
 
 test('Prometheus finds a restarted service at its new address', async () => {

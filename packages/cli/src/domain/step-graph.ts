@@ -24,28 +24,30 @@ export interface GraphRow {
 export function drawGraph(steps: readonly Step[]): GraphRow[] {
   const ordered = inOrder(steps);
   /** The step whose line runs down in each column. */
-  const lanes: (number | undefined)[] = [];
+  const lines: (number | undefined)[] = [];
   return ordered.map((step, index) => {
     const isNeeded = (number: number | undefined): boolean =>
       number !== undefined &&
       ordered.slice(index + 1).some(({ depends_on: after }) => after.includes(number));
-    const joined = [...lanes.keys()].filter((lane) => step.depends_on.includes(lanes[lane] ?? 0));
-    const free = [...lanes, undefined].indexOf(undefined);
-    const own = joined.find((lane) => !isNeeded(lanes[lane])) ?? free;
+    const joined = [...lines.keys()].filter((column) => step.depends_on.includes(lines[column] ?? 0));
+    const free = [...lines, undefined].indexOf(undefined);
+    const own = joined.find((column) => !isNeeded(lines[column])) ?? free;
     const [left, right] = [Math.min(own, ...joined), Math.max(own, ...joined)];
-    const cellAt = (lane: number): string => {
-      const side = lane === left ? 0 : lane === right ? 2 : 1;
+    const cellAt = (column: number): string => {
+      const side = column === left ? 0 : column === right ? 2 : 1;
       // A newer WHOOSH can have further states.
-      if (lane === own) return (MARKS as Partial<typeof MARKS>)[step.status] ?? '?';
-      if (joined.includes(lane)) return (isNeeded(lanes[lane]) ? '├┼┤' : '└┴┘').charAt(side);
-      if (lanes[lane] !== undefined) return '│';
-      return lane > left && lane < right ? '─' : ' ';
+      if (column === own) return (MARKS as Partial<typeof MARKS>)[step.status] ?? '?';
+      if (joined.includes(column)) return (isNeeded(lines[column]) ? '├┼┤' : '└┴┘').charAt(side);
+      if (lines[column] !== undefined) return '│';
+      return column > left && column < right ? '─' : ' ';
     };
-    const columns = Array.from({ length: Math.max(lanes.length, own + 1) }, (_, lane) => lane);
-    const row = columns.map((lane) => cellAt(lane) + (lane >= left && lane < right ? '─' : ' ')).join('');
-    lanes[own] = step.step;
-    for (const lane of columns) if (!isNeeded(lanes[lane])) lanes[lane] = undefined;
-    const below = lanes.map((number) => (number === undefined ? '  ' : '│ ')).join('');
+    const columns = Array.from({ length: Math.max(lines.length, own + 1) }, (_, column) => column);
+    const row = columns
+      .map((column) => cellAt(column) + (column >= left && column < right ? '─' : ' '))
+      .join('');
+    lines[own] = step.step;
+    for (const column of columns) if (!isNeeded(lines[column])) lines[column] = undefined;
+    const below = lines.map((number) => (number === undefined ? '  ' : '│ ')).join('');
     return { step, row: row.trimEnd(), below: below.trimEnd() };
   });
 }

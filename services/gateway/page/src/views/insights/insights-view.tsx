@@ -33,7 +33,7 @@ export function InsightsView({ live }: { live: LiveData }) {
     ended,
   );
   return (
-    <div class="insights">
+    <div class="insights" aria-busy={!data && error === undefined}>
       <PageHeader title="Insights" facts={<Facts data={data} query={query} />}>
         <Choices query={query} />
       </PageHeader>
