@@ -5,30 +5,34 @@
 WITH := @sh packages/devkit/with-packages.sh
 NODE := $(WITH) node
 DEVKIT := $(NODE) packages/devkit/src
-LAUNCHER := $(NODE) packages/launcher/src
-MIGRATE := $(LAUNCHER)/commands/migrate.ts
+# With --checkout, the command keeps its data in .whoosh, and reads .env and the variables that the help texts name.
+WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
+MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
 
 run-dev: ## Start everything on this machine, send a Design Brief through it, stay until Ctrl-C
-	$(LAUNCHER)/commands/run-dev.ts
+	$(WHOOSH) up
 
 demo: ## The same without a terminal; ends when the brief is a verified program (DEMO_DEADLINE_SECONDS=240)
-	$(LAUNCHER)/commands/demo.ts
+	$(WHOOSH) up --sample --once
+
+down: ## Stop the dev run of another terminal
+	$(WHOOSH) down
 
 status: ## What runs, whether it can work, and where it is
-	$(LAUNCHER)/commands/status.ts
+	$(WHOOSH) ps
 
 logs: ## Follow what the processes print (SERVICE=council, FOLLOW=false)
-	$(LAUNCHER)/commands/logs.ts
+	$(WHOOSH) logs
 
 reset: ## Forget the data of the dev run
-	$(LAUNCHER)/commands/reset.ts
+	$(WHOOSH) reset
 
 test: export AGENTS ?= pi
 test: export TEST_SUITE = quick
@@ -80,29 +84,28 @@ pack: ## What others install: tarballs of the command whoosh, hlc-ts, raft-ts an
 	$(DEVKIT)/pack.ts
 
 docker: ## Build all images (VERSION=, REGISTRY=, PUSH=true, NODE_IMAGE=, AGENT_PACKAGES=)
-	$(LAUNCHER)/stack/docker.ts
+	$(WHOOSH) stack build
 
 docker-push: ## Build all images and push them (VERSION=, REGISTRY=)
-	$(WITH) env PUSH=true node packages/launcher/src/stack/docker.ts
+	$(WHOOSH) stack build --push
 
 stack-secrets: ## Write the secrets of a stack to deploy/secrets; existing ones stay
-	$(LAUNCHER)/stack/stack-secrets.ts
+	$(WHOOSH) stack secrets
 
 stack-deploy: ## Deploy WHOOSH to this Docker Swarm, or update it, and wait until it runs (STACK=whoosh)
-	$(LAUNCHER)/stack/stack-deploy.ts
+	$(WHOOSH) stack deploy
 
 stack-token: ## Print a token for the page and the API of the stack (ROLE=admin)
-	$(WITH) env WHOOSH_AUTH_JWT_SECRET= WHOOSH_AUTH_JWT_SECRET_FILE=deploy/secrets/jwt_secret \
-		node --env-file-if-exists=.env services/gateway/src/mint-token.ts --user operator --role "$(or $(ROLE),admin)"
+	$(WHOOSH) stack token --role "$(or $(ROLE),admin)"
 
 stack-rm: ## Remove it from the swarm, with its agents (DATA=delete also deletes the volumes)
-	$(LAUNCHER)/stack/stack-rm.ts
+	$(WHOOSH) stack rm
 
 backup: ## Save all data in a new folder (TO=folder, STACK=whoosh for a stack in Docker Swarm)
-	$(LAUNCHER)/backup/backup.ts
+	$(WHOOSH) backup
 
 restore: ## Replace the data with a backup (FROM=folder, TRIAL=true only tries it, FORCE=true deletes existing data, STACK=whoosh)
-	$(LAUNCHER)/backup/restore.ts
+	$(WHOOSH) restore
 
 page: ## Build the web page alone
 	$(DEVKIT)/page.ts

@@ -28,7 +28,7 @@ import {
 } from '../main-workflow/main-workflow.ts';
 import { removeRun, startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 
-const COMMANDS = join(repositoryRoot, 'packages', 'launcher', 'src', 'backup');
+const WHOOSH = join(repositoryRoot, 'packages', 'launcher', 'src', 'main.ts');
 
 let directory: string;
 let backup: string;
@@ -47,7 +47,7 @@ afterAll(async () => {
 /** As `make backup` and `make restore`. */
 async function run(command: 'backup' | 'restore', env: Readonly<Record<string, string>>): Promise<string> {
   const options = { env: { ...process.env, DEV_DIRECTORY: directory, ...env } };
-  const { stdout } = await promisify(execFile)(process.execPath, [join(COMMANDS, `${command}.ts`)], options);
+  const { stdout } = await promisify(execFile)(process.execPath, [WHOOSH, '--checkout', command], options);
   return stdout;
 }
 

@@ -23,9 +23,9 @@ afterAll(async () => {
 });
 
 async function run(command: 'backup' | 'restore', env: Readonly<Record<string, string>>): Promise<string> {
-  const file = join(repositoryRoot, 'packages', 'launcher', 'src', 'backup', `${command}.ts`);
+  const file = join(repositoryRoot, 'packages', 'launcher', 'src', 'main.ts');
   const options = { env: { ...process.env, STACK: stack.name, ...env } };
-  return (await promisify(execFile)(process.execPath, [file], options)).stdout;
+  return (await promisify(execFile)(process.execPath, [file, '--checkout', command], options)).stdout;
 }
 
 test('a restore brings back a removed repository and stops a newer agent, and then a task becomes a pull request', async () => {

@@ -2,3 +2,5 @@
 export { preferredProfile } from './preferred-profile.ts';
 export { readRoleFile, type Role } from './read-roles.ts';
 export { type ProfileSettings, type ProfilesRead, readProfiles } from './read-profiles.ts';
+export { KNOWN_AGENT_NAMES, knownAgent } from './known-agents.ts';
+export { splitCommand } from './split-command.ts';

@@ -33,8 +33,8 @@ An ISSUE is owner/name#7, #7, or the address of the issue or of its pull request
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 unavailable, 4 no permission, 5 not found.
 Completion: source <(whoosh complete bash), also for zsh and fish.`;
 
-/** Runs one command line without the name of the program. Returns the exit code. */
-export async function runProgram(args: readonly string[], terminal: Terminal): Promise<number> {
+/** Runs one command line without the name of the program. Returns the exit code. `addCommands` adds those of the launcher. */
+export async function runProgram(args: readonly string[], terminal: Terminal, addCommands?: (program: Command) => void): Promise<number> {
   const safe: Terminal = {
     ...terminal,
     readInput: () => terminal.readInput(),
@@ -42,7 +42,7 @@ export async function runProgram(args: readonly string[], terminal: Terminal): P
     writeError: (line) => terminal.writeError(plainText(line)),
   };
   try {
-    await createProgram(safe).parseAsync(args, { from: 'user' });
+    await createProgram(safe, addCommands).parseAsync(args, { from: 'user' });
     return EXIT.ok;
   } catch (cause) {
     // The parser has printed its message already.
@@ -52,7 +52,7 @@ export async function runProgram(args: readonly string[], terminal: Terminal): P
   }
 }
 
-function createProgram(terminal: Terminal): Command {
+function createProgram(terminal: Terminal, addCommands?: (program: Command) => void): Command {
   const program = new Command('whoosh')
     .description('Turns issues into the work of AI agents, and shows what they do.')
     .version(version())
@@ -68,6 +68,7 @@ function createProgram(terminal: Terminal): Command {
     .addHelpText('after', FOOTER)
     .exitOverride();
   const run = runner(program, terminal);
+  addCommands?.(program);
   addStateCommands(program, run);
   addAccessCommands(program, run, terminal);
   addGiteaCommands(program, run);

@@ -18,7 +18,7 @@ try {
 await rm(bin, { recursive: true, force: true });
 await mkdir(bin);
 const programs = new Map(services.map((name) => [name, `services/${name}/src/main.ts`]));
-programs.set('whoosh', 'packages/cli/src/main.ts');
+programs.set('whoosh', 'packages/launcher/src/main.ts');
 for (const [name, file] of programs) {
   const program = join(bin, name);
   await writeFile(program, launcher(file));

@@ -55,3 +55,4 @@ export { setupProblems } from './run/setup-problems.ts';
 export { installFromCondaForge } from './servers/conda-forge.ts';
 export { findExecutables, pathFolders } from './servers/executables.ts';
 export { SourceUnavailable } from './servers/program-source.ts';
+export { AGENT_PACKAGES, installPackages } from './agents/install-agent.ts';

@@ -5,6 +5,8 @@ const nextLineEveryMs = 5_000;
 
 export type PrintLine = (line: string) => void;
 
+export const printOnStdout: PrintLine = (line) => void process.stdout.write(`${line}\n`);
+
 /** Writes to standard error, so that the last line of standard output can be read by scripts. */
 export const printOnStderr: PrintLine = (line) => void process.stderr.write(`${line}\n`);
 

@@ -1,10 +1,11 @@
-/** Finds the address of WHOOSH and the token: options, environment, a running `make run-dev`, then the user's file. */
+/** Finds the address of WHOOSH and the token: options, environment, a run in this checkout, then the WHOOSH of `whoosh up` or the user's file. */
 import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { decodeValue } from '@whoosh/stdx/decode-file';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Terminal } from '../terminal.ts';
+import { dataFolder, SAMPLE_DATA } from './data-folder.ts';
 
 export interface Connection {
   readonly url: string;
@@ -35,11 +36,12 @@ export async function findConnection(options: ConnectionOptions, place: Place): 
       source,
     };
   }
-  const found = (await readDevRun(place.directory)) ?? (await readSaved(place));
+  const inCheckout = place.env['WHOOSH_HOME'] ? undefined : await readDevRun(place.directory);
+  const found = inCheckout ?? (await readOwnRun(place)) ?? (await readSaved(place));
   if (found === undefined) {
     throw new CliError(
       EXIT.usage,
-      'The address of WHOOSH is unknown. Run `whoosh connect ADDRESS`, or start a sample with `make run-dev`.',
+      'The address of WHOOSH is unknown. Start WHOOSH on this machine with `whoosh up`, or run `whoosh connect ADDRESS`.',
     );
   }
   return { ...found, token: token ?? found.token };
@@ -70,6 +72,34 @@ async function readDevRun(directory: string): Promise<Connection | undefined> {
     const found = await readPrivate<{ gateway: string; tokens: { admin: string } }>(file);
     if (found !== undefined) return { url: found.gateway, token: found.tokens.admin, source: file };
     if (folder === dirname(folder)) return undefined;
+  }
+}
+
+interface RunFile {
+  readonly gateway: string;
+  readonly tokens: { readonly admin: string };
+  readonly pids: { readonly supervisor: number };
+  readonly started_at: string;
+}
+
+/** The WHOOSH of `whoosh up`, or its sample. A connection that the user has saved since its start has priority. */
+async function readOwnRun(place: Place): Promise<Connection | undefined> {
+  const savedAtMs = (await stat(savedPath(place)).catch(() => undefined))?.mtimeMs ?? 0;
+  for (const folder of ['', SAMPLE_DATA]) {
+    const file = join(dataFolder(place.env), folder, 'dev.json');
+    const run = await readPrivate<RunFile>(file);
+    // After a crash, the file stays, and another program can have the port.
+    if (run !== undefined && isAlive(run.pids.supervisor) && Date.parse(run.started_at) > savedAtMs)
+      return { url: run.gateway, token: run.tokens.admin, source: file };
+  }
+  return undefined;
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
   }
 }
 

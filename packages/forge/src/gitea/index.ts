@@ -5,3 +5,4 @@ export { type GiteaOptions } from './http/requests.ts';
 export { openGitea } from './gitea.ts';
 export { signatureOf } from './domain/signatures.ts';
 export { openGiteaSignIn } from './sign-in/open-sign-in.ts';
+export { networkProblem } from './http/network-problem.ts';

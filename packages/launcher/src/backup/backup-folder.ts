@@ -5,6 +5,7 @@ import { lstat, mkdir, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { PassThrough, Transform, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
+import { flagOrVariable } from '../home/command-line.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type BackupFile, type Manifest, MANIFEST_FILE } from './manifest.ts';
 
@@ -20,7 +21,7 @@ export class NewBackupFolder implements AsyncDisposable {
 
   static async create(path: string): Promise<NewBackupFolder> {
     const folder = new NewBackupFolder(path);
-    if (await exists(path)) throw new Error(`${path} exists already. Choose another name with TO=folder.`);
+    if (await exists(path)) throw new Error(`${path} exists already. Choose another name with ${flagOrVariable('--to', 'TO=folder')}.`);
     await mkdir(dirname(path), { recursive: true });
     await rm(folder.#unfinished, { recursive: true, force: true });
     await mkdir(folder.#unfinished, { mode: 0o700 });
@@ -117,7 +118,7 @@ function spaceError(cause: unknown, path: string): unknown {
   const code = (cause as NodeJS.ErrnoException).code;
   if (code !== 'ENOSPC' && code !== 'EDQUOT') return cause;
   const place = dirname(path);
-  return new Error(`There is no space left for the backup in ${place}. Choose another place with TO=folder`, {
+  return new Error(`There is no space left for the backup in ${place}. Choose another place with ${flagOrVariable('--to', 'TO=folder')}`, {
     cause,
   });
 }

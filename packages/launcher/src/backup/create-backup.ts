@@ -1,5 +1,6 @@
 import { type Writable } from 'node:stream';
 import { STREAMS } from '@whoosh/contracts';
+import { commandLine } from '../home/command-line.ts';
 import { readGiteaServer } from '../run/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { NewBackupFolder } from './backup-folder.ts';
@@ -172,10 +173,10 @@ async function describeDatabase(postgres: Installation['postgres']): Promise<[nu
     '|',
   );
   if (isDirty !== 'f')
-    throw new Error('A migration of this database has failed. Repair it first: see `make migrate-version`.');
+    throw new Error(`A migration of this database has failed. Repair it first: see ${commandLine('migrate')}.`);
   if ((await postgres.query(`select to_regclass('gitea_connection') is null`)) === 't')
     throw new Error(
-      `This database has the schema ${version}, which is too old for a backup. Copy the data folder instead, or migrate first with \`make run-dev\`.`,
+      `This database has the schema ${version}, which is too old for a backup. Copy the data folder instead, or migrate first with ${commandLine('up')}.`,
     );
   const [id = '', connections] = (
     await postgres.query('select id, (select count(*) from gitea_connection) from installation')

@@ -1,4 +1,4 @@
-/** The WHOOSH on this machine: the one of `make run-dev`, with its own servers or with those that the environment names. */
+/** The WHOOSH on this machine: with its own servers or with those that the environment names. */
 import { join } from 'node:path';
 import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
 import { startBacking } from '../run/backing-processes.ts';
@@ -8,9 +8,9 @@ import { type DevSettings, type Env, readDevSettings } from '../run/dev-settings
 import { givenValue } from '../run/given-secrets.ts';
 import { openNatsCredentials } from '../run/nats-credentials.ts';
 import { openSecrets } from '../run/secrets.ts';
-import { runStateFile } from '../run/start-dev-run.ts';
+import { commandLine } from '../home/command-line.ts';
 import { type PrintLine } from '../progress.ts';
-import { runningSupervisor } from '../processes/run-state.ts';
+import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
 import { superviseProcesses } from '../processes/supervisor.ts';
 import { connectAsSetup, type Installation } from './installation.ts';
 import { localPostgresClient } from './local-postgres-client.ts';
@@ -35,10 +35,10 @@ export async function openLocalInstallation({
   const secrets = join(settings.directory, 'secrets');
   const isRunning = (await runningSupervisor(runStateFile(settings.directory))) !== undefined;
   if (isRunning && mustBeStopped)
-    throw new Error('WHOOSH runs. Stop it with Ctrl-C where you have started it.');
+    throw new Error(`WHOOSH runs. Stop it first with ${commandLine('down')}.`);
   const run = isRunning ? await readDevFile(settings.directory) : undefined;
   if (isRunning && run === undefined) throw new Error('WHOOSH is starting. Try again when it runs.');
-  const servers = run ?? (await startServers(settings, secrets, resources, print));
+  const servers = run ?? (await startServers(settings, resources, print));
   const nats = await connectAsSetup(servers.nats, {
     user: env['NATS_USER'],
     password: await givenValue(env, 'NATS_PASSWORD'),
@@ -59,13 +59,14 @@ export async function openLocalInstallation({
 
 type Servers = Pick<DevFile, 'nats' | 'nats_passwords' | 'database_url'>;
 
-async function startServers(
+/** Starts the database and NATS of a stopped WHOOSH. */
+export async function startServers(
   settings: DevSettings,
-  secretsDirectory: string,
   resources: AsyncDisposableStack,
   print: PrintLine,
 ): Promise<Servers> {
   const { directory, dataDirectory, external } = settings;
+  const secretsDirectory = join(directory, 'secrets');
   const supervisor = resources.use(
     await superviseProcesses({
       stateFile: runStateFile(directory),
@@ -86,7 +87,6 @@ async function startServers(
   };
 }
 
-/** Of the server that the environment names. */
 function databaseAddress(env: Env): string {
   return databaseConfig(readEnv(envSchema(databaseEnv), env)).sessionUrl.reveal();
 }

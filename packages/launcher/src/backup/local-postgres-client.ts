@@ -63,8 +63,8 @@ async function withTrustedCertificates(
 
 function missing(wanted: string): string {
   return (
-    `No usable ${PROGRAMS.join(', ')} for ${wanted} was found. Install them from apt.postgresql.org or conda-forge, as docs/OPERATIONS.md ` +
-    `explains, or set POSTGRES_BIN to their folder. The npm package with the embedded server does not contain them.`
+    `No usable ${PROGRAMS.join(', ')} for ${wanted} was found. Install them from apt.postgresql.org or conda-forge, ` +
+    `or set POSTGRES_BIN to their folder. The npm package with the embedded server does not contain them.`
   );
 }
 

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { STREAMS } from '@whoosh/contracts';
+import { commandLine, flagOrVariable } from '../home/command-line.ts';
 import { readGiteaServer, writeGiteaServer } from '../run/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { checkFiles } from './backup-folder.ts';
@@ -63,10 +64,11 @@ export async function restoreBackup(
 ): Promise<void> {
   const { postgres, secretKey, dataDirectory } = installation;
   const { force, print } = options;
+  const forceFlag = flagOrVariable('--force', 'FORCE=true');
   await requireOwnDatabase(postgres);
   if (dataDirectory !== undefined) await requireSameGitea(dataDirectory, manifest);
   if (!force && (await hasData(postgres)))
-    throw new Error('This installation has data. FORCE=true deletes it and restores the backup.');
+    throw new Error(`This installation has data. ${forceFlag} deletes it and restores the backup.`);
   const services = await installation.stopServices?.();
   try {
     await requireNoServices(postgres);
@@ -77,7 +79,7 @@ export async function restoreBackup(
   } catch (cause) {
     if (!(cause instanceof NothingChanged)) {
       throw new Error(
-        'The restore is incomplete. Do not start WHOOSH. Run `make restore` again with FORCE=true',
+        `The restore is incomplete. Do not start WHOOSH. Restore again with ${forceFlag}`,
         { cause },
       );
     }
@@ -140,7 +142,7 @@ async function requireSameGitea(dataDirectory: string, { gitea_server: saved }: 
   const present = await readGiteaServer(dataDirectory);
   if (saved === undefined || present === undefined || saved === present) return;
   throw new Error(
-    `This backup has the data of ${saved}, but the last run used ${present}. Run \`make run-dev\` with the server of the backup first, or set DEV_DIRECTORY to a new folder.`,
+    `This backup has the data of ${saved}, but the last run used ${present}. Run ${commandLine('up')} with the server of the backup first, or set ${flagOrVariable('WHOOSH_HOME', 'DEV_DIRECTORY')} to a new folder.`,
   );
 }
 

@@ -1,24 +1,34 @@
-/** `make logs`: what all processes of the dev run print, or one of them (`SERVICE=council`), as it comes. */
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { spawn } from 'node:child_process';
-import { readDevSettings } from '../run/dev-settings.ts';
-import { loadEnvironment } from '../files/load-environment.ts';
+import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { CliError, EXIT } from '@whoosh/cli/error';
+import { readSwitch } from '@whoosh/config';
+import { commandLine } from '../home/command-line.ts';
+import { findRunningHome, type HomeOptions } from '../home/home.ts';
 
-const directory = join(readDevSettings(loadEnvironment()).directory, 'logs');
-const wanted = process.env['SERVICE'] ?? '';
-const all = (existsSync(directory) ? readdirSync(directory) : []).filter((name) => name.endsWith('.log'));
-const files = all.filter((name) => name.startsWith(wanted));
-if (files.length === 0) {
-  const names = all.map((name) => name.replace('.log', '')).join(', ');
-  console.error(
-    all.length === 0
-      ? 'There are no logs yet. `make run-dev` writes them.'
-      : `There is no log of ${wanted}. SERVICE can be: ${names}.`,
-  );
-  process.exit(1);
+interface Options extends HomeOptions {
+  readonly args: readonly string[];
+  readonly follow?: boolean;
+  readonly tail: string;
 }
-const follow = process.env['FOLLOW'] === 'false' ? [] : ['-F'];
-const tail = spawn('tail', ['-n', '40', ...follow, ...files], { cwd: directory, stdio: 'inherit' });
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => tail.kill(signal));
-tail.once('close', () => process.exit(0));
+
+export async function logs(options: Options): Promise<void> {
+  const home = await findRunningHome(options);
+  if (!/^\d{1,9}$/.test(options.tail)) throw new CliError(EXIT.usage, '--tail is a number of lines.');
+  const wanted = home.isCheckout ? [process.env['SERVICE'] ?? ''] : options.args;
+  const follows = home.isCheckout ? readSwitch(process.env, 'FOLLOW', true) : options.follow;
+  const directory = join(home.directory, 'logs');
+  const all = (await readdir(directory).catch(() => [])).filter((name) => name.endsWith('.log'));
+  if (all.length === 0) throw new Error(`There are no logs yet. ${commandLine('up')} writes them.`);
+  const unknown = wanted.find((service) => !all.some((name) => name.startsWith(service)));
+  if (unknown !== undefined) {
+    const names = all.map((name) => name.replace('.log', '')).join(', ');
+    throw new Error(`There is no log of ${unknown}. The service can be: ${names}.`);
+  }
+  const files = all.filter((name) => wanted.length === 0 || wanted.some((each) => name.startsWith(each)));
+  const args = ['-n', options.tail, ...(follows === true ? ['-F'] : []), ...files];
+  const tail = spawn('tail', args, { cwd: directory, stdio: ['ignore', 'inherit', 'inherit'] });
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => tail.kill(signal));
+  await once(tail, 'close');
+}

@@ -1,26 +1,32 @@
-/**
- * `make migrate*`: the migration command of the database package, with the environment of `.env` and,
- * while a dev run is at work and no database is named, with the database of that run.
- */
-import { spawnSync } from 'node:child_process';
+/** Runs the migration command of the database package, with the database of the settings or of the data folder. */
 import { join } from 'node:path';
-import { readDevFile } from '../run/dev-file.ts';
-import { readDevSettings } from '../run/dev-settings.ts';
-import { loadEnvironment } from '../files/load-environment.ts';
+import { startServers } from '../backup/local-installation.ts';
+import { findHome, type HomeOptions, loadSettings } from '../home/home.ts';
 import { repositoryRoot } from '../paths.ts';
+import { runInherited } from '../processes/run-program.ts';
+import { printOnStderr } from '../progress.ts';
+import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
+import { readRunningDevFile } from '../run/dev-file.ts';
+import { readDevSettings } from '../run/dev-settings.ts';
 
-const env = loadEnvironment();
-const { directory, external } = readDevSettings(env);
-const running = external.database ? undefined : await readDevFile(directory);
-const database = running?.database_url ?? undefined;
-const needsDatabase = process.argv[2] !== 'create';
-if (needsDatabase && !external.database && database === undefined) {
-  console.error('Which database? Set WHOOSH_DATABASE_URL or its parts, or start `make run-dev` first.');
-  process.exit(1);
+export async function migrate(options: HomeOptions & { readonly args: readonly string[] }): Promise<void> {
+  const home = await findHome(options);
+  const env = loadSettings(home);
+  const settings = readDevSettings(env);
+  const [action = 'up', ...rest] = options.args;
+  if (action === 'create' && !home.isCheckout) throw new Error('The action is up, down, version or force.');
+  await using resources = new AsyncDisposableStack();
+  let own = {};
+  if (action !== 'create' && !settings.external.database) {
+    const dataDirectory = await lastDataDirectory(home.directory);
+    if ((await readGiteaServer(dataDirectory)) === undefined)
+      throw new Error('Which database? Set WHOOSH_DATABASE_URL or its parts, or start WHOOSH first.');
+    // A failed migration stops each start, so its repair must work without one.
+    const servers =
+      (await readRunningDevFile(home.directory)) ??
+      (await startServers({ ...settings, dataDirectory }, resources, printOnStderr));
+    own = { WHOOSH_DATABASE_URL: servers.database_url };
+  }
+  const program = join(repositoryRoot, 'packages', 'db', 'src', 'main.ts');
+  await runInherited([program, action, ...rest], { ...env, ...own });
 }
-const { status } = spawnSync(
-  process.execPath,
-  [join(repositoryRoot, 'packages', 'db', 'src', 'main.ts'), ...process.argv.slice(2)],
-  { stdio: 'inherit', env: { ...env, ...(database === undefined ? {} : { WHOOSH_DATABASE_URL: database }) } },
-);
-process.exit(status ?? 1);

@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { type UnprivilegedUser } from './unprivileged-user.ts';
 
@@ -35,4 +36,11 @@ export async function runProgram(
     const reason = output === '' ? (cause as Error).message : output;
     throw new Error(`${file} ${args.slice(0, 3).join(' ')} failed: ${reason}`, { cause });
   }
+}
+
+/** Runs a program of WHOOSH that prints its own result. Throws when it fails. */
+export async function runInherited(args: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
+  const [code] = (await once(child, 'close')) as [number | null];
+  if (code !== 0) throw new Error('The command has failed.');
 }

@@ -1,8 +1,9 @@
 /**
- * The file with the running processes of a state directory. The supervisor writes it; the next start, `make status` and
- * `make reset` read it. It identifies each process by pid and start time.
+ * The file with the running processes of a state directory. The supervisor writes it; the next start, `whoosh ps` and
+ * `whoosh down` read it. It identifies each process by pid and start time.
  */
 import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { stopProcessGroup } from './stop-process-group.ts';
 import { identityOf, isRunning, type ProcessIdentity } from './process-identity.ts';
 
@@ -12,6 +13,10 @@ export interface RunState {
     readonly name: string;
     readonly signal: NodeJS.Signals;
   })[];
+}
+
+export function runStateFile(directory: string): string {
+  return join(directory, 'run.json');
 }
 
 export async function readRunState(file: string): Promise<RunState | undefined> {

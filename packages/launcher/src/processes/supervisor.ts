@@ -4,6 +4,7 @@
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { commandLine } from '../home/command-line.ts';
 import { withFileLock } from '../files/file-lock.ts';
 import { stopAgentsWhenOrphaned } from './stop-when-orphaned.ts';
 import { printOnStderr, type PrintLine } from '../progress.ts';
@@ -39,7 +40,7 @@ export async function superviseProcesses(options: SupervisorOptions): Promise<Su
   // Only one of two simultaneous starts may succeed.
   const ended = await withFileLock(`${stateFile}.lock`, async () => {
     const other = await runningSupervisor(stateFile);
-    if (other !== undefined) throw new AlreadyRunning(`A run is at work here already (pid ${other.pid}).`);
+    if (other !== undefined) throw new AlreadyRunning(`A run is at work here already (pid ${other.pid}). ${commandLine('ps')} shows it, and ${commandLine('down')} ends it.`);
     const names = await stopOrphanedProcesses(stateFile);
     await supervisor.writeState();
     return names;

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { commandLine, flagOrVariable } from '../home/command-line.ts';
 import { removeGiteaData } from '../servers/gitea/gitea-data.ts';
 import { removeEmbeddedPostgresData } from '../servers/postgres/postgres-data.ts';
 import { type PrintLine } from '../progress.ts';
@@ -12,7 +13,7 @@ import { readIfExists } from '../files/read-if-exists.ts';
 import { type DevSettings } from './dev-settings.ts';
 
 const SAMPLE = 'the sample Gitea server';
-const OF_PAGE = 'the Gitea server that was connected on the page';
+export const OF_PAGE = 'the Gitea server that was connected on the page';
 /** Has the data of all Gitea servers except the first one, which is in the state directory itself. */
 const OTHER_SERVERS = 'servers';
 /** In the state directory. Has the path of the data folder that the last run used. */
@@ -50,15 +51,16 @@ async function chooseDataDirectory(settings: Chosen, print: PrintLine): Promise<
   }
   if (external.database) {
     throw new Error(
-      `Your database has the data of ${first}. Set WHOOSH_DATABASE_* to an empty database for ${wanted}, and DEV_DIRECTORY to another folder`,
+      `Your database has the data of ${first}. Set WHOOSH_DATABASE_* to an empty database for ${wanted}, and ${flagOrVariable('WHOOSH_HOME', 'DEV_DIRECTORY')} to another folder`,
     );
   }
-  print(`This run has its own data. The data of ${first} stays until \`make reset\`.`);
   const data = join(
     directory,
     OTHER_SERVERS,
     hasSample ? 'sample' : external.gitea === undefined ? 'page' : encodeURIComponent(wanted),
   );
+  if (data !== (await lastDataDirectory(directory)))
+    print(`This run has its own data. The data of ${first} stays until ${commandLine('reset')}.`);
   await writeGiteaServer(data, wanted);
   return data;
 }
@@ -73,6 +75,10 @@ export async function readGiteaServer(dataDirectory: string): Promise<string | u
 export async function writeGiteaServer(dataDirectory: string, server: string): Promise<void> {
   await mkdir(dataDirectory, { recursive: true });
   await writeFile(join(dataDirectory, SERVER_FILE), `${server}\n`);
+}
+
+export async function hasSampleData(directory: string): Promise<boolean> {
+  return (await readGiteaServer(directory)) === SAMPLE || existsSync(join(directory, OTHER_SERVERS, 'sample'));
 }
 
 /** All data folders of a state directory. */

@@ -2,9 +2,12 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '../files/private-file.ts';
+import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
 
 export interface DevFile {
   readonly gateway: string;
+  /** The address for people on other machines. */
+  readonly public_url?: string;
   readonly nats: string;
   /** By the name of the NATS user. `operator` is for tools. Empty when the user provides the server. */
   readonly nats_passwords: Readonly<Record<string, string>>;
@@ -42,6 +45,17 @@ export async function readDevFile(directory: string): Promise<DevFile | undefine
   } catch {
     return undefined;
   }
+}
+
+/** Undefined while the run starts, and for the file that a killed run has left. */
+export async function readRunningDevFile(directory: string): Promise<DevFile | undefined> {
+  const [supervisor, file] = [await runningSupervisor(runStateFile(directory)), await readDevFile(directory)];
+  return supervisor !== undefined && file?.pids['supervisor'] === supervisor.pid ? file : undefined;
+}
+
+/** Opens the page as an administrator, also from another machine, until the token expires. */
+export function adminLink({ public_url: publicUrl, gateway, tokens }: DevFile): string {
+  return `${publicUrl ?? gateway}/#token=${tokens.admin}`;
 }
 
 export async function writeDevFile(directory: string, content: DevFile): Promise<void> {

@@ -27,6 +27,8 @@ export interface DevSettings {
   };
   /** Starts a Gitea server with sample repositories. Otherwise the environment or an administrator connects a Gitea server. */
   readonly hasSample: boolean;
+  /** WHOOSH does real work for a team. It needs one pulse, and registers webhooks only at an address that the settings name. */
+  readonly isForTeam?: boolean;
   /** Returns the address that the services use in place of Gitea's own. Tests put a proxy there. */
   readonly reachGitea?: (url: string) => Promise<string>;
   /** The user's environment. Its values have priority over the defaults of the run. */
@@ -86,6 +88,11 @@ export function readDevSettings(env: Env): DevSettings {
   }
   if (problems.length > 0) throw new DevSettingsError(problems.join('\n'));
   return settings;
+}
+
+/** The address at which programs of this machine reach the gateway. */
+export function gatewayUrl({ gatewayHost: host }: Pick<DevSettings, 'gatewayHost'>, port: number): string {
+  return `http://${host === '0.0.0.0' || host === '[::]' ? '127.0.0.1' : host}:${port}`;
 }
 
 /** True when the variable or its `_FILE` form has a value. */

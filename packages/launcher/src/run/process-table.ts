@@ -6,7 +6,7 @@ import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { repositoryRoot } from '../paths.ts';
 import { type ProcessSpec } from '../processes/supervised-process.ts';
-import { given, type DevSettings } from './dev-settings.ts';
+import { gatewayUrl, given, type DevSettings } from './dev-settings.ts';
 import { type NatsCredentials, natsVariables } from './nats-credentials.ts';
 import { type DevSecrets } from './secrets.ts';
 import { workDirectory } from './work-directory.ts';
@@ -54,7 +54,7 @@ export function serviceStages(
     const own = service.service === 'agent-sim' ? service.secrets : { ...call, ...service.secrets };
     return serviceSpec({ ...service, secrets: own }, settings, addresses);
   };
-  const gateway = `http://127.0.0.1:${addresses.gatewayPort}`;
+  const gateway = gatewayUrl(settings, addresses.gatewayPort);
   const jwt = { WHOOSH_AUTH_JWT_SECRET: secrets.jwt_secret.file };
   const webhook = { WHOOSH_GITEA_WEBHOOK_TOKEN: secrets.webhook_token.file };
   const gitea = {
@@ -79,7 +79,7 @@ export function serviceStages(
         values: {
           ...gitea.values,
           WHOOSH_SIGN_IN_DEFAULT_URL: gateway,
-          WHOOSH_GITEA_WEBHOOK_URL: `${gateway}${webhookPath(settings)}`,
+          ...webhookUrl(settings, gateway),
           // On the user's own Gitea, one token serves both the monitor and the user who opens the brief.
           WHOOSH_GITEA_ACCEPT_OWN_LABELS: String(!settings.hasSample),
           ...(settings.hasSample && { WHOOSH_GITEA_ACCOUNT: 'bot' }),
@@ -91,7 +91,7 @@ export function serviceStages(
     gateway: [
       spec({
         ...plain('gateway'),
-        values: { WHOOSH_SERVER_ALLOWED_ORIGINS: gateway, ...gitea.values },
+        values: { WHOOSH_SERVER_ALLOWED_ORIGINS: allowedOrigins(settings, gateway), ...gitea.values },
         // This port differs from the configured one when another program uses that.
         fixed: { WHOOSH_SERVER_LISTEN_ADDR: `${settings.gatewayHost}:${addresses.gatewayPort}` },
         secrets: {
@@ -168,9 +168,16 @@ function pulse(index: number, settings: DevSettings, secrets: DevSecrets, { raft
   };
 }
 
-/** The path of the gateway's webhook endpoint. The user's environment can change it. */
-function webhookPath({ env }: DevSettings): string {
-  return env['WHOOSH_GITEA_WEBHOOK_PATH'] || '/webhooks/gitea';
+/** The team's Gitea cannot reach the loopback address of this machine. Without a webhook, the monitor only polls. */
+function webhookUrl({ env, isForTeam }: DevSettings, gateway: string): Record<string, string> {
+  const base = isForTeam === true ? env['WHOOSH_PUBLIC_URL']?.replace(/\/+$/, '') : gateway;
+  const path = env['WHOOSH_GITEA_WEBHOOK_PATH'] || '/webhooks/gitea';
+  return base ? { WHOOSH_GITEA_WEBHOOK_URL: `${base}${path}` } : {};
+}
+
+function allowedOrigins({ env }: DevSettings, gateway: string): string {
+  const addresses = [gateway, env['WHOOSH_PUBLIC_URL'] ?? ''];
+  return addresses.flatMap((address) => URL.parse(address)?.origin ?? []).join(',');
 }
 
 function beatArguments(settings: DevSettings, node: string): string[] {

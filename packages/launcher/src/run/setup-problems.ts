@@ -1,12 +1,12 @@
 /** The user's coding agents, and what would stop them: a missing program. */
 import { programProblem } from '@whoosh/agent-profiles/program';
-import { readProfiles } from '@whoosh/agent-profiles/read';
+import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
 import { readTextFile } from '@whoosh/config';
 import { isInstalled } from '@whoosh/lifecycle';
 import { checkRoleFiles } from '../stack/read-role-files.ts';
 import { type Env } from './dev-settings.ts';
 
-function profilesOf(env: Env) {
+export function profilesOf(env: Env): Promise<ProfilesRead> {
   const { WHOOSH_AGENTS_FILE: file } = env;
   return Promise.try(() =>
     file ? readProfiles(env, readTextFile(file), file) : readProfiles(env, env['WHOOSH_AGENTS']),

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
+import { commandLine } from '../home/command-line.ts';
 
 /** The path is a secret. */
 const PATH_BYTES = 12;
@@ -23,7 +24,7 @@ export async function startSignInLink(target: () => string): Promise<SignInLink>
       'referrer-policy': 'no-referrer',
       ...(isKnown && { location: target() }),
     });
-    response.end(isKnown ? undefined : 'Not found. `make status` prints the address of the page.\n');
+    response.end(isKnown ? undefined : `Not found. ${commandLine('ps')} prints the address of the page.\n`);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,16 +1,17 @@
 /** Starts all of WHOOSH on one machine, restarts processes that crash, and stops them in reverse order. */
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePort, freePortNear } from '../servers/free-port.ts';
 import { natsServerBinary } from '../servers/nats/nats-server-binary.ts';
 import { repositoryRoot } from '../paths.ts';
 import { withProgress, type PrintLine } from '../progress.ts';
+import { runStateFile } from '../processes/run-state.ts';
 import { superviseProcesses, type Supervisor } from '../processes/supervisor.ts';
 import { startBacking, type Backing } from './backing-processes.ts';
 import { buildPage } from './build-page.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { devFilePath, writeDevFile, type DevFile } from './dev-file.ts';
-import { type DevSettings } from './dev-settings.ts';
+import { type DevSettings, gatewayUrl } from './dev-settings.ts';
 import { givenValue, sampleEnvironment, withGivenSecrets } from './given-secrets.ts';
 import {
   adminAddress,
@@ -29,7 +30,9 @@ import { signJwt } from './sign-jwt.ts';
 import { startSignInLink } from './sign-in-link.ts';
 
 const tokenLifetimeSeconds = 24 * 60 * 60;
-const tokenRenewalMs = 6 * 60 * 60 * 1_000;
+const tokenRenewalMs = 60 * 60 * 1_000;
+/** Timers stand still while a laptop sleeps, so the wall clock decides about a renewal. */
+const renewalCheckMs = 5_000;
 
 export interface DevRun extends AsyncDisposable {
   readonly supervisor: Supervisor;
@@ -67,10 +70,6 @@ export async function startDevRun(
   }
 }
 
-export function runStateFile(directory: string): string {
-  return join(directory, 'run.json');
-}
-
 async function startEverything(
   supervisor: Supervisor,
   chosen: DevSettings,
@@ -87,11 +86,11 @@ async function startEverything(
   print(settings.hasSample ? 'Starting broker, database and Gitea' : 'Starting broker and database');
   const credentials = await openNatsCredentials(secretsDirectory);
   const backing = await startBacking(supervisor, settings, secrets, credentials, print);
-  const gatewayPort = await freePortNear(settings.gatewayPort);
+  const gatewayPort = await freePortNear(settings.gatewayPort, settings.gatewayHost);
   if (gatewayPort !== settings.gatewayPort) {
     print(`  ! port ${settings.gatewayPort} is taken by another program; the gateway takes ${gatewayPort}`);
   }
-  const raftPorts = await Promise.all(Array.from({ length: settings.pulses }, () => freePort()));
+  const raftPorts = await Promise.all(Array.from({ length: await countPulses(settings) }, () => freePort()));
   const natsCredentials = settings.external.nats === undefined ? credentials : undefined;
   const gitea = backing.gitea && ((await settings.reachGitea?.(backing.gitea)) ?? backing.gitea);
   const stages = serviceStages(settings, secrets, {
@@ -131,14 +130,18 @@ async function startEverything(
   await writePrometheusConfig(settings.directory, await givenValue(settings.env, 'WHOOSH_METRICS_TOKEN'));
   await writeFiles();
   // A restarted process has another admin address, and tokens expire after a day.
+  let renewedAtMs = Date.now();
   const renew = async (): Promise<void> => {
+    renewedAtMs = Date.now();
     current = await describe();
     // A process that does not run keeps its last address. Otherwise the alert ServiceDown would end.
     prometheusTargets = { ...prometheusTargets, ...current.admin };
     await writeFiles();
   };
   supervisor.onRecovery = () => void renew().catch(() => {});
-  const renewal = setInterval(() => void renew().catch(() => {}), tokenRenewalMs);
+  const renewal = setInterval(() => {
+ if (Date.now() - renewedAtMs > tokenRenewalMs) void renew().catch(() => {});
+ }, renewalCheckMs);
   return {
     supervisor,
     operatorToken: settings.hasSample ? secrets.gitea_token.value : undefined,
@@ -153,6 +156,13 @@ async function startEverything(
       await supervisor.stop();
     },
   };
+}
+
+/** One machine needs only one pulse. Stored logs keep all their pulses, because a single log can lack committed entries. */
+async function countPulses({ isForTeam, env, pulses, dataDirectory }: DevSettings): Promise<number> {
+  if (isForTeam !== true || env['DEV_PULSES']) return pulses;
+  const names = await readdir(join(dataDirectory, 'pulse')).catch(() => []);
+  return Math.max(1, names.filter((name) => /^pulse-\d$/.test(name)).length);
 }
 
 async function startStages(
@@ -223,7 +233,8 @@ function devFile({
   supervisor,
   startedAt,
 }: Described): DevFile {
-  const gateway = `http://127.0.0.1:${gatewayPort}`;
+  const gateway = gatewayUrl(settings, gatewayPort);
+  const publicUrl = settings.env['WHOOSH_PUBLIC_URL']?.replace(/\/+$/, '');
   const issuedAt = Math.floor(Date.now() / 1_000);
   const token = (user_id: string, role: 'admin' | 'user'): string =>
     signJwt(secrets.jwt_secret.value, { user_id, role }, { issuedAt, lifetime: tokenLifetimeSeconds });
@@ -232,6 +243,7 @@ function devFile({
   );
   return {
     gateway,
+    ...(publicUrl && { public_url: publicUrl }),
     nats: backing.nats,
     nats_passwords: Object.fromEntries(
       Object.entries(natsCredentials?.passwords ?? {}).map(([user, { value }]) => [user, value]),
@@ -243,7 +255,7 @@ function devFile({
     cluster: settings.cluster,
     page_url: pageUrl,
     tokens: {
-      admin: token('dev-admin', 'admin'),
+      admin: token(settings.isForTeam === true ? 'operator' : 'dev-admin', 'admin'),
       user: token('dev-user', 'user'),
       service: secrets.service_token.value,
       gitea: (settings.hasSample ? secrets.gitea_dev_token : secrets.gitea_token).value,

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, relative } from 'node:path';
 import { repositoryRoot } from '../paths.ts';
@@ -11,7 +12,9 @@ import { type DevSettings } from './dev-settings.ts';
 export function workDirectory({ directory, env }: Pick<DevSettings, 'directory' | 'env'>): string {
   const given = env['WHOOSH_WORK_DIR'];
   if (given !== undefined && given !== '') return given;
-  if (relative(repositoryRoot, directory).startsWith('..')) return join(directory, 'work');
+  // An installed `whoosh` can also use the `.whoosh` of a checkout.
+  const isInCheckout = !relative(repositoryRoot, directory).startsWith('..') || existsSync(join(directory, '..', '.git'));
+  if (!isInCheckout) return join(directory, 'work');
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 12);
   return join(homedir(), '.local/state/whoosh', `dev-${name}`);
 }

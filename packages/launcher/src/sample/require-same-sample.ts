@@ -1,4 +1,5 @@
 import pg from 'pg';
+import { commandLine } from '../home/command-line.ts';
 import { type Backing } from '../run/backing-processes.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -19,7 +20,7 @@ export async function requireSameSample({ databaseUrl, gitea }: Backing, token: 
   if (status !== 404)
     throw new Error(`The sample Gitea server answers ${status} for ${newest.repository}#${newest.number}.`);
   throw new Error(
-    `${newest.repository}#${newest.number} is in the database, but not in the sample Gitea server: delete the data of both with \`make reset\`, or restore a backup.`,
+    `${newest.repository}#${newest.number} is in the database, but not in the sample Gitea server: delete the data of both with ${commandLine('reset')}, or restore a backup.`,
   );
 }
 

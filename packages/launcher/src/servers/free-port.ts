@@ -26,11 +26,11 @@ export async function freePort(): Promise<number> {
   throw new Error(`no free port among ${TRIES_MAX} from ${PORT_MIN} on`);
 }
 
-async function isFree(port: number): Promise<boolean> {
+async function isFree(port: number, host = '127.0.0.1'): Promise<boolean> {
   const server = createServer();
   const free = await new Promise<boolean>((done) => {
     server.once('error', () => done(false));
-    server.listen(port, '127.0.0.1', () => done(true));
+    server.listen(port, host, () => done(true));
   });
   if (!free) return false;
   server.close();
@@ -38,7 +38,7 @@ async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
-/** The wished port when it is free on 127.0.0.1, else another one. */
-export async function freePortNear(wished: number): Promise<number> {
-  return (await isFree(wished)) ? wished : freePort();
+/** The wished port when it is free on this address, else another one. */
+export async function freePortNear(wished: number, host?: string): Promise<number> {
+  return (await isFree(wished, host?.replaceAll(/[[\]]/g, ''))) ? wished : freePort();
 }

@@ -1,12 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { repositoryRoot } from '../paths.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { dockerCommand, dockerLines } from './docker-command.ts';
-import { readStackFile, withServices } from './stack-file.ts';
+import { readStackFile, type StackFile, withServices } from './stack-file.ts';
 import { type StackOptions } from './stack-options.ts';
 import { type InspectedService, type InspectedTask, type StackState, stackState } from './stack-state.ts';
 import { updateGroups } from './update-order.ts';
@@ -24,25 +23,27 @@ export interface DeployOptions extends StackOptions {
 export async function deployStack(options: DeployOptions): Promise<void> {
   const { docker, name, files } = options;
   const isUpdate = (await dockerLines(docker, ['stack', 'services', '-q', name])).length > 0;
-  if (isUpdate) {
-    const stacks = await Promise.all(files.map(readStackFile));
-    const services = [...new Set(stacks.flatMap((stack) => Object.keys(stack.services)))];
-    for (const group of updateGroups(services)) {
-      const directory = await mkdtemp(join(tmpdir(), 'whoosh-update-'));
-      try {
-        const paths = stacks.map((_, at) => join(directory, `${at}.json`));
-        for (const [at, stack] of stacks.entries())
-          await writePrivateFile(paths[at] ?? '', JSON.stringify(withServices(stack, group)));
-        await deployFiles({ ...options, files: paths });
-      } finally {
-        await rm(directory, { recursive: true });
-      }
-      await untilReady(options, group);
-    }
+  const stacks = await Promise.all(files.map(readStackFile));
+  const services = [...new Set(stacks.flatMap((stack) => Object.keys(stack.services)))];
+  for (const group of isUpdate ? updateGroups(services) : []) {
+    await deployCopies(options, stacks.map((stack) => withServices(stack, group)));
+    await untilReady(options, group);
   }
-  await deployFiles(options, '--prune');
+  await deployCopies(options, stacks, '--prune');
   await untilReady(options);
   await removeOldFiles(docker, name);
+}
+
+/** Docker gets copies of the stack files, because the secrets of an installed package are not beside them. */
+async function deployCopies(options: DeployOptions, stacks: readonly StackFile[], ...flags: readonly string[]): Promise<void> {
+  const directory = await mkdtemp(join(tmpdir(), 'whoosh-update-'));
+  try {
+    const files = stacks.map((_, at) => join(directory, `${at}.json`));
+    for (const [at, file] of files.entries()) await writePrivateFile(file, JSON.stringify(stacks[at]));
+    await deployFiles({ ...options, files }, ...flags);
+  } finally {
+    await rm(directory, { recursive: true });
+  }
 }
 
 async function deployFiles(
@@ -57,7 +58,7 @@ async function deployFiles(
     '--resolve-image',
     hasRegistry ? 'always' : 'never',
     ...(hasRegistry ? ['--with-registry-auth'] : []),
-    ...files.flatMap((file) => ['-c', resolve(repositoryRoot, file)]),
+    ...files.flatMap((file) => ['-c', file]),
     name,
   ];
   await dockerCommand(docker, args, { env: { ...process.env, ...variables }, timeoutMs: stepTimeoutMs });

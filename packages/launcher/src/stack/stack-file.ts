@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { repositoryRoot } from '../paths.ts';
+import { secretsDirectory } from './write-secrets.ts';
 
 /** The parts of a stack file that this package reads. */
 export interface StackFile {
@@ -20,7 +21,7 @@ export interface NamedFile {
   readonly name?: string;
 }
 
-/** Reads a stack file. The paths in it become absolute, so that its content works in another folder. */
+/** Reads a stack file. The paths in it become absolute, so that its content works in another folder, and name the real secrets. */
 export async function readStackFile(file: string): Promise<StackFile> {
   const path = resolve(repositoryRoot, file);
   const stack = parse(await readFile(path, 'utf8'), { merge: true }) as StackFile;
@@ -28,7 +29,7 @@ export async function readStackFile(file: string): Promise<StackFile> {
     Object.fromEntries(
       Object.entries(files).map(([name, each]) => [
         name,
-        { ...each, file: resolve(dirname(path), each.file) },
+        { ...each, file: resolve(each.file.startsWith('secrets/') ? dirname(secretsDirectory) : dirname(path), each.file) },
       ]),
     );
   return { ...stack, secrets: absolute(stack.secrets), configs: absolute(stack.configs) };

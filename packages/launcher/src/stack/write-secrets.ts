@@ -1,10 +1,10 @@
-/** Writes the files in `deploy/secrets`, which become Docker secrets. Git ignores them. */
+/** Writes the files that become Docker secrets. */
 import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nkeys } from '@nats-io/nats-core';
 import { decodeValue } from '@whoosh/stdx';
 import { generatedSecret, openSecret } from '../run/secrets.ts';
-import { repositoryRoot } from '../paths.ts';
+import { inCheckout, isSourceCheckout, stateDirectory } from '../paths.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { natsConfigurations } from './nats-configuration.ts';
 import {
@@ -19,7 +19,7 @@ import {
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-export const secretsDirectory: string = join(repositoryRoot, 'deploy', 'secrets');
+export const secretsDirectory: string = isSourceCheckout ? inCheckout('deploy/secrets') : join(stateDirectory, 'stack', 'secrets');
 
 const FILE_MODE = 0o644;
 

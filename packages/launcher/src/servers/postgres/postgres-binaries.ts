@@ -5,6 +5,7 @@
 import { glob } from 'node:fs/promises';
 import { join } from 'node:path';
 import { POSTGRES_MAJOR_MIN } from '@whoosh/config';
+import { commandLine } from '../../home/command-line.ts';
 import { findDownloaded, installPostgres } from './downloaded-postgres.ts';
 import { pathFolders } from '../executables.ts';
 import { withFileLock } from '../../files/file-lock.ts';
@@ -136,7 +137,7 @@ function advice(data: PostgresSearch['data']): string[] {
   return [
     `Only ${wanted} can read the data in ${data.directory}.`,
     install(wanted),
-    'Or delete the data with `make reset`.',
+    `Or delete the data with ${commandLine('reset')}.`,
   ];
 }
 

@@ -1,35 +1,33 @@
 /**
- * `make demo`: the main workflow without a terminal, from a Design Brief in an empty repository to a verified program, and from a task to
+ * The main workflow without a terminal, from a Design Brief in an empty repository to a verified program, and from a task to
  * its merged pull request. The last line of standard output is one JSON object; everything else is for people.
  */
 import { join } from 'node:path';
 import { giteaSignIn } from '../run/dev-file.ts';
-import { readDevSettings } from '../run/dev-settings.ts';
+import { type DevSettings } from '../run/dev-settings.ts';
 import { printError } from '../run/print-error.ts';
 import { startDevRun, type DevRun } from '../run/start-dev-run.ts';
-import { deployedCouncilAgents, type BriefProgress } from '../sample/brief-progress.ts';
-import { createEmptyRepository, sampleRepository } from '../sample/sample-issues.ts';
+import { deployedCouncilAgents, type BriefProgress } from './brief-progress.ts';
+import { createEmptyRepository, sampleRepository } from './sample-issues.ts';
 import {
   type FinishedProject,
   projectProblems,
   projectSummary,
   runSampleProject,
-} from '../sample/sample-project.ts';
-import { runSampleTask, type FinishedTask } from '../sample/sample-task.ts';
+} from './sample-project.ts';
+import { runSampleTask, type FinishedTask } from './sample-task.ts';
 import { ownAgents } from '../run/setup-problems.ts';
-import { runMainWorkflow, type Finished } from '../sample/watch-main-workflow.ts';
+import { runMainWorkflow, type Finished } from './watch-main-workflow.ts';
 import { giteaBinary } from '../servers/gitea/gitea-binary.ts';
-import { loadEnvironment } from '../files/load-environment.ts';
-import { stateDirectory } from '../paths.ts';
-import { type PrintLine } from '../progress.ts';
+import { printOnStdout as print } from '../progress.ts';
 import { stopSignals } from '../processes/stop-signals.ts';
 
 const deadlineSecondsDefault = 240;
 
-const print: PrintLine = (line) => void process.stdout.write(`${line}\n`);
+/** Returns false when the demo has failed. */
+export async function runDemo(settings: DevSettings): Promise<boolean> {
 const startedMs = performance.now();
-const env = loadEnvironment();
-const deadlineSeconds = Number(env['DEMO_DEADLINE_SECONDS'] || deadlineSecondsDefault);
+const deadlineSeconds = Number(settings.env['DEMO_DEADLINE_SECONDS'] || deadlineSecondsDefault);
 
 let run: DevRun | undefined;
 let finished: Finished | undefined;
@@ -37,12 +35,9 @@ let task: FinishedTask | undefined;
 let project: FinishedProject | undefined;
 let needsPlan = true;
 let failure: unknown;
-let directory = stateDirectory;
 const interrupted = stopSignals(() => run?.supervisor.kill());
 try {
   if (!(deadlineSeconds > 0)) throw new Error('DEMO_DEADLINE_SECONDS is a number of seconds greater than 0');
-  const settings = readDevSettings(env);
-  directory = settings.directory;
   const agents = await ownAgents(settings.env);
   if (agents.length > 0)
     print(`  ! your agent (${agents.join(', ')}) works on the demo, which can cost money. Ctrl-C stops it`);
@@ -71,7 +66,7 @@ await run?.[Symbol.asyncDispose]();
 
 const isDone = task?.status === 'completed' && (!needsPlan || project?.brief?.stage === 'done');
 if (finished === undefined || !isDone) {
-  if (failure !== undefined) printError(failure, join(directory, 'logs'), print);
+  if (failure !== undefined) printError(failure, join(settings.directory, 'logs'), print);
   const why = interrupted.aborted ? 'interrupted' : `not done within ${deadlineSeconds} s`;
   for (const sentence of finished?.missing ?? []) print(`missing (${why}): ${sentence}`);
   if (task?.status === 'completed') for (const line of projectProblems(project)) print(`missing: ${line}`);
@@ -80,7 +75,8 @@ if (finished === undefined || !isDone) {
 } else {
   process.stdout.write(`${JSON.stringify(summary(finished, task))}\n`);
 }
-process.exit(isDone ? 0 : 1);
+return isDone;
+}
 
 function summary({ issue, job, report }: Finished, done: FinishedTask | undefined): object {
   return {

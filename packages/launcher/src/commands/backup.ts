@@ -1,0 +1,41 @@
+/** Saves the data of a running or stopped WHOOSH in a new folder. */
+import { join, resolve } from 'node:path';
+import { createBackup } from '../backup/create-backup.ts';
+import { describeData } from '../backup/describe-data.ts';
+import { openInstallation } from '../backup/open-installation.ts';
+import { commandLine } from '../home/command-line.ts';
+import { findHome, type HomeOptions, loadSettings } from '../home/home.ts';
+import { inCheckout } from '../paths.ts';
+import { printOnStdout as print } from '../progress.ts';
+import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
+import { readDevSettings } from '../run/dev-settings.ts';
+import { sourceVersion } from '../stack/source-version.ts';
+import { secretsDirectory } from '../stack/write-secrets.ts';
+
+interface Options extends HomeOptions {
+  readonly args: readonly string[];
+  readonly to?: string;
+  readonly stack?: string;
+}
+
+export async function backup(options: Options): Promise<void> {
+  const home = await findHome(options);
+  const env = { ...loadSettings(home), ...(options.stack && { STACK: options.stack }) } as NodeJS.ProcessEnv;
+  const isOwnDatabase = !env['STACK'] && !readDevSettings(env).external.database;
+  if (isOwnDatabase && (await readGiteaServer(await lastDataDirectory(home.directory))) === undefined) {
+    const other = home.isCheckout || home.isSample ? '' : ' --sample saves the sample, and --stack a stack.';
+    throw new Error(`There is no data in ${home.directory}, because ${commandLine('up')} has not run.${other}`);
+  }
+  const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-');
+  const chosen = options.args[0] ?? options.to ?? (home.isCheckout ? env['TO'] : undefined);
+  const backups = home.isCheckout ? inCheckout('backups') : join(home.directory, 'backups');
+  const path = chosen ? resolve(chosen) : join(backups, time);
+  await using installation = await openInstallation({ env, mustBeStopped: false, print });
+  const version = installation.version ?? (await sourceVersion(env));
+  const { files } = await createBackup(installation, { path, version, print });
+  const bytes = Object.values(files).reduce((sum, file) => sum + file.bytes, 0);
+  const content = await describeData(installation.postgres);
+  print(`${path} has the backup (${(bytes / 1e6).toFixed(1)} MB, ${content}). Copy it to another machine.`);
+  const secrets = env['STACK'] ? secretsDirectory : join(home.directory, 'secrets');
+  print(`It does not contain the secrets. Keep ${secrets} and ${home.settingsFile} in another safe place.`);
+}

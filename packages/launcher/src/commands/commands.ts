@@ -1,0 +1,177 @@
+/** The commands that run WHOOSH. Each loads its code only when it is used, so that the client starts quickly. */
+import { CliError, EXIT } from '@whoosh/cli/error';
+import { type Command, Option } from 'commander';
+import { messageOf } from '../run/print-error.ts';
+
+const SAMPLE = 'use the data of `whoosh up --sample`';
+const STACK = 'the name of the stack in Docker Swarm; also STACK';
+
+const UP_HELP = `
+The first start asks for what the flags leave open. Without a terminal, it needs --gitea, --gitea-token-file, an agent, and its key.
+WHOOSH remembers answers and flags. When it runs in the background, \`whoosh up\` restarts it with what has changed.
+The data folder is $WHOOSH_HOME, else $XDG_DATA_HOME/whoosh, else ~/.local/share/whoosh (macOS: ~/Library/Application Support/whoosh).
+Other settings go into settings.env in that folder, or into the environment.
+
+Example:
+  whoosh up --detach --gitea https://gitea.example.com --gitea-token-file token --agent claude --api-key-file key --repository acme/shop`;
+
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+export function addLauncherCommands(program: Command): void {
+  program.addOption(new Option('--checkout', 'use .whoosh and .env of this checkout, as make does').hideHelp());
+  addUp(program);
+  addRunCommands(program);
+  addDataCommands(program);
+  addStackCommands(program);
+}
+
+/** Runs a command of this machine. Its options include the global ones, and its arguments as `args`. */
+function run<Options>(command: Command, load: () => Promise<(options: Options) => Promise<void>>): void {
+  command.configureHelp({ showGlobalOptions: false }).action(async () => {
+    const options = command.optsWithGlobals();
+    const refused = { url: '--url', tokenFile: '--token-file', json: '--json' };
+    for (const [key, flag] of Object.entries(refused)) {
+      if (options[key] === undefined || (key === 'json' && ['ps', 'link'].includes(command.name()))) continue;
+      throw new CliError(EXIT.usage, `${flag} is no option of ${command.name()}, which works on this machine.`);
+    }
+    try {
+      const work = await load();
+      await work({ ...options, args: command.args } as Options);
+    } catch (cause) {
+      throw cause instanceof CliError ? cause : new CliError(EXIT.failed, messageOf(cause));
+    }
+  });
+}
+
+function addUp(program: Command): void {
+  const up = program
+    .command('up')
+    .description('start WHOOSH on this machine; the first start asks for Gitea, agent, key and repository')
+    .option('-d, --detach', 'return when WHOOSH is ready, and let it run in the background')
+    .option('--sample', 'run the demo with its own Gitea and its own data; needs no key')
+    .addOption(
+      new Option('--once', 'with --sample: take a brief to a verified program, then stop').conflicts('detach'),
+    )
+    .option('--gitea <address>', 'the address of your Gitea or Forgejo')
+    .option('--gitea-token-file <file>', 'a file with the token of the Gitea user that WHOOSH works as')
+    .option('--agent <name>', 'claude, codex, gemini, qwen, opencode, pi, goose, openhands, aider, or a profile')
+    .addOption(
+      new Option('--agent-command <command>', 'any other coding agent, with its arguments').conflicts('agent'),
+    )
+    .option('--no-install', 'fail when the agent is missing, instead of installing it into the data folder')
+    .option('--model <name>', 'the model of the agent')
+    .addOption(new Option('--provider <name>', 'whose API the agent calls').choices(['anthropic', 'openai', 'google']))
+    .option('--provider-url <address>', 'another server with this API, such as http://localhost:11434/v1')
+    .option('--api-key-file <file>', "a file with the provider's key")
+    .addOption(
+      new Option('--own-login', 'the agent uses your login on this machine, instead of a key').conflicts([
+        'apiKeyFile',
+        'providerUrl',
+      ]),
+    )
+    .option('--repository <owner/name>', 'add this repository; can be repeated', collect)
+    .option('--listen <host:port>', 'where the page and the API listen; default: 127.0.0.1:8080')
+    .option('--public-url <address>', 'the address at which your team and Gitea reach WHOOSH, or "none"')
+    .option('--reconfigure', 'forget the remembered answers, and ask again; the data stays')
+    .option('--no-input', 'never ask, also on a terminal')
+    .addHelpText('after', UP_HELP);
+  run(up, async () => (await import('./up.ts')).up);
+}
+
+function addRunCommands(program: Command): void {
+  const add = (name: string, text: string) => program.command(name).description(text).option('--sample', SAMPLE);
+  run(add('down', 'stop WHOOSH on this machine; its data stays'), async () => (await import('./down.ts')).down);
+  run(
+    add('ps', 'list the processes of WHOOSH on this machine, and whether they are ready'),
+    async () => (await import('./ps.ts')).ps,
+  );
+  run(
+    add('link', 'print a link that opens the page as an administrator; it is valid for about a day'),
+    async () => (await import('./ps.ts')).link,
+  );
+  run(
+    add('logs', 'print what the processes of WHOOSH on this machine have logged')
+      .argument('[service...]', 'such as monitor or gateway; default: all')
+      .option('-f, --follow', 'keep printing new lines')
+      .option('-n, --tail <lines>', 'how many of the last lines of each process', '40'),
+    async () => (await import('./logs.ts')).logs,
+  );
+}
+
+function addDataCommands(program: Command): void {
+  const add = (name: string, text: string) => program.command(name).description(text).option('--sample', SAMPLE);
+  run(
+    add('backup', 'save the data of a running or stopped WHOOSH in a new folder')
+      .argument('[folder]', 'default: a folder in backups/ of the data folder')
+      .option('--to <folder>', 'the same as the argument')
+      .option('--stack <name>', STACK),
+    async () => (await import('./backup.ts')).backup,
+  );
+  run(
+    add('restore', 'replace the data of a stopped WHOOSH with a backup')
+      .argument('[folder]', 'the backup')
+      .option('--from <folder>', 'the same as the argument')
+      .option('--force', 'delete the present data')
+      .option('--trial', 'only check that the backup can be restored')
+      .option('--stack <name>', STACK),
+    async () => (await import('./restore.ts')).restore,
+  );
+  run(
+    add('reset', 'delete the data, the secrets and the answers; backups, settings.env and programs stay').option(
+      '-y, --yes',
+      'do not ask',
+    ),
+    async () => (await import('./reset.ts')).reset,
+  );
+  run(
+    add('migrate', 'show or repair the version of the database; each start migrates it by itself')
+      .argument('[action]', 'up (the default), down, version or force')
+      .argument('[version]', 'the number of a migration'),
+    async () => (await import('./migrate.ts')).migrate,
+  );
+}
+
+function addStackCommands(program: Command): void {
+  const stack = program.command('stack').description('run WHOOSH in a Docker Swarm');
+  const load = () => import('./stack.ts');
+  const withImages = (command: Command) =>
+    command
+      .option('--registry <prefix>', 'the beginning of image names, such as registry.example.com/team; also REGISTRY')
+      .option('--tag <version>', 'the version of the images; also VERSION; default: that of this WHOOSH')
+      .option('--agent-packages <names>', 'npm packages of coding agents for the image; also AGENT_PACKAGES');
+  run(
+    withImages(stack.command('deploy').description('deploy or update the stack, and wait until it runs'))
+      .option('--stack <name>', `${STACK}; default: whoosh`)
+      .option('--build', 'build the images first, and push them to the registry; default: only missing local ones')
+      .option('--port <port>', 'the port of the page; also STACK_PORT; default: 8080')
+      .option('--no-sample', 'without WHOOSH_GITEA_BASE_URL, do not add the sample Gitea server')
+      .option('--observability', 'add Prometheus and Jaeger')
+      .option('--end-rotation', 'stop accepting the old values of changed secrets now')
+      .addHelpText('after', '\nSettings come from the environment and from settings.env in the data folder.'),
+    async () => (await load()).deploy,
+  );
+  run(
+    withImages(stack.command('build').description('build all images')).option('--push', 'push them to the registry'),
+    async () => (await load()).build,
+  );
+  run(
+    stack.command('secrets').description('write the secrets of the stack; existing ones stay'),
+    async () => (await load()).secrets,
+  );
+  run(
+    stack
+      .command('token')
+      .description('print a token for the page and the API of the stack')
+      .option('--user <name>', 'the name in the token', 'operator')
+      .option('--role <role>', 'admin, user or service; default: admin'),
+    async () => (await load()).token,
+  );
+  run(
+    stack
+      .command('rm')
+      .description('remove the stack and its agents from the swarm')
+      .option('--stack <name>', `${STACK}; default: whoosh`)
+      .option('--volumes', 'also delete its data on this machine'),
+    async () => (await load()).remove,
+  );
+}

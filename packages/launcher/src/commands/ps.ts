@@ -1,0 +1,65 @@
+/** `whoosh ps` and `whoosh link`: what runs on this machine, and how to open it. */
+import { commandLine } from '../home/command-line.ts';
+import { findRunningHome, type Home, type HomeOptions, isAtWork } from '../home/home.ts';
+import { isRunning } from '../processes/process-identity.ts';
+import { readRunState, runStateFile } from '../processes/run-state.ts';
+import { printOnStdout as print } from '../progress.ts';
+import { adminLink, giteaSignIn, readRunningDevFile } from '../run/dev-file.ts';
+
+type Options = HomeOptions & { readonly json?: boolean };
+
+const probeTimeoutMs = 2_000;
+
+export async function ps(options: Options): Promise<void> {
+  const { directory } = await requireRunning(options);
+  const [state, file] = [await readRunState(runStateFile(directory)), await readRunningDevFile(directory)];
+  const processes = await Promise.all(
+    (state?.processes ?? []).map(async (entry) => {
+      const admin = file?.admin[entry.name];
+      const verdict = (await isRunning(entry)) ? await probe(admin) : 'gone';
+      return { name: entry.name, pid: entry.pid, state: verdict, admin };
+    }),
+  );
+  // A process that crashes again and again is no longer in the state file.
+  const gone = Object.keys(file?.pids ?? {}).filter(
+    (name) => name !== 'supervisor' && !processes.some((each) => each.name === name),
+  );
+  const all = [...processes, ...gone.map((name) => ({ name, pid: 0, state: 'gone', admin: undefined }))];
+  if (options.json === true) print(JSON.stringify(all, undefined, 2));
+  else {
+    for (const { name, pid, state: verdict, admin = '' } of all)
+      print(`${name.padEnd(14)} ${String(pid || '').padStart(8)}  ${verdict.padEnd(10)} ${admin}`);
+    print(file === undefined ? '\nWHOOSH is starting.' : `\npage ${file.page_url}`);
+    const signIn = file && giteaSignIn(file);
+    if (signIn !== undefined) print(`Gitea ${signIn}`);
+  }
+  const failing = all.filter((each) => each.state !== 'ready' && each.state !== 'running');
+  if (failing.length > 0)
+    throw new Error(`Not ready: ${failing.map(({ name }) => name).join(', ')}. See ${commandLine('logs')}.`);
+}
+
+export async function link(options: Options): Promise<void> {
+  const file = await readRunningDevFile((await requireRunning(options)).directory);
+  if (file === undefined) throw new Error('WHOOSH is starting. Try again when it is ready.');
+  print(options.json === true ? JSON.stringify({ url: adminLink(file) }) : adminLink(file));
+}
+
+async function requireRunning(options: HomeOptions): Promise<Home> {
+  const home = await findRunningHome(options);
+  if (await isAtWork(home)) return home;
+  throw new Error(`WHOOSH does not run. Start it with ${commandLine('up')}.`);
+}
+
+async function probe(admin: string | undefined): Promise<string> {
+  if (admin === undefined) return 'running';
+  try {
+    const reply = await fetch(`${admin}/ready`, { signal: AbortSignal.timeout(probeTimeoutMs) });
+    if (reply.ok) return 'ready';
+    const { failing = {} } = (await reply.json()) as { failing?: Record<string, string> };
+    return `not ready (${Object.entries(failing)
+      .map(([name, why]) => `${name}: ${why}`)
+      .join('; ')})`;
+  } catch (cause) {
+    return `no answer (${cause instanceof Error ? cause.message : String(cause)})`;
+  }
+}

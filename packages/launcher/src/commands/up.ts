@@ -1,0 +1,107 @@
+/** `whoosh up`: completes the settings, and starts WHOOSH or applies the changes to the running one. */
+import { CliError, EXIT } from '@whoosh/cli/error';
+import { commandLine } from '../home/command-line.ts';
+import { createHome, findHome, type Home, type HomeOptions, loadSettings } from '../home/home.ts';
+import { printOnStdout as print } from '../progress.ts';
+import { readRunningDevFile } from '../run/dev-file.ts';
+import { stopRun } from '../run/stop-run.ts';
+import { runDemo } from '../sample/run-demo.ts';
+import { withoutSampleIfNoGitea } from '../sample/sample-fallback.ts';
+import { startInBackground } from '../up/detach.ts';
+import { openDialog } from '../up/dialog.ts';
+import { isLoopback, listenAddress } from '../up/domain/addresses.ts';
+import { secondStart, type Started, type UpFlags } from '../up/domain/decisions.ts';
+import { Draft } from '../up/draft.ts';
+import { agentPath } from '../up/questions/agent.ts';
+import { askAll } from '../up/questions/ask-all.ts';
+import { type Guide } from '../up/questions/guide.ts';
+import { finishStart, reportDevRun } from '../up/report.ts';
+import { serve, settingsOf } from '../up/serve.ts';
+import { describeStart, findRunning, type Running } from '../up/started.ts';
+
+export async function up(flags: UpFlags & HomeOptions): Promise<void> {
+  if (flags.once === true && flags.sample !== true) throw new CliError(EXIT.usage, '--once needs --sample.');
+  const shell = { ...process.env };
+  const home = await findHome(flags);
+  if (home.isCheckout) return await (flags.once === true ? demo(home) : runDev(home));
+  const running = await findRunning(home, print);
+  const draft = await completeSettings(home, flags);
+  const isDetached = flags.detach ?? running?.started?.isDetached ?? false;
+  const started = await describeStart(home, draft.env, shell, isDetached);
+  applySettings(draft);
+  const settings = settingsOf(home);
+  if (running !== undefined && flags.once === true) throw new Error(`The sample runs. Stop it with ${commandLine('down')}.`);
+  const restarts = running !== undefined && needsRestart(running, started, draft);
+  await draft.save();
+  if (running !== undefined && !restarts) {
+    print(`WHOOSH runs already (pid ${running.file.pids['supervisor']}). ${commandLine('down')} stops it.\n`);
+    return requireAdded(await finishStart(home, running.file, draft, print));
+  }
+  if (restarts) await stopRun(home.directory, print);
+  await draft.removeOldSecrets();
+  if (flags.once === true) return await demo(home);
+  if (!isDetached) {
+    const onReady = async (file: Running['file']) => void (await finishStart(home, file, draft, print));
+    const lastLine = 'Running. Ctrl-C stops WHOOSH, and its data stays. With --detach, it runs in the background.';
+    await serve({ settings, started, print, onReady, lastLine });
+    process.exit(0);
+  }
+  await startInBackground({ home, started }, print);
+  const file = await readRunningDevFile(home.directory);
+  if (file === undefined) throw new Error(`WHOOSH has stopped. See ${commandLine('logs')}.`);
+  const isAdded = await finishStart(home, file, draft, print);
+  if (home.isSample) print('The demo opens a brief and a task now. `whoosh logs --sample --follow whoosh` shows them.');
+  print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.`);
+  requireAdded(isAdded);
+}
+
+async function completeSettings(home: Home, flags: UpFlags): Promise<Draft> {
+  await createHome(home);
+  const dialog = flags.input === false ? undefined : openDialog();
+  const say: Guide['say'] = (kind, text) => (dialog ? dialog.say(kind, text) : print(kind === 'warn' ? `  ! ${text}` : text));
+  const draft = await Draft.open(home, loadSettings(home), flags.reconfigure === true, (text) => say('warn', text));
+  await askAll({ home, flags, draft, dialog, say });
+  const unused = draft.unusedAnswers.join(', ');
+  if (unused !== '') say('warn', `The environment or ${home.settingsFile} replaces your earlier answers: ${unused}.`);
+  return draft;
+}
+
+/** All processes inherit the environment of this one. */
+function applySettings({ env }: Draft): void {
+  for (const name of Object.keys(process.env)) if (process.env[name] && !(name in env)) delete process.env[name];
+  Object.assign(process.env, env, { PATH: agentPath(env) });
+  // Only a proxy on this machine can connect a public address with the loopback address.
+  const { host } = listenAddress(env['WHOOSH_SERVER_LISTEN_ADDR'] ?? '8080');
+  if (env['WHOOSH_PUBLIC_URL'] && isLoopback(host)) process.env['WHOOSH_SERVER_TRUSTED_PROXIES'] ||= 'loopback';
+}
+
+/** Throws when the running WHOOSH cannot take the changes. */
+function needsRestart({ started: running }: Running, wanted: Started, draft: Draft): boolean {
+  const cure = `Stop it with ${commandLine('down')}, and repeat this command.`;
+  if (running === undefined) throw new Error(`Another command runs WHOOSH with this data. ${cure}`);
+  const decision = secondStart(running, wanted, [...draft.changed]);
+  if (decision.action === 'keep') return false;
+  const changed = decision.changed.join(', ');
+  if (decision.action === 'refuse')
+    throw new Error(`WHOOSH runs already, and ${decision.reason}. So these changes are not applied: ${changed}. ${cure}`);
+  print(`WHOOSH runs already. It restarts, because this has changed: ${changed}.`);
+  return true;
+}
+
+function requireAdded(isAdded: boolean): void {
+  if (!isAdded) throw new Error('WHOOSH runs, but a repository is not added.');
+}
+
+async function demo(home: Home): Promise<void> {
+  process.exit((await runDemo(settingsOf(home))) ? 0 : 1);
+}
+
+async function runDev(home: Home): Promise<void> {
+  await serve({
+    settings: await withoutSampleIfNoGitea(settingsOf(home), print),
+    print,
+    onReady: (file) => reportDevRun(home, file, print),
+    lastLine: `Running. Ctrl-C stops everything; the data stays until ${commandLine('reset')}.`,
+  });
+  process.exit(0);
+}

@@ -1,0 +1,46 @@
+import { join } from 'node:path';
+import { type PrintLine } from '../progress.ts';
+import { type DevSettings } from '../run/dev-settings.ts';
+import { printError } from '../run/print-error.ts';
+import { Rest } from '../run/rest.ts';
+import { ownAgents } from '../run/setup-problems.ts';
+import { type DevRun } from '../run/start-dev-run.ts';
+import { sampleRepository } from './sample-issues.ts';
+import { waitForPlan } from './sample-plan.ts';
+import { runSampleTask } from './sample-task.ts';
+import { addRepository, runMainWorkflow } from './watch-main-workflow.ts';
+
+const PLAN_TIMEOUT_MS = 60_000;
+
+/** Opens a brief and a task in the sample, and prints their progress. */
+export async function followSample(devRun: DevRun, { env, directory }: DevSettings, print: PrintLine, stopping: AbortSignal): Promise<void> {
+  try {
+ const agents = await ownAgents(env);
+    if (agents.length > 0) {
+      const { gateway, tokens } = devRun.file();
+      await addRepository(new Rest(gateway, tokens.admin), sampleRepository);
+      print(
+        `No sample issues are opened, because the work of your agent (${agents.join(', ')}) can cost money. Order work on the page, in ${sampleRepository}.`,
+      );
+      return;
+    }
+    const { issue, report } = await runMainWorkflow(devRun.file(), sampleRepository, print, stopping);
+    if (report === undefined) return;
+    print(
+      `  • first BarReport of the council: window ${report.window_id}, beats ${report.from_beat}–${report.to_beat}, ${report.agents_reporting} agents reporting`,
+    );
+    await runSampleTask(devRun.file(), print, stopping);
+    const brief = { repository: sampleRepository, number: issue.number };
+    const task = await waitForPlan(
+      devRun.file(),
+      brief,
+      AbortSignal.any([stopping, AbortSignal.timeout(PLAN_TIMEOUT_MS)]),
+    );
+    const plan = task?.pull_request;
+    if (plan) print(`  • the council's plan: ${plan.url}. Merge it, and agents work on its steps`);
+  } catch (cause) {
+    // The system itself runs. Keep it running, so that the user can find the cause.
+    if (!stopping.aborted) printError(cause, join(directory, 'logs'), print);
+  }
+}
+

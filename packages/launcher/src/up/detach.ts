@@ -1,0 +1,43 @@
+import { spawn } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { type Home } from '../home/home.ts';
+import { type PrintLine } from '../progress.ts';
+import { type Started } from './domain/decisions.ts';
+
+export interface BackgroundStart {
+  readonly home: Home;
+  readonly started: Started;
+}
+
+export interface Report {
+  readonly line?: string;
+  readonly error?: string;
+  readonly isReady?: true;
+}
+
+/** Starts WHOOSH in a session of its own, and resolves when it is ready. Until then, Ctrl-C stops it. */
+export async function startInBackground(start: BackgroundStart, print: PrintLine): Promise<void> {
+  const program = fileURLToPath(new URL('./background.ts', import.meta.url));
+  // An inherited pipe would keep the caller's shell waiting.
+  const stdio = ['ignore', 'ignore', 'ignore', 'ipc'] as const;
+  const child = spawn(process.execPath, [program], { cwd: start.home.directory, detached: true, stdio: [...stdio] });
+  const stop = (): void => void child.kill('SIGTERM');
+  process.on('SIGINT', stop).on('SIGTERM', stop);
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const hear = ({ line, error, isReady }: Report): void => {
+    if (line !== undefined) print(line);
+    if (error !== undefined) reject(new Error(error));
+    if (isReady) resolve();
+  };
+  child.on('message', hear).on('error', reject);
+  child.once('close', () => reject(new Error('WHOOSH has stopped before it was ready. See `whoosh logs`.')));
+  child.send(start);
+  try {
+    await promise;
+  } finally {
+    process.off('SIGINT', stop).off('SIGTERM', stop);
+    child.off('message', hear);
+    if (child.connected) child.disconnect();
+    child.unref();
+  }
+}

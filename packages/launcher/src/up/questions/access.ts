@@ -1,0 +1,70 @@
+/** Asks where WHOOSH listens, and how the team reaches it. */
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { hostname } from 'node:os';
+import { readRunningDevFile } from '../../run/dev-file.ts';
+import { isLoopback, listenAddress, listenFor, publicAddress } from '../domain/addresses.ts';
+import { askUntilValid, checkFlag, type Guide } from './guide.ts';
+
+const LISTEN = 'WHOOSH_SERVER_LISTEN_ADDR';
+const PUBLIC = 'WHOOSH_PUBLIC_URL';
+const DEFAULT_LISTEN = '127.0.0.1:8080';
+
+/** @param mayAsk false when the flags have answered all other questions */
+export async function askAccess(guide: Guide, mayAsk: boolean): Promise<void> {
+  const { flags, draft, dialog } = guide;
+  const { listen, publicUrl } = flags;
+  if (publicUrl === 'none') usePublicUrl(guide, '');
+  else if (publicUrl !== undefined) usePublicUrl(guide, await checkFlag('--public-url', () => publicAddress(publicUrl)));
+  if (listen !== undefined) {
+    const { host, port } = await checkFlag('--listen', () => listenAddress(listen));
+    const old = draft.answers.settings[LISTEN];
+    const oldPublic = draft.answers.settings[PUBLIC];
+    // A public address without a proxy has the port of the gateway.
+    if (publicUrl === undefined && oldPublic !== undefined && listenFor(oldPublic) === old && old !== undefined)
+      draft.set({ [PUBLIC]: isLoopback(host) ? '' : `http://${new URL(oldPublic).hostname}:${port}` });
+    draft.set({ [LISTEN]: `${host}:${port}` });
+  }
+  const isOpen = !draft.isSettled('access') && !draft.env[LISTEN] && !draft.env[PUBLIC] && publicUrl === undefined;
+  if (isOpen && mayAsk && dialog !== undefined) {
+    const team = await dialog.choose('Who opens the page?', [
+      { value: '', label: 'only I, on this machine' },
+      { value: 'team', label: 'my team, over the network' },
+    ]);
+    const ask = (before = `http://${hostname()}:8080`) => dialog.text('The address that they will use', before);
+    const check = async (typed: string) => {
+      const url = publicAddress(typed);
+      await requireFree(guide, listenFor(url) ?? DEFAULT_LISTEN);
+      return url;
+    };
+    if (team !== '') usePublicUrl(guide, await askUntilValid(dialog, ask, check));
+  }
+  draft.settle('access');
+  // Only the default port may move: nobody else knows it.
+  const chosen = draft.env[LISTEN] ?? (draft.env[PUBLIC] ? DEFAULT_LISTEN : undefined);
+  if (chosen !== undefined) await checkFlag('--listen', () => requireFree(guide, chosen));
+}
+
+/** Also moves the listen address, unless the user has chosen one. */
+function usePublicUrl({ draft, flags }: Guide, url: string): void {
+  const [oldUrl, oldListen] = [draft.answers.settings[PUBLIC], draft.env[LISTEN]];
+  const follows = oldListen === undefined || (oldUrl !== undefined && listenFor(oldUrl) === oldListen);
+  draft.set({ [PUBLIC]: url });
+  if (follows && flags.listen === undefined) draft.set({ [LISTEN]: (url && listenFor(url)) ?? '' });
+}
+
+async function requireFree({ home }: Guide, address: string): Promise<void> {
+  const { host, port } = listenAddress(address);
+  const server = createServer().listen(port, host.replaceAll(/[[\]]/g, ''));
+  try {
+    await once(server, 'listening');
+    await once(server.close(), 'close');
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    const running = await readRunningDevFile(home.directory);
+    if (code === 'EADDRINUSE' && running?.gateway.endsWith(`:${port}`) === true) return;
+    const why = code === 'EADDRINUSE' ? 'Another program uses it' : `This user cannot listen there (${code})`;
+    // oxlint-disable-next-line preserve-caught-error -- The message says all that the cause does.
+    throw new Error(`${address} is not available. ${why}. Choose another address.`);
+  }
+}

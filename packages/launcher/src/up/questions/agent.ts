@@ -1,0 +1,107 @@
+/** Asks for the coding agent, and installs it. */
+import { statSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { type AgentProfile, missingProgram } from '@whoosh/agent-profiles';
+import { KNOWN_AGENT_NAMES, knownAgent, splitCommand } from '@whoosh/agent-profiles/read';
+import { CliError, EXIT } from '@whoosh/cli/error';
+import { isInstalled } from '@whoosh/lifecycle';
+import { agentPrograms, installAgent, packagesOf } from '../../agents/install-agent.ts';
+import { withProgress } from '../../progress.ts';
+import { profilesOf } from '../../run/setup-problems.ts';
+import { type Dialog } from '../dialog.ts';
+import { hasAgent } from '../domain/decisions.ts';
+import { overlay, type Variables } from '../domain/layers.ts';
+import { askUntilValid, checkFlag, type Guide, requireDialog } from './guide.ts';
+
+const OTHER = 'another program';
+const FLAGS: Readonly<Record<string, string>> = {
+  WHOOSH_AGENT: '--agent',
+  WHOOSH_AGENT_COMMAND: '--agent-command',
+  WHOOSH_AGENT_MODEL: '--model',
+  WHOOSH_AGENT_PROVIDER: '--provider',
+};
+
+/** The PATH with the agents that WHOOSH has installed. */
+export function agentPath(env: Variables): string {
+  return [agentPrograms, env['PATH'] ?? ''].join(delimiter);
+}
+
+/** Returns the first profile. Throws when the settings of the agents have errors. */
+export async function firstProfile(env: Variables, spellsFlags = false): Promise<AgentProfile | undefined> {
+  const { profiles, problems } = await profilesOf(env);
+  if (problems.length === 0) return profiles[0];
+  const spell = (name: string) => (spellsFlags ? FLAGS[name] : undefined) ?? name;
+  throw new CliError(EXIT.usage, problems.join('\n').replaceAll(/WHOOSH_\w+/g, spell));
+}
+
+export async function askAgent(guide: Guide): Promise<void> {
+  const { flags, draft } = guide;
+  const { agent, agentCommand: command } = flags;
+  if (agent !== undefined || command !== undefined) {
+    const flag = agent === undefined ? '--agent-command' : '--agent';
+    if ((agent ?? command)?.trim() === '') throw new CliError(EXIT.usage, `${flag} is empty.`);
+    const choice = agent === undefined ? commandSetting(command ?? '') : { WHOOSH_AGENT: agent };
+    await firstProfile(overlay(draft.env, choice), true);
+    await checkFlag(flag, () => useAgent(guide, choice));
+  } else if (!hasAgent(draft.env)) {
+    const dialog = requireDialog(guide, '--agent or --agent-command is missing.');
+    await askUntilValid(dialog, () => chooseAgent(dialog, draft.env), (answer) =>
+      useAgent(guide, knownAgent(answer) === undefined ? commandSetting(answer) : { WHOOSH_AGENT: answer }),
+    );
+  } else if (!draft.isSettled('agent')) await requireProgram(guide, draft.env);
+}
+
+async function chooseAgent(dialog: Dialog, env: Variables): Promise<string> {
+  const agents = KNOWN_AGENT_NAMES.filter((name) => name !== 'builtin').map((name) => {
+    const isThere = isInstalled(programOf(name), agentPath(env));
+    const missing = packagesOf(name) === undefined ? 'not installed' : 'WHOOSH can install it';
+    return { value: name, label: `${name.padEnd(10)} ${isThere ? 'installed' : missing}`, isThere };
+  });
+  const sorted = agents.toSorted((one, other) => Number(other.isThere) - Number(one.isThere));
+  const chosen = await dialog.choose('Coding agent', [...sorted, { value: OTHER, label: OTHER }]);
+  if (chosen !== OTHER) return chosen;
+  return await dialog.text('Its command. Without ACP, write {prompt} or {prompt_file} where the task goes');
+}
+
+function programOf(agent: string): string {
+  return knownAgent(agent)?.start({ provider: 'openai', model: null }).command[0] ?? '';
+}
+
+/** An agent runs in the checkout of a repository, so the files that its command names need absolute paths. */
+function commandSetting(command: string): Variables {
+  const words = splitCommand(command);
+  const absolute = words.map((word, at) => {
+    const isPath = at === 0 ? word.includes('/') : /^\.\.?\/|\.(?:[mc]?[jt]s|py|sh|rb|jar)$/.test(word);
+    return isPath && statSync(word, { throwIfNoEntry: false })?.isFile() === true ? resolve(word) : word;
+  });
+  if (absolute.every((word, at) => word === words[at])) return { WHOOSH_AGENT_COMMAND: command };
+  const quote = (word: string) => (/^[^\s"']+$/.test(word) ? word : `"${word.replaceAll('"', `"'"'"`)}"`);
+  return { WHOOSH_AGENT_COMMAND: absolute.map(quote).join(' ') };
+}
+
+async function useAgent(guide: Guide, choice: Variables): Promise<void> {
+  const { draft } = guide;
+  await requireProgram(guide, overlay(draft.env, choice));
+  const isSame = Object.entries(choice).every(([name, value]) => draft.env[name] === value);
+  if (!isSame) draft.answers.settled = draft.answers.settled.filter((question) => question !== 'agent');
+  draft.set(choice);
+}
+
+async function requireProgram({ dialog, flags, say }: Guide, env: Variables): Promise<void> {
+  const profile = await firstProfile(env);
+  if (profile === undefined) throw new Error('No coding agent is named.');
+  const [program = ''] = profile.command;
+  // The copy that WHOOSH has installed follows the pinned version.
+  const isOurs = isInstalled(program, agentPrograms) && !program.includes('/');
+  if (program.startsWith('{') || (!isOurs && isInstalled(program, env['PATH']))) return;
+  const agent = KNOWN_AGENT_NAMES.find((name) => programOf(name) === program) ?? '';
+  const packages = packagesOf(agent)?.join(' and ');
+  const missing = new Error(missingProgram(profile).replace(', or set WHOOSH_AGENT', ', or give its whole path.'));
+  if (isOurs && flags.install === false) return;
+  if (packages === undefined || flags.install === false) throw missing;
+  if (!isOurs) {
+    if ((await dialog?.confirm(`Install ${packages} into the data folder?`, true)) === false) throw missing;
+    say('info', `Installing ${packages} …`);
+  }
+  await withProgress(`installing ${agent}`, () => installAgent(agent, program));
+}

@@ -1,0 +1,111 @@
+/** What a start prints when WHOOSH is ready. */
+import { join } from 'node:path';
+import { type Home } from '../home/home.ts';
+import { type PrintLine } from '../progress.ts';
+import { adminLink, type DevFile, giteaSignIn } from '../run/dev-file.ts';
+import { type Env } from '../run/dev-settings.ts';
+import { giteaProblems } from '../run/gitea-problems.ts';
+import { modelProblems } from '../run/model-problems.ts';
+import { messageOf } from '../run/print-error.ts';
+import { Rest, RestFailure } from '../run/rest.ts';
+import { setupProblems } from '../run/setup-problems.ts';
+import { type Draft } from './draft.ts';
+
+const TRUST = 'Agents run as your user on this machine. Start them only for issues of people whom you trust.';
+const PROBE_MS_MAX = 5_000;
+
+function printRows(rows: readonly (readonly [string, string | undefined])[], print: PrintLine): void {
+  for (const [name, value] of rows) if (value) print(`  ${name.padEnd(7)} ${value}`);
+  print('');
+}
+
+async function printProblems(file: DevFile, env: Env, print: PrintLine): Promise<void> {
+  const problems = await Promise.all([setupProblems(env), modelProblems(file), giteaProblems(file)]);
+  for (const problem of problems.flat()) print(`  ! ${problem}`);
+}
+
+/** For `make run-dev`. Scripts read these lines. */
+export async function reportDevRun(home: Home, file: DevFile, print: PrintLine): Promise<void> {
+  const connect = 'connect yours on the page, or with `npx whoosh gitea connect ADDRESS`';
+  printRows(
+    [
+      ['page', file.page_url],
+      ['REST', `${file.gateway}/api/v1 (API page: ${file.gateway}/docs)`],
+      ['Gitea', giteaSignIn(file) || file.gitea || connect],
+      ['pulse', `${file.pulse}/api/v1/status`],
+      ['reverb', `${file.reverb}/api/v1/windows`],
+      ['NATS', file.nats],
+      ['all', `${join(home.directory, 'dev.json')} (addresses, tokens), ${join(home.directory, 'logs')}`],
+    ],
+    print,
+  );
+  await printProblems(file, process.env, print);
+  if (file.gitea_password === undefined) print(TRUST);
+}
+
+/** Adds the chosen repositories, and prints the addresses and the next step. Returns false when a repository was refused. */
+export async function finishStart(home: Home, file: DevFile, draft: Draft, print: PrintLine): Promise<boolean> {
+  const rest = new Rest(file.gateway, file.tokens.admin);
+  const isAdded = await addRepositories(rest, draft, print);
+  await printProblems(file, process.env, print);
+  const { public_url: publicUrl } = file;
+  if (publicUrl !== undefined && !(await answers(publicUrl)))
+    print(`  ! ${publicUrl} does not reach WHOOSH from this machine. Check its name, or let your proxy forward it to ${file.gateway}.`);
+  // The short link works on this machine only. The long one has a token, which does not belong into a log.
+  const link = publicUrl !== undefined && process.stdout.isTTY ? adminLink(file) : file.page_url;
+  printRows(
+    [
+      ['page', publicUrl ?? file.gateway],
+      ['admin', `${link}\n          This link signs you in. \`whoosh link\` prints a new one at any time.`],
+      ['Gitea', giteaSignIn(file) ?? `${file.gitea || 'connected on the page'}\n          ${changesText(publicUrl)}`],
+      ['data', `${home.directory} (other settings: settings.env)`],
+    ],
+    print,
+  );
+  if (home.isSample) return true;
+  const { items } = await rest
+    .get<{ items: { full_name: string; removed_at: string | null }[] }>('/api/v1/repositories?limit=20')
+    .catch(() => ({ items: [] }));
+  const name = items.find(({ removed_at: removedAt }) => removedAt === null)?.full_name;
+  print(TRUST);
+  print(
+    name === undefined
+      ? 'Next: add a repository with `whoosh repos add OWNER/NAME`, or on the page.'
+      : `Next: get a pull request with \`whoosh task new "TITLE" --repo ${name} --follow\`, or on the page.`,
+  );
+  return isAdded;
+}
+
+function changesText(publicUrl: string | undefined): string {
+  if (publicUrl === undefined && !process.env['WHOOSH_GITEA_WEBHOOK_URL'])
+    return 'WHOOSH polls it for changes. --public-url adds webhooks, and lets your team in.';
+  return 'WHOOSH polls it, and adds webhooks where its user is an administrator. For a private address, they need ALLOWED_HOST_LIST in Gitea.';
+}
+
+async function addRepositories(rest: Rest, draft: Draft, print: PrintLine): Promise<boolean> {
+  const wanted = draft.answers.repositories;
+  const left: string[] = [];
+  let isAdded = true;
+  for (const name of wanted) {
+    try {
+      await rest.post('/api/v1/repositories', { full_name: name });
+      print(`WHOOSH watches ${name}.`);
+    } catch (cause) {
+      if (cause instanceof RestFailure && cause.status === 409) continue;
+      isAdded = false;
+      const isFinal = cause instanceof RestFailure && cause.status < 500;
+      if (!isFinal) left.push(name);
+      print(`  ! ${name} is not added${isFinal ? '' : '; the next `whoosh up` tries again'}: ${messageOf(cause)}`);
+    }
+  }
+  draft.answers.repositories = left;
+  if (wanted.length > 0) await draft.save();
+  return isAdded;
+}
+
+async function answers(address: string): Promise<boolean> {
+  const signal = AbortSignal.timeout(PROBE_MS_MAX);
+  const reply = await fetch(`${address}/health`, { signal }).catch(() => undefined);
+  await reply?.body?.cancel();
+  return reply?.ok === true;
+}
