@@ -34,7 +34,11 @@ Exit codes: 0 done, 1 failed, 2 wrong usage, 3 unavailable, 4 no permission, 5 n
 Completion: source <(whoosh complete bash), also for zsh and fish.`;
 
 /** Runs one command line without the name of the program. Returns the exit code. `addCommands` adds those of the launcher. */
-export async function runProgram(args: readonly string[], terminal: Terminal, addCommands?: (program: Command) => void): Promise<number> {
+export async function runProgram(
+  args: readonly string[],
+  terminal: Terminal,
+  addCommands?: (program: Command) => void,
+): Promise<number> {
   const safe: Terminal = {
     ...terminal,
     readInput: () => terminal.readInput(),

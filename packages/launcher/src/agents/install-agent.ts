@@ -26,7 +26,9 @@ const INSTALL_TIMEOUT_MS = 10 * 60_000;
 export const agentPrograms: string = join(cacheDirectory, 'coding-agents', 'bin');
 
 export function packagesOf(agent: string): readonly string[] | undefined {
-  return Object.hasOwn(AGENT_PACKAGES, agent) ? AGENT_PACKAGES[agent as keyof typeof AGENT_PACKAGES] : undefined;
+  return Object.hasOwn(AGENT_PACKAGES, agent)
+    ? AGENT_PACKAGES[agent as keyof typeof AGENT_PACKAGES]
+    : undefined;
 }
 
 /** Installs an agent, and links its program and the program that this adapter starts. */

@@ -21,7 +21,10 @@ export class NewBackupFolder implements AsyncDisposable {
 
   static async create(path: string): Promise<NewBackupFolder> {
     const folder = new NewBackupFolder(path);
-    if (await exists(path)) throw new Error(`${path} exists already. Choose another name with ${flagOrVariable('--to', 'TO=folder')}.`);
+    if (await exists(path))
+      throw new Error(
+        `${path} exists already. Choose another name with ${flagOrVariable('--to', 'TO=folder')}.`,
+      );
     await mkdir(dirname(path), { recursive: true });
     await rm(folder.#unfinished, { recursive: true, force: true });
     await mkdir(folder.#unfinished, { mode: 0o700 });
@@ -118,7 +121,10 @@ function spaceError(cause: unknown, path: string): unknown {
   const code = (cause as NodeJS.ErrnoException).code;
   if (code !== 'ENOSPC' && code !== 'EDQUOT') return cause;
   const place = dirname(path);
-  return new Error(`There is no space left for the backup in ${place}. Choose another place with ${flagOrVariable('--to', 'TO=folder')}`, {
-    cause,
-  });
+  return new Error(
+    `There is no space left for the backup in ${place}. Choose another place with ${flagOrVariable('--to', 'TO=folder')}`,
+    {
+      cause,
+    },
+  );
 }

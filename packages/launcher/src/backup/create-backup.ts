@@ -173,7 +173,9 @@ async function describeDatabase(postgres: Installation['postgres']): Promise<[nu
     '|',
   );
   if (isDirty !== 'f')
-    throw new Error(`A migration of this database has failed. Repair it first: see ${commandLine('migrate')}.`);
+    throw new Error(
+      `A migration of this database has failed. Repair it first: see ${commandLine('migrate')}.`,
+    );
   if ((await postgres.query(`select to_regclass('gitea_connection') is null`)) === 't')
     throw new Error(
       `This database has the schema ${version}, which is too old for a backup. Copy the data folder instead, or migrate first with ${commandLine('up')}.`,

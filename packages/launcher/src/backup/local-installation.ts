@@ -34,8 +34,7 @@ export async function openLocalInstallation({
   const settings = { ...chosen, dataDirectory };
   const secrets = join(settings.directory, 'secrets');
   const isRunning = (await runningSupervisor(runStateFile(settings.directory))) !== undefined;
-  if (isRunning && mustBeStopped)
-    throw new Error(`WHOOSH runs. Stop it first with ${commandLine('down')}.`);
+  if (isRunning && mustBeStopped) throw new Error(`WHOOSH runs. Stop it first with ${commandLine('down')}.`);
   const run = isRunning ? await readDevFile(settings.directory) : undefined;
   if (isRunning && run === undefined) throw new Error('WHOOSH is starting. Try again when it runs.');
   const servers = run ?? (await startServers(settings, resources, print));

@@ -78,10 +78,9 @@ export async function restoreBackup(
     await restoreOtherData(installation, manifest, options);
   } catch (cause) {
     if (!(cause instanceof NothingChanged)) {
-      throw new Error(
-        `The restore is incomplete. Do not start WHOOSH. Restore again with ${forceFlag}`,
-        { cause },
-      );
+      throw new Error(`The restore is incomplete. Do not start WHOOSH. Restore again with ${forceFlag}`, {
+        cause,
+      });
     }
     await services?.undo();
     throw cause;

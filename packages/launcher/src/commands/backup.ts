@@ -24,7 +24,9 @@ export async function backup(options: Options): Promise<void> {
   const isOwnDatabase = !env['STACK'] && !readDevSettings(env).external.database;
   if (isOwnDatabase && (await readGiteaServer(await lastDataDirectory(home.directory))) === undefined) {
     const other = home.isCheckout || home.isSample ? '' : ' --sample saves the sample, and --stack a stack.';
-    throw new Error(`There is no data in ${home.directory}, because ${commandLine('up')} has not run.${other}`);
+    throw new Error(
+      `There is no data in ${home.directory}, because ${commandLine('up')} has not run.${other}`,
+    );
   }
   const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-');
   const chosen = options.args[0] ?? options.to ?? (home.isCheckout ? env['TO'] : undefined);

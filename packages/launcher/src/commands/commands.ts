@@ -18,7 +18,9 @@ Example:
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 export function addLauncherCommands(program: Command): void {
-  program.addOption(new Option('--checkout', 'use .whoosh and .env of this checkout, as make does').hideHelp());
+  program.addOption(
+    new Option('--checkout', 'use .whoosh and .env of this checkout, as make does').hideHelp(),
+  );
   addUp(program);
   addRunCommands(program);
   addDataCommands(program);
@@ -32,7 +34,10 @@ function run<Options>(command: Command, load: () => Promise<(options: Options) =
     const refused = { url: '--url', tokenFile: '--token-file', json: '--json' };
     for (const [key, flag] of Object.entries(refused)) {
       if (options[key] === undefined || (key === 'json' && ['ps', 'link'].includes(command.name()))) continue;
-      throw new CliError(EXIT.usage, `${flag} is no option of ${command.name()}, which works on this machine.`);
+      throw new CliError(
+        EXIT.usage,
+        `${flag} is no option of ${command.name()}, which works on this machine.`,
+      );
     }
     try {
       const work = await load();
@@ -50,17 +55,26 @@ function addUp(program: Command): void {
     .option('-d, --detach', 'return when WHOOSH is ready, and let it run in the background')
     .option('--sample', 'run the demo with its own Gitea and its own data; needs no key')
     .addOption(
-      new Option('--once', 'with --sample: take a brief to a verified program, then stop').conflicts('detach'),
+      new Option('--once', 'with --sample: take a brief to a verified program, then stop').conflicts(
+        'detach',
+      ),
     )
     .option('--gitea <address>', 'the address of your Gitea or Forgejo')
     .option('--gitea-token-file <file>', 'a file with the token of the Gitea user that WHOOSH works as')
-    .option('--agent <name>', 'claude, codex, gemini, qwen, opencode, pi, goose, openhands, aider, or a profile')
+    .option(
+      '--agent <name>',
+      'claude, codex, gemini, qwen, opencode, pi, goose, openhands, aider, or a profile',
+    )
     .addOption(
-      new Option('--agent-command <command>', 'any other coding agent, with its arguments').conflicts('agent'),
+      new Option('--agent-command <command>', 'any other coding agent, with its arguments').conflicts(
+        'agent',
+      ),
     )
     .option('--no-install', 'fail when the agent is missing, instead of installing it into the data folder')
     .option('--model <name>', 'the model of the agent')
-    .addOption(new Option('--provider <name>', 'whose API the agent calls').choices(['anthropic', 'openai', 'google']))
+    .addOption(
+      new Option('--provider <name>', 'whose API the agent calls').choices(['anthropic', 'openai', 'google']),
+    )
     .option('--provider-url <address>', 'another server with this API, such as http://localhost:11434/v1')
     .option('--api-key-file <file>', "a file with the provider's key")
     .addOption(
@@ -72,6 +86,17 @@ function addUp(program: Command): void {
     .option('--repository <owner/name>', 'add this repository; can be repeated', collect)
     .option('--listen <host:port>', 'where the page and the API listen; default: 127.0.0.1:8080')
     .option('--public-url <address>', 'the address at which your team and Gitea reach WHOOSH, or "none"')
+    .option('--sign-in', 'let people sign in with Gitea; this is the default')
+    .option('--no-sign-in', 'accept only tokens')
+    .option(
+      '--sign-in-client-id <id>',
+      'a public OAuth2 application in Gitea; not needed when the token has write:user',
+    )
+    .option(
+      '--admin <login>',
+      "a Gitea user who administers WHOOSH, besides Gitea's administrators; can be repeated",
+      collect,
+    )
     .option('--reconfigure', 'forget the remembered answers, and ask again; the data stays')
     .option('--no-input', 'never ask, also on a terminal')
     .addHelpText('after', UP_HELP);
@@ -79,8 +104,12 @@ function addUp(program: Command): void {
 }
 
 function addRunCommands(program: Command): void {
-  const add = (name: string, text: string) => program.command(name).description(text).option('--sample', SAMPLE);
-  run(add('down', 'stop WHOOSH on this machine; its data stays'), async () => (await import('./down.ts')).down);
+  const add = (name: string, text: string) =>
+    program.command(name).description(text).option('--sample', SAMPLE);
+  run(
+    add('down', 'stop WHOOSH on this machine; its data stays'),
+    async () => (await import('./down.ts')).down,
+  );
   run(
     add('ps', 'list the processes of WHOOSH on this machine, and whether they are ready'),
     async () => (await import('./ps.ts')).ps,
@@ -99,7 +128,8 @@ function addRunCommands(program: Command): void {
 }
 
 function addDataCommands(program: Command): void {
-  const add = (name: string, text: string) => program.command(name).description(text).option('--sample', SAMPLE);
+  const add = (name: string, text: string) =>
+    program.command(name).description(text).option('--sample', SAMPLE);
   run(
     add('backup', 'save the data of a running or stopped WHOOSH in a new folder')
       .argument('[folder]', 'default: a folder in backups/ of the data folder')
@@ -117,10 +147,10 @@ function addDataCommands(program: Command): void {
     async () => (await import('./restore.ts')).restore,
   );
   run(
-    add('reset', 'delete the data, the secrets and the answers; backups, settings.env and programs stay').option(
-      '-y, --yes',
-      'do not ask',
-    ),
+    add(
+      'reset',
+      'delete the data, the secrets and the answers; backups, settings.env and programs stay',
+    ).option('-y, --yes', 'do not ask'),
     async () => (await import('./reset.ts')).reset,
   );
   run(
@@ -136,13 +166,19 @@ function addStackCommands(program: Command): void {
   const load = () => import('./stack.ts');
   const withImages = (command: Command) =>
     command
-      .option('--registry <prefix>', 'the beginning of image names, such as registry.example.com/team; also REGISTRY')
+      .option(
+        '--registry <prefix>',
+        'the beginning of image names, such as registry.example.com/team; also REGISTRY',
+      )
       .option('--tag <version>', 'the version of the images; also VERSION; default: that of this WHOOSH')
       .option('--agent-packages <names>', 'npm packages of coding agents for the image; also AGENT_PACKAGES');
   run(
     withImages(stack.command('deploy').description('deploy or update the stack, and wait until it runs'))
       .option('--stack <name>', `${STACK}; default: whoosh`)
-      .option('--build', 'build the images first, and push them to the registry; default: only missing local ones')
+      .option(
+        '--build',
+        'build the images first, and push them to the registry; default: only missing local ones',
+      )
       .option('--port <port>', 'the port of the page; also STACK_PORT; default: 8080')
       .option('--no-sample', 'without WHOOSH_GITEA_BASE_URL, do not add the sample Gitea server')
       .option('--observability', 'add Prometheus and Jaeger')
@@ -151,7 +187,10 @@ function addStackCommands(program: Command): void {
     async () => (await load()).deploy,
   );
   run(
-    withImages(stack.command('build').description('build all images')).option('--push', 'push them to the registry'),
+    withImages(stack.command('build').description('build all images')).option(
+      '--push',
+      'push them to the registry',
+    ),
     async () => (await load()).build,
   );
   run(

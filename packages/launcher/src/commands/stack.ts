@@ -77,7 +77,8 @@ export async function deploy(flags: Flags): Promise<void> {
   if (unused.length > 0) print(`these settings have no effect in a stack: ${unused.join(', ')}`);
   await rollOut({ ...options, variables, env, ...(natsServers && { natsServers }), docker, print });
   print(`${options.name} runs: http://localhost:${env['STACK_PORT'] || 8080}`);
-  if (!flags.checkout) print(`\`whoosh stack token\` prints a token for it. Its secrets are in ${secretsDirectory}`);
+  if (!flags.checkout)
+    print(`\`whoosh stack token\` prints a token for it. Its secrets are in ${secretsDirectory}`);
   if (options.hasSample) {
     const gitea = `http://${env['STACK_HOST'] || 'localhost'}:${env['GITEA_PORT'] || 3000}`;
     const folder = flagOrVariable(secretsDirectory, 'deploy/secrets');

@@ -30,7 +30,8 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const started = await describeStart(home, draft.env, shell, isDetached);
   applySettings(draft);
   const settings = settingsOf(home);
-  if (running !== undefined && flags.once === true) throw new Error(`The sample runs. Stop it with ${commandLine('down')}.`);
+  if (running !== undefined && flags.once === true)
+    throw new Error(`The sample runs. Stop it with ${commandLine('down')}.`);
   const restarts = running !== undefined && needsRestart(running, started, draft);
   await draft.save();
   if (running !== undefined && !restarts) {
@@ -42,7 +43,8 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   if (flags.once === true) return await demo(home);
   if (!isDetached) {
     const onReady = async (file: Running['file']) => void (await finishStart(home, file, draft, print));
-    const lastLine = 'Running. Ctrl-C stops WHOOSH, and its data stays. With --detach, it runs in the background.';
+    const lastLine =
+      'Running. Ctrl-C stops WHOOSH, and its data stays. With --detach, it runs in the background.';
     await serve({ settings, started, print, onReady, lastLine });
     process.exit(0);
   }
@@ -50,7 +52,8 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const file = await readRunningDevFile(home.directory);
   if (file === undefined) throw new Error(`WHOOSH has stopped. See ${commandLine('logs')}.`);
   const isAdded = await finishStart(home, file, draft, print);
-  if (home.isSample) print('The demo opens a brief and a task now. `whoosh logs --sample --follow whoosh` shows them.');
+  if (home.isSample)
+    print('The demo opens a brief and a task now. `whoosh logs --sample --follow whoosh` shows them.');
   print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.`);
   requireAdded(isAdded);
 }
@@ -58,21 +61,27 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
 async function completeSettings(home: Home, flags: UpFlags): Promise<Draft> {
   await createHome(home);
   const dialog = flags.input === false ? undefined : openDialog();
-  const say: Guide['say'] = (kind, text) => (dialog ? dialog.say(kind, text) : print(kind === 'warn' ? `  ! ${text}` : text));
-  const draft = await Draft.open(home, loadSettings(home), flags.reconfigure === true, (text) => say('warn', text));
+  const say: Guide['say'] = (kind, text) =>
+    dialog ? dialog.say(kind, text) : print(kind === 'warn' ? `  ! ${text}` : text);
+  const draft = await Draft.open(home, loadSettings(home), flags.reconfigure === true, (text) =>
+    say('warn', text),
+  );
   await askAll({ home, flags, draft, dialog, say });
   const unused = draft.unusedAnswers.join(', ');
-  if (unused !== '') say('warn', `The environment or ${home.settingsFile} replaces your earlier answers: ${unused}.`);
+  if (unused !== '')
+    say('warn', `The environment or ${home.settingsFile} replaces your earlier answers: ${unused}.`);
   return draft;
 }
 
 /** All processes inherit the environment of this one. */
 function applySettings({ env }: Draft): void {
-  for (const name of Object.keys(process.env)) if (process.env[name] && !(name in env)) delete process.env[name];
+  for (const name of Object.keys(process.env))
+    if (process.env[name] && !(name in env)) delete process.env[name];
   Object.assign(process.env, env, { PATH: agentPath(env) });
   // Only a proxy on this machine can connect a public address with the loopback address.
   const { host } = listenAddress(env['WHOOSH_SERVER_LISTEN_ADDR'] ?? '8080');
-  if (env['WHOOSH_PUBLIC_URL'] && isLoopback(host)) process.env['WHOOSH_SERVER_TRUSTED_PROXIES'] ||= 'loopback';
+  if (env['WHOOSH_PUBLIC_URL'] && isLoopback(host))
+    process.env['WHOOSH_SERVER_TRUSTED_PROXIES'] ||= 'loopback';
 }
 
 /** Throws when the running WHOOSH cannot take the changes. */
@@ -83,7 +92,9 @@ function needsRestart({ started: running }: Running, wanted: Started, draft: Dra
   if (decision.action === 'keep') return false;
   const changed = decision.changed.join(', ');
   if (decision.action === 'refuse')
-    throw new Error(`WHOOSH runs already, and ${decision.reason}. So these changes are not applied: ${changed}. ${cure}`);
+    throw new Error(
+      `WHOOSH runs already, and ${decision.reason}. So these changes are not applied: ${changed}. ${cure}`,
+    );
   print(`WHOOSH runs already. It restarts, because this has changed: ${changed}.`);
   return true;
 }

@@ -40,7 +40,10 @@ export async function superviseProcesses(options: SupervisorOptions): Promise<Su
   // Only one of two simultaneous starts may succeed.
   const ended = await withFileLock(`${stateFile}.lock`, async () => {
     const other = await runningSupervisor(stateFile);
-    if (other !== undefined) throw new AlreadyRunning(`A run is at work here already (pid ${other.pid}). ${commandLine('ps')} shows it, and ${commandLine('down')} ends it.`);
+    if (other !== undefined)
+      throw new AlreadyRunning(
+        `A run is at work here already (pid ${other.pid}). ${commandLine('ps')} shows it, and ${commandLine('down')} ends it.`,
+      );
     const names = await stopOrphanedProcesses(stateFile);
     await supervisor.writeState();
     return names;

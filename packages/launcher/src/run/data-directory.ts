@@ -78,7 +78,9 @@ export async function writeGiteaServer(dataDirectory: string, server: string): P
 }
 
 export async function hasSampleData(directory: string): Promise<boolean> {
-  return (await readGiteaServer(directory)) === SAMPLE || existsSync(join(directory, OTHER_SERVERS, 'sample'));
+  return (
+    (await readGiteaServer(directory)) === SAMPLE || existsSync(join(directory, OTHER_SERVERS, 'sample'))
+  );
 }
 
 /** All data folders of a state directory. */

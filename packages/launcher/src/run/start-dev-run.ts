@@ -140,8 +140,8 @@ async function startEverything(
   };
   supervisor.onRecovery = () => void renew().catch(() => {});
   const renewal = setInterval(() => {
- if (Date.now() - renewedAtMs > tokenRenewalMs) void renew().catch(() => {});
- }, renewalCheckMs);
+    if (Date.now() - renewedAtMs > tokenRenewalMs) void renew().catch(() => {});
+  }, renewalCheckMs);
   return {
     supervisor,
     operatorToken: settings.hasSample ? secrets.gitea_token.value : undefined,

@@ -4,7 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { withFileLock } from '../files/file-lock.ts';
 import { stopOrphanedAgents } from '../processes/orphaned-agents.ts';
 import { isRunning } from '../processes/process-identity.ts';
-import { readRunState, runningSupervisor, runStateFile, stopOrphanedProcesses } from '../processes/run-state.ts';
+import {
+  readRunState,
+  runningSupervisor,
+  runStateFile,
+  stopOrphanedProcesses,
+} from '../processes/run-state.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { devFilePath } from './dev-file.ts';
 

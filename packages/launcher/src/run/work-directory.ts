@@ -13,7 +13,8 @@ export function workDirectory({ directory, env }: Pick<DevSettings, 'directory' 
   const given = env['WHOOSH_WORK_DIR'];
   if (given !== undefined && given !== '') return given;
   // An installed `whoosh` can also use the `.whoosh` of a checkout.
-  const isInCheckout = !relative(repositoryRoot, directory).startsWith('..') || existsSync(join(directory, '..', '.git'));
+  const isInCheckout =
+    !relative(repositoryRoot, directory).startsWith('..') || existsSync(join(directory, '..', '.git'));
   if (!isInCheckout) return join(directory, 'work');
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 12);
   return join(homedir(), '.local/state/whoosh', `dev-${name}`);

@@ -13,9 +13,14 @@ import { addRepository, runMainWorkflow } from './watch-main-workflow.ts';
 const PLAN_TIMEOUT_MS = 60_000;
 
 /** Opens a brief and a task in the sample, and prints their progress. */
-export async function followSample(devRun: DevRun, { env, directory }: DevSettings, print: PrintLine, stopping: AbortSignal): Promise<void> {
+export async function followSample(
+  devRun: DevRun,
+  { env, directory }: DevSettings,
+  print: PrintLine,
+  stopping: AbortSignal,
+): Promise<void> {
   try {
- const agents = await ownAgents(env);
+    const agents = await ownAgents(env);
     if (agents.length > 0) {
       const { gateway, tokens } = devRun.file();
       await addRepository(new Rest(gateway, tokens.admin), sampleRepository);
@@ -43,4 +48,3 @@ export async function followSample(devRun: DevRun, { env, directory }: DevSettin
     if (!stopping.aborted) printError(cause, join(directory, 'logs'), print);
   }
 }
-

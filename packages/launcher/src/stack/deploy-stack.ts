@@ -26,7 +26,10 @@ export async function deployStack(options: DeployOptions): Promise<void> {
   const stacks = await Promise.all(files.map(readStackFile));
   const services = [...new Set(stacks.flatMap((stack) => Object.keys(stack.services)))];
   for (const group of isUpdate ? updateGroups(services) : []) {
-    await deployCopies(options, stacks.map((stack) => withServices(stack, group)));
+    await deployCopies(
+      options,
+      stacks.map((stack) => withServices(stack, group)),
+    );
     await untilReady(options, group);
   }
   await deployCopies(options, stacks, '--prune');
@@ -35,7 +38,11 @@ export async function deployStack(options: DeployOptions): Promise<void> {
 }
 
 /** Docker gets copies of the stack files, because the secrets of an installed package are not beside them. */
-async function deployCopies(options: DeployOptions, stacks: readonly StackFile[], ...flags: readonly string[]): Promise<void> {
+async function deployCopies(
+  options: DeployOptions,
+  stacks: readonly StackFile[],
+  ...flags: readonly string[]
+): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'whoosh-update-'));
   try {
     const files = stacks.map((_, at) => join(directory, `${at}.json`));

@@ -29,7 +29,13 @@ export async function readStackFile(file: string): Promise<StackFile> {
     Object.fromEntries(
       Object.entries(files).map(([name, each]) => [
         name,
-        { ...each, file: resolve(each.file.startsWith('secrets/') ? dirname(secretsDirectory) : dirname(path), each.file) },
+        {
+          ...each,
+          file: resolve(
+            each.file.startsWith('secrets/') ? dirname(secretsDirectory) : dirname(path),
+            each.file,
+          ),
+        },
       ]),
     );
   return { ...stack, secrets: absolute(stack.secrets), configs: absolute(stack.configs) };

@@ -19,7 +19,9 @@ import {
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-export const secretsDirectory: string = isSourceCheckout ? inCheckout('deploy/secrets') : join(stateDirectory, 'stack', 'secrets');
+export const secretsDirectory: string = isSourceCheckout
+  ? inCheckout('deploy/secrets')
+  : join(stateDirectory, 'stack', 'secrets');
 
 const FILE_MODE = 0o644;
 

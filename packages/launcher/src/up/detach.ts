@@ -20,7 +20,11 @@ export async function startInBackground(start: BackgroundStart, print: PrintLine
   const program = fileURLToPath(new URL('./background.ts', import.meta.url));
   // An inherited pipe would keep the caller's shell waiting.
   const stdio = ['ignore', 'ignore', 'ignore', 'ipc'] as const;
-  const child = spawn(process.execPath, [program], { cwd: start.home.directory, detached: true, stdio: [...stdio] });
+  const child = spawn(process.execPath, [program], {
+    cwd: start.home.directory,
+    detached: true,
+    stdio: [...stdio],
+  });
   const stop = (): void => void child.kill('SIGTERM');
   process.on('SIGINT', stop).on('SIGTERM', stop);
   const { promise, resolve, reject } = Promise.withResolvers<void>();

@@ -38,8 +38,9 @@ export function openDialog(): Dialog | undefined {
   };
 }
 
-async function answer<Value>(asked: Promise<Value | symbol>): Promise<Value> {
+async function answer<Value>(asked: Promise<Value | typeof clack.CANCEL_SYMBOL>): Promise<Value> {
   const value = await asked;
-  if (typeof value === 'symbol') throw new CliError(INTERRUPTED, 'Cancelled. The same command continues here.');
+  if (value === clack.CANCEL_SYMBOL)
+    throw new CliError(INTERRUPTED, 'Cancelled. The same command continues here.');
   return value;
 }

@@ -33,7 +33,12 @@ export class Draft {
   }
 
   /** @param given the environment with the settings file */
-  static async open(home: Home, given: Variables, forgets: boolean, warn: (text: string) => void): Promise<Draft> {
+  static async open(
+    home: Home,
+    given: Variables,
+    forgets: boolean,
+    warn: (text: string) => void,
+  ): Promise<Draft> {
     const text = forgets ? undefined : await readIfExists(answersFile(home));
     try {
       const answers = { settings: {}, settled: [], repositories: [], ...JSON.parse(text ?? '{}') } as Answers;

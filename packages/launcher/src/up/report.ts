@@ -1,5 +1,6 @@
 /** What a start prints when WHOOSH is ready. */
 import { join } from 'node:path';
+import { readSwitch } from '@whoosh/config';
 import { type Home } from '../home/home.ts';
 import { type PrintLine } from '../progress.ts';
 import { adminLink, type DevFile, giteaSignIn } from '../run/dev-file.ts';
@@ -44,20 +45,31 @@ export async function reportDevRun(home: Home, file: DevFile, print: PrintLine):
 }
 
 /** Adds the chosen repositories, and prints the addresses and the next step. Returns false when a repository was refused. */
-export async function finishStart(home: Home, file: DevFile, draft: Draft, print: PrintLine): Promise<boolean> {
+export async function finishStart(
+  home: Home,
+  file: DevFile,
+  draft: Draft,
+  print: PrintLine,
+): Promise<boolean> {
   const rest = new Rest(file.gateway, file.tokens.admin);
   const isAdded = await addRepositories(rest, draft, print);
   await printProblems(file, process.env, print);
   const { public_url: publicUrl } = file;
   if (publicUrl !== undefined && !(await answers(publicUrl)))
-    print(`  ! ${publicUrl} does not reach WHOOSH from this machine. Check its name, or let your proxy forward it to ${file.gateway}.`);
+    print(
+      `  ! ${publicUrl} does not reach WHOOSH from this machine. Check its name, or let your proxy forward it to ${file.gateway}.`,
+    );
   // The short link works on this machine only. The long one has a token, which does not belong into a log.
   const link = publicUrl !== undefined && process.stdout.isTTY ? adminLink(file) : file.page_url;
   printRows(
     [
       ['page', publicUrl ?? file.gateway],
       ['admin', `${link}\n          This link signs you in. \`whoosh link\` prints a new one at any time.`],
-      ['Gitea', giteaSignIn(file) ?? `${file.gitea || 'connected on the page'}\n          ${changesText(publicUrl)}`],
+      [
+        'Gitea',
+        giteaSignIn(file) ?? `${file.gitea || 'connected on the page'}\n          ${changesText(publicUrl)}`,
+      ],
+      ['sign-in', await signInText(rest)],
       ['data', `${home.directory} (other settings: settings.env)`],
     ],
     print,
@@ -74,6 +86,15 @@ export async function finishStart(home: Home, file: DevFile, draft: Draft, print
       : `Next: get a pull request with \`whoosh task new "TITLE" --repo ${name} --follow\`, or on the page.`,
   );
   return isAdded;
+}
+
+async function signInText(rest: Rest): Promise<string> {
+  if (!readSwitch(process.env, 'WHOOSH_SIGN_IN', true))
+    return 'with tokens only; --sign-in lets people use Gitea';
+  const { problem } = await rest
+    .get<{ problem: string | null }>('/api/v1/sign-in')
+    .catch((cause: unknown) => ({ problem: messageOf(cause) }));
+  return problem === null ? 'with Gitea, on the page or with `whoosh login`' : `not ready. ${problem}`;
 }
 
 function changesText(publicUrl: string | undefined): string {
@@ -95,7 +116,9 @@ async function addRepositories(rest: Rest, draft: Draft, print: PrintLine): Prom
       isAdded = false;
       const isFinal = cause instanceof RestFailure && cause.status < 500;
       if (!isFinal) left.push(name);
-      print(`  ! ${name} is not added${isFinal ? '' : '; the next `whoosh up` tries again'}: ${messageOf(cause)}`);
+      print(
+        `  ! ${name} is not added${isFinal ? '' : '; the next `whoosh up` tries again'}: ${messageOf(cause)}`,
+      );
     }
   }
   draft.answers.repositories = left;

@@ -36,7 +36,8 @@ export async function serve({ settings, started, print, onReady, lastLine }: Ser
   try {
     run = await startDevRun(settings, print, stopping);
     const content = { ...started, pid: process.pid };
-    if (started !== undefined) await writePrivateFile(startedFile(settings.directory), JSON.stringify(content));
+    if (started !== undefined)
+      await writePrivateFile(startedFile(settings.directory), JSON.stringify(content));
     print(`Everything is ready (${((performance.now() - startedMs) / 1_000).toFixed(1)} s).\n`);
     await Promise.race([onReady(run.file()), stopped]);
     if (settings.hasSample && !stopping.aborted) await followSample(run, settings, print, stopping);

@@ -13,7 +13,8 @@ import { type DevFile, readRunningDevFile } from '../run/dev-file.ts';
 import { type Started } from './domain/decisions.ts';
 import { type Variables } from './domain/layers.ts';
 
-const SETTING = /^(?:WHOOSH_(?!URL$|TOKEN(?:_FILE)?$|HOME$|START_WARNINGS$)|BACKBEAT_|NATS_(?!SERVER_)|DEV_(?!DIRECTORY)|LOG_LEVEL$)/;
+const SETTING =
+  /^(?:WHOOSH_(?!URL$|TOKEN(?:_FILE)?$|HOME$|START_WARNINGS$)|BACKBEAT_|NATS_(?!SERVER_)|DEV_(?!DIRECTORY)|LOG_LEVEL$)/;
 const NAMES_FILES = /_FILES?$|^WHOOSH_MODEL_PRICES$/;
 const START_MS_MAX = 10 * 60_000;
 const POLL_MS = 250;
@@ -23,7 +24,12 @@ export function startedFile(directory: string): string {
 }
 
 /** The hashes cover the content of the files that settings name. */
-export async function describeStart(home: Home, env: Variables, shell: Variables, isDetached: boolean): Promise<Started> {
+export async function describeStart(
+  home: Home,
+  env: Variables,
+  shell: Variables,
+  isDetached: boolean,
+): Promise<Started> {
   const inFile = readEnvFile(home.settingsFile).values;
   const hash = async (value: string, files: readonly string[]): Promise<string> => {
     const sum = createHash('sha256').update(value);
@@ -56,7 +62,9 @@ export async function findRunning(home: Home, print: PrintLine): Promise<Running
       // The start writes `started.json` a moment after `dev.json`.
       if (file === undefined || hasWaited) await delay(POLL_MS);
       if (file === undefined) continue;
-      const started = JSON.parse((await readIfExists(startedFile(home.directory))) ?? '{}') as Started & { pid?: number };
+      const started = JSON.parse((await readIfExists(startedFile(home.directory))) ?? '{}') as Started & {
+        pid?: number;
+      };
       return { file, started: started.pid === file.pids['supervisor'] ? started : undefined };
     }
     return undefined;

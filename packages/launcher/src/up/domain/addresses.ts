@@ -14,7 +14,8 @@ export function webAddress(text: string): string {
   const url = URL.parse(typed.includes('://') ? typed : `${scheme}://${typed}`);
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new Error('This is no web address. Use a form like https://host.example.com.');
-  if (url.username !== '' || url.password !== '') throw new Error('Leave user and password out of the address.');
+  if (url.username !== '' || url.password !== '')
+    throw new Error('Leave user and password out of the address.');
   return `${url.origin}${url.pathname.replace(/\/+$/, '')}${url.search}`;
 }
 

@@ -21,6 +21,9 @@ export interface UpFlags {
   readonly repository?: readonly string[];
   readonly listen?: string;
   readonly publicUrl?: string;
+  readonly signIn?: boolean;
+  readonly signInClientId?: string;
+  readonly admin?: readonly string[];
   readonly reconfigure?: boolean;
   readonly input?: boolean;
 }
@@ -33,8 +36,18 @@ export function hasAgent(env: Variables): boolean {
   return ['WHOOSH_AGENT', 'WHOOSH_AGENT_COMMAND', 'WHOOSH_AGENTS'].some((name) => isSet(env, name));
 }
 
-export function changesAgent({ agent, agentCommand, model, provider, providerUrl, apiKeyFile, ownLogin }: UpFlags): boolean {
-  return [agent, agentCommand, model, provider, providerUrl, apiKeyFile, ownLogin].some((each) => each !== undefined);
+export function changesAgent({
+  agent,
+  agentCommand,
+  model,
+  provider,
+  providerUrl,
+  apiKeyFile,
+  ownLogin,
+}: UpFlags): boolean {
+  return [agent, agentCommand, model, provider, providerUrl, apiKeyFile, ownLogin].some(
+    (each) => each !== undefined,
+  );
 }
 
 /** The flags that a start without a terminal lacks. Whether it needs a key depends on the agent. */
@@ -60,7 +73,8 @@ export function inferProvider(
   { key, hasAddress }: { readonly key?: string | undefined; readonly hasAddress?: boolean },
 ): Provider | undefined {
   if (possible.length === 1) return possible[0];
-  const having = (what: 'API_KEY' | 'BASE_URL') => possible.filter((one) => isSet(env, providerVariable(one, what)));
+  const having = (what: 'API_KEY' | 'BASE_URL') =>
+    possible.filter((one) => isSet(env, providerVariable(one, what)));
   const only = (found: readonly Provider[]) => (found.length === 1 ? found[0] : undefined);
   if (key?.startsWith('sk-ant-')) return 'anthropic';
   if (key?.startsWith('AIza')) return 'google';
@@ -86,7 +100,9 @@ export type SecondStart =
 
 /** Decides about `whoosh up` while WHOOSH runs. Another shell lacks the variables of the first one, and that is no wish for a change. */
 export function secondStart(running: Started, wanted: Started, fromFlags: readonly string[]): SecondStart {
-  const lost = running.fromShell.filter((name) => !wanted.fromShell.includes(name) && !fromFlags.includes(name));
+  const lost = running.fromShell.filter(
+    (name) => !wanted.fromShell.includes(name) && !fromFlags.includes(name),
+  );
   const names = Object.keys({ ...running.settings, ...wanted.settings });
   const different = names.filter((name) => running.settings[name] !== wanted.settings[name]);
   const changed = different.filter((name) => !lost.includes(name));
@@ -94,5 +110,9 @@ export function secondStart(running: Started, wanted: Started, fromFlags: readon
   if (!running.isDetached) return { action: 'refuse', changed, reason: 'it runs in the foreground' };
   if (changed.length === different.length) return { action: 'restart', changed };
   const missing = different.filter((name) => lost.includes(name)).join(', ');
-  return { action: 'refuse', changed, reason: `it was started with ${missing}, which this shell does not have` };
+  return {
+    action: 'refuse',
+    changed,
+    reason: `it was started with ${missing}, which this shell does not have`,
+  };
 }

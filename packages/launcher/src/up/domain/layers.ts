@@ -14,7 +14,8 @@ function spellings(name: string): readonly string[] {
 function dependents(name: string): readonly string[] {
   if (AGENT.includes(name)) return ['WHOOSH_AGENT_MODEL', 'WHOOSH_AGENT_PROVIDER', 'WHOOSH_AGENT_LOGIN'];
   if (name === 'WHOOSH_AGENT_PROVIDER') return ['WHOOSH_AGENT_MODEL'];
-  if (name === 'WHOOSH_GITEA_BASE_URL') return spellings('WHOOSH_GITEA_TOKEN');
+  if (name === 'WHOOSH_GITEA_BASE_URL')
+    return [...spellings('WHOOSH_GITEA_TOKEN'), 'WHOOSH_SIGN_IN_CLIENT_ID', 'WHOOSH_SIGN_IN_ADMINS'];
   return /^WHOOSH_\w+_BASE_URL$/.test(name) ? spellings(name.replace('BASE_URL', 'API_KEY')) : [];
 }
 
@@ -29,7 +30,9 @@ export function without(base: Variables, top: Variables): Record<string, string 
 
 /** Returns the variables that have a value. */
 export function withValues(variables: Variables): Record<string, string> {
-  return Object.fromEntries(Object.entries(variables).filter((entry): entry is [string, string] => !!entry[1]));
+  return Object.fromEntries(
+    Object.entries(variables).filter((entry): entry is [string, string] => !!entry[1]),
+  );
 }
 
 /** Lays `top` over `base`. An empty value in `top` removes a setting. */

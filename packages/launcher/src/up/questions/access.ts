@@ -15,23 +15,31 @@ export async function askAccess(guide: Guide, mayAsk: boolean): Promise<void> {
   const { flags, draft, dialog } = guide;
   const { listen, publicUrl } = flags;
   if (publicUrl === 'none') usePublicUrl(guide, '');
-  else if (publicUrl !== undefined) usePublicUrl(guide, await checkFlag('--public-url', () => publicAddress(publicUrl)));
+  else if (publicUrl !== undefined)
+    usePublicUrl(guide, await checkFlag('--public-url', () => publicAddress(publicUrl)));
   if (listen !== undefined) {
     const { host, port } = await checkFlag('--listen', () => listenAddress(listen));
     const old = draft.answers.settings[LISTEN];
     const oldPublic = draft.answers.settings[PUBLIC];
     // A public address without a proxy has the port of the gateway.
-    if (publicUrl === undefined && oldPublic !== undefined && listenFor(oldPublic) === old && old !== undefined)
+    if (
+      publicUrl === undefined &&
+      oldPublic !== undefined &&
+      listenFor(oldPublic) === old &&
+      old !== undefined
+    )
       draft.set({ [PUBLIC]: isLoopback(host) ? '' : `http://${new URL(oldPublic).hostname}:${port}` });
     draft.set({ [LISTEN]: `${host}:${port}` });
   }
-  const isOpen = !draft.isSettled('access') && !draft.env[LISTEN] && !draft.env[PUBLIC] && publicUrl === undefined;
+  const isOpen =
+    !draft.isSettled('access') && !draft.env[LISTEN] && !draft.env[PUBLIC] && publicUrl === undefined;
   if (isOpen && mayAsk && dialog !== undefined) {
     const team = await dialog.choose('Who opens the page?', [
       { value: '', label: 'only I, on this machine' },
       { value: 'team', label: 'my team, over the network' },
     ]);
-    const ask = (before = `http://${hostname()}:8080`) => dialog.text('The address that they will use', before);
+    const ask = (before = `http://${hostname()}:8080`) =>
+      dialog.text('The address that they will use', before);
     const check = async (typed: string) => {
       const url = publicAddress(typed);
       await requireFree(guide, listenFor(url) ?? DEFAULT_LISTEN);
@@ -39,10 +47,35 @@ export async function askAccess(guide: Guide, mayAsk: boolean): Promise<void> {
     };
     if (team !== '') usePublicUrl(guide, await askUntilValid(dialog, ask, check));
   }
+  await askSignIn(guide, !draft.isSettled('access') && mayAsk);
   draft.settle('access');
   // Only the default port may move: nobody else knows it.
   const chosen = draft.env[LISTEN] ?? (draft.env[PUBLIC] ? DEFAULT_LISTEN : undefined);
   if (chosen !== undefined) await checkFlag('--listen', () => requireFree(guide, chosen));
+}
+
+async function askSignIn({ flags, draft, dialog }: Guide, mayAsk: boolean): Promise<void> {
+  const { signInClientId: clientId, admin } = flags;
+  if (clientId !== undefined) draft.set({ WHOOSH_SIGN_IN_CLIENT_ID: clientId.trim() });
+  if (admin !== undefined)
+    draft.set({ WHOOSH_SIGN_IN_ADMINS: await checkFlag('--admin', () => logins(admin.join(','))) });
+  if (flags.signIn !== undefined) return draft.set({ WHOOSH_SIGN_IN: flags.signIn ? '' : 'false' });
+  if (!mayAsk || dialog === undefined || draft.env['WHOOSH_SIGN_IN'] !== undefined) return;
+  const isWanted = await dialog.confirm(
+    'Let people sign in with Gitea? They see only what they may read there.',
+    true,
+  );
+  if (!isWanted) return draft.set({ WHOOSH_SIGN_IN: 'false' });
+  if (draft.env['WHOOSH_SIGN_IN_ADMINS'] !== undefined) return;
+  const ask = (before?: string) =>
+    dialog.text("Gitea logins that administer WHOOSH, besides Gitea's administrators (optional)", before);
+  draft.set({ WHOOSH_SIGN_IN_ADMINS: await askUntilValid(dialog, ask, logins) });
+}
+
+function logins(text: string): string {
+  const names = text.split(/[\s,]+/).flatMap((name) => name.replace(/^@/, '') || []);
+  if (names.every((name) => /^[\w.-]+$/.test(name))) return names.join(',');
+  throw new Error('Use logins such as ada, with commas between them.');
 }
 
 /** Also moves the listen address, unless the user has chosen one. */

@@ -45,8 +45,11 @@ export async function askAgent(guide: Guide): Promise<void> {
     await checkFlag(flag, () => useAgent(guide, choice));
   } else if (!hasAgent(draft.env)) {
     const dialog = requireDialog(guide, '--agent or --agent-command is missing.');
-    await askUntilValid(dialog, () => chooseAgent(dialog, draft.env), (answer) =>
-      useAgent(guide, knownAgent(answer) === undefined ? commandSetting(answer) : { WHOOSH_AGENT: answer }),
+    await askUntilValid(
+      dialog,
+      () => chooseAgent(dialog, draft.env),
+      (answer) =>
+        useAgent(guide, knownAgent(answer) === undefined ? commandSetting(answer) : { WHOOSH_AGENT: answer }),
     );
   } else if (!draft.isSettled('agent')) await requireProgram(guide, draft.env);
 }
@@ -96,7 +99,9 @@ async function requireProgram({ dialog, flags, say }: Guide, env: Variables): Pr
   if (program.startsWith('{') || (!isOurs && isInstalled(program, env['PATH']))) return;
   const agent = KNOWN_AGENT_NAMES.find((name) => programOf(name) === program) ?? '';
   const packages = packagesOf(agent)?.join(' and ');
-  const missing = new Error(missingProgram(profile).replace(', or set WHOOSH_AGENT', ', or give its whole path.'));
+  const missing = new Error(
+    missingProgram(profile).replace(', or set WHOOSH_AGENT', ', or give its whole path.'),
+  );
   if (isOurs && flags.install === false) return;
   if (packages === undefined || flags.install === false) throw missing;
   if (!isOurs) {

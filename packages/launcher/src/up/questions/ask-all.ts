@@ -15,7 +15,9 @@ export async function askAll(guide: Guide): Promise<void> {
   const isConnected =
     (flags.gitea ?? flags.giteaTokenFile ?? draft.env['WHOOSH_GITEA_BASE_URL']) === undefined &&
     (await readGiteaServer(await lastDataDirectory(home.directory))) === OF_PAGE;
-  const missing = missingFlags(flags, draft.env).filter((flag) => !isConnected || !flag.startsWith('--gitea'));
+  const missing = missingFlags(flags, draft.env).filter(
+    (flag) => !isConnected || !flag.startsWith('--gitea'),
+  );
   if (missing.length > 0 && dialog === undefined) {
     throw new CliError(
       EXIT.usage,
@@ -35,7 +37,10 @@ export async function askAll(guide: Guide): Promise<void> {
 async function askForSample(guide: Guide): Promise<void> {
   const { flags, draft } = guide;
   if ((flags.gitea ?? flags.giteaTokenFile ?? flags.repository) !== undefined)
-    throw new CliError(EXIT.usage, '--sample has its own Gitea, so it takes no --gitea, --gitea-token-file or --repository.');
+    throw new CliError(
+      EXIT.usage,
+      '--sample has its own Gitea, so it takes no --gitea, --gitea-token-file or --repository.',
+    );
   if (changesAgent(flags) || hasAgent(draft.env)) {
     await askAgent(guide);
     await askKey(guide);

@@ -10,7 +10,8 @@ import { askUntilValid, checkFlag, checkSecret, type Guide, readSecretFile, requ
 
 const ADDRESS = 'WHOOSH_GITEA_BASE_URL';
 const TOKEN = 'WHOOSH_GITEA_TOKEN';
-const SCOPES = 'write:issue, write:repository, read:user and read:organization';
+const SCOPES =
+  'write:issue, write:repository, read:organization and write:user (only the sign-in needs more than read:user)';
 const ANSWER_MS_MAX = 15_000;
 const OFFERED_MAX = 500;
 /** No repository has these names. */
@@ -21,7 +22,9 @@ export async function askGitea(guide: Guide): Promise<void> {
   const { flags, draft } = guide;
   const address = await chooseAddress(guide);
   const known = await checkFlag(`${TOKEN}_FILE`, () =>
-    flags.giteaTokenFile === undefined ? givenValue(draft.env, TOKEN) : givenValue(draft.env, TOKEN).catch(() => ''),
+    flags.giteaTokenFile === undefined
+      ? givenValue(draft.env, TOKEN)
+      : givenValue(draft.env, TOKEN).catch(() => ''),
   );
   const { giteaTokenFile: file } = flags;
   const help = `Create it at ${address}/user/settings/applications, with the scopes ${SCOPES}.`;
@@ -50,10 +53,13 @@ async function chooseAddress(guide: Guide): Promise<string> {
   let address: string;
   if (typed === undefined) {
     const dialog = requireDialog(guide, '--gitea is missing: the address of your Gitea.');
-    const ask = (before = last) => dialog.text('Address of your Gitea, such as https://gitea.example.com', before);
+    const ask = (before = last) =>
+      dialog.text('Address of your Gitea, such as https://gitea.example.com', before);
     address = await askUntilValid(dialog, ask, findGitea);
   } else
-    address = await checkFlag('--gitea', () => (giteaAddress(webAddress(typed)) === known ? known : findGitea(typed)));
+    address = await checkFlag('--gitea', () =>
+      giteaAddress(webAddress(typed)) === known ? known : findGitea(typed),
+    );
   if (last !== undefined && last !== address) {
     guide.say(
       'warn',
@@ -73,17 +79,21 @@ async function chooseAddress(guide: Guide): Promise<string> {
 async function findGitea(typed: string): Promise<string> {
   const address = giteaAddress(webAddress(typed));
   const signal = AbortSignal.timeout(ANSWER_MS_MAX);
-  const reply = await fetch(`${address}/api/v1/version`, { signal, redirect: 'manual' }).catch((cause: unknown) => {
-    const reason = networkProblem(cause, address).reason.replace(`Set ${ADDRESS} to`, 'Use');
-    throw new Error(`Gitea does not answer: ${reason}`);
-  });
+  const reply = await fetch(`${address}/api/v1/version`, { signal, redirect: 'manual' }).catch(
+    (cause: unknown) => {
+      const reason = networkProblem(cause, address).reason.replace(`Set ${ADDRESS} to`, 'Use');
+      throw new Error(`Gitea does not answer: ${reason}`);
+    },
+  );
   const body = (await reply.json().catch(() => null)) as { version?: unknown; message?: unknown } | null;
   // A server that requires a sign-in also hides its version.
   if (typeof (reply.status === 401 || reply.status === 403 ? body?.message : body?.version) === 'string')
     return address;
   const moved = reply.headers.get('location')?.match(/^(https?:.*)\/api\/v1\/version$/)?.[1];
   if (moved !== undefined) throw new Error(`${address} redirects to ${moved}. Use that address.`);
-  throw new Error(`${address} has no API of Gitea (status ${reply.status}). Use the address of its start page.`);
+  throw new Error(
+    `${address} has no API of Gitea (status ${reply.status}). Use the address of its start page.`,
+  );
 }
 
 function connect(baseUrl: string, token: string): Forge {
@@ -114,8 +124,11 @@ export async function askRepository(guide: Guide): Promise<void> {
   const names: string[] = [];
   for (const typed of flags.repository ?? []) names.push(await checkFlag('--repository', () => check(typed)));
   if (names.length === 0 && !draft.isSettled('repository') && dialog !== undefined && forge !== undefined) {
-    const usable = (await forge.listRepositories(OFFERED_MAX)).filter((each) => obstacleOf(each) === undefined);
-    if (usable.length === 0) dialog.say('warn', "The token's user may write to no repository. Add it as a collaborator.");
+    const usable = (await forge.listRepositories(OFFERED_MAX)).filter(
+      (each) => obstacleOf(each) === undefined,
+    );
+    if (usable.length === 0)
+      dialog.say('warn', "The token's user may write to no repository. Add it as a collaborator.");
     const chosen = await dialog.choose('First repository', [
       ...usable.map(({ fullName }) => ({ value: fullName, label: fullName })),
       { value: OTHER, label: 'another one' },
@@ -133,7 +146,9 @@ export async function askRepository(guide: Guide): Promise<void> {
 async function checkRepository(forge: Forge | undefined, name: string): Promise<string> {
   const repository = await forge?.getRepository(name).catch((cause: unknown) => {
     const isMissing = isForgeError(cause, 'not_found');
-    throw new Error(isMissing ? `${name} does not exist, or the token's user cannot see it.` : (cause as Error).message);
+    throw new Error(
+      isMissing ? `${name} does not exist, or the token's user cannot see it.` : (cause as Error).message,
+    );
   });
   const obstacle = repository && obstacleOf(repository);
   if (obstacle !== undefined) throw new Error(`WHOOSH cannot work in ${name}, because ${obstacle}.`);

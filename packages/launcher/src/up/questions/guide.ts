@@ -36,7 +36,7 @@ export async function askUntilValid<Value>(
   ask: (before: string | undefined) => Promise<string>,
   check: (answer: string) => Value | Promise<Value>,
 ): Promise<Value> {
-  for (let answer: string | undefined; ; ) {
+  for (let answer: string | undefined; ;) {
     answer = await ask(answer);
     try {
       return await check(answer);
@@ -60,6 +60,7 @@ export function readSecretFile(path: string): string {
 
 export function checkSecret(value: string): string {
   if (value === '') throw new Error('The value is empty.');
-  if (!/^[!-~]+$/.test(value)) throw new Error('The value must be one word, without spaces or special characters.');
+  if (!/^[!-~]+$/.test(value))
+    throw new Error('The value must be one word, without spaces or special characters.');
   return value;
 }

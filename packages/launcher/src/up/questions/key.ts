@@ -11,7 +11,11 @@ import { firstProfile } from './agent.ts';
 import { askUntilValid, checkFlag, checkSecret, type Guide, readSecretFile, requireDialog } from './guide.ts';
 
 const ANSWER_MS_MAX = 10_000;
-const USUAL_VARIABLES = { anthropic: 'ANTHROPIC_API_KEY', openai: 'OPENAI_API_KEY', google: 'GEMINI_API_KEY' };
+const USUAL_VARIABLES = {
+  anthropic: 'ANTHROPIC_API_KEY',
+  openai: 'OPENAI_API_KEY',
+  google: 'GEMINI_API_KEY',
+};
 
 export async function askKey(guide: Guide): Promise<void> {
   const { flags, draft } = guide;
@@ -36,7 +40,9 @@ async function chooseProvider({ flags, draft, dialog }: Guide, key: string | und
   if (flags.provider !== undefined) return draft.set({ WHOOSH_AGENT_PROVIDER: flags.provider });
   const { env } = draft;
   const isCommand = Boolean(env['WHOOSH_AGENT_COMMAND']);
-  const possible = isCommand ? usage.MODEL_PROVIDERS : (knownAgent(env['WHOOSH_AGENT'] ?? '')?.providers ?? []);
+  const possible = isCommand
+    ? usage.MODEL_PROVIDERS
+    : (knownAgent(env['WHOOSH_AGENT'] ?? '')?.providers ?? []);
   if (possible.length < 2 || env['WHOOSH_AGENT_LOGIN'] === 'operator') return;
   const hasAddress = flags.providerUrl !== undefined;
   if (env['WHOOSH_AGENT_PROVIDER']) {
@@ -53,15 +59,22 @@ async function chooseProvider({ flags, draft, dialog }: Guide, key: string | und
     const choices = [...possible.map((value) => ({ value, label: value })), ...none];
     provider = await dialog.choose('Whose API does the agent call?', choices);
   } else if (provider === undefined && key !== undefined)
-    throw new CliError(EXIT.usage, `--provider is missing: the key does not show it. Use ${possible.join(', ')}.`);
+    throw new CliError(
+      EXIT.usage,
+      `--provider is missing: the key does not show it. Use ${possible.join(', ')}.`,
+    );
   if (provider) draft.set({ WHOOSH_AGENT_PROVIDER: provider });
 }
 
 async function connectProvider(guide: Guide, provider: Provider, key: string | undefined): Promise<void> {
   const { flags, draft } = guide;
-  const [keyName, addressName] = [providerVariable(provider, 'API_KEY'), providerVariable(provider, 'BASE_URL')];
+  const [keyName, addressName] = [
+    providerVariable(provider, 'API_KEY'),
+    providerVariable(provider, 'BASE_URL'),
+  ];
   const { providerUrl: typed } = flags;
-  if (typed !== undefined) draft.set({ [addressName]: await checkFlag('--provider-url', () => webAddress(typed)) });
+  if (typed !== undefined)
+    draft.set({ [addressName]: await checkFlag('--provider-url', () => webAddress(typed)) });
   if (key !== undefined) {
     const known = await givenValue(draft.env, keyName).catch(() => undefined);
     if (key !== known) await checkFlag('--api-key-file', () => checkKey(guide, provider, key));
@@ -69,7 +82,8 @@ async function connectProvider(guide: Guide, provider: Provider, key: string | u
   } else if (!isSet(draft.env, keyName) && !isSet(draft.env, addressName)) {
     const missing = `--api-key-file is missing: a file with your key of ${provider}. A local server needs --provider-url instead, and your own login --own-login.`;
     await askAccess(guide, requireDialog(guide, missing), provider);
-  } else if (!isSet(draft.env, keyName)) await checkFlag('--api-key-file is missing', () => checkKey(guide, provider, undefined));
+  } else if (!isSet(draft.env, keyName))
+    await checkFlag('--api-key-file is missing', () => checkKey(guide, provider, undefined));
 }
 
 async function askAccess(guide: Guide, dialog: Dialog, provider: Provider): Promise<void> {
@@ -77,7 +91,9 @@ async function askAccess(guide: Guide, dialog: Dialog, provider: Provider): Prom
   const usual = draft.env[USUAL_VARIABLES[provider]];
   const way = await dialog.choose(`How does the agent reach ${provider}?`, [
     { value: 'key', label: 'with a key that I paste', hint: 'agents never see it' },
-    ...(usual === undefined ? [] : [{ value: 'usual', label: `with the key in ${USUAL_VARIABLES[provider]}` }]),
+    ...(usual === undefined
+      ? []
+      : [{ value: 'usual', label: `with the key in ${USUAL_VARIABLES[provider]}` }]),
     { value: 'server', label: 'through another server with this API', hint: 'Ollama, a proxy' },
     { value: 'login', label: 'with my login on this machine', hint: 'no budget applies' },
   ]);
@@ -91,14 +107,19 @@ async function askAccess(guide: Guide, dialog: Dialog, provider: Provider): Prom
   const message = way === 'server' ? 'Its key, or nothing' : `Key of ${provider}`;
   const key = await askUntilValid(
     dialog,
-    async (before) => (way === 'usual' && before === undefined ? (usual ?? '') : await dialog.secret(message)),
+    async (before) =>
+      way === 'usual' && before === undefined ? (usual ?? '') : await dialog.secret(message),
     (typed) => checkKey(guide, provider, way === 'server' && typed === '' ? undefined : checkSecret(typed)),
   );
   if (key !== undefined) await draft.setSecret(providerVariable(provider, 'API_KEY'), key);
 }
 
 /** Lists the models, which is free of charge. Only a rejection is an error, because some servers have no such list. */
-async function checkKey({ draft, say }: Guide, provider: Provider, key: string | undefined): Promise<string | undefined> {
+async function checkKey(
+  { draft, say }: Guide,
+  provider: Provider,
+  key: string | undefined,
+): Promise<string | undefined> {
   const base = draft.env[providerVariable(provider, 'BASE_URL')] ?? PROVIDER_URLS[provider];
   const url = providerUrl(provider, base, MODEL_LISTS[provider]);
   const headers = { 'anthropic-version': '2023-06-01', ...keyHeaders(provider, url, key) };
@@ -109,7 +130,12 @@ async function checkKey({ draft, say }: Guide, provider: Provider, key: string |
   if (reply?.status === 401 || (provider === 'google' && reply?.status === 400))
     throw new Error(`${url.origin} ${key === undefined ? 'needs a key' : 'rejects this key'}.`);
   const answer = reply === undefined ? 'does not answer' : `answers ${reply.status}`;
-  if (reply?.ok === true) say('success', `${url.origin} ${key === undefined ? 'needs no key' : 'accepts the key'}.`);
-  else say('warn', `${url.origin} ${answer}, so the access to it is not checked. \`whoosh doctor\` checks it again.`);
+  if (reply?.ok === true)
+    say('success', `${url.origin} ${key === undefined ? 'needs no key' : 'accepts the key'}.`);
+  else
+    say(
+      'warn',
+      `${url.origin} ${answer}, so the access to it is not checked. \`whoosh doctor\` checks it again.`,
+    );
   return key;
 }
