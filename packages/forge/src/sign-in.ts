@@ -35,13 +35,15 @@ export interface Grant {
 export interface Person {
   readonly login: string;
   readonly isAdmin: boolean;
+  /** Whether the forge lists only what was shared with the person. */
+  readonly isRestricted: boolean;
 }
 
 export interface PersonAccess {
   /** The repositories whose code and issues the person may read, each with whether the person may push. */
   readonly mayPush: ReadonlyMap<number, boolean>;
-  /** The repositories whose issues the person may not read, in the order of their last check. */
-  readonly withoutIssues: readonly number[];
+  /** The repositories that needed a request of their own and were hidden, in the order of their last check. */
+  readonly hidden: readonly number[];
 }
 
 export interface SignIn {
@@ -60,5 +62,5 @@ export interface SignIn {
   /** Undefined when the forge has locked the account. */
   readPerson(tokens: PersonTokens): Promise<Person | undefined>;
   /** @param before the last result, which saves requests. It never gives access */
-  readAccess(tokens: PersonTokens, ids: readonly number[], before?: PersonAccess): Promise<PersonAccess>;
+  readAccess(tokens: PersonTokens, person: Person, ids: readonly number[], before?: PersonAccess): Promise<PersonAccess>;
 }

@@ -86,6 +86,17 @@ async function addTeam(
   return id;
 }
 
+/** Adds repositories that nobody finds in Gitea. */
+async function withMissingRepositories(count: number, check: () => Promise<void>): Promise<void> {
+  await env.sql.query(
+    `insert into repositories select (jsonb_populate_record(r, jsonb_build_object('id', gen_random_uuid(), 'gitea_id', 900000 + n,
+       'full_name', 'gone/' || n, 'name', n::text))).* from repositories r, generate_series(1, $1::int) n where r.name = 'team'`,
+    [count],
+  );
+  await check();
+  await env.sql.query('delete from repositories where gitea_id > 900000');
+}
+
 beforeAll(async () => {
   env = await openIntakeEnvironment();
   token = await env.gitea.createToken('whoosh', WITH_USER);
@@ -192,8 +203,21 @@ describe('the rights of a person', () => {
     // The monitor has not noticed the new names yet.
     expect(await rightsOf(session)).toEqual({ 'acme/open': 'read', 'acme/shared': 'read' });
     await env.admin.send('DELETE', '/repos/acme/moved/collaborators/ada');
-    await editUser('ada', { restricted: true });
-    expect(await rightsOf(session)).toEqual({});
+    expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' });
+  });
+
+  test('follow a transfer, and what Gitea hides from a restricted user', async () => {
+    const session = await newPerson('rex');
+    await env.admin.send('POST', '/orgs', { username: 'members', visibility: 'limited' });
+    await addRepository('acme/wiki', false);
+    await env.admin.send('POST', '/repos/acme/wiki/transfer', { new_owner: 'members' });
+    expect(await rightsOf(session)).toEqual({ 'acme/open': 'read', 'acme/wiki': 'read' });
+    await editUser('rex', { restricted: true });
+    const mayRead = (name: string) => env.gitea.as('rex').send('GET', `/repos/${name}/issues`).then(() => true, () => false);
+    expect([await mayRead('acme/open'), await mayRead('members/wiki')]).toEqual([true, false]);
+    expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' });
+    await withMissingRepositories(20, async () => expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' }));
+    await env.sql.query(`update repositories set removed_at = now() where name = 'wiki'`);
   });
 
   test('need both the code and the issues from a team', async () => {
@@ -212,14 +236,12 @@ describe('the rights of a person', () => {
     await env.admin.addCollaborator('acme/shared', 'cy', 'write');
     const few = await rightsOf(session);
     expect(few).toEqual({ 'acme/open': 'read', 'acme/secret': 'write' });
-    await env.sql.query(
-      `insert into repositories select (jsonb_populate_record(r, jsonb_build_object('id', gen_random_uuid(), 'gitea_id', 900000 + n,
-         'full_name', 'gone/' || n, 'name', n::text))).* from repositories r, generate_series(1, 500) n where r.name = 'team'`,
-    );
-    const before = env.proxy.count('GET /repos/search');
-    expect(await rightsOf(session)).toEqual(few);
-    expect(env.proxy.count('GET /repos/search') - before).toBe(1);
-    await env.sql.query('delete from repositories where gitea_id > 900000');
+    const counts = () => ['/repos/search', '/repositories/*'].map((path) => env.proxy.count(`GET ${path}`));
+    await withMissingRepositories(500, async () => {
+      const [searches = 0, singles] = counts();
+      expect(await rightsOf(session)).toEqual(few);
+      expect(counts()).toEqual([searches + 1, singles]);
+    });
   });
 
   test("make Gitea's administrators and the listed logins administrators, as long as that holds", async () => {
@@ -305,11 +327,12 @@ describe('a session', () => {
     const sessions = [await openSession('gus'), await openSession('gus')];
     const renewals = () => proxy.count('POST /login/oauth/access_token');
     const before = renewals();
+    const seen = new Set<string | undefined>();
     const isRenewedTwice = async () => {
-      const people = await Promise.all([...sessions, ...sessions].map(personOf));
-      expect(people.map((person) => person?.login)).toEqual(['gus', 'gus', 'gus', 'gus']);
-      return renewals() >= before + 3;
+      for (const person of await Promise.all([...sessions, ...sessions].map(personOf))) seen.add(person?.login);
+      return renewals() >= before + 3 || seen.has(undefined);
     };
     await until(isRenewedTwice, { everyMs: 300, describe: 'the tokens were renewed twice' });
+    expect([...seen]).toEqual(['gus']);
   });
 });

@@ -71,7 +71,7 @@ export class People {
         (name) => name.toLowerCase() === login.toLowerCase(),
       );
       if (person.isAdmin || isListed) return { login, access: undefined };
-      return { login, access: await signIn.readAccess(tokens, giteaIds, before?.access) };
+      return { login, access: await signIn.readAccess(tokens, person, giteaIds, before?.access) };
     } catch (error) {
       if (isForgeError(error, 'unauthenticated')) return 'expired';
       throw error;

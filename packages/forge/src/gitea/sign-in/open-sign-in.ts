@@ -26,6 +26,6 @@ export function openGiteaSignIn(connection: Connection, log: Log, signal: AbortS
     finish: (application, attempt, responseUrl) => openId.finish(application, attempt, responseUrl),
     refresh: (application, tokens) => openId.refresh(application, tokens),
     readPerson: (tokens) => readPerson(asPerson(tokens)),
-    readAccess: (tokens, ids, before) => readAccess(asPerson(tokens), ids, before),
+    readAccess: (tokens, person, ids, before) => readAccess(asPerson(tokens), person, ids, before),
   };
 }

@@ -6,12 +6,15 @@ import { encodePath } from '../domain/address.ts';
 import { type Api, Entries, pagePath, parse } from '../http/api.ts';
 import { recover } from '../http/errors.ts';
 
-/** Of the repositories whose issues were hidden, one read asks again for this many. */
-const RECHECKS_MAX = 20;
+/** One read asks again for this many repositories that needed a request of their own and were hidden. The others wait for their turn. */
+const RECHECKS_MAX = 50;
+const SINGLE_READS_MAX = 10;
+/** A request for one repository costs about as much as this many entries of a list. */
+const LISTED_PER_SINGLE_READ = 4;
 
 const Account = z
-  .object({ login: z.string(), is_admin: Flag })
-  .transform(({ login, is_admin: isAdmin }): Person => ({ login, isAdmin }));
+  .object({ login: z.string(), is_admin: Flag, restricted: Flag })
+  .transform(({ login, is_admin: isAdmin, restricted: isRestricted }): Person => ({ login, isAdmin, isRestricted }));
 
 const Visible = z.object({
   id: z.number(),
@@ -39,62 +42,59 @@ export function readPerson(api: Api): Promise<Person | undefined> {
 
 export async function readAccess(
   api: Api,
+  person: Person,
   ids: readonly number[],
   before?: PersonAccess,
 ): Promise<PersonAccess> {
-  const readable = (await readVisible(api, ids)).filter(
-    // An administrator of the repository can turn its issues on again.
-    ({ permissions, has_issues: hasIssues, external_tracker: tracker }) =>
-      permissions.pull && (permissions.admin || (hasIssues && !tracker)),
-  );
+  const skipped = new Set(before?.hidden.slice(RECHECKS_MAX));
+  const hidden = new Set<number>();
+  const probe = async <T>(id: number, request: () => Promise<T>): Promise<T | undefined> => {
+    const found = skipped.has(id) ? undefined : await request().catch(recover(undefined, 'forbidden', 'not_found'));
+    if (found === undefined) hidden.add(id);
+    return found;
+  };
+  const listed = await listVisible(api, ids);
+  // The list of a restricted user lacks public repositories, although some versions of Gitea let this user read them.
+  const unlisted = listed === undefined || person.isRestricted ? ids.filter((id) => !listed?.has(id)) : [];
+  const single = await Promise.all(unlisted.map((id) => probe(id, () => api.get(`/repositories/${id}`, Visible))));
+  const readable = [...(listed?.values() ?? []), ...single.filter((each) => each !== undefined)].filter(showsCodeAndHasIssues);
+
   const doubtful = readable.length === 0 ? new Set() : organizationsHidingIssues(await readTeams(api));
-  const unsure = readable.filter(({ owner, permissions }) => !permissions.admin && doubtful.has(owner.id));
-  const unsureIds = new Set(unsure.map(({ id }) => id));
-  const stillHidden = (before?.withoutIssues ?? []).filter((id) => unsureIds.has(id)).slice(RECHECKS_MAX);
-  const hidden = new Set(stillHidden);
   await Promise.all(
-    unsure
-      .filter(({ id }) => !hidden.has(id))
-      .map(async ({ id, full_name: name }) => {
-        const path = `/repos/${encodePath(name)}/issues/pinned`;
-        const response = await api.send('GET', path).catch(recover(undefined, 'forbidden', 'not_found'));
-        if (response === undefined) hidden.add(id);
-      }),
+    readable
+      .filter(({ owner, permissions }) => !permissions.admin && doubtful.has(owner.id))
+      .map(({ id, full_name: name }) => probe(id, () => api.send('GET', `/repos/${encodePath(name)}/issues/pinned`))),
   );
   const open = readable.filter(({ id }) => !hidden.has(id));
   return {
     mayPush: new Map(open.map(({ id, permissions, archived }) => [id, permissions.push && !archived])),
-    withoutIssues: [...hidden],
+    hidden: [...[...skipped].filter((id) => hidden.has(id)), ...hidden.difference(skipped)],
   };
 }
 
-/** Lists what the person sees, or asks for each repository, whichever is less work for Gitea. */
-async function readVisible(api: Api, ids: readonly number[]): Promise<Visible[]> {
-  const readEach = async () => {
-    const found = ids.map((id) =>
-      api.get(`/repositories/${id}`, Visible).catch(recover(undefined, 'forbidden', 'not_found')),
-    );
-    return (await Promise.all(found)).filter((each) => each !== undefined);
-  };
-  if (ids.length <= SINGLE_READS_MAX) return readEach();
+/** An administrator of the repository can turn its issues on again. */
+function showsCodeAndHasIssues({ permissions, has_issues: hasIssues, external_tracker: tracker }: Visible): boolean {
+  return permissions.pull && (permissions.admin || (hasIssues && !tracker));
+}
+
+/** Reads the list of all repositories that the person sees. Undefined when a request for each id is less work for Gitea. */
+async function listVisible(api: Api, ids: readonly number[]): Promise<Map<number, Visible> | undefined> {
+  if (ids.length <= SINGLE_READS_MAX) return undefined;
   const readPage = async (page: number) => {
     const response = await api.send('GET', pagePath('/repos/search', page, { sort: 'id', order: 'asc' }));
     const { data } = parse(z.object({ data: Entries }), response);
     return { data, total: Number(response.headers['x-total-count']) };
   };
   const first = await readPage(1);
-  if (first.data.length === 0) return [];
-  if (!(first.total <= ids.length * LISTED_PER_SINGLE_READ)) return readEach();
+  if (first.data.length === 0) return new Map();
+  if (!(first.total <= ids.length * LISTED_PER_SINGLE_READ)) return undefined;
   const length = Math.ceil(first.total / first.data.length) - 1;
   const others = await Promise.all(Array.from({ length }, (_, index) => readPage(index + 2)));
   const wanted = new Set(ids);
   const entries = [first, ...others].flatMap(({ data }) => data);
-  return api.readable('/repos/search', entries, Visible).filter(({ id }) => wanted.has(id));
+  const visible = api.readable('/repos/search', entries, Visible).filter(({ id }) => wanted.has(id));
+  return new Map(visible.map((each) => [each.id, each]));
 }
-
-const SINGLE_READS_MAX = 10;
-/** A request for one repository costs about as much as this many entries of a list. */
-const LISTED_PER_SINGLE_READ = 4;
 
 /** A team that cannot be read must fail the whole read, because it may be the one that hides issues. */
 async function readTeams(api: Api): Promise<Team[]> {
