@@ -62,5 +62,10 @@ export interface SignIn {
   /** Undefined when the forge has locked the account. */
   readPerson(tokens: PersonTokens): Promise<Person | undefined>;
   /** @param before the last result, which saves requests. It never gives access */
-  readAccess(tokens: PersonTokens, person: Person, ids: readonly number[], before?: PersonAccess): Promise<PersonAccess>;
+  readAccess(
+    tokens: PersonTokens,
+    person: Person,
+    ids: readonly number[],
+    before?: PersonAccess,
+  ): Promise<PersonAccess>;
 }

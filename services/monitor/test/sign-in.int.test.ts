@@ -213,10 +213,19 @@ describe('the rights of a person', () => {
     await env.admin.send('POST', '/repos/acme/wiki/transfer', { new_owner: 'members' });
     expect(await rightsOf(session)).toEqual({ 'acme/open': 'read', 'acme/wiki': 'read' });
     await editUser('rex', { restricted: true });
-    const mayRead = (name: string) => env.gitea.as('rex').send('GET', `/repos/${name}/issues`).then(() => true, () => false);
+    const mayRead = (name: string) =>
+      env.gitea
+        .as('rex')
+        .send('GET', `/repos/${name}/issues`)
+        .then(
+          () => true,
+          () => false,
+        );
     expect([await mayRead('acme/open'), await mayRead('members/wiki')]).toEqual([true, false]);
     expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' });
-    await withMissingRepositories(20, async () => expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' }));
+    await withMissingRepositories(20, async () =>
+      expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' }),
+    );
     await env.sql.query(`update repositories set removed_at = now() where name = 'wiki'`);
   });
 
@@ -329,7 +338,8 @@ describe('a session', () => {
     const before = renewals();
     const seen = new Set<string | undefined>();
     const isRenewedTwice = async () => {
-      for (const person of await Promise.all([...sessions, ...sessions].map(personOf))) seen.add(person?.login);
+      for (const person of await Promise.all([...sessions, ...sessions].map(personOf)))
+        seen.add(person?.login);
       return renewals() >= before + 3 || seen.has(undefined);
     };
     await until(isRenewedTwice, { everyMs: 300, describe: 'the tokens were renewed twice' });

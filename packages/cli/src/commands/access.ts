@@ -1,35 +1,58 @@
 /** `whoosh connect` and `whoosh token`: which WHOOSH the command uses, and as whom. */
+import type { gateway } from '@whoosh/contracts';
+import { parseDurationMs } from '@whoosh/stdx/duration';
 import { type Command } from 'commander';
-import { checkedUrl, forgetConnection, saveConnection } from '../connection/connection.ts';
-import { tokenClaims } from '../connection/token-claims.ts';
+import { CliError, EXIT } from '../cli-error.ts';
+import { checkedUrl, saveConnection } from '../connection/connection.ts';
 import { type Context } from '../context.ts';
+import { describeReach } from '../domain/session-text.ts';
 import { fields } from '../domain/table.ts';
 import { RestClient } from '../rest/rest-client.ts';
 import { type Terminal } from '../terminal.ts';
 import { type Run } from './command.ts';
+import { addLoginCommands } from './login.ts';
 import { readToken } from './read-token.ts';
+import { addSignInCommands } from './sign-in-setup.ts';
+
+interface TokenOptions {
+  readonly user: string;
+  readonly repository: readonly string[];
+  readonly write?: true;
+  readonly expires: string;
+}
 
 export function addAccessCommands(program: Command, run: Run, terminal: Terminal): void {
+  addLoginCommands(program, terminal);
   program
     .command('connect')
     .argument('<address>', 'of the page, such as https://whoosh.example.com')
     .description('save address and token of WHOOSH; the token is read from standard input')
     .action(async (address: string) => connect(terminal, address));
-  program
-    .command('disconnect')
-    .description('delete the saved address and token')
-    .action(async () => terminal.write(`Deleted ${await forgetConnection(terminal)}`));
+  const group = program.command('token').description('show as whom the command works, and create tokens');
   run(
-    program.command('token').description('show whose token the command uses, and until when it is valid'),
+    group
+      .command('show', { isDefault: true })
+      .description('show whose token the command uses, what it reaches, and until when'),
     showToken,
   );
+  run(
+    group
+      .command('create')
+      .description('print a new token that reaches only some repositories; for administrators')
+      .requiredOption('--user <name>', 'under which WHOOSH records what the token does')
+      .requiredOption('--repository <owner/name...>', 'one or more added repositories')
+      .option('--write', 'it may also start, stop and retry work, and write to agents')
+      .option('--expires <duration>', 'such as 12h; at most 90d', '30d'),
+    createToken,
+  );
+  addSignInCommands(program, run);
 }
 
 async function connect(terminal: Terminal, address: string): Promise<void> {
   const url = checkedUrl(address);
   const token = await readToken(
     terminal,
-    'The token is missing. An operator creates one: see the README of the gateway, "Tokens".',
+    'The token is missing. An administrator creates one with `whoosh token create`. People sign in with `whoosh login`.',
   );
   // A wrong token must not replace one that works.
   await new RestClient({ url, token, source: '' }).get('/api/v1/backbeat/status');
@@ -38,17 +61,42 @@ async function connect(terminal: Terminal, address: string): Promise<void> {
 }
 
 async function showToken({ rest, print }: Context): Promise<void> {
-  const { url, token, source } = rest.connection;
-  await rest.get('/api/v1/backbeat/status');
-  const claims = token === undefined ? undefined : tokenClaims(token);
+  const { url, source } = rest.connection;
+  const session = await rest.get<gateway.Session>('/api/v1/session');
+  const { name: user, role, expires_at: expiresAt, repositories } = session;
   print(
-    { url, source, ...claims },
+    { url, source, user, role, expiresAt, repositories },
     fields([
       ['address', url],
       ['from', source],
-      ['user', claims?.user ?? 'a service'],
-      ['role', claims?.role ?? 'service'],
-      ['valid until', claims?.expiresAt],
+      ['user', session.signed_in_with === 'gitea' ? `${user}, signed in with Gitea` : user],
+      ['role', role],
+      ['reaches', describeReach(session)],
+      ['valid until', expiresAt],
     ]),
+  );
+}
+
+/** Prints only the token to standard output, so that scripts can take it. */
+async function createToken(
+  { rest, print, terminal }: Context,
+  _args: readonly string[],
+  options: TokenOptions,
+): Promise<void> {
+  const ms = parseDurationMs(options.expires);
+  if (ms === undefined || ms < 1_000)
+    throw new CliError(
+      EXIT.usage,
+      `--expires ${options.expires} is no duration. Use a form like 12h or 30d.`,
+    );
+  const created = await rest.send<gateway.CreatedToken>('POST', '/api/v1/tokens', {
+    user: options.user,
+    repositories: options.repository.flatMap((names) => names.split(',')),
+    may_write: options.write === true,
+    expires_in_seconds: Math.floor(ms / 1_000),
+  });
+  print(created, created.token);
+  terminal.writeError(
+    `It reaches ${describeReach(created)} until ${created.expires_at}. WHOOSH cannot show it again.`,
   );
 }

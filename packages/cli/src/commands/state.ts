@@ -1,8 +1,7 @@
 /** `whoosh status` and `whoosh doctor`. */
-import type { agents, gateway, gitea, repositories } from '@whoosh/contracts';
+import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../cli-error.ts';
-import { tokenClaims } from '../connection/token-claims.ts';
 import { type Context } from '../context.ts';
 import { diagnose, diagnoseLimited, type Readiness } from '../domain/diagnose.ts';
 import { diagnosisText } from '../domain/diagnosis-text.ts';
@@ -87,24 +86,28 @@ async function examine({ rest, terminal, print }: Context): Promise<void> {
 }
 
 async function observe({ rest, terminal }: Pick<Context, 'rest' | 'terminal'>) {
-  const { url, token } = rest.connection;
+  const { url } = rest.connection;
   const health = await rest.getHealth<gateway.HealthDetails>('/admin/health/details');
-  const [beat, models, profiles, all, letters, connection, unfinished] = await Promise.all([
-    rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
-    rest.send<{ items: gateway.ProfileCheck[] }>('POST', '/api/v1/model-providers/checks', {}).then(
-      ({ items }) => items,
-      (cause: unknown) => (cause as Error).message,
-    ),
-    // Without the database, these lists are missing. The findings about the database say why.
-    orEmpty(rest.list<agents.AgentView>('/api/v1/agents', { source: 'profile', limit: SHOWN_MAX })),
-    orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
-    orEmpty(rest.list<gateway.DeadLetter>('/api/v1/dead-letters', { limit: SHOWN_MAX })),
-    rest.get<gitea.GiteaConnectionView>('/api/v1/gitea').catch(() => undefined),
-    orEmpty(unfinishedTasks({ rest, terminal })),
-  ]);
+  const [beat, models, profiles, all, letters, connection, unfinished, session, signInSettings] =
+    await Promise.all([
+      rest.get<gateway.BackbeatStatus>('/api/v1/backbeat/status'),
+      rest.send<{ items: gateway.ProfileCheck[] }>('POST', '/api/v1/model-providers/checks', {}).then(
+        ({ items }) => items,
+        (cause: unknown) => (cause as Error).message,
+      ),
+      // Without the database, these lists are missing. The findings about the database say why.
+      orEmpty(rest.list<agents.AgentView>('/api/v1/agents', { source: 'profile', limit: SHOWN_MAX })),
+      orEmpty(rest.list<repositories.RepositoryView>('/api/v1/repositories', { limit: REPOSITORIES_MAX })),
+      orEmpty(rest.list<gateway.DeadLetter>('/api/v1/dead-letters', { limit: SHOWN_MAX })),
+      rest.get<gitea.GiteaConnectionView>('/api/v1/gitea').catch(() => undefined),
+      orEmpty(unfinishedTasks({ rest, terminal })),
+      rest.get<gateway.Session>('/api/v1/session'),
+      rest.get<signIn.SignInSettings>('/api/v1/sign-in/settings').catch(() => undefined),
+    ]);
   return {
     url,
-    token: token === undefined ? undefined : tokenClaims(token),
+    session,
+    signIn: signInSettings,
     health,
     beat,
     models,

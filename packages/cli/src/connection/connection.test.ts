@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { findConnection, saveConnection } from './connection.ts';
-import { tokenClaims } from './token-claims.ts';
 
 let folder: string;
 let place: { env: Record<string, string>; directory: string };
@@ -43,6 +42,15 @@ test('prefers a run in this checkout, then the environment, then the options', a
   expect(await findConnection({ url: 'http://option' }, place)).toMatchObject({ url: 'http://option' });
 });
 
+test('prefers a sign-in to the token of the local run, but only at the same address', async () => {
+  await startDevRun();
+  const token = 'whoosh_session_1';
+  await saveConnection(place, { url: SAVED.url, token });
+  expect((await findConnection({}, place)).token).toBe('dev');
+  await saveConnection(place, { url: 'http://127.0.0.1:8080', token });
+  expect((await findConnection({}, place)).token).toBe(token);
+});
+
 test('ignores a file of a run that others can read, because it may come with a repository', async () => {
   await chmod(await startDevRun(), 0o644);
   await expect(findConnection({}, place)).rejects.toThrow('whoosh connect');
@@ -52,16 +60,4 @@ test('sends a saved token only to its own address', async () => {
   await saveConnection(place, SAVED);
   expect((await findConnection({ url: SAVED.url }, place)).token).toBe('saved');
   expect((await findConnection({ url: 'https://other.example.com' }, place)).token).toBeUndefined();
-});
-
-test('reads user, role and end of a token', () => {
-  const payload = Buffer.from(JSON.stringify({ user_id: 'ada', role: 'admin', exp: 0 })).toString(
-    'base64url',
-  );
-  expect(tokenClaims(`e30.${payload}.x`)).toEqual({
-    user: 'ada',
-    role: 'admin',
-    expiresAt: '1970-01-01T00:00:00.000Z',
-  });
-  expect(tokenClaims('a-service-token')).toBeUndefined();
 });

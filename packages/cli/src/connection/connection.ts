@@ -2,6 +2,7 @@
 import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { signIn } from '@whoosh/contracts';
 import { decodeValue } from '@whoosh/stdx/decode-file';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Terminal } from '../terminal.ts';
@@ -23,6 +24,12 @@ type Place = Pick<Terminal, 'env' | 'directory'>;
 
 const OTHERS = 0o077;
 
+export const SESSION_TOKEN_PREFIX: typeof signIn.SESSION_TOKEN_PREFIX = 'whoosh_session_';
+
+/** Whether the token comes from `whoosh login`. */
+export const isSessionToken = (token: string | undefined): boolean =>
+  token?.startsWith(SESSION_TOKEN_PREFIX) === true;
+
 export async function findConnection(options: ConnectionOptions, place: Place): Promise<Connection> {
   const url = options.url ?? place.env['WHOOSH_URL'];
   const token = await givenToken(options, place.env);
@@ -37,11 +44,14 @@ export async function findConnection(options: ConnectionOptions, place: Place): 
     };
   }
   const inCheckout = place.env['WHOOSH_HOME'] ? undefined : await readDevRun(place.directory);
-  const found = inCheckout ?? (await readOwnRun(place)) ?? (await readSaved(place));
+  const [local, saved] = [inCheckout ?? (await readOwnRun(place)), await readSaved(place)];
+  // A person who has signed in to the local installation works as themselves there.
+  const found =
+    local === undefined || (saved?.url === local.url && isSessionToken(saved.token)) ? saved : local;
   if (found === undefined) {
     throw new CliError(
       EXIT.usage,
-      'The address of WHOOSH is unknown. Start WHOOSH on this machine with `whoosh up`, or run `whoosh connect ADDRESS`.',
+      'The address of WHOOSH is unknown. Start WHOOSH on this machine with `whoosh up`, or run `whoosh login ADDRESS` or `whoosh connect ADDRESS`.',
     );
   }
   return { ...found, token: token ?? found.token };
@@ -111,7 +121,7 @@ function savedPath({ env }: Pick<Place, 'env'>): string {
   );
 }
 
-async function readSaved(place: Place): Promise<Connection | undefined> {
+export async function readSaved(place: Place): Promise<Connection | undefined> {
   const file = savedPath(place);
   const saved = await readPrivate<{ url: string; token: string }>(file);
   return saved && { ...saved, source: file };

@@ -51,7 +51,8 @@ const repository = {
 const right = { name: 'Create issues', problem: null } as const;
 const observed: Observed = {
   url: 'http://whoosh.example.com',
-  token: { user: 'ada', role: 'admin', expiresAt: null },
+  session: { name: 'ada', role: 'admin', expires_at: null },
+  signIn: { is_enabled: true, address: 'https://whoosh.example.com/', problem: null },
   health,
   beat,
   profiles: [{ agent_id: 'profile:claude', model: null }],
@@ -84,6 +85,12 @@ const failing = {
 } as const;
 
 test.each<[string, Partial<Observed>, string, string]>([
+  [
+    'a sign-in that is not set up',
+    { signIn: { is_enabled: true, address: null, problem: 'Set it.' } },
+    'warning sign-in',
+    'cannot sign in',
+  ],
   [
     'a missing service',
     { health: { ...health, missing_services: ['council'] } },

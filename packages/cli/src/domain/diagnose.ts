@@ -1,6 +1,5 @@
 /** Turns the state of WHOOSH into findings: what works, what does not, and what to do. */
-import type { agents, gateway, gitea, repositories } from '@whoosh/contracts';
-import { type TokenClaims } from '../connection/token-claims.ts';
+import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
 import { modelFindings } from './model-findings.ts';
 import { agentName, count, limitText } from './words.ts';
 
@@ -16,7 +15,9 @@ type Beat = Pick<gateway.BackbeatStatus, 'enabled' | 'connected' | 'beat_index' 
 
 export interface Observed {
   readonly url: string;
-  readonly token: TokenClaims | undefined;
+  readonly session: Pick<gateway.Session, 'name' | 'role' | 'expires_at'>;
+  /** Undefined when the monitor does not answer. */
+  readonly signIn?: Pick<signIn.SignInSettings, 'is_enabled' | 'address' | 'problem'> | undefined;
   readonly health: gateway.HealthDetails;
   readonly beat: Beat;
   readonly profiles: readonly Pick<agents.AgentView, 'agent_id' | 'model'>[];
@@ -39,13 +40,14 @@ export function diagnose(observed: Observed): Finding[] {
   const { components } = health;
   return [
     { check: 'gateway', state: 'ok', text: `version ${health.version} answers at ${observed.url}` },
-    tokenFinding(observed.token),
+    tokenFinding(observed.session),
     servicesFinding(health),
     ofComponent('NATS', components.nats, 'connected', 'Check NATS_URL, and that a nats-server runs.'),
     databaseFinding(health),
     beatFinding(observed.beat),
     giteaFinding(components.gitea, observed.rights),
     ...accountFinding(observed.connection),
+    signInFinding(observed.signIn),
     ...repositoryFindings(observed.repositories),
     runtimeFinding(components.docker_swarm),
     agentFinding(observed.profiles),
@@ -111,10 +113,19 @@ function workFindings(observed: Pick<Observed, 'briefs' | 'stuck'>): Finding[] {
   ];
 }
 
-function tokenFinding(token: TokenClaims | undefined): Finding {
-  if (token === undefined) return { check: 'token', state: 'ok', text: 'a service token' };
-  const until = token.expiresAt === null ? '' : `, valid until ${token.expiresAt}`;
-  return { check: 'token', state: 'ok', text: `${token.user} with the role ${token.role}${until}` };
+function tokenFinding({ name, role, expires_at: expiresAt }: Observed['session']): Finding {
+  const until = expiresAt ? `, valid until ${expiresAt}` : '';
+  return { check: 'token', state: 'ok', text: `${name} with the role ${role}${until}` };
+}
+
+/** WHOOSH works without the sign-in, so a missing one is a warning. */
+function signInFinding(settings: Observed['signIn']): Finding {
+  const check = 'sign-in';
+  if (settings === undefined)
+    return { check, state: 'warning', text: 'not checked, because the monitor does not answer' };
+  if (!settings.is_enabled) return { check, state: 'ok', text: 'turned off; only tokens are valid' };
+  if (settings.problem === null) return { check, state: 'ok', text: `with Gitea, at ${settings.address}` };
+  return { check, state: 'warning', text: 'people cannot sign in with Gitea', advice: settings.problem };
 }
 
 function servicesFinding({ services, missing_services: missing }: gateway.HealthDetails): Finding {

@@ -132,7 +132,8 @@ export class RestClient {
         `${this.connection.url} is no gateway of WHOOSH: it answers ${status}.`,
       );
     const fields = (body.details?.fields ?? []).map(({ field, problem }) => `${field}: ${problem}`);
-    const advice = status === 401 ? ['Save a valid token with `whoosh connect`.'] : [];
+    const advice =
+      status === 401 ? ['Sign in with `whoosh login`, or save a valid token with `whoosh connect`.'] : [];
     return new CliError(exitCodeOf(status), [body.error, ...fields, ...advice].join('\n'));
   }
 }

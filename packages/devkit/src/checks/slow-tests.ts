@@ -41,6 +41,7 @@ const DETAILS_OF_GITEA = [
     'requests',
     'screenshots',
     'server-settings',
+    'sign-in',
     'step-changes',
     'step-holds',
     'stuck',

@@ -14,7 +14,11 @@ const LISTED_PER_SINGLE_READ = 4;
 
 const Account = z
   .object({ login: z.string(), is_admin: Flag, restricted: Flag })
-  .transform(({ login, is_admin: isAdmin, restricted: isRestricted }): Person => ({ login, isAdmin, isRestricted }));
+  .transform(({ login, is_admin: isAdmin, restricted: isRestricted }): Person => ({
+    login,
+    isAdmin,
+    isRestricted,
+  }));
 
 const Visible = z.object({
   id: z.number(),
@@ -49,21 +53,29 @@ export async function readAccess(
   const skipped = new Set(before?.hidden.slice(RECHECKS_MAX));
   const hidden = new Set<number>();
   const probe = async <T>(id: number, request: () => Promise<T>): Promise<T | undefined> => {
-    const found = skipped.has(id) ? undefined : await request().catch(recover(undefined, 'forbidden', 'not_found'));
+    const found = skipped.has(id)
+      ? undefined
+      : await request().catch(recover(undefined, 'forbidden', 'not_found'));
     if (found === undefined) hidden.add(id);
     return found;
   };
   const listed = await listVisible(api, ids);
   // The list of a restricted user lacks public repositories, although some versions of Gitea let this user read them.
   const unlisted = listed === undefined || person.isRestricted ? ids.filter((id) => !listed?.has(id)) : [];
-  const single = await Promise.all(unlisted.map((id) => probe(id, () => api.get(`/repositories/${id}`, Visible))));
-  const readable = [...(listed?.values() ?? []), ...single.filter((each) => each !== undefined)].filter(showsCodeAndHasIssues);
+  const single = await Promise.all(
+    unlisted.map((id) => probe(id, () => api.get(`/repositories/${id}`, Visible))),
+  );
+  const readable = [...(listed?.values() ?? []), ...single.filter((each) => each !== undefined)].filter(
+    showsCodeAndHasIssues,
+  );
 
   const doubtful = readable.length === 0 ? new Set() : organizationsHidingIssues(await readTeams(api));
   await Promise.all(
     readable
       .filter(({ owner, permissions }) => !permissions.admin && doubtful.has(owner.id))
-      .map(({ id, full_name: name }) => probe(id, () => api.send('GET', `/repos/${encodePath(name)}/issues/pinned`))),
+      .map(({ id, full_name: name }) =>
+        probe(id, () => api.send('GET', `/repos/${encodePath(name)}/issues/pinned`)),
+      ),
   );
   const open = readable.filter(({ id }) => !hidden.has(id));
   return {
@@ -73,7 +85,11 @@ export async function readAccess(
 }
 
 /** An administrator of the repository can turn its issues on again. */
-function showsCodeAndHasIssues({ permissions, has_issues: hasIssues, external_tracker: tracker }: Visible): boolean {
+function showsCodeAndHasIssues({
+  permissions,
+  has_issues: hasIssues,
+  external_tracker: tracker,
+}: Visible): boolean {
   return permissions.pull && (permissions.admin || (hasIssues && !tracker));
 }
 
