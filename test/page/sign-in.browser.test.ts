@@ -69,14 +69,12 @@ test("Gitea's administrator signs in without any setup, and moves the sign-in to
   const own = await newPage();
   await own.goto(`${whoosh.rest.base}/#/system/settings/sign-in`);
   await own.getByRole('button', { name: 'Sign in with Gitea' }).waitFor();
-  await own.screenshot({ path: '/tmp/si-1.png' });
   await expectUsable(own, 'sign-in');
   await signInInBrowser(own, account('operator'));
   await own.getByText(`People can sign in at ${whoosh.rest.base}/`).waitFor();
   await own.getByLabel('Client ID').fill('unknown');
   await own.getByRole('button', { name: 'Save' }).click();
   await own.getByRole('alert').getByText('no OAuth2 application with this client ID').waitFor();
-  await own.screenshot({ path: '/tmp/si-2.png' });
   await expectUsable(own, 'settings of the sign-in');
   await own.getByLabel('Client ID').fill('');
   await own.getByLabel('Address of this page').fill(proxy.url);
@@ -131,7 +129,6 @@ test('`whoosh login` gets the rights of the person who opens its address, and `w
     });
     await page.goto(link);
     await page.getByText(code).waitFor();
-    await page.screenshot({ path: '/tmp/si-3.png' });
     await expectUsable(page, 'sign-in of the command line');
     await signInInBrowser(page, account('dev'));
     await page.getByText('It works as dev now').waitFor();

@@ -250,6 +250,12 @@ describe('the rights of a person', () => {
       const [searches = 0, singles] = counts();
       expect(await rightsOf(session)).toEqual(few);
       expect(counts()).toEqual([searches + 1, singles]);
+      // A server can allow fewer entries on a page.
+      using _shortPages = env.proxy.intercept((request, forward) => {
+        if (request.query.has('limit')) request.query.set('limit', '1');
+        return forward();
+      });
+      expect(await rightsOf(session)).toEqual(few);
     });
   });
 
