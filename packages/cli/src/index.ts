@@ -1,3 +1,3 @@
 /** For a program that adds its own commands to `whoosh`. */
-export { runProgram } from './program.ts';
+export { createProgram, runProgram } from './program.ts';
 export { processTerminal } from './terminal.ts';

@@ -56,7 +56,7 @@ export async function runProgram(
   }
 }
 
-function createProgram(terminal: Terminal, addCommands?: (program: Command) => void): Command {
+export function createProgram(terminal: Terminal, addCommands?: (program: Command) => void): Command {
   const program = new Command('whoosh')
     .description('Turns issues into the work of AI agents, and shows what they do.')
     .version(version())

@@ -56,3 +56,4 @@ export { installFromCondaForge } from './servers/conda-forge.ts';
 export { findExecutables, pathFolders } from './servers/executables.ts';
 export { SourceUnavailable } from './servers/program-source.ts';
 export { AGENT_PACKAGES, installPackages } from './agents/install-agent.ts';
+export { addLauncherCommands } from './commands/commands.ts';

@@ -1,6 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { createProgram, processTerminal } from '@whoosh/cli';
+import { addLauncherCommands, repositoryRoot } from '@whoosh/launcher';
+import { commandsPage } from './commands.ts';
 import { messagesPage } from './messages.ts';
 import { metricsPage } from './metrics.ts';
 import { repositoryFilePage, type Schema } from './repository-file.ts';
@@ -17,6 +19,7 @@ export function referencePages(): Record<string, string> {
     .toSorted();
   const schema = JSON.parse(read('packages/repository-rules/whoosh.schema.json')) as Schema;
   return {
+    'docs/reference/commands.md': commandsPage(createProgram(processTerminal(), addLauncherCommands)),
     'docs/reference/messages.md': messagesPage(),
     'docs/reference/metrics.md': metricsPage(new Map(sources.map((file) => [file, read(file)]))),
     'docs/reference/settings.md': settingsPage(read('.env.example')),
