@@ -11,7 +11,7 @@ MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo down status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
-	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability docker docker-push stack-secrets stack-deploy stack-token stack-rm
+	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
@@ -63,6 +63,9 @@ test-upgrade: ## Update a stack from an older version to the last commit while i
 
 test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, dashboards and the trace of a task (needs prometheus and Go)
 	$(NODE) test/observability/run.ts
+
+test-k8s: ## Apply deploy/k8s to a real Kubernetes API server, and run its containers as processes (needs Linux and micromamba)
+	$(NODE) test/k8s/run.ts
 
 check: ## Types, lint, format, layers
 	$(DEVKIT)/check.ts checks

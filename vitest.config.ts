@@ -96,6 +96,15 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'k8s',
+          include: ['test/k8s/**/*.k8s.test.ts'],
+          exclude,
+          testTimeout: 180_000,
+          hookTimeout: 180_000,
+        },
+      },
+      {
+        test: {
           name: 'e2e',
           ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
           testTimeout: 240_000,

@@ -1,6 +1,6 @@
-/** Generates schemas/, asyncapi.json and deploy/nats-server.conf from the definitions. `make gen` runs it. */
+/** Generates schemas/, asyncapi.json and the configurations of NATS in deploy/ from the definitions. `make gen` runs it. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { natsServerConfig } from '../src/nats-users/server-config.ts';
+import { natsConfigMap, natsServerConfig } from '../src/nats-users/server-config.ts';
 import { asyncApi, schemaFiles } from '../src/schemas.ts';
 
 const at = (path: string) => new URL(path, import.meta.url);
@@ -17,3 +17,4 @@ for (const [draft, folder] of [
 }
 writeFileSync(at('../asyncapi.json'), json(asyncApi()));
 writeFileSync(at('../../../deploy/nats-server.conf'), natsServerConfig());
+writeFileSync(at('../../../deploy/k8s/nats-config.yaml'), natsConfigMap());

@@ -71,6 +71,7 @@ export { AGENT_CONNECTIONS } from './nats-users/rights.ts';
 export {
   ISSUER_VARIABLE,
   NATS_SERVER_LIMITS,
+  natsConfigMap,
   natsServerConfig,
   natsUserConfig,
   passwordVariable,

@@ -12,6 +12,7 @@ import {
   ERROR_CODES,
   EVENTS,
   MESSAGES,
+  natsConfigMap,
   natsServerConfig,
   schemaFiles,
   STREAMS,
@@ -37,6 +38,10 @@ describe('the generated files match the definitions (make gen writes them)', () 
   });
   test('asyncapi.json', () =>
     expect(read('../asyncapi.json')).toEqual(JSON.parse(JSON.stringify(asyncApi()))));
+  test('deploy/k8s/nats-config.yaml', () => {
+    expect(readFileSync(at('../../../deploy/k8s/nats-config.yaml'), 'utf8')).toBe(natsConfigMap());
+  });
+
   test('deploy/nats-server.conf', () => {
     expect(readFileSync(at('../../../deploy/nats-server.conf'), 'utf8')).toBe(natsServerConfig());
   });

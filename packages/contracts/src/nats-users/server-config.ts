@@ -27,10 +27,7 @@ export const ISSUER_VARIABLE = 'NATS_AGENT_ISSUER';
 /** `authorization`, `accounts` and the tag for the orchestrators, with the values of {@link passwordVariable} from the environment of nats-server. */
 export function natsUserConfig(options: NatsUserOptions = {}): string {
   const users = natsUsers(options);
-  const [services, agents] = [usersOf(users, 'WHOOSH'), usersOf(users, 'AGENTS')];
-  const { publish, subscribe } = sharedSubjects();
-  const { list, closeAt } = AGENT_CONNECTIONS;
-  const connections = [list, closeAt('*')];
+  const agents = usersOf(users, 'AGENTS');
   return [
     '# An orchestrator with two keys signs with the one that this server trusts.',
     `server_tags: [ $${ISSUER_VARIABLE} ]`,
@@ -46,6 +43,16 @@ export function natsUserConfig(options: NatsUserOptions = {}): string {
     '  }',
     '}',
     '',
+    accountConfig(users),
+  ].join('\n');
+}
+
+function accountConfig(users: readonly NatsUser[]): string {
+  const [services, agents] = [usersOf(users, 'WHOOSH'), usersOf(users, 'AGENTS')];
+  const { publish, subscribe } = sharedSubjects();
+  const { list, closeAt } = AGENT_CONNECTIONS;
+  const connections = [list, closeAt('*')];
+  return [
     'accounts {',
     '  WHOOSH {',
     '    jetstream: enabled',
@@ -93,6 +100,13 @@ export const NATS_SERVER_LIMITS = [
   'ping_max: 2',
 ];
 
+const SERVER_SETTINGS = [
+  'port: 4222',
+  '# An acknowledged message is on disk.',
+  'jetstream { sync_interval: always }',
+  ...NATS_SERVER_LIMITS,
+];
+
 /** `deploy/nats-server.conf`: the whole configuration of a server. */
 export function natsServerConfig(): string {
   const variables = [ISSUER_VARIABLE, ...natsUsers().map(({ name }) => passwordVariable(name))];
@@ -104,12 +118,25 @@ export function natsServerConfig(): string {
     '# reads 123456 as a number, and rejects a value that begins with a minus sign.',
     ...variables.map((name) => `#   ${name}`),
     '',
-    'port: 4222',
-    '# An acknowledged message is on disk.',
-    'jetstream { sync_interval: always }',
-    ...NATS_SERVER_LIMITS,
+    ...SERVER_SETTINGS,
     '',
     natsUserConfig(),
+  ].join('\n');
+}
+
+const BACKBEAT_USERS = new Set(['pulse', 'reverb', 'setup', 'operator', 'agent-sim']);
+
+/** `deploy/k8s/nats-config.yaml`: a server for BACKBEAT alone. No orchestrator admits agents there. */
+export function natsConfigMap(): string {
+  const users = natsUsers({ hasSimulatedAgents: true }).filter(({ name }) => BACKBEAT_USERS.has(name));
+  return [
+    '# `make gen` writes this file. packages/contracts/src/nats-users has the rules.',
+    'apiVersion: v1',
+    'kind: ConfigMap',
+    'metadata: { name: nats, namespace: backbeat }',
+    'data:',
+    '  nats-server.conf: |',
+    [...SERVER_SETTINGS, '', accountConfig(users)].join('\n').replaceAll(/^(?=.)/gm, '    '),
   ].join('\n');
 }
 
