@@ -89,8 +89,16 @@ describe('a role without the right', () => {
     for (const role of ['admin', 'user', 'agent']) bearers.set(role, await token(role));
   });
 
+  test('only the routes of the sign-in need no token', () => {
+    const open = ROUTES.filter(({ who }) => who === 'anyone').map(({ operation }) => operation);
+    expect(open).toEqual(['getSignInState', 'startSignIn', 'finishSignIn', 'signOut']);
+  });
+
   test.each(
-    ROUTES.map((route): [string, (typeof ROUTES)[number]] => [`${route.method} ${route.path}`, route]),
+    ROUTES.filter(({ who }) => who !== 'anyone').map((route): [string, (typeof ROUTES)[number]] => [
+      `${route.method} ${route.path}`,
+      route,
+    ]),
   )('%s returns 401 or 403 before it reads the body', async (_name, { method, path, who }) => {
     const target = path.replaceAll(/\{\w+\}/g, ID);
     const init = { method: method.toUpperCase(), ...(method !== 'get' && { body: '{' }) };

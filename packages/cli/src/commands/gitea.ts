@@ -29,7 +29,7 @@ export function addGiteaCommands(program: Command, run: Run): void {
 async function connect(context: Context, [address = '']: readonly string[]): Promise<void> {
   const token = await readToken(
     context.terminal,
-    'The token is missing. Create one in Gitea, under Settings → Applications, with the scopes write:issue, write:repository, read:user and read:organization.',
+    'The token is missing. Create one in Gitea, under Settings → Applications, with the scopes write:issue, write:repository, read:user and read:organization. With write:user, WHOOSH also sets up the sign-in.',
   );
   await context.rest.send('PUT', PATH, { base_url: address, token });
   await showConnection(context);

@@ -156,7 +156,8 @@ function ConnectForm({
       <p class="hint">
         Create a user for WHOOSH in Gitea, and a token for it under <i>Settings → Applications</i>, with the
         scopes <code>write:issue</code>, <code>write:repository</code>, <code>read:user</code> and{' '}
-        <code>read:organization</code>. WHOOSH stores the token encrypted.
+        <code>read:organization</code>. With <code>write:user</code>, WHOOSH also sets up the sign-in. It
+        stores the token encrypted.
       </p>
       <button type="submit" class="primary" disabled={isBusy}>
         {isBusy ? 'Checking …' : 'Connect Gitea'}
