@@ -169,30 +169,6 @@ test('stores a secret from standard input only, and lists and deletes it', async
   expect([(await whoosh(remove)).code, (await whoosh(remove)).code]).toEqual([0, 5]);
 });
 
-test('tries the setup with a secret, exits as its check does, and opens the pull request with the file', async () => {
-  const files = {
-    Makefile: 'test:\n\ttest -f installed\n',
-    '.whoosh.yaml': 'secrets: [PIN]\ninstall: echo "got $PIN" && test "$PIN" = 01234567 && touch installed\n',
-  };
-  await new Gitea(gitea.url, await gitea.createToken()).send('POST', `/repos/${REPOSITORY}/contents`, {
-    files: Object.entries(files).map(([path, text]) => ({ operation: 'create', path, content: btoa(text) })),
-  });
-  const set = ['repos', 'secrets', 'set', REPOSITORY, 'PIN'];
-  await whoosh(set, 'a-wrong-value\n');
-  const failed = await whoosh(['repos', 'setup', REPOSITORY]);
-  expect(failed).toMatchObject({ code: 1, out: expect.stringMatching(/failed +install:[^]*\| got /) });
-  expect(failed.out + failed.errors).not.toContain('a-wrong-value');
-
-  await whoosh(set, Buffer.from('\ufeff01234567\r\n', 'utf16le'));
-  const passed = await whoosh(['repos', 'setup', REPOSITORY, '--pull-request']);
-  expect(passed).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(/checks have passed\.\nPull request #\d+ proposes/),
-  });
-  const again = await whoosh(['repos', 'setup', REPOSITORY, '--last', '--pull-request', '--json']);
-  expect(JSON.parse(again.out)).toMatchObject({ status: 'passed', pull_request: { is_new: false } });
-}, 120_000);
-
 test('tells that the language model does not answer', async () => {
   expect(await whoosh(['llm', 'check'])).toMatchObject({
     code: 1,
@@ -260,6 +236,30 @@ test('a person with one repository retries the task, follows its agent, and sees
   for (const command of ['repos', 'brief', 'councils', 'teams', 'agents', 'reports', 'tempo'])
     expect([command, (await ann(command)).code]).toEqual([command, 0]);
 }, 180_000);
+
+test('tries the setup with a secret, exits as its check does, and opens the pull request with the file', async () => {
+  const files = {
+    Makefile: 'test:\n\ttest -f installed\n',
+    '.whoosh.yaml': 'secrets: [PIN]\ninstall: echo "got $PIN" && test "$PIN" = 01234567 && touch installed\n',
+  };
+  await new Gitea(gitea.url, await gitea.createToken()).send('POST', `/repos/${REPOSITORY}/contents`, {
+    files: Object.entries(files).map(([path, text]) => ({ operation: 'create', path, content: btoa(text) })),
+  });
+  const set = ['repos', 'secrets', 'set', REPOSITORY, 'PIN'];
+  await whoosh(set, 'a-wrong-value\n');
+  const failed = await whoosh(['repos', 'setup', REPOSITORY]);
+  expect(failed).toMatchObject({ code: 1, out: expect.stringMatching(/failed +install:[^]*\| got /) });
+  expect(failed.out + failed.errors).not.toContain('a-wrong-value');
+
+  await whoosh(set, Buffer.from('\ufeff01234567\r\n', 'utf16le'));
+  const passed = await whoosh(['repos', 'setup', REPOSITORY, '--pull-request']);
+  expect(passed).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/checks have passed\.\nPull request #\d+ proposes/),
+  });
+  const again = await whoosh(['repos', 'setup', REPOSITORY, '--last', '--pull-request', '--json']);
+  expect(JSON.parse(again.out)).toMatchObject({ status: 'passed', pull_request: { is_new: false } });
+}, 120_000);
 
 test('names the problem, and what to do, when a service is missing', async () => {
   await writeFile(join(suite.directory, 'user-token'), suite.run.file().tokens.user);

@@ -32,6 +32,15 @@ test('a growing message is printed once, in whole lines', () => {
   expect(print(parts)).toEqual(['I read.', 'Then I write.']);
 });
 
+test('the result of a turn is printed as a sentence, and other JSON stays', () => {
+  const text = 'Ready.\n```json\n{"outcome":"no_change","summary":"It works."}\n';
+  expect(print([message(text), message(`${text}\`\`\``)])).toEqual([
+    'Ready.',
+    'Result: no change. It works.',
+  ]);
+  expect(print([message('```json\n[1]\n```')])).toEqual(['```json', '[1]', '```']);
+});
+
 test('a tool is printed when it ends, and before that only when it takes long', () => {
   expect(print([tool('running'), tool('done'), tool('done')])).toEqual(['✓ npm test']);
   expect(print([tool('running'), 'pause', tool('running'), 'pause', tool('done')])).toEqual([

@@ -1,12 +1,13 @@
 /** A transcript for a terminal, which cannot replace what it has printed. */
 import type { taskDetails, transcripts } from '@whoosh/contracts';
 import { unixMs } from '../unix-ms.ts';
-import { clock, count, indent } from './words.ts';
+import { clock, count, indent, words } from './words.ts';
 
 type Entry = transcripts.TranscriptEntry;
 
 /** The end of the output of a tool or check that has failed. */
 const OUTPUT_LINES_MAX = 12;
+const JSON_BLOCK = '```json';
 const MARKS = { running: '…', done: '✓', failed: '✗' };
 
 export function agentHeading({ role, profile, attempt, round }: taskDetails.TaskAgent): string {
@@ -46,7 +47,9 @@ export class TranscriptText {
         id !== undefined && this.#growing?.entry.id === id && text.startsWith(this.#growing.printed);
       const before = isSame ? [] : this.#endText();
       this.#growing = { entry, printed: this.#growing?.printed ?? '' };
-      return [...before, ...this.#printText(text.lastIndexOf('\n') + 1)];
+      // A block of JSON can be the result, which is readable only as a whole.
+      const end = text.includes(JSON_BLOCK) ? text.lastIndexOf(JSON_BLOCK) : text.lastIndexOf('\n') + 1;
+      return [...before, ...this.#printText(end)];
     }
     const before = this.#endText();
     if (id !== undefined && status === 'running') {
@@ -80,7 +83,8 @@ export class TranscriptText {
   #printText(end: number): string[] {
     if (this.#growing === undefined) return [];
     const { entry, printed } = this.#growing;
-    const text = entry.text.slice(printed.length, end).replace(/\n$/, '');
+    const added = entry.text.slice(printed.length, end).replace(/\n$/, '');
+    const text = this.#isFull ? added : added.replaceAll(/```json\n([^]*?)\n```/g, resultText);
     if (text.trim() === '') return [];
     this.#growing.printed = entry.text.slice(0, end);
     if (printed !== '') return [indent(text)];
@@ -104,6 +108,18 @@ export class TranscriptText {
 function stamped({ at }: Entry, head: string, output = ''): string {
   const body = output.trim() === '' ? '' : `\n${output.trimEnd().replaceAll(/^/gm, '  │ ')}`;
   return `${clock(at)}  ${indent(head + body).trimStart()}`;
+}
+
+/** An agent ends its turn with its result as JSON. Any other block stays as it is. */
+function resultText(block: string, json: string): string {
+  try {
+    const { outcome, summary } = JSON.parse(json) as Record<string, unknown>;
+    return typeof outcome === 'string' && typeof summary === 'string'
+      ? `Result: ${words(outcome)}. ${summary}`
+      : block;
+  } catch {
+    return block;
+  }
 }
 
 function lastLines(text: string): string {

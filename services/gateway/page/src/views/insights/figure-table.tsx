@@ -7,6 +7,16 @@ export interface FigureRow {
   readonly figures: insights.Figures;
 }
 
+const COLUMNS = ['Merged', 'Closed', 'Share merged', 'Without a change', 'Time to merge', 'Cost per merged'];
+
+function cellsOf(figures: insights.Figures): string[] {
+  return [
+    number(figures.merged),
+    number(figures.closed),
+    ...FIGURES.map((one) => formatFigure(one, figures)),
+  ];
+}
+
 export function FigureTable({
   label,
   first,
@@ -17,33 +27,28 @@ export function FigureTable({
   rows: readonly FigureRow[];
 }) {
   return (
-    <div class="figure-table" role="group" aria-label={label} tabIndex={0}>
-      <table>
-        <caption class="unseen">{label}</caption>
-        <thead>
-          <tr>
-            {[first, 'Merged', 'Closed', 'Share merged', ...FIGURES.slice(1).map(({ title }) => title)].map(
-              (title) => (
-                <th key={title} scope="col">
-                  {title}
-                </th>
-              ),
-            )}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(({ name, href, figures }) => (
-            <tr key={href ?? name}>
-              <th scope="row">{href === undefined ? name : <a href={href}>{name}</a>}</th>
-              <td>{number(figures.merged)}</td>
-              <td>{number(figures.closed)}</td>
-              {FIGURES.map((figure) => (
-                <td key={figure.key}>{formatFigure(figure, figures)}</td>
-              ))}
-            </tr>
+    <table class="figure-table" aria-label={label}>
+      <thead>
+        <tr>
+          {[first, ...COLUMNS].map((title) => (
+            <th key={title} scope="col">
+              {title}
+            </th>
           ))}
-        </tbody>
-      </table>
-    </div>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(({ name, href, figures }) => (
+          <tr key={href ?? name}>
+            <th scope="row">{href === undefined ? name : <a href={href}>{name}</a>}</th>
+            {cellsOf(figures).map((text, column) => (
+              <td key={column} data-title={COLUMNS[column]}>
+                {text}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }

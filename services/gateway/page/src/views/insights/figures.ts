@@ -14,7 +14,7 @@ export interface Figure {
 
 const DAY_SECONDS = 86_400;
 export const number = (count: number): string => count.toLocaleString('en');
-const unknown = (count: number): string | false => count > 0 && `unknown for ${number(count)}`;
+const unknown = (count: number): string | false => count > 0 && `not known for ${number(count)} merged`;
 
 export const FIGURES: readonly Figure[] = [
   {
