@@ -59,11 +59,11 @@ export function FigurePlot({ figure, lines }: { figure: Figure; lines: readonly 
       {part && at !== undefined && (
         <div class={`readout ${at < parts.length / 2 ? 'at-end' : ''}`}>
           <b>{formatDays(part)}</b>
-          {lines.map(({ name, points: { [at]: point = part } }, index) => (
+          {lines.map(({ name, points }, index) => (
             <p key={index}>
               <Swatch index={index} />
               <span class="cut">{name}</span>
-              {formatFigure(figure, point)}
+              {formatFigure(figure, points[at] ?? part)}
             </p>
           ))}
         </div>
