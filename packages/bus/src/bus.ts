@@ -196,7 +196,7 @@ export class Bus implements AsyncDisposable {
     if (missing.size === 0) return report;
     const streams =
       `NATS has lost ${[...missing].join(', ')}, and work waits. Run the job setup: ` +
-      'restart `make run-dev`, or run `docker service update --force STACK_setup`.';
+      'stop and start WHOOSH, or for a stack run `docker service update --force STACK_setup`.';
     return { ...report, status: 'degraded', dependencies: { ...report.dependencies, streams } };
   }
 

@@ -2,6 +2,8 @@ import { type Kysely, sql } from 'kysely';
 import { MIGRATIONS_DIRECTORY, readMigrations } from './migration-files.ts';
 import { type DB } from './schema.ts';
 
+const MIGRATE = 'run whoosh migrate (in a checkout: make migrate)';
+
 /** The counters of the driver's pool. */
 export interface WatchedPool {
   readonly totalCount: number;
@@ -84,17 +86,16 @@ async function ask(db: Kysely<DB>): Promise<Answer> {
 }
 
 async function stateOf(row: Row | undefined): Promise<string> {
-  if (row === undefined) return 'the schema is missing: run make migrate';
+  if (row === undefined) return `the schema is missing: ${MIGRATE}`;
   if (row.readOnly === 'on') return 'the database is read-only';
-  if (row.dirty) return `migration ${row.version} has failed: run make migrate for the next steps`;
+  if (row.dirty) return `migration ${row.version} has failed: ${MIGRATE} for the next steps`;
   const needed = await newestVersion();
   if (Number(row.version) >= needed) return 'ok';
-  return `the schema has version ${row.version}, this service needs ${needed}: run make migrate`;
+  return `the schema has version ${row.version}, this service needs ${needed}: ${MIGRATE}`;
 }
 
 function reasonOf(cause: unknown): string {
-  if ((cause as { code?: unknown }).code === UNDEFINED_TABLE)
-    return 'the schema is missing: run make migrate';
+  if ((cause as { code?: unknown }).code === UNDEFINED_TABLE) return `the schema is missing: ${MIGRATE}`;
   return `unavailable: ${cause instanceof Error ? cause.message : String(cause)}`;
 }
 

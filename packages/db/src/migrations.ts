@@ -163,7 +163,8 @@ function dirtyMessage(version: number, migrations: readonly MigrationFile[]): st
   const before = migrations.findLast((migration) => migration.version < version)?.version ?? 0;
   return (
     `The migration ${file} has failed, and a part of it may be applied. Either undo this part by hand and run ` +
-    `\`make migrate-force V=${before}\`, or finish it by hand and run \`make migrate-force V=${version}\`. Then migrate again.`
+    `\`whoosh migrate force ${before}\`, or finish it by hand and run \`whoosh migrate force ${version}\`. Then migrate again. ` +
+    `In a checkout, these are \`make migrate-force V=${before}\` and \`make migrate-force V=${version}\`.`
   );
 }
 

@@ -101,9 +101,9 @@ test('the process is not ready while the database answers no query, and says why
   const check = () => checks.get('database')?.();
   expect(await check()).toBe(true);
   await sql`update schema_migrations set version = 1`.execute(own);
-  expect(await check()).toMatch(/^the schema has version 1, this service needs \d+: run make migrate$/);
+  expect(await check()).toMatch(/^the schema has version 1, this service needs \d+: run whoosh migrate/);
   await sql`drop table schema_migrations`.execute(own);
-  expect(await check()).toBe('the schema is missing: run make migrate');
+  expect(await check()).toBe('the schema is missing: run whoosh migrate (in a checkout: make migrate)');
   proxy.forgetConnections();
   expect(await check()).toBe('no answer within 1000 ms');
   await own.destroy();

@@ -1,5 +1,4 @@
 /** Each `whoosh …` and `make …` in the Markdown files must parse. Nothing is carried out. */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { expect, test, vi } from 'vitest';
@@ -29,8 +28,7 @@ const VARIABLES = new Set(
 const program = await (async () => {
   using _actions = vi.spyOn(Command.prototype, 'action').mockReturnThis();
   using parse = vi.spyOn(Command.prototype, 'parseAsync').mockReturnThis();
-  const entries = ['launcher', 'cli'].map((name) => join(ROOT, 'packages', name, 'src', 'main.ts'));
-  await import(entries.find((entry) => existsSync(entry)) ?? '');
+  await import(join(ROOT, 'packages', 'launcher', 'src', 'main.ts'));
   return parse.mock.contexts[0] as Command;
 })();
 const silence = (command: Command): void => {

@@ -21,7 +21,10 @@ async function check({ rest, nowMs, print }: Context): Promise<void> {
   });
   const steps = analysis.model_steps ?? [];
   if (steps.length === 0) {
-    print(steps, 'No step uses a language model: rules analyse the tasks. See the README of the composer.');
+    print(
+      steps,
+      'No step uses a language model: rules analyse the tasks. WHOOSH_COMPOSER_LLM_URL names a model server.',
+    );
     return;
   }
   const rows = steps.map(({ step, model, error }) => [step, model, error ?? 'answered']);

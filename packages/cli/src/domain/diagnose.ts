@@ -136,7 +136,7 @@ function servicesFinding({ services, missing_services: missing }: gateway.Health
     state: 'problem',
     text: `no answer from ${missing.join(', ')}`,
     advice:
-      'Read their logs: `make logs SERVICE=name`, or `docker service logs`. When a process of `make run-dev` hangs, run `kill -9 PID`: it is started again. `make status` shows its pid.',
+      'Read their logs on the machine of WHOOSH: `whoosh logs NAME`, or `docker service logs`. When a process hangs, run `kill -9 PID`: it is started again. `whoosh ps` shows its pid. In a checkout, these are `make logs` and `make status`.',
   };
 }
 
@@ -176,7 +176,12 @@ function databaseFinding({ components: { database } }: gateway.HealthDetails): F
   }
   const limit = allowed !== null ? ` of ${allowed}` : '';
   const works = `connected, the services may open ${wanted}${limit} connections`;
-  return ofComponent('database', database, works, 'Check WHOOSH_DATABASE_URL, and run `make migrate`.');
+  return ofComponent(
+    'database',
+    database,
+    works,
+    'Check WHOOSH_DATABASE_URL, and run `whoosh migrate` (in a checkout: `make migrate`).',
+  );
 }
 
 function giteaFinding(

@@ -22,7 +22,14 @@ export function servePage(directory: string): Router {
   );
   router.get('/', (_request, _response, next) => {
     const isBuilt = existsSync(join(directory, 'index.html'));
-    next(isBuilt ? undefined : new CallError('not_found', 'The web page is not built. Run `make page`.'));
+    next(
+      isBuilt
+        ? undefined
+        : new CallError(
+            'not_found',
+            'The web page is not built. Install WHOOSH again, or in a checkout run `make page`.',
+          ),
+    );
   });
   router.all('/', methodNotAllowed(['get']));
   return router;

@@ -74,7 +74,7 @@ export function readCredentials({ connection, rootAddress }: Dependencies) {
     if (current === undefined) {
       throw new CallError(
         'disabled',
-        'WHOOSH is not connected to Gitea. Connect it on the page, under "repositories".',
+        'WHOOSH is not connected to Gitea. Connect it on the page, under System → Settings.',
       );
     }
     return { base_url: rootAddress(current.baseUrl), token: current.token.reveal() };

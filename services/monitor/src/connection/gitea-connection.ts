@@ -44,7 +44,7 @@ export class GiteaConnection {
   /** Why an administrator cannot change the connection on the page. */
   get changeProblem(): string | undefined {
     if (this.#options.fromEnvironment !== undefined) {
-      return 'The environment of WHOOSH sets this connection. To change it, set WHOOSH_GITEA_BASE_URL and WHOOSH_GITEA_TOKEN there.';
+      return 'The environment of WHOOSH sets this connection. To change it, set WHOOSH_GITEA_BASE_URL and WHOOSH_GITEA_TOKEN there, or run `whoosh up` with --gitea and --gitea-token-file.';
     }
     if (this.#options.secretKeys.length > 0) return undefined;
     return 'WHOOSH has no key to encrypt the token. Set WHOOSH_SECRET_KEY_FILE for the monitor, with at least 32 random characters in this file.';

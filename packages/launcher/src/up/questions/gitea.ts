@@ -109,7 +109,9 @@ async function checkToken({ say }: Guide, address: string, token: string, help: 
       const isRejected = isForgeError(cause, 'unauthenticated');
       throw new Error(isRejected ? `Gitea rejects this token. ${help}` : (cause as Error).message);
     });
-  const problems = checks.flatMap(({ isOptional, problem }) => (isOptional ? [] : (problem ?? [])));
+  const problems = checks.flatMap(({ isOptional, problem }) =>
+    isOptional ? [] : (problem?.replace(' Create a token with it in Gitea.', '') ?? []),
+  );
   if (problems.length > 0) throw new Error([...new Set(problems), help].join('\n').trim());
   for (const { problem } of checks) if (problem !== null) say('warn', problem);
   say('success', `WHOOSH works in ${address} as ${login}.`);
