@@ -3,12 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { findConnection, saveConnection } from './connection.ts';
+import { dataFolder } from './data-folder.ts';
 
 let folder: string;
 let place: { env: Record<string, string>; directory: string };
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'whoosh-'));
-  place = { env: { XDG_CONFIG_HOME: join(folder, 'config') }, directory: join(folder, 'checkout', 'src') };
+  place = {
+    env: { HOME: folder, XDG_CONFIG_HOME: join(folder, 'config') },
+    directory: join(folder, 'checkout', 'src'),
+  };
   await mkdir(place.directory, { recursive: true });
 });
 afterEach(() => rm(folder, { recursive: true }));
@@ -60,4 +64,28 @@ test('sends a saved token only to its own address', async () => {
   await saveConnection(place, SAVED);
   expect((await findConnection({ url: SAVED.url }, place)).token).toBe('saved');
   expect((await findConnection({ url: 'https://other.example.com' }, place)).token).toBeUndefined();
+});
+
+test.each([
+  [{ WHOOSH_HOME: '~/w', XDG_DATA_HOME: '/x' }, 'linux', '/h/w'],
+  [{ XDG_DATA_HOME: '/x' }, 'darwin', '/x/whoosh'],
+  [{ WHOOSH_HOME: '', XDG_DATA_HOME: 'relative' }, 'linux', '/h/.local/share/whoosh'],
+  [{}, 'darwin', '/h/Library/Application Support/whoosh'],
+])('with %o on %s, the data folder is %s', (env, platform, expected) => {
+  expect(dataFolder({ HOME: '/h', ...env }, platform)).toBe(expected);
+});
+
+test('finds the WHOOSH of `whoosh up` only while it runs, and prefers a connection saved since its start', async () => {
+  await mkdir(dataFolder(place.env), { recursive: true });
+  const write = (supervisor: number) => {
+    const run = { gateway: 'http://127.0.0.1:1', tokens: { admin: 'own' }, pids: { supervisor } };
+    const content = JSON.stringify({ ...run, started_at: '2020-01-01T00:00:00Z' });
+    return writeFile(join(dataFolder(place.env), 'dev.json'), content, { mode: 0o600 });
+  };
+  await write(2 ** 30);
+  await expect(findConnection({}, place)).rejects.toThrow('whoosh up');
+  await write(process.pid);
+  expect(await findConnection({}, place)).toMatchObject({ token: 'own' });
+  await saveConnection(place, SAVED);
+  expect(await findConnection({}, place)).toMatchObject(SAVED);
 });
