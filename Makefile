@@ -11,7 +11,7 @@ MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo down status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
-	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
+	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
@@ -55,6 +55,9 @@ test-swarm: ## The main workflow and updates on a real Docker Swarm, with agents
 test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (CHROMIUM_BIN=)
 	$(NODE) test/page/run.ts
 
+test-install: ## Install the tarball and the git address with npm as a user, and open a pull request with each
+	$(NODE) test/install/run.ts
+
 test-machines: ## Deploy to three Docker Engines, and lose the primary of PostgreSQL and a machine (needs root)
 	$(NODE) test/machines/run.ts
 
@@ -83,7 +86,7 @@ production: build ## The same as build
 build: ## The page, and bin/ with every service and the command whoosh
 	$(DEVKIT)/build.ts
 
-pack: ## What others install: tarballs of the command whoosh, hlc-ts, raft-ts and the SDK in .whoosh/pack
+pack: ## What others install: tarballs of WHOOSH, the SDK, hlc-ts and raft-ts in .whoosh/pack
 	$(DEVKIT)/pack.ts
 
 docker: ## Build all images (VERSION=, REGISTRY=, PUSH=true, NODE_IMAGE=, AGENT_PACKAGES=)

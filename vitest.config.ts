@@ -87,6 +87,15 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'install',
+          include: ['test/install/*.install.test.ts'],
+          globalSetup: ['packages/testkit/src/global-setup.ts'],
+          testTimeout: 600_000,
+          hookTimeout: 240_000,
+        },
+      },
+      {
+        test: {
           name: 'observability',
           include: ['test/observability/**/*.prometheus.test.ts'],
           exclude,

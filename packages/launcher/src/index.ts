@@ -57,3 +57,4 @@ export { findExecutables, pathFolders } from './servers/executables.ts';
 export { SourceUnavailable } from './servers/program-source.ts';
 export { AGENT_PACKAGES, installPackages } from './agents/install-agent.ts';
 export { addLauncherCommands } from './commands/commands.ts';
+export { unprivilegedUser } from './processes/unprivileged-user.ts';

@@ -71,5 +71,5 @@ test('rejects an archive with another checksum and reports both checksums', asyn
 test('gives up on a server that does not answer', async () => {
   await using directory = await temporaryDirectory();
   await using mirror = await startMirror(directory.path, 'hang');
-  await expect(find(directory.path, mirror.url, mirror.sha256)).rejects.toThrow('no answer within 2 s');
+  await expect(find(directory.path, mirror.url, mirror.sha256)).rejects.toThrow('no answer within 10 s');
 });

@@ -34,13 +34,13 @@ export async function buildProduct(folder: string): Promise<void> {
   const bundled = await bundlePrograms(globSync(PROGRAMS, { cwd: repositoryRoot }), folder);
   const ofPage = await buildPage(join(folder, 'services', 'gateway', 'page-dist'));
   await copyDataFiles(folder);
+  await writeManifest(folder, await describeBuild(folder));
   for (const [file, module] of bundled.namedFiles) {
     if (CHECKOUT_ONLY.test(file) || existsSync(join(folder, file))) continue;
     throw new Error(`${module} needs ${file}, which is not in the package. Add it to DATA_FILES.`);
   }
   const licences = await licenceTexts([...bundled.dependencies, ...ofPage, SWAGGER_UI]);
   await writeFile(join(folder, 'THIRD-PARTY-LICENSES.txt'), `${licences}\n`);
-  await writeManifest(folder, await describeBuild(folder));
 }
 
 /** Returns the folders of the dependencies that are in the page. */

@@ -12,6 +12,7 @@ const USES_OWN_FOLDER = /\b__dirname\b|\b__filename\b|\bimport\.meta\.(?:url|dir
 /** These dependencies name files beside their code, for features that WHOOSH does not use. */
 const UNUSED_FILES: Readonly<Record<string, string>> = {
   '@grpc/grpc-js': 'BuildKit sessions of dockerode',
+  commander: 'none: only a comment names the folder',
   dockerode: 'BuildKit sessions',
   openpgp: 'none: it loads only modules of Node',
   pino: 'transports in worker threads',

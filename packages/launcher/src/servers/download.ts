@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { SourceUnavailable } from './program-source.ts';
 
-/** Behind some firewalls a request gets no answer at all. Do not let the first start wait for it. */
-const ANSWER_TIMEOUT_MS = 2_000;
+/** Behind some firewalls a request gets no answer at all. A slow line needs seconds too: GitHub redirects to a second server. */
+const ANSWER_TIMEOUT_MS = 10_000;
 
 export async function download(url: string, file: string, timeoutMs: number): Promise<void> {
   const noAnswer = new AbortController();
