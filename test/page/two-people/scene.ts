@@ -1,6 +1,5 @@
 /** Ada has work in a private repository, and Ben in a public one. Every text of Ada's work has a marker word. */
 import { randomUUID } from 'node:crypto';
-import { type repositories } from '@whoosh/contracts';
 import { GiteaPerson, until } from '@whoosh/testkit';
 import { BRIEF, TASK, TASK_FILE } from '../../main-workflow/gitea.ts';
 import { councilBecomes, pullRequestReady, REPOSITORY } from '../../main-workflow/main-workflow.ts';
@@ -27,6 +26,20 @@ export function operatorOf(whoosh: RunningWhoosh): GiteaPerson {
   return new GiteaPerson(gitea, { authorization: `Basic ${btoa(`operator:${password}`)}` });
 }
 
+/** Repeats the request with the same key, because a slow machine can answer before the result is known. */
+async function create<Data>(rest: Rest, path: string, body: object): Promise<Data> {
+  const key = { 'idempotency-key': randomUUID() };
+  let error: string | undefined;
+  const isCreated = async () => {
+    const answer = await rest.send<Data>('POST', path, body, key);
+    ({ error } = answer);
+    return answer.status === 201 && answer;
+  };
+  return (
+    await until(isCreated, { timeoutMs: 90_000, everyMs: 500, describe: () => `POST ${path} (${error})` })
+  ).data;
+}
+
 /** Creates both people and the private repository in Gitea, and adds both repositories to WHOOSH. */
 export async function prepareRepositories(whoosh: RunningWhoosh): Promise<RepositoryIds> {
   const operator = operatorOf(whoosh);
@@ -37,22 +50,15 @@ export async function prepareRepositories(whoosh: RunningWhoosh): Promise<Reposi
   await operator.send('POST', '/orgs/acme/repos', { name: MARKER, private: true, auto_init: true });
   await operator.addCollaborator(PRIVATE, 'ada');
   await operator.addCollaborator(PUBLIC, 'ben');
-  const add = async (name: string) => {
-    const isAdded = async () => {
-      const answer = await whoosh.rest.send<repositories.RepositoryView>('POST', '/api/v1/repositories', {
-        full_name: name,
-      });
-      return answer.status === 201 && answer.data.id;
-    };
-    return until(isAdded, { timeoutMs: 60_000, everyMs: 500, describe: `${name} is added` });
-  };
+  const add = async (name: string) =>
+    (await create<{ id: string }>(whoosh.rest, '/api/v1/repositories', { full_name: name })).id;
   return { private: await add(PRIVATE), public: await add(PUBLIC) };
 }
 
 /** Both people start their work themselves. Returns the ids of Ada's, and the id of Ben's task. */
 export async function doWork(whoosh: RunningWhoosh, ids: RepositoryIds, ada: Rest, ben: Rest) {
   const start = async (person: Rest, id: string, issue: object) =>
-    (await person.post<{ number: number }>(`/api/v1/repositories/${id}/issues`, issue)).number;
+    (await create<{ number: number }>(person, `/api/v1/repositories/${id}/issues`, issue)).number;
   const brief = await start(ada, ids.private, {
     kind: 'brief',
     title: `Design Brief: ${MARKER} portal`,
