@@ -2,7 +2,6 @@
  * The page in a real browser, with a real WHOOSH and simulated agents: an empty system, the first minutes of a new user, and the
  * questions that people ask while work runs. The tests build on each other.
  */
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -20,8 +19,6 @@ import {
 } from '@whoosh/testkit/page-checks';
 
 const STEP_MS_MAX = 120_000;
-/** A folder for pictures of the page, such as `docs/images`. */
-const PICTURES = process.env['PICTURES'];
 
 let whoosh: RunningWhoosh;
 let browser: Browser;
@@ -46,14 +43,6 @@ afterAll(async () => {
   await browser?.close();
   await whoosh?.[Symbol.asyncDispose]();
 });
-
-async function takePicture(name: string, height: number): Promise<void> {
-  if (PICTURES === undefined) return;
-  await page.setViewportSize({ ...DESKTOP, height });
-  await page.waitForTimeout(1_000);
-  await page.screenshot({ path: join(PICTURES, name) });
-  await page.setViewportSize(DESKTOP);
-}
 
 /** Uses the user and the password that the start prints. */
 async function signInToGitea(tab: Page): Promise<void> {
@@ -159,7 +148,6 @@ describe('the page answers', () => {
     await page.locator('.page-facts .chip', { hasText: 'building' }).waitFor();
     await page.locator('.step-graph a[href]').first().waitFor();
     await expectUsable(page, 'a project');
-    await takePicture('page.png', DESKTOP.height);
     await page.locator('.step-graph a[href]').first().click();
     await page.locator('main[data-view="tasks"]').waitFor();
   });

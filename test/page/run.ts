@@ -3,7 +3,6 @@
  *
  * - `CHROMIUM_BIN` names the browser.
  * - `TESTS=services/gateway` selects files.
- * - `PICTURES=docs/images` refreshes the pictures in the documentation.
  */
 import { reportResults, runTests, selectedFiles } from '@whoosh/devkit';
 import { browserPath } from '@whoosh/testkit';

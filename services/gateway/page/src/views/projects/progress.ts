@@ -1,3 +1,4 @@
+import { capitalized } from '../../live/format.ts';
 import type { Brief } from '../../live/live-data.ts';
 import type { Tone } from '../../parts/chip.tsx';
 
@@ -23,5 +24,5 @@ export function countSteps(steps: readonly Step[]): { readonly done: number; rea
 /** Every brief has "Design Brief" in its title, so that says nothing in a list of them. */
 export function projectName(title: string): string {
   const name = title.replace(/^\s*design brief\s*[:–—-]\s*/i, '');
-  return name === '' ? title : name;
+  return name === '' ? title : capitalized(name);
 }

@@ -60,12 +60,14 @@ function Node({ step, box, onPoint }: { step: Step; box: Box; onPoint: (step: nu
   const { step: number, title, status, depends_on: before, task_id: taskId, reason } = step;
   const after = before.length > 0 ? `, after ${before.join(', ')}` : '';
   const label = `${number}. ${title}: ${plain(status)}${after}${reason ? `. ${reason}` : ''}`;
-  const link = taskId === null ? {} : { href: addressOf('tasks', taskId) };
+  // In one column, the arcs overlap, so the text names the dependencies too.
+  const isLow = box.height < 60;
+  const link = taskId === null ? {} : { href: addressOf('tasks', taskId), 'aria-description': label };
   const [point, leave] = [() => onPoint(number), () => onPoint(undefined)];
   return (
     <foreignObject {...box}>
       <a
-        class={`step ${STEP_TONES[status]} ${status} ${box.height < 60 ? 'low' : ''}`}
+        class={`step ${STEP_TONES[status]} ${status} ${isLow ? 'low' : ''}`}
         {...link}
         title={label}
         onFocus={point}
@@ -76,8 +78,10 @@ function Node({ step, box, onPoint }: { step: Step; box: Box; onPoint: (step: nu
         <b>
           <span>{number}</span> {title}
         </b>
-        <Chip state={status} tone={STEP_TONES[status]} />
-        <span class="unseen">{after}</span>
+        <span class="cut">
+          <Chip state={status} tone={STEP_TONES[status]} />
+          {isLow && <small>{after}</small>}
+        </span>
       </a>
     </foreignObject>
   );
