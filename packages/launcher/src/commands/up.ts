@@ -4,6 +4,7 @@ import { commandLine } from '../home/command-line.ts';
 import { createHome, findHome, type Home, type HomeOptions, loadSettings } from '../home/home.ts';
 import { printOnStdout as print } from '../progress.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';
+import { setupProblems } from '../run/setup-problems.ts';
 import { stopRun } from '../run/stop-run.ts';
 import { runDemo } from '../sample/run-demo.ts';
 import { withoutSampleIfNoGitea } from '../sample/sample-fallback.ts';
@@ -12,7 +13,7 @@ import { openDialog } from '../up/dialog.ts';
 import { isLoopback, listenAddress } from '../up/domain/addresses.ts';
 import { secondStart, type Started, type UpFlags } from '../up/domain/decisions.ts';
 import { Draft } from '../up/draft.ts';
-import { agentPath } from '../up/questions/agent.ts';
+import { agentPath, firstProfile } from '../up/questions/agent.ts';
 import { askAll } from '../up/questions/ask-all.ts';
 import { type Guide } from '../up/questions/guide.ts';
 import { finishStart, reportDevRun } from '../up/report.ts';
@@ -25,19 +26,23 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const home = await findHome(flags);
   if (home.isCheckout) return await (flags.once === true ? demo(home) : runDev(home));
   const running = await findRunning(home, print);
-  const draft = await completeSettings(home, flags);
+  if (running !== undefined && running.started === undefined)
+    throw new Error(`Another command runs WHOOSH with this data. Stop it with ${commandLine('down')}.`);
+  const draft = await completeSettings(home, flags, running !== undefined);
   const isDetached = flags.detach ?? running?.started?.isDetached ?? false;
   const started = await describeStart(home, draft.env, shell, isDetached);
   applySettings(draft);
   const settings = settingsOf(home);
   if (running !== undefined && flags.once === true)
     throw new Error(`The sample runs. Stop it with ${commandLine('down')}.`);
-  const restarts = running !== undefined && needsRestart(running, started, draft);
+  const restarts = running?.started !== undefined && needsRestart(running.started, started, draft);
   await draft.save();
   if (running !== undefined && !restarts) {
     print(`WHOOSH runs already (pid ${running.file.pids['supervisor']}). ${commandLine('down')} stops it.\n`);
     return requireAdded(await finishStart(home, running.file, draft, print));
   }
+  // A broken file must not end a WHOOSH that works.
+  if (restarts) await Promise.all([firstProfile(draft.env), setupProblems(process.env)]);
   if (restarts) await stopRun(home.directory, print);
   await draft.removeOldSecrets();
   if (flags.once === true) return await demo(home);
@@ -58,7 +63,7 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   requireAdded(isAdded);
 }
 
-async function completeSettings(home: Home, flags: UpFlags): Promise<Draft> {
+async function completeSettings(home: Home, flags: UpFlags, isRunning: boolean): Promise<Draft> {
   await createHome(home);
   const dialog = flags.input === false ? undefined : openDialog();
   const say: Guide['say'] = (kind, text) =>
@@ -66,7 +71,11 @@ async function completeSettings(home: Home, flags: UpFlags): Promise<Draft> {
   const draft = await Draft.open(home, loadSettings(home), flags.reconfigure === true, (text) =>
     say('warn', text),
   );
-  await askAll({ home, flags, draft, dialog, say });
+  // The running WHOOSH can have its settings from another shell. A plain command then has nothing to ask.
+  const isPlain = Object.keys(flags).every((name) =>
+    ['detach', 'sample', 'install', 'input', 'args'].includes(name),
+  );
+  if (!isRunning || !isPlain) await askAll({ home, flags, draft, dialog, say });
   const unused = draft.unusedAnswers.join(', ');
   if (unused !== '')
     say('warn', `The environment or ${home.settingsFile} replaces your earlier answers: ${unused}.`);
@@ -85,9 +94,8 @@ function applySettings({ env }: Draft): void {
 }
 
 /** Throws when the running WHOOSH cannot take the changes. */
-function needsRestart({ started: running }: Running, wanted: Started, draft: Draft): boolean {
+function needsRestart(running: Started, wanted: Started, draft: Draft): boolean {
   const cure = `Stop it with ${commandLine('down')}, and repeat this command.`;
-  if (running === undefined) throw new Error(`Another command runs WHOOSH with this data. ${cure}`);
   const decision = secondStart(running, wanted, [...draft.changed]);
   if (decision.action === 'keep') return false;
   const changed = decision.changed.join(', ');

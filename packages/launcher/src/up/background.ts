@@ -16,6 +16,11 @@ const print = (line: string): void => {
   log.write(Buffer.from(`${line}\n`));
   void report({ line });
 };
+// Downloads of servers report their progress there, and this process has no standard error.
+process.stderr.write = (text: string | Uint8Array): boolean => {
+  print(Buffer.from(text).toString().trimEnd());
+  return true;
+};
 process.on('uncaughtExceptionMonitor', (cause) => print(cause.stack ?? messageOf(cause)));
 
 try {

@@ -2,6 +2,7 @@ import { type Entry, fieldName, objectShape, type Shape, type Surface } from '..
 import { type Checkout } from './checkout.ts';
 
 const PROGRAM = 'packages/cli/src/program.ts';
+const LAUNCHER = 'packages/launcher/src/commands/commands.ts';
 
 /** The parts of Commander's classes that describe a command line. */
 interface Command {
@@ -27,13 +28,20 @@ export async function extractCommands(checkout: Checkout): Promise<Surface> {
     PROGRAM,
   ).Command;
   const { runProgram } = await checkout.import<{
-    runProgram: (args: string[], terminal: object) => Promise<number>;
+    runProgram: (args: string[], terminal: object, addCommands?: unknown) => Promise<number>;
   }>(PROGRAM);
+  const launcher = checkout.has(LAUNCHER)
+    ? await checkout.import<{ addLauncherCommands: unknown }>(LAUNCHER)
+    : undefined;
   let surface: Surface = {};
   prototype.parseAsync = function () {
     surface = Object.fromEntries(describe(this, 'command'));
   };
-  await runProgram([], { writeError: (line: string) => process.stderr.write(`${line}\n`) });
+  await runProgram(
+    [],
+    { writeError: (line: string) => process.stderr.write(`${line}\n`) },
+    launcher?.addLauncherCommands,
+  );
   return surface;
 }
 
