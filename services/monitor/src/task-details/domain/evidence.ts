@@ -64,7 +64,7 @@ export function evidenceOf(
           findings: [...review.findings],
         }
       : null,
-    no_review_reason: team?.noReviewReason ?? null,
+    no_review_reason: (submitted && team?.noReviewReason) ?? null,
     notices: [...new Set([...(done?.notices ?? []), ...(own.at(-1)?.notices ?? [])])],
   };
 }

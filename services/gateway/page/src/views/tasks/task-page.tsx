@@ -68,7 +68,7 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
       >
         <Prose text={withoutEscapes(details.now)} mediaType="text/markdown" />
       </section>
-      <div class={`task-columns ${tab}-tab`}>
+      <div class="task-columns">
         <div>
           <nav class="tabs" aria-label="Parts of the task">
             {Object.entries(TABS).map(([name, label]) => (
