@@ -57,17 +57,16 @@ export class TaskStore {
     sourceType: string,
     externalId: string,
   ): Promise<Task | undefined> {
-    const row = await selectTasks(trx)
+    const row = await lockRow(trx)
       .where('source_type', '=', sourceType)
       .where('external_id', '=', externalId)
-      .forUpdate('tasks')
       .executeTakeFirst();
-    return row === undefined ? undefined : fromRow(row);
+    return row && this.get(trx, row.id);
   }
 
   async lock(trx: Transaction<DB>, id: string): Promise<Task | undefined> {
-    const row = await selectTasks(trx).where('id', '=', id).forUpdate('tasks').executeTakeFirst();
-    return row === undefined ? undefined : fromRow(row);
+    const row = await lockRow(trx).where('id', '=', id).executeTakeFirst();
+    return row && this.get(trx, id);
   }
 
   /** The newest revision of this council or team that changed the task; 0 when none did. */
@@ -217,6 +216,11 @@ export class TaskStore {
       .execute();
     return rows.flatMap(({ number }) => (number === null ? [] : [number]));
   }
+}
+
+/** A statement that has waited for a lock sees joined rows as they were before. So the task is read in a second one. */
+function lockRow(trx: Transaction<DB>) {
+  return trx.selectFrom('tasks').select('id').forUpdate();
 }
 
 /** Tasks with the work of their current attempt. */
