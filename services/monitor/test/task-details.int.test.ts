@@ -14,6 +14,7 @@ import {
 import { deploymentView, teamView } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { REPO, untilInGitea } from './running-monitor.ts';
+import { mergePlan, PLAN_FILE, planText } from './running-steps.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const DEV: Principal = { kind: 'user', id: 'dev', role: 'user', is_gitea_login: true };
@@ -200,4 +201,17 @@ test('a failed brief gets a new attempt as a brief', async () => {
   await untilComment(1, '**New attempt**: @dev');
   await untilPolled(4);
   expect(await on.task()).toMatchObject({ kind: 'brief', attempt: 2, requested_by: 'dev' });
+});
+
+test('a failed step gets a new attempt in its project, and a step that waits for another one does not', async () => {
+  const project = await mergePlan(on, { [PLAN_FILE]: planText(['a', 'b:a']) });
+  await project.untilSteps({ a: 'in_work', b: 'waiting' });
+  await project.submit('a', { outcome: 'failed', summary: 'The model provider answered 401.' });
+  await project.untilSteps({ a: 'failed', b: 'waiting' });
+  await expect(retry({ id: (await project.task('b')).id })).rejects.toMatchObject({
+    code: 'failed_precondition',
+  });
+  const { id, attempt, step } = await project.task('a');
+  expect(await retry({ id })).toMatchObject({ attempt: attempt + 1, step });
+  await project.untilSteps({ a: 'in_work', b: 'waiting' });
 });

@@ -38,7 +38,7 @@ export function Transcript({
   const [from = 0, to = Infinity] =
     between?.map((time) => (time === null ? Infinity : Date.parse(time))) ?? [];
   const all = [...entries.values()].filter(({ at }) => Date.parse(at) >= from && Date.parse(at) <= to);
-  const { isAtEnd, goToEnd } = useFollow(all.at(-1));
+  const { end, isAtEnd, goToEnd } = useFollow(all.at(-1));
   if (all.length === 0) {
     if (hasExpired) return <Empty title="The transcript has expired">{EXPIRED}</Empty>;
     if (connection !== 'live') return <Empty title="Loading the transcript …">{null}</Empty>;
@@ -63,12 +63,13 @@ export function Transcript({
           <Entry key={entry.key} entry={entry} isOnline={isOnline} />
         ))}
       </ol>
+      <div ref={end} />
       {connection === 'lost' && (
         <p class="reason" role="alert">
           The connection is lost. The page connects again automatically.
         </p>
       )}
-      {!isAtEnd && all.length - hidden > (newest ?? 0) && (
+      {!isAtEnd && (
         <button type="button" class="newest" onClick={goToEnd}>
           Go to the newest entry
         </button>
@@ -98,25 +99,26 @@ function useTranscript(live: LiveData, agentId: string) {
   return { entries, connection };
 }
 
-/** Keeps the end of the page visible when new entries arrive, as long as the person has not scrolled away from it. */
+/** Keeps the end of the transcript in its place when new entries arrive, as long as the person has not scrolled away from it. */
 function useFollow(newest: ShownEntry | undefined) {
   const [isAtEnd, setAtEnd] = useState(true);
-  const follows = useRef(false);
+  const end = useRef<HTMLDivElement>(null);
+  /** Where the end is on the screen. Undefined while the page does not follow it. */
+  const followed = useRef<number>(undefined);
+  const place = () => end.current?.getBoundingClientRect().top ?? 0;
   useEffect(() => {
     const onScroll = () => {
-      const { scrollHeight, scrollTop, clientHeight } = document.documentElement;
-      const isNear = scrollHeight - scrollTop - clientHeight < END_PIXELS;
+      const isNear = place() - innerHeight < END_PIXELS;
       // At the start, the whole transcript may fit on the screen. Then nothing has to move.
-      follows.current = isNear && scrollTop > 0;
+      followed.current = isNear && scrollY > 0 ? place() : undefined;
       setAtEnd(isNear);
     };
     onScroll();
     addEventListener('scroll', onScroll, { passive: true });
     return () => removeEventListener('scroll', onScroll);
   }, [newest]);
-  const goToEnd = () => scrollTo({ top: document.documentElement.scrollHeight });
   useLayoutEffect(() => {
-    if (follows.current) goToEnd();
+    if (followed.current !== undefined) scrollBy({ top: place() - followed.current });
   }, [newest]);
-  return { isAtEnd, goToEnd };
+  return { end, isAtEnd, goToEnd: () => end.current?.scrollIntoView({ block: 'center' }) };
 }
