@@ -7,8 +7,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { repositoryRoot } from '@whoosh/devkit';
 import { browserPath, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { addAxe, DESKTOP, expectUsable } from '@whoosh/testkit/page-checks';
-import { type PathProxy, proxyBelow } from '../../services/gateway/test/path-proxy.ts';
-import { signInInBrowser } from '../../services/gateway/test/sign-in-in-browser.ts';
+import { type PathProxy, proxyBelow } from '@whoosh/testkit/path-proxy';
+import { signInInBrowser } from './sign-in-in-browser.ts';
 import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 

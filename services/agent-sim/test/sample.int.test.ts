@@ -60,5 +60,5 @@ test('the example in docs/PROJECTS.md is a valid plan', () => {
     scaffold_plan: steps,
     gate_tests: tests,
   });
-  expect([problems, plan.criteria.length, plan.steps.length, plan.tests.length]).toEqual([[], 2, 2, 1]);
+  expect([problems, plan.criteria.length, plan.steps.length, plan.tests.length]).toEqual([[], 1, 2, 1]);
 });

@@ -7,7 +7,7 @@ import { CallError, gitea as connections, work as contract } from '@whoosh/contr
 import { openTestGitea, type TestGitea, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';
-import { proxyBelow } from './path-proxy.ts';
+import { proxyBelow } from '@whoosh/testkit/path-proxy';
 import { gitAt } from './run-git.ts';
 import { runGateway, type RunningGateway, token } from './running-gateway.ts';
 

@@ -17,7 +17,7 @@ import { agentView, deploymentView } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
 import { openView } from '@whoosh/testkit/page-checks';
 import { startBrowserWithPage } from './browser-with-page.ts';
-import { proxyBelow } from './path-proxy.ts';
+import { proxyBelow } from '@whoosh/testkit/path-proxy';
 import { playBeat } from './played-beat.ts';
 import { CLUSTER, runGateway, type RunningGateway, token } from './running-gateway.ts';
 

@@ -1,7 +1,7 @@
 /** A person with a browser of their own, who has signed in with Gitea. */
 import { type Browser, type Page, type Request } from 'playwright-core';
 import { until } from '@whoosh/testkit';
-import { signInInBrowser } from '../../../services/gateway/test/sign-in-in-browser.ts';
+import { signInInBrowser } from '../sign-in-in-browser.ts';
 import { type Rest } from '../../main-workflow/rest.ts';
 import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { PASSWORD } from './scene.ts';

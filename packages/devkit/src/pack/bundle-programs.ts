@@ -72,7 +72,10 @@ function keepPaths(programs: Set<string>, namedFiles: Map<string, string>): Plug
     transform(code, id) {
       if (!id.startsWith('/')) return undefined;
       const file = relative(repositoryRoot, id);
-      if (dependencyFolder(file) !== undefined) return void requireNoOwnFiles(file, code);
+      if (dependencyFolder(file) !== undefined) {
+ requireNoOwnFiles(file, code);
+ return undefined;
+}
       if (!MAY_NAME_A_PATH.test(code)) return undefined;
       const paths = findOwnPaths(file, code, find);
       for (const named of paths.files) namedFiles.set(named, file);

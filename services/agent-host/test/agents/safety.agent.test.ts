@@ -1,4 +1,4 @@
-/** The section "What an agent may do" of docs/AGENTS.md, with each real agent. All files and servers are the test's own. */
+/** The section "What an agent may do" of docs/SECURITY.md, with each real agent. All files and servers are the test's own. */
 import {
   existsSync,
   mkdirSync,

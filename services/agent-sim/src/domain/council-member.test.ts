@@ -124,7 +124,7 @@ test('each member answers critique and revise once, after it has read the artifa
   expect(points).toMatchObject({
     type: 'answer',
     key: 'answer#critique#1',
-    answer: { round: 1, phase: 'critique', text: expect.stringContaining('criteria[0]') as string },
+    answer: { round: 1, phase: 'critique', text: expect.stringContaining('criteria.0') as string },
   });
   expect(at('revise', { contents })).toMatchObject([{ type: 'answer', key: 'answer#revise#1' }]);
   expect(at('revise', { contents, answered: new Set(['answer#revise#1']) })).toEqual([]);
@@ -156,7 +156,7 @@ describe('voting', () => {
       {
         type: 'vote',
         artifactId: 'kickoff_manifest-1',
-        verdict: { vote: 'no', reason: expect.stringContaining('criteria[0]') as string },
+        verdict: { vote: 'no', reason: expect.stringContaining('criteria.0') as string },
       },
     ]);
   });

@@ -109,6 +109,7 @@ export class OpenId {
           throw new ForgeError('not_found', 'Gitea offers no OpenID Connect.');
         throw this.#failure(error);
       });
+    // oxlint-disable-next-line typescript/unbound-method -- The method is left out, and never called.
     const { supportsPKCE: _, ...server } = found.serverMetadata();
     const configuration = new client.Configuration(
       { ...server, token_endpoint: `${this.#baseUrl}/login/oauth/access_token` },

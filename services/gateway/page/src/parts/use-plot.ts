@@ -10,7 +10,7 @@ import uPlot from 'uplot';
 export function usePlot(
   optionsOf: (place: HTMLElement) => uPlot.Options,
   data: uPlot.AlignedData,
-): RefObject<HTMLDivElement> {
+): RefObject<HTMLDivElement | null> {
   const ref = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const newest = useRef(data);
