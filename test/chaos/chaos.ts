@@ -81,7 +81,10 @@ process.exit(failed.length === 0 ? 0 : 1);
 /** Returns the exit status, 130 after an interrupt. The part is in this process group, so Ctrl-C reaches it too. */
 async function play({ program, args = [], env }: Part): Promise<number> {
   const file = fileURLToPath(new URL(program, import.meta.url));
-  const child = spawn(process.execPath, [file, ...args], { stdio: 'inherit', env: { ...process.env, ...env, SEED: seed } });
+  const child = spawn(process.execPath, [file, ...args], {
+    stdio: 'inherit',
+    env: { ...process.env, ...env, SEED: seed },
+  });
   let isInterrupted = false;
   const interrupt = (signal: NodeJS.Signals): void => {
     isInterrupted = true;

@@ -5,7 +5,8 @@ import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
 
 /** The first start checks the address and the token before any service runs. */
-const WIRING = /^services\/([^/]+)\/src\/(main|\1|(.+\/)?wiring)\.ts$|^packages\/launcher\/src\/up\/questions\/gitea\.ts$/;
+const WIRING =
+  /^services\/([^/]+)\/src\/(main|\1|(.+\/)?wiring)\.ts$|^packages\/launcher\/src\/up\/questions\/gitea\.ts$/;
 const TEST = /(^|\/)test\/|\.test\.ts$/;
 
 function isViolation(file: string, text: string): boolean {

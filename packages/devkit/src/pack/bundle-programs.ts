@@ -73,9 +73,9 @@ function keepPaths(programs: Set<string>, namedFiles: Map<string, string>): Plug
       if (!id.startsWith('/')) return undefined;
       const file = relative(repositoryRoot, id);
       if (dependencyFolder(file) !== undefined) {
- requireNoOwnFiles(file, code);
- return undefined;
-}
+        requireNoOwnFiles(file, code);
+        return undefined;
+      }
       if (!MAY_NAME_A_PATH.test(code)) return undefined;
       const paths = findOwnPaths(file, code, find);
       for (const named of paths.files) namedFiles.set(named, file);

@@ -10,7 +10,9 @@ function describe(command: Command, parents: readonly string[]): string[] {
   const help = command.createHelp();
   const names = [...parents, command.name()];
   const rows = [
-    ...help.visibleArguments(command).map((each) => [code(each.name()), plain(help.argumentDescription(each))]),
+    ...help
+      .visibleArguments(command)
+      .map((each) => [code(each.name()), plain(help.argumentDescription(each))]),
     ...help
       .visibleOptions(command)
       .filter(({ long }) => long !== '--help')
@@ -19,7 +21,8 @@ function describe(command: Command, parents: readonly string[]): string[] {
   const notes = readNotes(command);
   return [
     `## ${names.join(' ')}`,
-    `${code(help.commandUsage(command))}: ${plain(command.description())}`,
+    `\`\`\`text\n${help.commandUsage(command)}\n\`\`\``,
+    plain(command.description()),
     ...(rows.length === 0 ? [] : [table(['argument or option', 'meaning'], rows)]),
     ...(notes === '' ? [] : [`\`\`\`text\n${notes}\n\`\`\``]),
     ...help

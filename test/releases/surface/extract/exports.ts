@@ -50,11 +50,13 @@ export async function extractExports(checkout: Checkout): Promise<Surface> {
   }
 }
 
+const PACK_LIBRARIES = 'packages/devkit/src/pack/pack-libraries.ts';
+
 function packedEntryPoints(checkout: Checkout): Map<string, string> {
-  const list = /const (?:PACKAGES|LIBRARIES) = \[(.*?)\]/s.exec(
-    checkout.read('packages/devkit/src/pack.ts'),
-  )?.[1];
-  if (list === undefined) throw new Error('packages/devkit/src/pack.ts has no list PACKAGES.');
+  // Earlier releases have the list in pack.ts.
+  const file = checkout.has(PACK_LIBRARIES) ? PACK_LIBRARIES : 'packages/devkit/src/pack.ts';
+  const list = /const (?:PACKAGES|LIBRARIES) = \[(.*?)\]/s.exec(checkout.read(file))?.[1];
+  if (list === undefined) throw new Error(`${file} has no list PACKAGES.`);
   return new Map(
     (list.match(/[\w-]+/g) ?? []).flatMap((folder) => {
       const { name, exports = {} } = JSON.parse(checkout.read(`packages/${folder}/package.json`)) as {
