@@ -14,7 +14,7 @@ MIGRATE := $(WHOOSH) migrate
 	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
 
 run-dev: ## Start everything on this machine, send a Design Brief through it, stay until Ctrl-C
 	$(WHOOSH) up

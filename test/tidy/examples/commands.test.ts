@@ -9,7 +9,7 @@ import { BLOCKS, CODE_SPANS, read } from './markdown.ts';
 const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
 const ASSIGNMENT = /^([A-Z][A-Z0-9_]*)=/;
 const MAKEFILE = read('Makefile');
-const TARGETS = new Set(Array.from(MAKEFILE.matchAll(/^([a-z-]+):/gm), ([, name]) => name));
+const TARGETS = new Set(Array.from(MAKEFILE.matchAll(/^([a-z0-9-]+):/gm), ([, name]) => name));
 /** These are targets in the repositories of users. */
 const FOREIGN_TARGETS = new Set(['all', 'generate', 'install', 'lint']);
 /** The names that the Makefile, its programs and the stack files can read. */
