@@ -31,7 +31,9 @@ export async function startInBackground(start: BackgroundStart, print: PrintLine
   const hear = ({ line, error, isReady }: Report): void => {
     if (line !== undefined) print(line);
     if (error !== undefined) reject(new Error(error));
-    if (isReady) resolve();
+    if (!isReady) return;
+    child.off('message', hear);
+    resolve();
   };
   child.on('message', hear).on('error', reject);
   child.once('close', () => reject(new Error('WHOOSH has stopped before it was ready. See `whoosh logs`.')));
