@@ -248,6 +248,7 @@ test('a repeated call with an idempotency key gets the first reply, and another 
     'repository.add',
     'task.ingest',
     'task.reply',
+    'task.retry',
   ]);
   await monitor();
   const idempotencyKey = 'once';
