@@ -44,7 +44,8 @@ async function openPages(whoosh: RunningWhoosh, browser: Browser, count: number)
     const page = await context.newPage();
     const started = performance.now();
     await page.goto(whoosh.run.file().page_url, { waitUntil: 'commit' });
-    await page.locator('.attention li', { hasText: TITLE }).waitFor();
+    await page.locator('nav a[href="#/tasks"]').click();
+    await page.getByText(TITLE).first().waitFor();
     samples.push(performance.now() - started);
   }
   return samples;
