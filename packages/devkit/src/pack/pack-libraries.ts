@@ -26,6 +26,10 @@ const PACKAGES = [
 ] as const;
 /** These install alone: they contain our other packages that they need. Released programs import those from their own tarballs. */
 const SELF_CONTAINED: readonly string[] = ['backbeat-sdk', 'cli'];
+/** In the repository, the launcher has the command `whoosh`. The client's tarball keeps its own. */
+const COMMANDS: Readonly<Record<string, Pick<SourceManifest, 'bin'>>> = {
+  cli: { bin: { whoosh: './src/main.ts' } },
+};
 
 interface Library {
   readonly folder: string;
@@ -45,7 +49,7 @@ export async function packLibraries(out: string): Promise<string[]> {
     const folder = join(out, name);
     const versions = new Map(libraries.map(({ manifest }) => [manifest.name, manifest.version]));
     const text = await readFile(join(source, 'package.json'), 'utf8');
-    const manifest = packedManifest(JSON.parse(text) as SourceManifest, versions);
+    const manifest = packedManifest({ ...(JSON.parse(text) as SourceManifest), ...COMMANDS[name] }, versions);
     await mkdir(folder, { recursive: true });
     await compile(source, folder, libraries);
     await cp(join(source, 'README.md'), join(folder, 'README.md'));
