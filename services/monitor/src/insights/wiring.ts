@@ -30,7 +30,9 @@ export function wireInsights(service: Service, forge: Forge, registry: Registry)
         if ((await update()) > 0) clearCache();
         return true;
       } catch (error) {
-        if (!stopping.aborted) log.info({ err: error }, `${what} of the insights not updated`);
+        // At each start, the orchestrator is not there yet. A stack trace would look like a defect.
+        const reason = error instanceof Error ? error.message : String(error);
+        if (!stopping.aborted) log.info({ reason }, `${what} of the insights not updated`);
         return false;
       }
     });
