@@ -31,7 +31,7 @@ export const VIEWS = [
 export async function openView(page: Page, view: string): Promise<void> {
   await page.evaluate(`location.hash = ${JSON.stringify(`/${view}`)}`);
   await page.locator(`main[data-view="${view.split(/[/?]/)[0]}"]`).waitFor();
-  await expect.poll(() => page.locator('[aria-busy="true"]').count(), { timeout: 30_000 }).toBe(0);
+  await page.locator('[aria-busy="true"]').first().waitFor({ state: 'detached' });
 }
 
 /** Checks the open page at the width of a computer and of a phone, with both themes. */
