@@ -4,7 +4,7 @@ import { messageOf } from '../live/api.ts';
 import { goToGitea, ownAddress, readState } from './gitea-flow.ts';
 
 interface Props {
-  /** Of the token of a command line that wants to sign in. */
+  /** Identifies the token of the command `whoosh login` that waits for this sign-in. */
   readonly digest?: string;
   /** The person has already chosen the sign-in, at another address of the page. */
   readonly isChosen?: boolean;
