@@ -11,7 +11,7 @@ MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo down status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
-	migrate-version migrate-force migrate-create raft-scenarios bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
+	migrate-version migrate-force migrate-create raft-scenarios counts bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
@@ -139,6 +139,9 @@ migrate-force: ## Say which version the database is at after repairing a dirty o
 
 migrate-create: ## Add an empty pair of migration files (NAME=add_something)
 	$(MIGRATE) create "$(NAME)"
+
+counts: ## Print the statements, messages, requests and processes of one task, and of an idle minute (TASKS=4 AT_ONCE=1 IDLE_SECONDS=15)
+	$(NODE) test/counts/print-counts.ts
 
 bench: ## Measure beside baselines, write docs/BENCHMARKS.md (ROW=M1 for one)
 	$(NODE) test/bench/bench.ts
