@@ -1,53 +1,104 @@
-/** One row of the benchmark table: the measurement, its baseline and its aim. */
+/** One row of the benchmarks: what it measures, and the lines that it adds to the table of its subject. */
 export interface Figures {
   readonly [name: string]: number | string;
 }
 
+/** The page has one table for each, in this order. */
+export const SUBJECTS = {
+  tasks: 'Tasks',
+  intake: 'Webhooks and intake',
+  api: 'REST API and page',
+  size: 'A large installation',
+  footprint: 'Start and idle',
+  beat: 'The beat',
+  raft: 'Raft',
+  claims: 'StatusClaims and BarReports',
+  soak: 'An hour of work',
+} as const;
+
+/** A limit of the figure or of its ratio to the baseline. Any other aim brings its words and its verdict. */
+export type Aim =
+  | { readonly max: number }
+  | { readonly min: number }
+  | { readonly ratioMax: number }
+  | { readonly ratioMin: number }
+  | { readonly words: string; readonly isMet: boolean };
+
+/** One line of a table. The ratio, the words of the aim and the verdict are derived from it. */
+export interface Line {
+  /** A few plain words, such as "label → pull request, median". */
+  readonly what: string;
+  readonly figure: number;
+  /** The unit of the figure and the baseline, such as `ms`, `MB` or `per s`. A count has none. */
+  readonly unit?: string;
+  /** Measured in the same run, on the same machine. `what` is a few words, such as "plain git". */
+  readonly baseline?: { readonly what: string; readonly figure: number };
+  readonly aim?: Aim;
+}
+
 export interface Measured {
+  readonly lines: readonly Line[];
+  /** The raw figures. They appear only in the JSON line. */
   readonly figures: Figures;
-  /** Measured in the same run, on the same machine. */
   readonly baseline: Figures;
-  /** True when the aim is reached. Undefined for rows without an aim. */
-  readonly met?: boolean;
-  readonly note?: string;
+  /** Failed requests, and lost or doubled data. Each fails the row and the command, also in the short form. */
+  readonly faults?: readonly string[];
 }
 
 export interface Row {
   readonly name: string;
-  readonly what: string;
-  readonly aim: string;
-  readonly baseline: string;
-  /** The command fails when the aim is missed. */
+  readonly subject: keyof typeof SUBJECTS;
+  /** One to three sentences for the page: sizes, conditions, and what the baseline does. */
+  readonly method: string;
+  /** The command fails when an aim is missed. */
   readonly isTest?: true;
   measure(): Promise<Measured>;
 }
 
-const SCALE = Number(process.env['BENCH_SCALE'] ?? '1');
+/** The short form only proves that a row works: it has tiny sizes, and judges no aim. */
+export const IS_SHORT: boolean = process.env['BENCH_SHORT'] === 'true';
+export const SCALE: number = Number(process.env['BENCH_SCALE'] || '1');
 
-/** The full count, or the share in `BENCH_SCALE` for a short trial run. */
-export function scaled(count: number): number {
-  return Math.max(1, Math.round(count * SCALE));
+/** The full count, its share in `BENCH_SCALE` for a trial run, or `short` in the short form. It is never below `short`. */
+export function scaled(count: number, short = 1): number {
+  return IS_SHORT ? short : Math.max(short, Math.round(count * SCALE));
 }
 
-/** The row's text in the table. It marks the results of a trial run. */
-export function noteOf(...parts: readonly (string | undefined)[]): { readonly note?: string } {
-  const tried = SCALE === 1 ? undefined : `only tried, at BENCH_SCALE=${SCALE}`;
-  const note = [...parts, tried].filter((part) => part !== undefined).join('; ');
-  return note === '' ? {} : { note };
+/** Names each count that is not zero, as in "7 failed writes". */
+export function faultsOf(counts: Readonly<Record<string, number>>): string[] {
+  return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : [`${count} ${what}`]));
 }
 
-/** The quantile of the samples, in milliseconds with one decimal. */
+/** The quantile of the samples, with two decimals. */
 export function percentile(samples: readonly number[], share: number): number {
   const sorted = samples.toSorted((a, b) => a - b);
-  const value = sorted[Math.min(sorted.length - 1, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
-  return Math.round(value * 10) / 10;
+  const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
+  return Math.round(value * 100) / 100;
+}
+
+export function median(samples: readonly number[]): number {
+  return percentile(samples, 0.5);
 }
 
 export function distribution(samples: readonly number[]): Figures {
   return {
     n: samples.length,
-    p50_ms: percentile(samples, 0.5),
+    p50_ms: median(samples),
     p95_ms: percentile(samples, 0.95),
     max_ms: percentile(samples, 1),
   };
+}
+
+/** A row that has no lines yet. */
+export interface OldRow {
+  readonly name: string;
+  readonly what: string;
+  readonly aim: string;
+  readonly baseline: string;
+  readonly isTest?: true;
+  measure(): Promise<{ figures: Figures; baseline: Figures; met?: boolean; note?: string }>;
+}
+
+export function noteOf(...parts: readonly (string | undefined)[]): { readonly note?: string } {
+  return { note: parts.filter((part) => part !== undefined).join('; ') };
 }

@@ -5,7 +5,9 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type repositories, type tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { type RunningWhoosh } from './running-whoosh.ts';
+import { type WhooshClients } from './running-whoosh.ts';
+
+type WhooshWithFolder = WhooshClients & { readonly directory: string };
 
 const BOT = 'operator';
 const WAIT_MS = 220_000;
@@ -22,10 +24,10 @@ export class UserRepository {
   readonly fullName: string;
   readonly url: string;
   readonly clone: string;
-  readonly #whoosh: RunningWhoosh;
+  readonly #whoosh: WhooshWithFolder;
   #id = '';
 
-  private constructor(whoosh: RunningWhoosh, name: string) {
+  private constructor(whoosh: WhooshWithFolder, name: string) {
     this.#whoosh = whoosh;
     this.fullName = `dev/${name}`;
     this.url = whoosh.gitea.cloneUrl(this.fullName);
@@ -34,7 +36,7 @@ export class UserRepository {
 
   /** @param script runs before the first commit */
   static async create(
-    whoosh: RunningWhoosh,
+    whoosh: WhooshWithFolder,
     name: string,
     files: Readonly<Record<string, string>>,
     script = '',

@@ -9,7 +9,7 @@ import { dockerCommand } from '@whoosh/devkit';
 import { sha256Hex } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pushHistory } from '../bench/generated-history.ts';
+import { pushHistory } from '../bench/tasks/generated-history.ts';
 import { deploymentsOf, teamsOf } from '../main-workflow/main-workflow.ts';
 import { type DeployedStack, deployedStack } from './deployed-stack.ts';
 

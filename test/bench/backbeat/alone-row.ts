@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { type BeatListener, listenToBeats, type MonotonicClock } from '@whoosh/backbeat-sdk';
 import { startNats, until } from '@whoosh/testkit';
-import { type Figures, noteOf, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
 import { PulseGroup } from './pulse-group.ts';
 
 const CLUSTER = 'alone';
@@ -81,7 +81,7 @@ async function chainedPpm(seconds: number): Promise<number> {
 
 const rounded = (ppm: number): number => Math.round(ppm * 100) / 100;
 
-export const alone: Row = {
+export const alone: OldRow = {
   name: 'B10',
   what: `the SDK alone after its pulse was killed: error of the rate of its beats, by least squares over the least late of each ${GROUP_SIZE}. A real pulse at ${BPM} BPM for ${LOCK_S} s (its 1,200 beats), then ${ALONE_S} s alone; listeners whose clocks are made to run ${OSCILLATORS_PPM.join(', ')} ppm fast. The hour after 15 minutes is a unit test in virtual time`,
   aim: `≤ ${AIM_PPM} ppm (the objective is 1 %)`,

@@ -1,5 +1,5 @@
 import { until } from '@whoosh/testkit';
-import { noteOf, percentile, type Row, scaled } from '../row.ts';
+import { noteOf, percentile, type OldRow, scaled } from '../row.ts';
 import { killReverb } from './reverb-kills.ts';
 import { type Audit, ReportStage } from './report-stage.ts';
 
@@ -44,7 +44,7 @@ function fault(what: string, audit: Audit): string | undefined {
   return `${what}: ${lost} lost, ${doubled} doubled, ${unequal} unlike the recomputation${firstUnequal === undefined ? '' : ` (${firstUnequal})`}`;
 }
 
-export const barReports: Row = {
+export const barReports: OldRow = {
   name: 'B8',
   what: `end of the grace → BarReport received, ${AGENTS} agents at ${TEMPO_BPM} BPM; reports against an offline recomputation with late, doubled, forged, broken, early and reordered claims; ${KILLS} × SIGKILL in mid-window, half with one replica, half with two`,
   aim: `p99 ≤ ${DELAY_P99_MAX_MS} ms; all reports equal; none lost, none doubled`,

@@ -4,7 +4,7 @@ import { type backbeat, STREAMS } from '@whoosh/contracts';
 import { Random } from '@whoosh/stdx';
 import { freePort, type TestNats, until } from '@whoosh/testkit';
 import { fileURLToPath } from 'node:url';
-import { type Figures, noteOf, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
 import { openBenchBus } from './bench-bus.ts';
 import { BrokerTrio } from './broker-trio.ts';
 import { storedClaims } from './claim-ledger.ts';
@@ -143,7 +143,7 @@ function figuresOf(name: string, arrivals: readonly Arrival[], trials: readonly 
   };
 }
 
-export const brokerLoss: Row = {
+export const brokerLoss: OldRow = {
   name: 'B6',
   what: `one of three NATS servers killed or frozen at any moment of the beat, ${BPM} BPM, three pulses, streams R3, ${AGENTS} agents that claim on every beat; gone until the claims are stored again, then back until all replicas are current`,
   aim: `no beat lost, gap ≤ 1 beat + 50 ms (${GAP_MAX_MS} ms), no StatusClaim lost`,

@@ -1,5 +1,5 @@
 import { startNats, startNatsCluster, type TestNats } from '@whoosh/testkit';
-import { type Figures, noteOf, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
 import { ClaimStreamer } from './claim-streamer.ts';
 import { openBenchBus } from './bench-bus.ts';
 import { type PipelineOptions, PipelineProcess, type PipelineResult } from './pipeline-process.ts';
@@ -123,7 +123,7 @@ async function acknowledged(): Promise<Figures> {
   return { stored_r1_per_s: r1, stored_r3_per_s: r3 };
 }
 
-export const claimsThroughReverb: Row = {
+export const claimsThroughReverb: OldRow = {
   name: 'B7',
   what: `claims of ${AGENTS} agents through reverb's pipeline (decode, validate, book, sum up) in one process: a plain subject; a preloaded R1 stream; stored and acknowledged by the SDK in atomic batches`,
   aim: `≥ ${SHARE_MIN * 100} % of the bare subscriber: on a plain subject, and from the stream`,

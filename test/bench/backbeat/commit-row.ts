@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { until } from '@whoosh/testkit';
-import { noteOf, percentile, type Row, scaled } from '../row.ts';
+import { noteOf, percentile, type OldRow, scaled } from '../row.ts';
 import { finishedProgram } from './finished-program.ts';
 import { RaftGroup } from './raft-group.ts';
 
@@ -46,7 +46,7 @@ async function commits() {
   return { ...measured, interrupted: group.interrupted };
 }
 
-export const raftCommit: Row = {
+export const raftCommit: OldRow = {
   name: 'B11',
   what: `Raft commit: ${NODES} processes on loopback, log on disk with fdatasync; entries of ${ENTRY_BYTES} bytes, one after the other, and by ${OUTSTANDING} callers at once`,
   aim: `commit p95 ≤ ${AIM_FACTOR} × fdatasync p95 + ${AIM_MORE_MS} ms; ≥ ${AIM_PER_SECOND} entries/s`,

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { startNats } from '@whoosh/testkit';
-import { type Figures, noteOf, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
 import { openBenchBus } from './bench-bus.ts';
 import { Counts } from './counts.ts';
 import { finishedProgram } from './finished-program.ts';
@@ -107,7 +107,7 @@ function figuresOf(name: string, counts: Counts): Figures {
   return { [`${name}_p50/p95/p99/max_ms`]: parts.join('/') };
 }
 
-export const delivery: Row = {
+export const delivery: OldRow = {
   name: 'B5',
   what: `a beat of a real pulse at ${BPM} BPM to the agent’s callback (SDK), from the beat’s place on the grid, so with the pulse’s own lateness and up to 1 ms by which its wall clock is rounded: one agent beside 50,000 claims/s that a stream stores and a subscriber parses; ${AGENTS} agents on ${CONNECTIONS} connections of ${PROCESSES} processes`,
   aim: `p95 ≤ ${TIMES_BARE_MAX} × the p95 of the bare subscription: beside the claims, and for ${AGENTS} agents (the objective is 100 ms)`,

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { type RaftTiming } from 'raft-ts/node';
-import { type Figures, noteOf, percentile, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, percentile, type OldRow, scaled } from '../row.ts';
 import { monotonicMs } from './monotonic-ms.ts';
 import { RaftGroup } from './raft-group.ts';
 
@@ -74,7 +74,7 @@ function partsOf(prefix: string, kills: readonly Kill[]): Figures {
   };
 }
 
-export const killedLeader: Row = {
+export const killedLeader: OldRow = {
   name: 'B1',
   what: 'Raft leader killed (SIGKILL), processes of their own, fsync on: until the first commit of the new leader’s own term; the killed one has rejoined before the next kill',
   aim: `p99 ≤ ${AIM_MS} ms with 3 and 5 nodes, p50 ≥ ${AIM_RATIO}× faster`,

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { startNats } from '@whoosh/testkit';
-import { type Figures, noteOf, percentile, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, percentile, type OldRow, scaled } from '../row.ts';
 import { type StopOutcome, stopLeaders } from './aimed-stops.ts';
 import { Cables } from './cables.ts';
 import { monotonicMs } from './monotonic-ms.ts';
@@ -91,7 +91,7 @@ function figuresOf(outcome: StopOutcome): Figures {
   };
 }
 
-export const frozenLeader: Row = {
+export const frozenLeader: OldRow = {
   name: 'B3',
   what: 'leader stopped (SIGSTOP) or cut off from its peers, every connection open: until the first commit of the next; real pulses stopped around the beat and let go on after 150–900 ms, on the wire and behind the SDK’s fence',
   aim: `commit p99 ≤ ${AIM_MS} ms; no stale frame accepted, no index with two frames`,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
 import { startNats } from '@whoosh/testkit';
-import { type Figures, noteOf, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
 import { compileC } from './c-program.ts';
 import { finishedProgram } from './finished-program.ts';
 import { quantile, quantiles } from './quantiles.ts';
@@ -83,7 +83,7 @@ function missedAims(timed: readonly Timed[]): string[] {
   });
 }
 
-export const driverJitter: Row = {
+export const driverJitter: OldRow = {
   name: 'B4',
   what: 'how far from its time, either way, the thread of pulse’s beat driver sends a beat, own Raft log and broker included: at 987.6 BPM for the count, at 120 BPM beside it; gc: 200 MB/s of garbage over 80 MB live on the main thread; load: 2 busy processes per core',
   aim: `p95 ≤ ${TIMES_FLOOR_MAX} × the p95 of the C floor: idle, gc and load`,

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { freePort, startNats } from '@whoosh/testkit';
-import { noteOf, type Row, scaled } from '../row.ts';
+import { noteOf, type OldRow, scaled } from '../row.ts';
 import { finishedProgram } from './finished-program.ts';
 import { endFleet, idleMb, sampleWindows, type WindowSample } from './fleet-stage.ts';
 import { quantile } from './quantiles.ts';
@@ -59,7 +59,7 @@ function growth(samples: readonly WindowSample[]): number {
   return middle(samples.slice(-third)) / middle(samples.slice(0, third)) - 1;
 }
 
-export const memory: Row = {
+export const memory: OldRow = {
   name: 'B9',
   what: `memory of reverb with ${AGENTS} agents that claim on every beat at ${BPM} BPM, bars of 4 (real pulse, fleet, broker); node ${HEAP_FLAGS.join(' ')}`,
   aim: `≤ 1 kB per agent and window, RSS ≤ ${RSS_MB_MAX} MB, flat`,

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { startNatsCluster, until } from '@whoosh/testkit';
-import { type Figures, noteOf, percentile, type Row, scaled } from '../row.ts';
+import { type Figures, noteOf, percentile, type OldRow, scaled } from '../row.ts';
 import { BeatRecord, type RecordedFrame } from './beat-record.ts';
 import { killChained } from './chained-kills.ts';
 import { PulseGroup } from './pulse-group.ts';
@@ -122,7 +122,7 @@ function shortfalls({ outcomes, rivals }: Round): readonly string[] {
   ];
 }
 
-export const takeOver: Row = {
+export const takeOver: OldRow = {
   name: 'B2',
   what: `leader of real pulses killed (SIGKILL) at ${BPM} BPM on three NATS servers: beats and grid through the kills, heard by a bare subscriber of each server`,
   aim: `no index with two frames; ≤ ${COSTLY_SHARE_MAX * 100} % of the kills cost a beat, none more than one; phase p99 ≤ ${PHASE_AIM_MS} ms`,

@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { repositoryRoot } from '@whoosh/devkit';
-import { type Figures, type Row } from '../../bench/row.ts';
-import { FLEET_STORAGE, startFleet } from '../../bench/start-fleet.ts';
+import { type Figures, type OldRow } from '../../bench/row.ts';
+import { FLEET_STORAGE, startFleet } from '../../bench/systems/start-fleet.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { ConstantWork } from '../suite/constant-work.ts';
@@ -27,7 +27,7 @@ const LOAD_PAUSE_MS = 3_000;
 /** On a busy machine, some claims are late. */
 const ONLINE_SHARE_MIN = 0.5;
 
-export const soak: Row = {
+export const soak: OldRow = {
   name: 'S1',
   what: 'constant work (tasks until their merge, requests, webhooks) beside simulated agents that send a StatusClaim on every beat at 30 BPM: growth after the warm-up of memory, heap and handles of each process, of connections, waiting messages, each stream, table and folder, with a retention of a twelfth of the run',
   aim: 'everything stays within the limits of test/chaos/soak/flat-rules.ts, and the work continues until the end',

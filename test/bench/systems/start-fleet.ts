@@ -1,12 +1,12 @@
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { until } from '@whoosh/testkit';
-import { type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
-import { ServiceProcess } from './backbeat/service-process.ts';
+import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { ServiceProcess } from '../backbeat/service-process.ts';
 
 /** On a busy machine, the start of the agents takes minutes. */
 const ONLINE_TIMEOUT_MS = 300_000;
-const CALM = fileURLToPath(new URL('../../services/agent-sim/workloads/calm.yaml', import.meta.url));
+const CALM = fileURLToPath(new URL('../../../services/agent-sim/workloads/calm.yaml', import.meta.url));
 
 /** The default size of the streams is too small for the claims of a large fleet. */
 export const FLEET_STORAGE = { WHOOSH_NATS_STORAGE_MIB: '12544' };

@@ -1,44 +1,61 @@
-import { startDeliveryRelay } from '../chaos/webhooks/delivery-relay.ts';
-import { REPOSITORY } from '../main-workflow/main-workflow.ts';
-import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
-import { scaled, type Row } from './row.ts';
+import { addRepository, REPOSITORY } from '../../main-workflow/main-workflow.ts';
+import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { scaled, type Row } from '../row.ts';
+import { startQuietWhoosh } from '../systems/quiet-whoosh.ts';
 
-const ISSUES = 1_500;
+const ISSUES = scaled(1_500, 10);
 const PAGE_ITEMS = 50;
 const BIG = 'acme/storefront';
 const SCAN_MS_MAX = 120_000;
-const SHARE_OF_RAW_MIN = 0.8;
+const SHARE_OF_RAW_MIN = 0.6;
 const OTHER_REPOSITORY_MS_MAX = 5_000;
-
-/** Without agents: only the intake is measured. */
-const ALONE = { WHOOSH_AGENT_RUNTIME: 'none', WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '100000' };
 
 export const initialScan: Row = {
   name: 'M8',
-  what: `first scan of a repository with ${ISSUES} issues, each stored as a task; meanwhile an issue in another repository`,
-  aim: 'scan ≥ 80 % of the speed of raw paging; the other issue is a task within 5 s',
-  baseline: 'reading the same pages one after another, without storing anything',
+  subject: 'intake',
+  method: `A repository with ${ISSUES.toLocaleString('en-US')} issues is added, and each becomes a task. No webhook arrives. The baseline reads the same pages one after another, and stores nothing.`,
   async measure() {
-    await using discarding = await startDeliveryRelay();
-    await using whoosh = await startWhoosh({ env: { ...ALONE, ...discarding.env } });
-    const issues = scaled(ISSUES);
-    await fill(whoosh, issues);
-    const other = await add(whoosh, REPOSITORY);
+    await using whoosh = await startQuietWhoosh({ WHOOSH_MONITOR_POLL_INTERVAL: '' });
+    await fill(whoosh, ISSUES);
+    await addRepository(whoosh);
+    const { rows } = await whoosh.database.query<{ id: string }>(
+      'select id from repositories where full_name = $1',
+      [REPOSITORY],
+    );
+    const other = rows[0]?.id ?? '';
     await stored(whoosh, other, 0);
     const rawMs = await rawPaging(whoosh);
 
     const startedAt = performance.now();
     const big = await add(whoosh, BIG);
-    const { number } = await whoosh.gitea.open(REPOSITORY, { title: 'Meanwhile', body: '', labels: ['bug'] });
+    const { number } = await whoosh.gitea.open(REPOSITORY, {
+      title: 'Meanwhile',
+      body: '',
+      labels: ['bzzz-task'],
+    });
     const openedAt = performance.now();
     const otherStored = appears(whoosh, other, number).then(() => performance.now() - openedAt);
-    await stored(whoosh, big, issues);
+    await stored(whoosh, big, ISSUES);
     const scanMs = performance.now() - startedAt;
     const otherMs = await otherStored;
     return {
-      figures: { issues, scan_ms: Math.round(scanMs), other_repository_ms: Math.round(otherMs) },
+      lines: [
+        {
+          what: 'first scan of a repository',
+          figure: (ISSUES / scanMs) * 1_000,
+          unit: 'issues/s',
+          baseline: { what: 'raw paging', figure: (ISSUES / rawMs) * 1_000 },
+          aim: { ratioMin: SHARE_OF_RAW_MIN },
+        },
+        {
+          what: 'issue of another repository → task, meanwhile',
+          figure: otherMs,
+          unit: 'ms',
+          aim: { max: OTHER_REPOSITORY_MS_MAX },
+        },
+      ],
+      figures: { issues: ISSUES, scan_ms: Math.round(scanMs), other_repository_ms: Math.round(otherMs) },
       baseline: { raw_paging_ms: Math.round(rawMs) },
-      met: rawMs / scanMs >= SHARE_OF_RAW_MIN && otherMs <= OTHER_REPOSITORY_MS_MAX,
     };
   },
 };

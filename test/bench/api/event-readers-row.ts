@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
 import { until } from '@whoosh/testkit';
-import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { createParser } from 'eventsource-parser';
-import { ALONE } from './main-workflow-rows.ts';
-import { distribution, noteOf, percentile, type Row, scaled } from './row.ts';
+import { ALONE } from '../systems/quiet-whoosh.ts';
+import { distribution, noteOf, percentile, type OldRow, scaled } from '../row.ts';
 
 /** The most that one gateway serves. */
 const READERS = scaled(1_000);
@@ -12,7 +12,7 @@ const CONNECTED_AT_ONCE = 50;
 const TASKS = 60;
 const P95_MS_MAX = 250;
 
-export const eventReaders: Row = {
+export const eventReaders: OldRow = {
   name: 'M10',
   what: `event published on NATS → received by the last of ${READERS} readers of \`GET /api/v1/events\`; memory of the gateway per reader`,
   aim: `each reader gets each event once, p95 ≤ ${P95_MS_MAX} ms`,

@@ -2,17 +2,17 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { assert } from '@whoosh/stdx';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { SCRIPT_AGENT, UserRepository } from '../../main-workflow/user-repository.ts';
 import { FILES, pushHistory } from './generated-history.ts';
-import { noteOf, percentile, type Row, scaled } from './row.ts';
+import { noteOf, percentile, type OldRow, scaled } from '../row.ts';
 
 const COMMITS = 20_000;
 const LATER_TASKS = 5;
 const FACTOR_MAX = 1.5;
 const EXTRA_MS_MAX = 3_000;
 
-export const largeRepository: Row = {
+export const largeRepository: OldRow = {
   name: 'M12',
   what: `issue with its label opened → the agent starts, in a generated repository of ${COMMITS} commits and ${FILES} files with an install, in the process runtime; the disk space of the task while its agent works`,
   aim: `from the second task on: p50 ≤ ${FACTOR_MAX} × the shallow clone + 3 s, disk ≤ ${FACTOR_MAX} × the working tree, no further install`,

@@ -1,9 +1,9 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BRIEF } from '../main-workflow/gitea.ts';
-import { REPOSITORY } from '../main-workflow/main-workflow.ts';
-import { type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
+import { BRIEF } from '../../main-workflow/gitea.ts';
+import { REPOSITORY } from '../../main-workflow/main-workflow.ts';
+import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 
 const WAIT_MS_MAX = 20_000;
 
@@ -23,7 +23,10 @@ export async function appears(whoosh: RunningWhoosh, sql: string, value: unknown
  */
 export async function webhooksToCouncils(whoosh: RunningWhoosh, count: number): Promise<number[]> {
   const secret = (await readFile(join(whoosh.directory, 'secrets', 'webhook_token'), 'utf8')).trim();
-  const { rows } = await whoosh.database.query<{ gitea_id: string }>('select gitea_id from repositories');
+  const { rows } = await whoosh.database.query<{ gitea_id: string }>(
+    'select gitea_id from repositories where full_name = $1',
+    [REPOSITORY],
+  );
   const samples: number[] = [];
   for (let i = 0; i < count; i++) {
     const { number } = await whoosh.gitea.open(REPOSITORY, { ...BRIEF, title: `${BRIEF.title} ${i}` });

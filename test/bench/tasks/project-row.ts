@@ -1,8 +1,8 @@
 import { layersOf } from '@whoosh/plans';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { type ScriptStep } from '../projects/script.ts';
-import { SCRIPTED_AGENT, ScriptedProject } from '../projects/scripted-project.ts';
-import { noteOf, type Row, scaled } from './row.ts';
+import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { type ScriptStep } from '../../projects/script.ts';
+import { SCRIPTED_AGENT, ScriptedProject } from '../../projects/scripted-project.ts';
+import { noteOf, type OldRow, scaled } from '../row.ts';
 
 /** A short task of a real coding agent. WHOOSH's own time is fixed, so a longer one gives a lower ratio. */
 const STEP_SECONDS = 120;
@@ -22,7 +22,7 @@ function stepsOf(seconds: number): ScriptStep[] {
   );
 }
 
-export const projectGraph: Row = {
+export const projectGraph: OldRow = {
   name: 'M13',
   what: `plan merged → the result's pull request is open: nine steps in three layers on a project branch, each with an agent that needs ${STEP_SECONDS} s, a reviewer, checks and a tested merge; then the trial`,
   aim: `≤ ${AIM} × the critical path`,

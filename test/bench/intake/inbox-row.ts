@@ -14,7 +14,7 @@ import { migrate } from '@whoosh/db';
 import { generatedPassword, startEmbeddedPostgres, startNatsServer } from '@whoosh/devkit';
 import { openLog, Registry } from '@whoosh/telemetry';
 import pg from 'pg';
-import { noteOf, type Row, scaled } from './row.ts';
+import { noteOf, type OldRow, scaled } from '../row.ts';
 
 const WORKER = fileURLToPath(new URL('./inbox-worker.ts', import.meta.url));
 const EVENTS_PER_ENTITY = 10;
@@ -139,7 +139,7 @@ function fastest(runs: readonly Run[]): Run {
   );
 }
 
-export const inboxThroughput: Row = {
+export const inboxThroughput: OldRow = {
   name: 'M5',
   what: '10,000 events of 1,000 entities through the inbox; 8 handlers per replica that wait 20 ms each; one entity fails for 30 s',
   aim: `two replicas ≥ ${RATIO_MIN} × one; the others ≥ ${SPEED_WITH_FAILURE_MIN} × their speed without the failure`,

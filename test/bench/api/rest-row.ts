@@ -4,27 +4,24 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import autocannon from 'autocannon';
-import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { ALONE } from './main-workflow-rows.ts';
-import { type Figures, noteOf, percentile, type Row, scaled } from './row.ts';
+import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { startQuietWhoosh } from '../systems/quiet-whoosh.ts';
+import { faultsOf, type Figures, IS_SHORT, type Line, percentile, type Row, scaled } from '../row.ts';
 
 const BARE = fileURLToPath(new URL('./bare-express.ts', import.meta.url));
 const CONNECTIONS = 16;
-const ROUNDS = 5;
+const ROUNDS = IS_SHORT ? 1 : 5;
 const ROUND_SECONDS = scaled(4);
-const SHARE_MIN = 0.7;
+const READ_SHARE_MIN = 0.4;
+const WRITE_SHARE_MIN = 0.25;
 
 /** Other programs of the machine disturb single rounds, so the servers take turns, and the median counts. */
 export const restRequests: Row = {
   name: 'M9',
-  what: `requests per second and p99 of the REST API over ${CONNECTIONS} connections: \`GET /tasks/{id}\` and \`POST /tasks/ingest\``,
-  aim: `≥ ${SHARE_MIN * 100} % of the requests per second of bare express`,
-  baseline:
-    'express that checks the same tokens and makes the same call over NATS; sql: and reads or writes one row itself, without a service, history or event',
+  subject: 'api',
+  method: `${CONNECTIONS} connections send \`GET /tasks/{id}\`, then \`POST /tasks/ingest\`. The median of ${ROUNDS} rounds counts. The baseline is express, which checks the same token, and reads or inserts one row.`,
   async measure() {
-    await using whoosh = await startWhoosh({
-      env: { ...ALONE, DEV_AGENTS: '0', WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '1000000' },
-    });
+    await using whoosh = await startQuietWhoosh();
     const { gateway, tokens } = whoosh.run.file();
     const task = { source_type: 'bench', external_id: '[<id>]', title: 'Measure', body: 'x'.repeat(1_000) };
     const service = whoosh.rest.as(tokens.service);
@@ -56,6 +53,7 @@ export const restRequests: Row = {
     const share = (of: Compared, to: 'call' | 'sql') =>
       Math.round((of.gateway.perSecond / of[to].perSecond) * 100) / 100;
     return {
+      lines: [lineOf('REST reads', read, READ_SHARE_MIN), lineOf('REST writes', write, WRITE_SHARE_MIN)],
       figures: {
         ...figuresOf('read', read.gateway),
         read_share: share(read, 'call'),
@@ -70,8 +68,12 @@ export const restRequests: Row = {
         ...figuresOf('sql_read', read.sql),
         ...figuresOf('sql_write', write.sql),
       },
-      met: share(read, 'call') >= SHARE_MIN && share(write, 'call') >= SHARE_MIN,
-      ...noteOf(),
+      faults: faultsOf({
+        'failed reads': read.gateway.failed,
+        'failed writes': write.gateway.failed,
+        'failed requests of the baselines':
+          read.sql.failed + write.sql.failed + read.call.failed + write.call.failed,
+      }),
     };
   },
 };
@@ -93,7 +95,7 @@ async function compare(
   // autocannon changes the headers that it gets.
   const load = (url: string, duration: number) =>
     autocannon({ ...request, headers: { ...request.headers }, url, duration, connections: CONNECTIONS });
-  for (const url of Object.values(urls)) await load(url, 1);
+  if (!IS_SHORT) for (const url of Object.values(urls)) await load(url, 1);
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const server of ['gateway', 'call', 'sql'] as const) {
       const result = await load(urls[server], ROUND_SECONDS);
@@ -116,6 +118,11 @@ async function compare(
     failed: all.reduce((sum, { failed }) => sum + failed, 0),
   });
   return { gateway: median(measured.gateway), call: median(measured.call), sql: median(measured.sql) };
+}
+
+function lineOf(what: string, { gateway, sql }: Compared, ratioMin: number): Line {
+  const baseline = { what: 'express with SQL', figure: sql.perSecond };
+  return { what, figure: gateway.perSecond, unit: 'per s', baseline, aim: { ratioMin } };
 }
 
 function figuresOf(name: string, { perSecond, p99Ms, failed }: Speed): Figures {

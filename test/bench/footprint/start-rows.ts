@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { startServersAlone } from './servers-alone.ts';
-import { startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { distribution, type Row } from './row.ts';
+import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { distribution, type OldRow } from '../row.ts';
 
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const STARTS = 3;
 const run = promisify(execFile);
 
@@ -18,7 +18,7 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
   return Math.round((performance.now() - started) / 100) / 10;
 }
 
-export const coldStart: Row = {
+export const coldStart: OldRow = {
   name: 'M3',
   what: 'cold start of the dev run on fresh data, after the installation: broker, database, migrations, page, all services ready',
   aim: '≤ 30 s',
@@ -44,7 +44,7 @@ export const coldStart: Row = {
   },
 };
 
-export const install: Row = {
+export const install: OldRow = {
   name: 'M4',
   what: 'npm ci in a fresh clone (a warm npm cache, as far as there is one)',
   aim: '≤ 180 s',

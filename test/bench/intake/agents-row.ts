@@ -1,18 +1,18 @@
 import { jetstreamManager } from '@nats-io/jetstream';
 import { STREAMS } from '@whoosh/contracts';
-import { startDeliveryRelay } from '../chaos/webhooks/delivery-relay.ts';
-import { addRepository } from '../main-workflow/main-workflow.ts';
-import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { ALONE } from './main-workflow-rows.ts';
-import { distribution, noteOf, percentile, type Row, scaled } from './row.ts';
-import { FLEET_STORAGE, startFleet } from './start-fleet.ts';
+import { startDeliveryRelay } from '../../chaos/webhooks/delivery-relay.ts';
+import { addRepository } from '../../main-workflow/main-workflow.ts';
+import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { ALONE } from '../systems/quiet-whoosh.ts';
+import { distribution, noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { FLEET_STORAGE, startFleet } from '../systems/start-fleet.ts';
 import { webhooksToCouncils } from './webhook-to-council.ts';
 
 export const AGENTS = scaled(10_000);
 const SAMPLES = 100;
 const RATIO_MAX = 1.25;
 
-export const besideAgents: Row = {
+export const besideAgents: OldRow = {
   name: 'M6',
   what: `signed webhook sent → council stored, while ${AGENTS} registered agents send a StatusClaim on every beat at 30 BPM (their process has a low priority, since real agents run elsewhere)`,
   aim: `p95 ≤ ${RATIO_MAX} × the p95 without agents`,

@@ -4,10 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '@whoosh/testkit';
-import { TASK } from '../main-workflow/gitea.ts';
-import { addRepository, deploymentsOf, REPOSITORY, taskOf, teamsOf } from '../main-workflow/main-workflow.ts';
-import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
-import { distribution, noteOf, percentile, type Row, scaled } from './row.ts';
+import { TASK } from '../../main-workflow/gitea.ts';
+import {
+  addRepository,
+  deploymentsOf,
+  REPOSITORY,
+  taskOf,
+  teamsOf,
+} from '../../main-workflow/main-workflow.ts';
+import { startWhoosh, type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { distribution, noteOf, percentile, type OldRow, scaled } from '../row.ts';
 
 const ONE_AFTER_ANOTHER = 20;
 const WAVES = 3;
@@ -95,7 +101,7 @@ async function closePulls(whoosh: RunningWhoosh): Promise<void> {
   }
 }
 
-export const issueToPullRequest: Row = {
+export const issueToPullRequest: OldRow = {
   name: 'M7',
   what: 'issue with its label opened → pull request open, without a reviewer and without the time in which the built-in agent worked on its prompt; one after another, and 4 at once',
   aim: 'p50 ≤ 3 s, one after another',

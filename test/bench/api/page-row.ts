@@ -1,16 +1,16 @@
 import { browserPath } from '@whoosh/testkit';
 import { chromium, type Browser } from 'playwright-core';
-import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
-import { AGENTS } from './agents-row.ts';
-import { ALONE } from './main-workflow-rows.ts';
-import { distribution, noteOf, percentile, type Row } from './row.ts';
-import { startFleet } from './start-fleet.ts';
+import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { AGENTS } from '../intake/agents-row.ts';
+import { ALONE } from '../systems/quiet-whoosh.ts';
+import { distribution, noteOf, percentile, type OldRow } from '../row.ts';
+import { startFleet } from '../systems/start-fleet.ts';
 
 const SAMPLES = 20;
 const TITLE = 'Measure the page';
 const P95_MS_MAX = 2_000;
 
-export const pageLoad: Row = {
+export const pageLoad: OldRow = {
   name: 'M11',
   what: `address of the page opened in Chromium, without a cache → the open work is visible, while ${AGENTS} registered agents send a StatusClaim on every beat at 30 BPM`,
   aim: `p95 ≤ ${P95_MS_MAX / 1_000} s`,
