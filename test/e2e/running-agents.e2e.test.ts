@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { readProfiles } from '@whoosh/agent-profiles/read';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type agents, type assignments, type ReplyOf, type scaling } from '@whoosh/contracts';
-import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import {
   addRepository,
   deploymentsOf,
@@ -24,7 +24,9 @@ import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh
 type Accepted = ReplyOf<typeof assignments.acceptAssignment>;
 type Items = ReplyOf<typeof assignments.listAssignments>;
 
-const AGENT_HOST = fileURLToPath(new URL('../../services/agent-host/src/main.ts', import.meta.url));
+const AGENT_HOST = compiledProgram(
+  fileURLToPath(new URL('../../services/agent-host/src/main.ts', import.meta.url)),
+);
 
 let whoosh: RunningWhoosh;
 

@@ -6,6 +6,7 @@ export {
 } from './servers/postgres/embedded-postgres.ts';
 export type { EmbeddedPostgres, EmbeddedPostgresOptions } from './servers/postgres/embedded-postgres.ts';
 export { removeEmbeddedPostgresData } from './servers/postgres/postgres-data.ts';
+export { compileCacheDirectory, compiledProgram } from './compiled/compiled-program.ts';
 export { withFileLock } from './files/file-lock.ts';
 export { freePort } from './servers/free-port.ts';
 export { giteaBinary, GiteaMissing } from './servers/gitea/gitea-binary.ts';

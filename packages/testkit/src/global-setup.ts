@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import {
+  compiledProgram,
   generatedPassword,
   natsServerBinary,
   removeEmbeddedPostgresData,
@@ -78,7 +79,7 @@ async function migrateUp(url: string): Promise<void> {
   const command = join(repositoryRoot, 'packages', 'db', 'src', 'main.ts');
   // The process must not reach a database of the developer.
   const env = { ...INHERITED_VARIABLES, WHOOSH_DATABASE_URL: url };
-  await run(process.execPath, [command, 'up'], { env });
+  await run(process.execPath, [compiledProgram(command), 'up'], { env });
 }
 
 async function query(url: string, statements: readonly string[]): Promise<void> {

@@ -12,6 +12,7 @@ export type { GiteaComment, GiteaIssue, GiteaPull, NewIssue } from './gitea/pers
 export { authorizeInGitea, GITEA_PASSWORD, type GiteaAccount, signInWithGitea } from './gitea/sign-in.ts';
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
+export { compiledProgram } from '@whoosh/devkit';
 export { INHERITED_VARIABLES } from './inherited-variables.ts';
 export { OtlpReceiver, type Span } from './otlp-receiver.ts';
 export * from './provider/index.ts';

@@ -1,11 +1,10 @@
-import { join } from 'node:path';
-import { stateDirectory } from '@whoosh/devkit';
+import { compileCacheDirectory } from '@whoosh/devkit';
 
-/**
- * All that a Node process of a test gets of the developer's environment. Without the compile cache, each start strips the types of
- * every module again.
- */
+/** All that a Node process of a test gets of the developer's environment. The compile cache shortens each start. */
 export const INHERITED_VARIABLES = {
   PATH: process.env['PATH'] ?? '',
-  NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? join(stateDirectory, 'cache', 'compiled-modules'),
+  // A getter, because it may compile the sources, and most tests start no process.
+  get NODE_COMPILE_CACHE(): string {
+    return compileCacheDirectory() ?? '';
+  },
 } as const;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { compiledProgram } from '@whoosh/devkit';
 import { INHERITED_VARIABLES } from './inherited-variables.ts';
 import { until } from './until.ts';
 
@@ -30,7 +31,7 @@ export async function startServiceProcess(
   resources.defer(() => rm(directory, { recursive: true, force: true }));
   const portsFile = join(directory, 'admin.json');
   const own = { WHOOSH_ADMIN_PORTS_FILE: portsFile, WHOOSH_OPENTELEMETRY_ENABLED: 'false' };
-  const child = spawn(process.execPath, [main], {
+  const child = spawn(process.execPath, [compiledProgram(main)], {
     env: { ...INHERITED_VARIABLES, ...own, ...env },
     stdio: ['ignore', 'ignore', 'inherit'],
   });

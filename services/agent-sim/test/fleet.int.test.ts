@@ -15,10 +15,10 @@ import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
 import { newRegistry } from '@whoosh/telemetry';
-import { INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { assert, expect, test } from 'vitest';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 const CLUSTER = 'fleet-test';
 
 function startFleetProcess(natsUrl: string, cluster: string, ...flags: string[]): ChildProcess {

@@ -10,10 +10,10 @@ import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { councils } from '@whoosh/contracts';
 import { newRegistry } from '@whoosh/telemetry';
-import { INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 const PATIENT = { timeoutMs: 60_000 };
 
 /** A process of agent-sim with its log and admin pages. */

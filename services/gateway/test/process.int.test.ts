@@ -9,10 +9,10 @@ import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/beat-signatur
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { connectBus } from '@whoosh/bus';
 import { newRegistry } from '@whoosh/telemetry';
-import { INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { SERVICE_TOKEN, token } from './running-gateway.ts';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 const ENVIRONMENT = {
   ...INHERITED_VARIABLES,
   WHOOSH_AUTH_JWT_SECRET: 'a-secret-of-at-least-32-characters!',

@@ -5,9 +5,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { INHERITED_VARIABLES, freePort } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, freePort } from '@whoosh/testkit';
 
-const MAIN = fileURLToPath(new URL('../../pulse/src/main.ts', import.meta.url));
+const MAIN = compiledProgram(fileURLToPath(new URL('../../pulse/src/main.ts', import.meta.url)));
 
 export interface RunningPulses extends AsyncDisposable {
   /** The output of the processes, for the message of a failed test. */

@@ -2,14 +2,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { agents, backbeat, deployments } from '@whoosh/contracts';
-import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startOrchestratorProcess } from './orchestrator-process.ts';
 import { startTestGateway, SERVICE_TOKEN } from './test-gateway.ts';
 import { ScriptedCouncil } from './scripted-council.ts';
 import { CLUSTER, startTestEnvironment } from './test-environment.ts';
 
-const AGENT_SIM = fileURLToPath(new URL('../../agent-sim/src/main.ts', import.meta.url));
+const AGENT_SIM = compiledProgram(fileURLToPath(new URL('../../agent-sim/src/main.ts', import.meta.url)));
 const TIMEOUT_MS = 180_000;
 
 interface OpenOptions {

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { INHERITED_VARIABLES } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
 import { CLUSTER, JWT_SECRET, type TestEnvironment } from './test-environment.ts';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 const run = promisify(execFile);
 const PS_BYTES_MAX = 16 * 1024 * 1024;
 

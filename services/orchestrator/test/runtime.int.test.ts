@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { newId, processesWith } from '@whoosh/lifecycle';
-import { INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type AgentSpec } from '../src/runtime/agent-runtime.ts';
 import { ProcessRuntime } from '../src/runtime/process/process-runtime.ts';
 import { newSpec, SLOW, testRuntimeContract, untilRunning } from './runtime-contract.ts';
 
-const AGENT_SIM = fileURLToPath(new URL('../../agent-sim/src/main.ts', import.meta.url));
+const AGENT_SIM = compiledProgram(fileURLToPath(new URL('../../agent-sim/src/main.ts', import.meta.url)));
 const STUBBORN = fileURLToPath(new URL('stubborn-agent.ts', import.meta.url));
 
 let stateDirectory: string;

@@ -20,7 +20,7 @@ import { TestSigner } from '@whoosh/beat-signatures/testing';
 import { Secret } from '@whoosh/config';
 import { agents, backbeat, deployments } from '@whoosh/contracts';
 import { newRegistry } from '@whoosh/telemetry';
-import { INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { AgentKeys } from '../src/credentials/agent-keys.ts';
 import { ClaimVerifier } from '../src/presence/claim-verifier.ts';
@@ -32,7 +32,7 @@ import { startTestGateway } from './test-gateway.ts';
 import { ScriptedCouncil } from './scripted-council.ts';
 import { CLUSTER, startTestEnvironment, type TestEnvironment } from './test-environment.ts';
 
-const REVERB = fileURLToPath(new URL('../../reverb/src/main.ts', import.meta.url));
+const REVERB = compiledProgram(fileURLToPath(new URL('../../reverb/src/main.ts', import.meta.url)));
 const SLOW = { timeoutMs: 60_000 };
 
 /** The counts of reverb's reports so far. */

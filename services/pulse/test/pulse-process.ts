@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type backbeat } from '@whoosh/contracts';
-import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 const START_TIMEOUT_MS = 60_000;
 
 export interface PulseOptions {

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Fleet } from '@whoosh/backbeat-sdk';
 import { backbeat } from '@whoosh/contracts';
-import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { CLUSTER, Stage } from './stage.ts';
 
-const MAIN = join(import.meta.dirname, '../src/main.ts');
+const MAIN = compiledProgram(join(import.meta.dirname, '../src/main.ts'));
 
 /** Reverb as its own process, as in production. */
 class Process implements AsyncDisposable {

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { INHERITED_VARIABLES } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 
-const MAIN = join(import.meta.dirname, '../src/main.ts');
+const MAIN = compiledProgram(join(import.meta.dirname, '../src/main.ts'));
 
 /** Runs reverb until it ends. */
 async function run(...flags: string[]): Promise<{ code: number | null; said: string[] }> {

@@ -1,9 +1,18 @@
 /** Bundles programs with all that they import, and also the programs that they start. */
 import { globSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { repositoryRoot } from '@whoosh/launcher';
+import { pathToFileURL } from 'node:url';
+import { repositoryRoot } from '@whoosh/launcher/paths';
 import { type Plugin, rolldown, RolldownMagicString } from 'rolldown';
-import { compiledName, findOwnPaths, PACKAGE_PATH, PACKAGE_URL } from './own-paths.ts';
+import {
+  CHECKOUT_PATH,
+  CHECKOUT_URL,
+  compiledName,
+  findOwnPaths,
+  PACKAGE_PATH,
+  PACKAGE_URL,
+  type Target,
+} from './own-paths.ts';
 
 /** Native addons of ssh2, which dockerode loads. Without them, ssh2 uses its JavaScript code. */
 const NATIVE_ADDONS = [/\.node$/, 'cpu-features'];
@@ -28,14 +37,18 @@ export interface Bundled {
 }
 
 /** @param programs paths in the repository. Each program gets the same path below `folder` */
-export async function bundlePrograms(programs: readonly string[], folder: string): Promise<Bundled> {
+export async function bundlePrograms(
+  programs: readonly string[],
+  folder: string,
+  target: Target = 'package',
+): Promise<Bundled> {
   const namedFiles = new Map<string, string>();
   await using bundle = await rolldown({
     cwd: repositoryRoot,
     input: Object.fromEntries(programs.map((file) => [file.replace(/\.ts$/, ''), `./${file}`])),
     platform: 'node',
     external: NATIVE_ADDONS,
-    plugins: [keepPaths(new Set(programs), namedFiles)],
+    plugins: [keepPaths(new Set(programs), namedFiles, target)],
     transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
     onLog(level, log, handle) {
       if (log.code === 'UNRESOLVED_IMPORT') handle('error', log);
@@ -52,8 +65,16 @@ export async function bundlePrograms(programs: readonly string[], folder: string
     sourcemap: true,
     sourcemapExcludeSources: true,
     sourcemapPathTransform: (source, map) =>
-      relative(dirname(map), join(folder, relative(repositoryRoot, join(dirname(map), source)))),
-    intro: ({ fileName }) => pathFunctions(fileName),
+      target === 'checkout'
+        ? source
+        : relative(dirname(map), join(folder, relative(repositoryRoot, join(dirname(map), source)))),
+    intro: ({ fileName }) => {
+      const from = dirname(join(folder, fileName));
+      const inPackage = pathFunctions(PACKAGE_URL, PACKAGE_PATH, relative(from, folder));
+      if (target === 'package') return inPackage;
+      // The cache can be a link to another disk, so a relative path could miss the checkout.
+      return `${inPackage}\n${pathFunctions(CHECKOUT_URL, CHECKOUT_PATH, pathToFileURL(repositoryRoot).href)}`;
+    },
   });
   const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
   return { dependencies: dependencyFolders(modules), namedFiles };
@@ -65,7 +86,7 @@ export function dependencyFolders(moduleIds: readonly string[]): string[] {
   return [...new Set(files.flatMap((file) => dependencyFolder(file) ?? []))];
 }
 
-function keepPaths(programs: Set<string>, namedFiles: Map<string, string>): Plugin {
+function keepPaths(programs: Set<string>, namedFiles: Map<string, string>, target: Target): Plugin {
   const find = (pattern: string) => globSync(pattern, { cwd: repositoryRoot });
   return {
     name: 'keep-paths',
@@ -77,7 +98,7 @@ function keepPaths(programs: Set<string>, namedFiles: Map<string, string>): Plug
         return undefined;
       }
       if (!MAY_NAME_A_PATH.test(code)) return undefined;
-      const paths = findOwnPaths(file, code, find);
+      const paths = findOwnPaths(file, code, find, target);
       for (const named of paths.files) namedFiles.set(named, file);
       for (const program of new Set(paths.programs).difference(programs)) {
         programs.add(program);
@@ -103,10 +124,10 @@ function dependencyFolder(file: string): string | undefined {
   return /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0];
 }
 
-function pathFunctions(chunk: string): string {
-  const root = JSON.stringify(`${relative(dirname(chunk), '.')}/`);
+function pathFunctions(url: string, path: string, base: string): string {
+  const root = JSON.stringify(`${base}/`);
   return (
-    `function ${PACKAGE_URL}(path) { return new URL(${root} + path, import.meta.url).href; }\n` +
-    `function ${PACKAGE_PATH}(path) { return process.getBuiltinModule('node:url').fileURLToPath(${PACKAGE_URL}(path)); }`
+    `function ${url}(path) { return new URL(${root} + path, import.meta.url).href; }\n` +
+    `function ${path}(path) { return process.getBuiltinModule('node:url').fileURLToPath(${url}(path)); }`
   );
 }

@@ -1,6 +1,6 @@
 import { matchesGlob } from 'node:path';
 import { expect, test } from 'vitest';
-import { findOwnPaths } from './own-paths.ts';
+import { findOwnPaths, type Target } from './own-paths.ts';
 
 const FILES = [
   'services/a/src/main.ts',
@@ -9,9 +9,9 @@ const FILES = [
   'deploy/models.yaml',
 ];
 
-function compile(code: string) {
+function compile(code: string, target?: Target) {
   const find = (pattern: string) => FILES.filter((file) => matchesGlob(file, pattern));
-  const { edits, programs, files } = findOwnPaths('services/a/src/start.ts', code, find);
+  const { edits, programs, files } = findOwnPaths('services/a/src/start.ts', code, find, target);
   const changed = edits
     .toSorted((a, b) => b.start - a.start)
     .reduce((text, edit) => text.slice(0, edit.start) + edit.text + text.slice(edit.end), code);
@@ -55,4 +55,13 @@ test.each([
   ['if (import.meta.main) start()', 'uses import.meta.main'],
 ])('%s fails the build', (code, message) => {
   expect(() => compile(code)).toThrow(message);
+});
+
+test('a build for a checkout starts its own programs, and reads other files from the checkout', () => {
+  expect(compile("new URL('./worker.ts', import.meta.url)", 'checkout').changed).toBe(
+    `new URL('./worker.js', __packageUrl("services/a/src/start.js"))`,
+  );
+  expect(compile("join(import.meta.dirname, '../../../deploy')", 'checkout').changed).toBe(
+    `join(__checkoutPath("services/a/src"), '../../../deploy')`,
+  );
 });

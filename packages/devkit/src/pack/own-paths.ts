@@ -9,6 +9,13 @@ import { type ESTree, parseSync, Visitor } from 'rolldown/utils';
 export const PACKAGE_URL = '__packageUrl';
 export const PACKAGE_PATH = '__packagePath';
 
+/** Like the two above, for a path in the checkout. */
+export const CHECKOUT_URL = '__checkoutUrl';
+export const CHECKOUT_PATH = '__checkoutPath';
+
+/** A package has copies of the files that the code reads. A build for a checkout has only the programs. */
+export type Target = 'package' | 'checkout';
+
 export interface Edit {
   readonly start: number;
   readonly end: number;
@@ -29,26 +36,36 @@ export type FindFiles = (pattern: string) => readonly string[];
 type Part = ESTree.Argument;
 
 /** All paths are relative to the repository. Throws for the path of a program that cannot be followed. */
-export function findOwnPaths(file: string, code: string, find: FindFiles): OwnPaths {
+export function findOwnPaths(
+  file: string,
+  code: string,
+  find: FindFiles,
+  target: Target = 'package',
+): OwnPaths {
   const edits: Edit[] = [];
   const programs: string[] = [];
   const files: string[] = [];
   const handled = new Set<unknown>();
   const isSource = ({ source }: { readonly source: unknown }) => void handled.add(source);
 
-  const addPath = (base: string, parts: readonly Part[]): void => {
+  const basesOfPrograms = new Set<unknown>();
+
+  const addPath = (base: string, parts: readonly Part[], baseNode: Part | undefined): void => {
     const last = parts.at(-1);
     if (last === undefined) return;
     if (last.type === 'ConditionalExpression') {
       // Libraries choose the ending themselves, because they are also compiled without this step.
-      return addPath(base, [...parts.slice(0, -1), last.consequent]);
+      return addPath(base, [...parts.slice(0, -1), last.consequent], baseNode);
     }
     const pattern = join(base, ...parts.map(patternOf));
     if (!pattern.endsWith('.ts')) return void (pattern.includes('*') || files.push(...find(pattern)));
     const found = find(pattern);
     if (found.length === 0) throw new Error(`${file} names the program ${pattern}, which does not exist.`);
-    programs.push(...found);
     handled.add(last);
+    // In a checkout, `repositoryRoot` stays the folder of the sources.
+    if (target === 'checkout' && metaName(baseNode) === undefined) return;
+    programs.push(...found);
+    basesOfPrograms.add(baseNode);
     edits.push({ start: last.end - "ts'".length, end: last.end - 1, text: 'js' });
   };
 
@@ -69,16 +86,18 @@ export function findOwnPaths(file: string, code: string, find: FindFiles): OwnPa
     ExportNamedDeclaration: isSource,
     TSImportType: isSource,
     NewExpression({ arguments: [path, base] }) {
-      if (path !== undefined && metaName(base) === 'url') addPath(dirname(file), [path]);
+      if (path !== undefined && metaName(base) === 'url') addPath(dirname(file), [path], base);
     },
     CallExpression({ callee, arguments: [base, ...parts] }) {
       if (callee.type !== 'Identifier' || !['join', 'resolve'].includes(callee.name)) return;
-      if (metaName(base) === 'dirname') addPath(dirname(file), parts);
-      if (base?.type === 'Identifier' && base.name === 'repositoryRoot') addPath('.', parts);
+      if (metaName(base) === 'dirname') addPath(dirname(file), parts, base);
+      if (base?.type === 'Identifier' && base.name === 'repositoryRoot') addPath('.', parts, base);
     },
     MemberExpression(node) {
       const name = metaName(node);
-      if (name !== undefined) edits.push({ start: node.start, end: node.end, text: metaValue(name, file) });
+      if (name === undefined) return;
+      const text = metaValue(name, file, basesOfPrograms.has(node) ? 'package' : target);
+      edits.push({ start: node.start, end: node.end, text });
     },
     Literal: rejectUnfollowed,
     TemplateLiteral: rejectUnfollowed,
@@ -98,10 +117,14 @@ function metaName(node: Part | undefined): string | undefined {
     : undefined;
 }
 
-function metaValue(name: string, file: string): string {
-  if (name === 'url') return `${PACKAGE_URL}(${JSON.stringify(compiledName(file))})`;
-  if (name === 'filename') return `${PACKAGE_PATH}(${JSON.stringify(compiledName(file))})`;
-  if (name === 'dirname') return `${PACKAGE_PATH}(${JSON.stringify(dirname(file))})`;
+function metaValue(name: string, file: string, target: Target): string {
+  const [url, path, own] =
+    target === 'package'
+      ? [PACKAGE_URL, PACKAGE_PATH, compiledName(file)]
+      : [CHECKOUT_URL, CHECKOUT_PATH, file];
+  if (name === 'url') return `${url}(${JSON.stringify(own)})`;
+  if (name === 'filename') return `${path}(${JSON.stringify(own)})`;
+  if (name === 'dirname') return `${path}(${JSON.stringify(dirname(file))})`;
   throw new Error(`${file} uses import.meta.${name}, which has another meaning in a bundle.`);
 }
 

@@ -26,7 +26,7 @@ export async function isRunning(identity: ProcessIdentity): Promise<boolean> {
 }
 
 /** True when any process has this pid. */
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

@@ -1,6 +1,7 @@
 /** Starts all of WHOOSH on one machine, restarts processes that crash, and stops them in reverse order. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { compileCacheDirectory, compiledProgram } from '../compiled/compiled-program.ts';
 import { freePort, freePortNear } from '../servers/free-port.ts';
 import { natsServerBinary } from '../servers/nats/nats-server-binary.ts';
 import { repositoryRoot } from '../paths.ts';
@@ -76,7 +77,11 @@ async function startEverything(
   print: PrintLine,
 ): Promise<DevRun> {
   const startedAt = new Date();
-  const env = await sampleEnvironment(chosen, print);
+  const compileCache = compileCacheDirectory();
+  const env = {
+    ...(await sampleEnvironment(chosen, print)),
+    ...(compileCache && { NODE_COMPILE_CACHE: compileCache }),
+  };
   const settings = { ...chosen, env, dataDirectory: await openDataDirectory(chosen, print) };
   const secretsDirectory = join(settings.directory, 'secrets');
   const own = await openSecrets(secretsDirectory);
@@ -173,7 +178,7 @@ async function startStages(
   for (const stage of [beat, work, gateway, runtime, agents]) {
     if (stage.length === 0) continue;
     print(`Starting ${stage.map(({ name }) => name).join(', ')}`);
-    await supervisor.start(...stage);
+    await supervisor.start(...stage.map((spec) => ({ ...spec, file: compiledProgram(spec.file) })));
   }
 }
 
@@ -187,7 +192,7 @@ async function setUp(
     {
       what: 'preparing tables and streams',
       file: process.execPath,
-      args: [join(repositoryRoot, 'packages', 'setup', 'src', 'main.ts')],
+      args: [compiledProgram(join(repositoryRoot, 'packages', 'setup', 'src', 'main.ts'))],
       cwd: repositoryRoot,
       env: { ...work[0]?.env, ...natsVariables(natsCredentials, 'setup') },
     },
