@@ -11,7 +11,7 @@ MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
 .PHONY: help run-dev demo down status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
-	migrate-version migrate-force migrate-create raft-scenarios counts bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
+	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  %-16s %s\n", $$1, $$2}' Makefile
@@ -143,8 +143,11 @@ migrate-create: ## Add an empty pair of migration files (NAME=add_something)
 counts: ## Print the statements, messages, requests and processes of one task, and of an idle minute (TASKS=4 AT_ONCE=1 IDLE_SECONDS=15)
 	$(NODE) test/counts/print-counts.ts
 
-bench: ## Measure beside baselines, write docs/BENCHMARKS.md (ROW=M1 for one)
+bench: ## Measure beside baselines, write docs/BENCHMARKS.md (ROW=M1 for one, or a list with commas)
 	$(NODE) test/bench/bench.ts
+
+test-bench: ## Run every benchmark with tiny sizes, and judge no time (ROW=M1 for one)
+	$(WITH) env BENCH_SHORT=true node test/bench/bench.ts
 
 chaos: ## Faults by seed: simulation, fuzz, nemesis, crashes, main-workflow, suite, webhooks, mutants (PART=suite SEED=7 for one)
 	$(NODE) test/chaos/chaos.ts

@@ -20,7 +20,7 @@ export default defineConfig({
             'services/gateway/page/src/**/*.test.ts',
             '{packages,services}/*/sim/**/*.test.ts',
             'packages/*/test/**/*.test.ts',
-            'test/chaos/**/*.test.ts',
+            'test/{bench,chaos}/**/*.test.ts',
           ],
           exclude: [...exclude, '**/*.{int,agent}.test.ts'],
           testTimeout: 60_000,

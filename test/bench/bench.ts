@@ -1,27 +1,128 @@
-/** `make bench`: measures every row and its baseline in the same run. `ROW=M1,M9` measures some. */
-import { findFaults, judge } from './report/judge.ts';
-import { ROWS } from './rows.ts';
-import { stopSharedSystems } from './systems/shared-systems.ts';
+/**
+ * `make bench`: measures each row beside its baseline, and writes docs/BENCHMARKS.md. It prints one JSON line for each row, with at least
+ * `{row, figures, baseline, aim, met}`. A crash or a fault of a row makes the exit code 1. README.md lists the variables.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { describe, withReport } from './report/page.ts';
+import { failsCommand, type Result } from './report/result.ts';
+import { IS_SHORT, type Row, SCALE } from './row.ts';
+import { ROWS, SHORT_GROUPS } from './rows.ts';
+import { KeptResults } from './runner/kept-results.ts';
+import { measureRows } from './runner/measure-rows.ts';
 
-const wanted = (process.env['ROW'] ?? '').split(/[\s,]+/).filter(Boolean);
-let isFailed = false;
-for (const row of ROWS.filter(({ name }) => wanted.length === 0 || wanted.includes(name))) {
-  const measured = await row.measure();
-  const [lines, faults] = [measured.lines.map(judge), findFaults(measured)];
-  isFailed ||= faults.length > 0;
-  console.table(lines);
-  const met = faults.length === 0 && lines.every((line) => line.met !== false);
-  const aim = lines.map((line) => line.aim).join('; ');
-  console.log(
-    JSON.stringify({
-      row: row.name,
-      figures: measured.figures,
-      baseline: measured.baseline,
-      aim,
-      met,
-      faults,
-    }),
-  );
+const PAGE = new URL('../../docs/BENCHMARKS.md', import.meta.url);
+const BAD_INPUT = 2;
+const INTERRUPTED = 130;
+const MS_PER_MINUTE = 60_000;
+/** These limits only end a row that hangs. */
+const ROW_MINUTES_MAX = IS_SHORT ? 4 : 20;
+const SOAK_MINUTES = IS_SHORT ? 0 : Number(process.env['MINUTES'] || 60);
+/** Most rows mostly wait. */
+const SHORT_GROUPS_AT_ONCE = 3;
+/** The soak takes an hour, so it is only measured by name. */
+const USUAL_ROWS = ROWS.filter(({ subject }) => subject !== 'soak');
+
+const named = namedRows();
+const kept = IS_SHORT || SCALE !== 1 ? undefined : new KeptResults();
+const stopping = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stopping.abort());
+const failed: string[] = [];
+
+if (process.env['BENCH_PAGE'] === 'true') {
+  if (kept === undefined) refuse('BENCH_PAGE=true writes no page of the short form, or with BENCH_SCALE.');
+  if (resultsIn(kept).length === 0) refuse(`No row has been measured at commit ${kept.commit}.`);
+  writePage(kept);
+  process.exit(0);
 }
-await stopSharedSystems();
-process.exit(isFailed ? 1 : 0);
+if (kept?.isCommitted === false)
+  console.error(
+    'The code has uncommitted changes, so the results are not kept, and the page is not written.',
+  );
+await (IS_SHORT ? measureShort(named ?? ROWS) : measureInTurn(named ?? rowsLeft()));
+if (stopping.signal.aborted) process.exit(INTERRUPTED);
+if (kept?.isCommitted === true) {
+  const missing = USUAL_ROWS.filter(({ name }) => kept.read(name) === undefined).map(({ name }) => name);
+  if (missing.length === 0) writePage(kept);
+  else console.error(`The page is not written. Commit ${kept.commit} lacks the rows ${missing.join(', ')}.`);
+}
+if (failed.length > 0) console.error(`FAILED: ${failed.join(', ')}`);
+process.exitCode = failed.length > 0 ? 1 : 0;
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(BAD_INPUT);
+}
+
+/** Checks all variables. Undefined without `ROW`. */
+function namedRows(): readonly Row[] | undefined {
+  if (!(SCALE > 0 && Number.isFinite(SCALE))) refuse('BENCH_SCALE is a number above 0, such as 0.1.');
+  if (!(SOAK_MINUTES >= 0)) refuse('MINUTES is a number, such as 60.');
+  for (const name of ['BENCH_SHORT', 'BENCH_PAGE'])
+    if (!['', 'true', 'false'].includes(process.env[name] ?? '')) refuse(`${name} is true or false.`);
+  const names = new Set((process.env['ROW'] ?? '').split(/[\s,]+/).filter(Boolean));
+  const all = ROWS.map(({ name }) => name).join(', ');
+  const rows = [...names].map(
+    (wanted) => ROWS.find(({ name }) => name === wanted) ?? refuse(`no row '${wanted}'; there are ${all}`),
+  );
+  return rows.length === 0 ? undefined : rows;
+}
+
+/** Continues an interrupted or failed run of this commit. After a complete one, it measures everything again. */
+function rowsLeft(): readonly Row[] {
+  if (kept?.isCommitted !== true) return USUAL_ROWS;
+  const left = USUAL_ROWS.filter(({ name }) => kept.read(name)?.faults.length !== 0);
+  if (left.length === 0) for (const { name } of USUAL_ROWS) kept.forget(name);
+  if (left.length === 0) return USUAL_ROWS;
+  for (const row of USUAL_ROWS.filter((one) => !left.includes(one))) {
+    console.log(`${row.name}: kept from an earlier run at commit ${kept.commit}`);
+    console.log(JSON.stringify(kept.read(row.name)));
+  }
+  return left;
+}
+
+async function measureInTurn(rows: readonly Row[]): Promise<void> {
+  for (const row of rows) {
+    if (stopping.signal.aborted) return;
+    console.log(`${row.name}: ${row.method}`);
+    await measure([row]);
+  }
+}
+
+async function measureShort(rows: readonly Row[]): Promise<void> {
+  const grouped = SHORT_GROUPS.map((group) => group.filter((row) => rows.includes(row)));
+  const others = rows.filter((row) => !grouped.flat().includes(row)).map((row) => [row]);
+  const groups = [...grouped, ...others].values();
+  const work = async () => {
+    for (const group of groups) await measure(group);
+  };
+  await Promise.all(Array.from({ length: SHORT_GROUPS_AT_ONCE }, work));
+}
+
+function measure(rows: readonly Row[]): Promise<void> {
+  const minutes = ROW_MINUTES_MAX + (rows.every((row) => USUAL_ROWS.includes(row)) ? 0 : SOAK_MINUTES);
+  return measureRows(rows, {
+    module: new URL('./rows.ts', import.meta.url),
+    timeoutMs: minutes * MS_PER_MINUTE,
+    stopping: stopping.signal,
+    onResult,
+  });
+}
+
+function onResult(row: Row, result: Result): void {
+  if (failsCommand(row, result)) failed.push(row.name);
+  if (kept?.isCommitted === true) kept.keep(result);
+  console.log(`${row.name} took ${result.seconds} s`);
+  for (const line of describe(result)) console.log(`  ${line}`);
+  console.log(JSON.stringify(result));
+}
+
+function resultsIn(results: KeptResults): Result[] {
+  return ROWS.flatMap(({ name }) => results.read(name) ?? []);
+}
+
+function writePage(results: KeptResults): void {
+  const { commit, machine } = results;
+  const report = { commit, machine, rows: ROWS, results: resultsIn(results) };
+  writeFileSync(PAGE, withReport(readFileSync(PAGE, 'utf8'), report));
+  console.error(`docs/BENCHMARKS.md now has the rows of commit ${commit}.`);
+}

@@ -64,6 +64,11 @@ export function scaled(count: number, short = 1): number {
   return IS_SHORT ? short : Math.max(short, Math.round(count * SCALE));
 }
 
+/** A whole number for a text, as in "10,000". */
+export function withCommas(count: number): string {
+  return count.toLocaleString('en-US');
+}
+
 /** Names each count that is not zero, as in "7 failed writes". */
 export function faultsOf(counts: Readonly<Record<string, number>>): string[] {
   return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : [`${count} ${what}`]));
@@ -87,18 +92,4 @@ export function distribution(samples: readonly number[]): Figures {
     p95_ms: percentile(samples, 0.95),
     max_ms: percentile(samples, 1),
   };
-}
-
-/** A row that has no lines yet. */
-export interface OldRow {
-  readonly name: string;
-  readonly what: string;
-  readonly aim: string;
-  readonly baseline: string;
-  readonly isTest?: true;
-  measure(): Promise<{ figures: Figures; baseline: Figures; met?: boolean; note?: string }>;
-}
-
-export function noteOf(...parts: readonly (string | undefined)[]): { readonly note?: string } {
-  return { note: parts.filter((part) => part !== undefined).join('; ') };
 }

@@ -1,21 +1,78 @@
+import { soak } from '../chaos/soak/soak-row.ts';
+import { eventReaders } from './api/event-readers-row.ts';
+import { pageLoad } from './api/page-row.ts';
 import { restRequests } from './api/rest-row.ts';
+import { alone } from './backbeat/alone-row.ts';
+import { barReports } from './backbeat/bar-report-row.ts';
+import { brokerLoss } from './backbeat/broker-loss-row.ts';
+import { claimsThroughReverb } from './backbeat/claims-row.ts';
+import { raftCommit } from './backbeat/commit-row.ts';
+import { delivery } from './backbeat/delivery-row.ts';
+import { killedLeader } from './backbeat/election-row.ts';
+import { frozenLeader } from './backbeat/frozen-leader-row.ts';
+import { driverJitter } from './backbeat/jitter-row.ts';
+import { memory } from './backbeat/memory-row.ts';
+import { takeOver } from './backbeat/take-over-row.ts';
+import { coldStart, install } from './footprint/start-rows.ts';
+import { besideAgents } from './intake/agents-row.ts';
 import { taskToTeam, webhookToCouncil } from './intake/council-row.ts';
 import { initialScan } from './intake/first-scan-row.ts';
+import { inboxThroughput } from './intake/inbox-row.ts';
 import { type Row } from './row.ts';
+import { largeRepository } from './tasks/large-repository-row.ts';
+import { projectGraph } from './tasks/project-row.ts';
+import { labelToPullRequest } from './tasks/pull-request-row.ts';
 
 /** In the order of the page. */
 export const ROWS: readonly Row[] = [
   // Tasks
+  labelToPullRequest,
+  largeRepository,
+  projectGraph,
 
   // Webhooks and intake
   webhookToCouncil,
   taskToTeam,
+  besideAgents,
   initialScan,
+  inboxThroughput,
 
   // REST API and page
   restRequests,
+  eventReaders,
+  pageLoad,
 
   // A large installation
 
   // Start and idle
+  coldStart,
+  install,
+
+  // The beat
+  takeOver,
+  driverJitter,
+  delivery,
+  brokerLoss,
+  alone,
+
+  // Raft
+  killedLeader,
+  frozenLeader,
+  raftCommit,
+
+  // StatusClaims and BarReports
+  claimsThroughReverb,
+  barReports,
+  memory,
+
+  soak,
+];
+
+/** In the short form, the rows of a group run one after another in one process, and share their system. Other rows run alone, afterwards. */
+export const SHORT_GROUPS: readonly (readonly Row[])[] = [
+  // M9 leaves a backlog of tasks.
+  [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
+  [coldStart, labelToPullRequest, largeRepository],
+  // It would otherwise be the last one, and it is long.
+  [soak],
 ];

@@ -1,24 +1,23 @@
 import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage } from 'node:http';
 import { until } from '@whoosh/testkit';
-import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { createParser } from 'eventsource-parser';
-import { ALONE } from '../systems/quiet-whoosh.ts';
-import { distribution, noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { startQuietWhoosh } from '../systems/quiet-whoosh.ts';
+import { distribution, faultsOf, percentile, type Row, scaled, withCommas } from '../row.ts';
 
 /** The most that one gateway serves. */
-const READERS = scaled(1_000);
+const READERS = scaled(1_000, 3);
 const CONNECTED_AT_ONCE = 50;
-const TASKS = 60;
+const TASKS = scaled(60, 2);
 const P95_MS_MAX = 250;
 
-export const eventReaders: OldRow = {
+export const eventReaders: Row = {
   name: 'M10',
-  what: `event published on NATS → received by the last of ${READERS} readers of \`GET /api/v1/events\`; memory of the gateway per reader`,
-  aim: `each reader gets each event once, p95 ≤ ${P95_MS_MAX} ms`,
-  baseline: 'the same with one reader, just before',
+  subject: 'api',
+  method: `${withCommas(READERS)} clients read \`GET /api/v1/events\` while ${TASKS} tasks are stored. The time counts from the publish on NATS. Each client must get each event once.`,
   async measure() {
-    await using whoosh = await startWhoosh({ env: { ...ALONE, DEV_AGENTS: '0' } });
+    await using whoosh = await startQuietWhoosh();
     using readers = new Readers(whoosh);
     await readers.connect(1);
     const one = await sendEvents(whoosh, readers);
@@ -26,8 +25,16 @@ export const eventReaders: OldRow = {
     await readers.connect(READERS);
     const connected = await gatewayMemory(whoosh);
     const all = await sendEvents(whoosh, readers);
-    const isComplete = all.missing === 0 && all.repeated === 0;
     return {
+      lines: [
+        {
+          what: `event → the last of ${withCommas(READERS)} readers, p95`,
+          figure: percentile(all.delays, 0.95),
+          unit: 'ms',
+          baseline: { what: 'one reader', figure: percentile(one.delays, 0.95) },
+          aim: { max: P95_MS_MAX },
+        },
+      ],
       figures: {
         readers: READERS,
         events: all.delays.length,
@@ -37,8 +44,10 @@ export const eventReaders: OldRow = {
         kb_per_reader: Math.round((connected - before) / READERS),
       },
       baseline: distribution(one.delays),
-      met: isComplete && percentile(all.delays, 0.95) <= P95_MS_MAX,
-      ...noteOf(),
+      faults: faultsOf({
+        'lost events': one.missing + all.missing,
+        'doubled events': one.repeated + all.repeated,
+      }),
     };
   },
 };
@@ -67,6 +76,7 @@ async function sendEvents(whoosh: RunningWhoosh, readers: Readers): Promise<Sent
     }).catch(() => undefined);
   }
   subscription.unsubscribe();
+  await until(() => readers.haveAll([...publishedMs.keys()]), { timeoutMs: 10_000 }).catch(() => undefined);
   const counts = [...publishedMs].map(([id, ms]) => ({ ms, ...readers.received(id) }));
   return {
     delays: counts.map(({ ms, lastMs }) => lastMs - ms),

@@ -2,14 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { type BeatListener, listenToBeats, type MonotonicClock } from '@whoosh/backbeat-sdk';
 import { startNats, until } from '@whoosh/testkit';
-import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
+import { type Figures, IS_SHORT, type Row, scaled } from '../row.ts';
 import { PulseGroup } from './pulse-group.ts';
 
 const CLUSTER = 'alone';
 /** The estimate uses the last 1,200 beats, which take 73 s. */
 const BPM = 987.6;
-const LOCK_S = 90;
-const ALONE_S = 90;
+const LOCK_S = scaled(80, 2);
+const ALONE_S = scaled(60, 2);
 const AIM_PPM = 10;
 const CHAIN_MS = 500;
 /** The clock error of the subscribers. All processes of one machine share a clock, so the test adds an error. */
@@ -45,7 +45,7 @@ async function listen(url: string, ppm: number, stack: AsyncDisposableStack): Pr
 }
 
 /** A wake-up can only be late. So the least late of this many beats shows the true position. */
-const GROUP_SIZE = 20;
+const GROUP_SIZE = IS_SHORT ? 2 : 20;
 
 function leastLate(all: readonly (readonly [number, number])[]): (readonly [number, number])[] {
   const periodMs = 60_000 / BPM;
@@ -81,24 +81,23 @@ async function chainedPpm(seconds: number): Promise<number> {
 
 const rounded = (ppm: number): number => Math.round(ppm * 100) / 100;
 
-export const alone: OldRow = {
+export const alone: Row = {
   name: 'B10',
-  what: `the SDK alone after its pulse was killed: error of the rate of its beats, by least squares over the least late of each ${GROUP_SIZE}. A real pulse at ${BPM} BPM for ${LOCK_S} s (its 1,200 beats), then ${ALONE_S} s alone; listeners whose clocks are made to run ${OSCILLATORS_PPM.join(', ')} ppm fast. The hour after 15 minutes is a unit test in virtual time`,
-  aim: `≤ ${AIM_PPM} ppm (the objective is 1 %)`,
-  baseline: `setTimeout chained at ${CHAIN_MS} ms, in the same ${ALONE_S} s`,
+  subject: 'beat',
+  method: `Three SDKs follow a pulse at ${BPM} BPM for ${LOCK_S} s, and then beat alone for ${ALONE_S} s. Their clocks are made wrong by ${OSCILLATORS_PPM.join(', ')} ppm. The worst one counts.`,
   async measure() {
     await using stack = new AsyncDisposableStack();
     const nats = stack.use(await startNats({ jetstream: true }));
     const pulse = stack.use(await PulseGroup.start({ size: 1, cluster: CLUSTER, nats: nats.url, bpm: BPM }));
     const all: Listening[] = [];
     for (const ppm of OSCILLATORS_PPM) all.push(await listen(nats.url, ppm, stack));
-    await delay(scaled(LOCK_S) * 1_000);
+    await delay(LOCK_S * 1_000);
     pulse.signal('n1', 'SIGKILL');
     await until(() => all.every(({ listener }) => listener.health().mode === 'degraded'), {
       describe: 'all listeners to be alone',
     });
     for (const { alone: beats } of all) beats.length = 0;
-    const chained = await chainedPpm(scaled(ALONE_S));
+    const chained = await chainedPpm(ALONE_S);
     const errors = all.map(({ ppm, alone: beats, listener }) => ({
       name: `clock_${ppm}_ppm`,
       ppm: rateErrorPpm(beats),
@@ -107,6 +106,15 @@ export const alone: OldRow = {
     }));
     const worst = Math.max(...errors.map(({ ppm }) => Math.abs(ppm)));
     return {
+      lines: [
+        {
+          what: 'error of the tempo without a pulse',
+          figure: worst,
+          unit: 'ppm',
+          baseline: { what: 'chained timers', figure: chained },
+          aim: { max: AIM_PPM },
+        },
+      ],
       figures: {
         worst_ppm: rounded(worst),
         ...(Object.fromEntries(
@@ -118,8 +126,6 @@ export const alone: OldRow = {
         beats_alone: Math.min(...errors.map(({ beats }) => beats)),
       },
       baseline: { ppm: Math.round(chained) },
-      met: worst <= AIM_PPM,
-      ...noteOf(worst <= AIM_PPM ? undefined : `${rounded(worst - AIM_PPM)} ppm above the aim`),
     };
   },
 };

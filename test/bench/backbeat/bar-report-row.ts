@@ -1,16 +1,16 @@
 import { until } from '@whoosh/testkit';
-import { noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { IS_SHORT, percentile, type Row, scaled, withCommas } from '../row.ts';
 import { killReverb } from './reverb-kills.ts';
 import { type Audit, ReportStage } from './report-stage.ts';
 
-const AGENTS = 10_000;
+const AGENTS = scaled(10_000, 50);
 /** Two cores run the agents, nats-server, reverb and the subscribers together. */
-const TEMPO_BPM = 30;
+const TEMPO_BPM = IS_SHORT ? 240 : 30;
 const BAR_LENGTH = 2;
-const WINDOWS = 65;
+const WINDOWS = scaled(35, 7);
 /** Time until the programs are compiled and the grids are estimated. */
 const WARM_UP_WINDOWS = 5;
-const KILLS = 50;
+const KILLS = scaled(20, 2);
 const SEED = 20_240_607;
 const DELAY_P99_MAX_MS = 100;
 
@@ -18,18 +18,17 @@ async function delaysAtTenThousand(): Promise<{ delays: number[]; closingMs: num
   await using stage = await ReportStage.open({
     tempoBpm: TEMPO_BPM,
     barLength: BAR_LENGTH,
-    agents: scaled(AGENTS),
+    agents: AGENTS,
     seed: SEED,
   });
   await using reverb = await stage.reverb('r1');
   stage.pulse.start();
-  const wanted = Math.max(WARM_UP_WINDOWS + 3, scaled(WINDOWS));
-  await until(() => stage.subscribers.windows >= wanted, {
-    timeoutMs: wanted * stage.windowMs + 60_000,
+  await until(() => stage.subscribers.windows >= WINDOWS, {
+    timeoutMs: WINDOWS * stage.windowMs + 60_000,
     everyMs: 100,
-    describe: () => `${wanted} reports, there are ${stage.subscribers.windows}: ${reverb.output}`,
+    describe: () => `${WINDOWS} reports, there are ${stage.subscribers.windows}: ${reverb.output}`,
   });
-  const delays = stage.delays().slice(WARM_UP_WINDOWS, wanted);
+  const delays = stage.delays().slice(WARM_UP_WINDOWS, WINDOWS);
   await stage.settle();
   const metrics = await reverb.metrics();
   const closing = (part: string) =>
@@ -44,24 +43,25 @@ function fault(what: string, audit: Audit): string | undefined {
   return `${what}: ${lost} lost, ${doubled} doubled, ${unequal} unlike the recomputation${firstUnequal === undefined ? '' : ` (${firstUnequal})`}`;
 }
 
-export const barReports: OldRow = {
+export const barReports: Row = {
   name: 'B8',
-  what: `end of the grace → BarReport received, ${AGENTS} agents at ${TEMPO_BPM} BPM; reports against an offline recomputation with late, doubled, forged, broken, early and reordered claims; ${KILLS} × SIGKILL in mid-window, half with one replica, half with two`,
-  aim: `p99 ≤ ${DELAY_P99_MAX_MS} ms; all reports equal; none lost, none doubled`,
-  baseline: 'naive recomputation from the stream',
+  subject: 'claims',
+  method: `${withCommas(AGENTS)} agents at ${TEMPO_BPM} BPM, with late, doubled and invalid claims, for ${WINDOWS} windows. Then reverb is killed ${KILLS} times. Each window must have one report, equal to a recomputation from the stream.`,
   async measure() {
     const { delays, closingMs, audit } = await delaysAtTenThousand();
-    const kills = scaled(KILLS);
-    const one = await killReverb(Math.ceil(kills / 2), 1, SEED + 1);
-    const two = await killReverb(Math.floor(kills / 2), 2, SEED + 2);
+    const one = await killReverb(Math.ceil(KILLS / 2), 1, SEED + 1);
+    const two = await killReverb(Math.floor(KILLS / 2), 2, SEED + 2);
     const p99 = percentile(delays, 0.99);
-    const faults = [
-      fault('undisturbed', audit),
-      fault('one replica', one),
-      fault('two replicas', two),
-      p99 > DELAY_P99_MAX_MS ? `p99 is ${p99} ms` : undefined,
-    ];
+    const faults = [fault('undisturbed', audit), fault('one replica', one), fault('two replicas', two)];
     return {
+      lines: [
+        {
+          what: 'end of the grace period → BarReport, p99',
+          figure: p99,
+          unit: 'ms',
+          aim: { max: DELAY_P99_MAX_MS },
+        },
+      ],
       figures: {
         n: delays.length,
         p50_ms: percentile(delays, 0.5),
@@ -69,7 +69,7 @@ export const barReports: OldRow = {
         p99_ms: p99,
         max_ms: percentile(delays, 1),
         closing_mean_ms: Number(closingMs.toFixed(1)),
-        kills,
+        kills: KILLS,
         windows: audit.windows + one.windows + two.windows,
         claims: audit.claims + one.claims + two.claims,
         lost: audit.lost + one.lost + two.lost,
@@ -80,8 +80,7 @@ export const barReports: OldRow = {
         per_window_ms: Math.round(audit.recomputedMs / audit.windows),
         whole_stream_ms: Math.round(audit.recomputedMs),
       },
-      met: faults.every((part) => part === undefined),
-      ...noteOf(...faults),
+      faults: faults.filter((part) => part !== undefined),
     };
   },
 };

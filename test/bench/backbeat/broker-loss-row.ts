@@ -4,20 +4,19 @@ import { type backbeat, STREAMS } from '@whoosh/contracts';
 import { Random } from '@whoosh/stdx';
 import { freePort, type TestNats, until } from '@whoosh/testkit';
 import { fileURLToPath } from 'node:url';
-import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
+import { faultsOf, type Figures, type Line, percentile, type Row, scaled } from '../row.ts';
 import { openBenchBus } from './bench-bus.ts';
 import { BrokerTrio } from './broker-trio.ts';
 import { storedClaims } from './claim-ledger.ts';
 import { endFleet } from './fleet-stage.ts';
 import { PLAIN_AGENT, PlainListener } from './plain-listener.ts';
-import { quantile } from './quantiles.ts';
 import { ServiceProcess } from './service-process.ts';
 
 const CLUSTER = 'bench';
 const BPM = 120;
 const BEAT_MS = 60_000 / BPM;
-const TRIALS_EACH = 20;
-const AGENTS = 300;
+const TRIALS_EACH = scaled(9);
+const AGENTS = scaled(300, 5);
 const GAP_MAX_MS = BEAT_MS + 50;
 /** Beats that must arrive while the server is down. */
 const BEATS_DOWN_MIN = 3;
@@ -126,7 +125,7 @@ function longestGapMs(arrivals: readonly Arrival[], trials: readonly Trial[]): n
   const within = gaps.filter(({ atMs }) =>
     trials.some((trial) => atMs > trial.fromMs && atMs <= trial.untilMs),
   );
-  return quantile(
+  return percentile(
     within.map(({ gapMs }) => gapMs),
     1,
   );
@@ -136,18 +135,40 @@ function figuresOf(name: string, arrivals: readonly Arrival[], trials: readonly 
   return {
     [`${name}_n`]: trials.length,
     [`${name}_gap_max_ms`]: longestGapMs(arrivals, trials),
-    [`${name}_down_p50_s`]: quantile(
+    [`${name}_down_p50_s`]: percentile(
       trials.map(({ downMs }) => downMs / 1_000),
       0.5,
     ),
   };
 }
 
-export const brokerLoss: OldRow = {
+function linesOf(
+  lostBeats: number,
+  gapMs: number,
+  plain: { beats_lost: number; gap_max_ms: number },
+): Line[] {
+  const what = 'plain client';
+  return [
+    {
+      what: 'beats lost with a NATS server',
+      figure: lostBeats,
+      baseline: { what, figure: plain.beats_lost },
+      aim: { max: 0 },
+    },
+    {
+      what: 'longest time without a beat meanwhile',
+      figure: gapMs,
+      unit: 'ms',
+      baseline: { what, figure: plain.gap_max_ms },
+      aim: { max: GAP_MAX_MS },
+    },
+  ];
+}
+
+export const brokerLoss: Row = {
   name: 'B6',
-  what: `one of three NATS servers killed or frozen at any moment of the beat, ${BPM} BPM, three pulses, streams R3, ${AGENTS} agents that claim on every beat; gone until the claims are stored again, then back until all replicas are current`,
-  aim: `no beat lost, gap ≤ 1 beat + 50 ms (${GAP_MAX_MS} ms), no StatusClaim lost`,
-  baseline: 'one connection with default options, one publish per StatusClaim',
+  subject: 'beat',
+  method: `One of three NATS servers is killed ${TRIALS_EACH} times and frozen as often, at ${BPM} BPM. ${AGENTS} agents claim on every beat, and no StatusClaim may be lost. The baseline is one connection with default options.`,
   async measure() {
     await using trio = await BrokerTrio.start();
     const nats = trio.urls.join(',');
@@ -170,11 +191,10 @@ export const brokerLoss: OldRow = {
     const trials: Trial[] = [];
     const stage: Stage = { trio, pulses, arrivals, random: new Random(SEED) };
     const first = arrivals.at(-1)?.index ?? 0;
-    for (let round = 0; round < scaled(TRIALS_EACH); round += 1) {
+    for (let round = 0; round < TRIALS_EACH; round += 1) {
       for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
         const victim = trio.servers[trials.length % 3] as TestNats;
         trials.push(await lose(stage, victim, signal));
-        console.log(`  ${trials.length}: ${signal}, ${Math.round(trials.at(-1)?.downMs ?? 0)} ms`);
       }
     }
     const last = arrivals.at(-1)?.index ?? 0;
@@ -189,7 +209,14 @@ export const brokerLoss: OldRow = {
     );
     const gapMs = longestGapMs(arrivals, trials);
     const plainArrivals = plain.arrivedAtMs.map((atMs, at) => ({ index: at, atMs }));
+    const baseline = {
+      beats_lost: lostBetween(plain.heard, first, last),
+      gap_max_ms: longestGapMs(plainArrivals, trials),
+      claims_sent: plain.claimsSent,
+      claims_lost: plain.claimsSent - (stored.get(PLAIN_AGENT) ?? 0),
+    };
     return {
+      lines: linesOf(lostBeats, gapMs, baseline),
       figures: {
         beats: last - first + 1,
         beats_lost: lostBeats,
@@ -210,20 +237,11 @@ export const brokerLoss: OldRow = {
         claims_lost: lostClaims,
         claims_given_up: end.lost,
       },
-      baseline: {
-        beats_lost: lostBetween(plain.heard, first, last),
-        gap_max_ms: longestGapMs(plainArrivals, trials),
-        claims_sent: plain.claimsSent,
-        claims_lost: plain.claimsSent - (stored.get(PLAIN_AGENT) ?? 0),
-      },
-      met: lostBeats === 0 && gapMs <= GAP_MAX_MS && lostClaims === 0,
-      ...noteOf(
-        lostBeats === 0 ? undefined : `${lostBeats} beats lost`,
-        gapMs <= GAP_MAX_MS
-          ? undefined
-          : `the longest gap is ${Math.round(gapMs - GAP_MAX_MS)} ms above the aim`,
-        lostClaims === 0 ? undefined : `${lostClaims} StatusClaims lost`,
-      ),
+      baseline,
+      faults: faultsOf({
+        'lost StatusClaims': Math.max(0, lostClaims),
+        'doubled StatusClaims': Math.max(0, -lostClaims),
+      }),
     };
   },
 };

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
 import { Random } from '@whoosh/stdx';
-import { startNats, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, startNats, until } from '@whoosh/testkit';
 import { BeatRecord } from './beat-record.ts';
 import { chainSubject } from './chain-subject.ts';
 import { jsonLines } from './json-lines.ts';
@@ -60,7 +60,7 @@ async function startChained(url: string, node: string, bpm: number): Promise<Own
   const child = await OwnedProcess.start({
     file: process.execPath,
     args: [PROGRAM, url, CLUSTER, node, String(bpm)],
-    env: { PATH: process.env['PATH'] },
+    env: INHERITED_VARIABLES,
     onOutput: jsonLines(
       () => resolve(),
       (text) => process.stderr.write(`${text}\n`),

@@ -1,5 +1,5 @@
 import { startNats, startNatsCluster, type TestNats } from '@whoosh/testkit';
-import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
+import { IS_SHORT, type Line, type Row, scaled, withCommas } from '../row.ts';
 import { ClaimStreamer } from './claim-streamer.ts';
 import { openBenchBus } from './bench-bus.ts';
 import { type PipelineOptions, PipelineProcess, type PipelineResult } from './pipeline-process.ts';
@@ -12,13 +12,13 @@ const CHUNK = 2_500;
 const CHUNKS_IN_FLIGHT = 6;
 /** The stream drops messages when more than 10,000 wait to be processed. */
 const CHUNKS_IN_STORE = 3;
-const ROUNDS = 3;
+const ROUNDS = IS_SHORT ? 1 : 3;
 
-const CORE_BARS = 25;
-const STREAM_BARS = 20;
+const CORE_BARS = 15;
+const STREAM_BARS = 10;
 const MEMORY_BARS = 5;
-const STORED_R1 = 200_000;
-const STORED_R3 = 100_000;
+const STORED_R1 = scaled(200_000, 500);
+const STORED_R3 = scaled(100_000, 500);
 
 /** An absolute rate would measure what else runs on the machine. */
 const SHARE_MIN = 0.8;
@@ -113,21 +113,30 @@ const perSecond = (result: PipelineResult): number => Math.round(rateOf(result))
 const cpuMicros = ({ cpuSeconds, taken }: PipelineResult): number =>
   Math.round((cpuSeconds / taken) * 1e8) / 100;
 
-async function acknowledged(): Promise<Figures> {
+async function acknowledged(): Promise<{ stored_r1_per_s: number; stored_r3_per_s: number }> {
   const r1 = await (async () => {
     await using nats = await startNats();
-    return await storedPerSecond([nats.url], scaled(STORED_R1));
+    return await storedPerSecond([nats.url], STORED_R1);
   })();
   await using cluster = await startNatsCluster();
-  const r3 = await storedPerSecond(cluster.urls, scaled(STORED_R3));
+  const r3 = await storedPerSecond(cluster.urls, STORED_R3);
   return { stored_r1_per_s: r1, stored_r3_per_s: r3 };
 }
 
-export const claimsThroughReverb: OldRow = {
+function lineOf(what: string, { reverb, parse }: Record<Way['how'], PipelineResult>): Line {
+  return {
+    what,
+    figure: rateOf(reverb),
+    unit: 'per s',
+    baseline: { what: 'only parsed', figure: rateOf(parse) },
+    aim: { ratioMin: SHARE_MIN },
+  };
+}
+
+export const claimsThroughReverb: Row = {
   name: 'B7',
-  what: `claims of ${AGENTS} agents through reverb's pipeline (decode, validate, book, sum up) in one process: a plain subject; a preloaded R1 stream; stored and acknowledged by the SDK in atomic batches`,
-  aim: `≥ ${SHARE_MIN * 100} % of the bare subscriber: on a plain subject, and from the stream`,
-  baseline: 'subscriber with JSON.parse alone',
+  subject: 'claims',
+  method: `One process decodes, validates and counts the StatusClaims of ${withCommas(AGENTS)} agents. The median of ${ROUNDS} rounds counts. The baseline is a subscriber that only calls \`JSON.parse\`.`,
   async measure() {
     await using nats = await startNats();
     const coreBars = scaled(CORE_BARS);
@@ -138,11 +147,13 @@ export const claimsThroughReverb: OldRow = {
     await fill(nats, streamBars);
     const stream = await byTurns((how) => fromStream(nats, how, streamBars));
     const share = { core: shareOf(core), stream: shareOf(stream) };
-    const missed = [
-      share.core < SHARE_MIN ? `${Math.round(share.core * 100)} % on the plain subject` : undefined,
-      share.stream < SHARE_MIN ? `${Math.round(share.stream * 100)} % from the stream` : undefined,
-    ];
+    const stored = await acknowledged();
     return {
+      lines: [
+        lineOf('StatusClaims counted from a subject', core),
+        lineOf('StatusClaims counted from the stream', stream),
+        { what: 'StatusClaims stored on three NATS servers', figure: stored.stored_r3_per_s, unit: 'per s' },
+      ],
       figures: {
         core_per_s: perSecond(core.reverb),
         core_share_of_bare: share.core,
@@ -150,7 +161,7 @@ export const claimsThroughReverb: OldRow = {
         stream_per_s: perSecond(stream.reverb),
         stream_share_of_bare: share.stream,
         alone_per_s: perSecond(memory.reverb),
-        ...(await acknowledged()),
+        ...stored,
       },
       baseline: {
         core_per_s: perSecond(core.parse),
@@ -158,8 +169,6 @@ export const claimsThroughReverb: OldRow = {
         stream_per_s: perSecond(stream.parse),
         alone_per_s: perSecond(memory.parse),
       },
-      met: missed.every((part) => part === undefined),
-      ...noteOf(...missed),
     };
   },
 };

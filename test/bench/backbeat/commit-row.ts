@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { until } from '@whoosh/testkit';
-import { noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { percentile, type Row, scaled, withCommas } from '../row.ts';
 import { finishedProgram } from './finished-program.ts';
 import { RaftGroup } from './raft-group.ts';
 
@@ -24,7 +24,7 @@ interface Disk {
 
 /** Number of programs that append to a file and flush it at the same time. */
 async function appendAndSync(programs: number): Promise<readonly Disk[]> {
-  const args = [SYNC_LOOP, String(scaled(SYNCS))];
+  const args = [SYNC_LOOP, String(scaled(SYNCS, 10))];
   const printed = await Promise.all(
     Array.from({ length: programs }, () => finishedProgram(process.execPath, args)),
   );
@@ -35,8 +35,8 @@ async function commits() {
   await using group = await RaftGroup.start(NODES, {
     work: 'measured',
     entryBytes: ENTRY_BYTES,
-    single: scaled(SINGLE),
-    batched: { entries: scaled(BATCHED), outstanding: OUTSTANDING },
+    single: scaled(SINGLE, 10),
+    batched: { entries: scaled(BATCHED, OUTSTANDING), outstanding: OUTSTANDING },
   });
   const measured = await until(() => group.measured, {
     timeoutMs: MEASURE_TIMEOUT_MS,
@@ -46,11 +46,10 @@ async function commits() {
   return { ...measured, interrupted: group.interrupted };
 }
 
-export const raftCommit: OldRow = {
+export const raftCommit: Row = {
   name: 'B11',
-  what: `Raft commit: ${NODES} processes on loopback, log on disk with fdatasync; entries of ${ENTRY_BYTES} bytes, one after the other, and by ${OUTSTANDING} callers at once`,
-  aim: `commit p95 ≤ ${AIM_FACTOR} × fdatasync p95 + ${AIM_MORE_MS} ms; ≥ ${AIM_PER_SECOND} entries/s`,
-  baseline: `a loop of append and fdatasync on the same file system, before and after; ${NODES} of them at once, as the nodes share a disk`,
+  subject: 'raft',
+  method: `${NODES} processes commit entries of ${ENTRY_BYTES} bytes to one disk: one after another, and for ${withCommas(OUTSTANDING)} callers at once. The baseline appends to a file and calls \`fdatasync\`.`,
   async measure() {
     const before = [await appendAndSync(1), await appendAndSync(NODES)] as const;
     const { singleMs, entriesPerSecond, interrupted } = await commits();
@@ -60,8 +59,22 @@ export const raftCommit: OldRow = {
     const sharedMs = [...before[1], ...after[1]].flatMap((disk) => disk.syncMs);
     const limitMs = AIM_FACTOR * percentile(syncMs, 0.95) + AIM_MORE_MS;
     const isFast = percentile(singleMs, 0.95) <= limitMs;
-    const isWide = entriesPerSecond >= AIM_PER_SECOND;
     return {
+      lines: [
+        {
+          what: 'one commit, p95',
+          figure: percentile(singleMs, 0.95),
+          unit: 'ms',
+          baseline: { what: 'fdatasync', figure: percentile(syncMs, 0.95) },
+          aim: { words: `at most ${AIM_FACTOR} × the baseline + ${AIM_MORE_MS} ms`, isMet: isFast },
+        },
+        {
+          what: 'commits of many callers',
+          figure: entriesPerSecond,
+          unit: 'per s',
+          aim: { min: AIM_PER_SECOND },
+        },
+      ],
       figures: {
         commits: singleMs.length,
         commit_p50_ms: percentile(singleMs, 0.5),
@@ -77,13 +90,6 @@ export const raftCommit: OldRow = {
         [`${NODES}_at_once_p50_ms`]: percentile(sharedMs, 0.5),
         [`${NODES}_at_once_p95_ms`]: percentile(sharedMs, 0.95),
       },
-      met: isFast && isWide,
-      ...noteOf(
-        isFast
-          ? undefined
-          : `the commit’s p95 is ${Math.round((percentile(singleMs, 0.95) - limitMs) * 10) / 10} ms over its limit`,
-        isWide ? undefined : `${Math.round(AIM_PER_SECOND - entriesPerSecond)} entries/s short of the aim`,
-      ),
     };
   },
 };

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { startNats } from '@whoosh/testkit';
-import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
+import { type Figures, IS_SHORT, type Line, type Row, scaled, withCommas } from '../row.ts';
 import { openBenchBus } from './bench-bus.ts';
 import { Counts } from './counts.ts';
 import { finishedProgram } from './finished-program.ts';
@@ -10,14 +10,14 @@ import { RunningProgram } from './running-program.ts';
 const CLUSTER = 'delivery';
 const BARE_SUBJECT = 'bench.bare';
 const BPM = 120;
-const CLAIMS_PER_S = 50_000;
-/** The row is invalid when less of the load arrives. */
-const CLAIMS_PER_S_MIN = 45_000;
-const BESIDE_CLAIMS_S = 80;
-const MANY_AGENTS_S = 60;
-const AGENTS = 10_000;
-const CONNECTIONS = 100;
-const PROCESSES = 2;
+const CLAIMS_PER_S = IS_SHORT ? 2_000 : 50_000;
+/** The load was lower than stated when less of it arrives. */
+const CLAIMS_PER_S_MIN = 0.9 * CLAIMS_PER_S;
+const BESIDE_CLAIMS_S = scaled(50, 2);
+const MANY_AGENTS_S = scaled(30, 2);
+const AGENTS = IS_SHORT ? 10 : 10_000;
+const CONNECTIONS = IS_SHORT ? 2 : 100;
+const PROCESSES = IS_SHORT ? 1 : 2;
 /** An absolute time would measure what else runs on the machine. */
 const TIMES_BARE_MAX = 1.5;
 
@@ -91,15 +91,20 @@ async function besideClaims(url: string): Promise<{ heard: Heard; perSecond: num
     RunningProgram.start(process.execPath, [program('claim-load'), role, url, CLUSTER, String(CLAIMS_PER_S)]);
   await using reader = await start('take');
   await using sender = await start('send');
-  const heard = await listen(url, { processes: 1, connections: 1, agents: 1 }, scaled(BESIDE_CLAIMS_S));
+  const heard = await listen(url, { processes: 1, connections: 1, agents: 1 }, BESIDE_CLAIMS_S);
   const { perSecond } = await reader.end<{ perSecond: number }>();
   await sender.end();
   return { heard, perSecond };
 }
 
-function missedAim(name: string, { delivery: delivered, bare }: Heard): string | undefined {
-  const [p95, bareP95] = [delivered.quantile(0.95), bare.quantile(0.95)];
-  return p95 <= TIMES_BARE_MAX * bareP95 ? undefined : `${name}: p95 ${p95} ms, bare ${bareP95} ms`;
+function lineOf(what: string, { delivery: delivered, bare }: Heard): Line {
+  return {
+    what,
+    figure: delivered.quantile(0.95),
+    unit: 'ms',
+    baseline: { what: 'bare message', figure: bare.quantile(0.95) },
+    aim: { ratioMax: TIMES_BARE_MAX },
+  };
 }
 
 function figuresOf(name: string, counts: Counts): Figures {
@@ -107,12 +112,10 @@ function figuresOf(name: string, counts: Counts): Figures {
   return { [`${name}_p50/p95/p99/max_ms`]: parts.join('/') };
 }
 
-export const delivery: OldRow = {
+export const delivery: Row = {
   name: 'B5',
-  what: `a beat of a real pulse at ${BPM} BPM to the agent’s callback (SDK), from the beat’s place on the grid, so with the pulse’s own lateness and up to 1 ms by which its wall clock is rounded: one agent beside 50,000 claims/s that a stream stores and a subscriber parses; ${AGENTS} agents on ${CONNECTIONS} connections of ${PROCESSES} processes`,
-  aim: `p95 ≤ ${TIMES_BARE_MAX} × the p95 of the bare subscription: beside the claims, and for ${AGENTS} agents (the objective is 100 ms)`,
-  baseline:
-    'at the same time through the same server and connections: bare publish to bare subscription (one per connection)',
+  subject: 'beat',
+  method: `The time counts from the beat's place on the grid to the SDK's callback, at ${BPM} BPM. The many agents share ${CONNECTIONS} connections in ${PROCESSES} processes. The baseline is a bare message on the same connections, at the same time.`,
   async measure() {
     await using nats = await startNats({ jetstream: true });
     await using bus = await openBenchBus(nats.url);
@@ -126,15 +129,15 @@ export const delivery: OldRow = {
     const many = await listen(
       nats.url,
       { processes: PROCESSES, connections: CONNECTIONS, agents: AGENTS },
-      scaled(MANY_AGENTS_S),
+      MANY_AGENTS_S,
     );
     const { heard: one, perSecond } = await besideClaims(nats.url);
-    const notes = [
-      perSecond >= CLAIMS_PER_S_MIN ? undefined : `only ${perSecond} claims/s arrived`,
-      missedAim('beside claims', one),
-      missedAim('many agents', many),
-    ];
     return {
+      lines: [
+        lineOf(`beat → ${withCommas(AGENTS)} agents, p95`, many),
+        lineOf('beat → one agent beside StatusClaims, p95', one),
+        { what: 'StatusClaims meanwhile', figure: perSecond, unit: 'per s', aim: { min: CLAIMS_PER_S_MIN } },
+      ],
       figures: {
         beside_claims_beats: one.beats,
         ...figuresOf('beside_claims', one.delivery),
@@ -146,8 +149,6 @@ export const delivery: OldRow = {
         beats_alone: one.alone + many.alone,
       },
       baseline: { ...figuresOf('beside_claims', one.bare), ...figuresOf('connections', many.bare) },
-      met: notes.every((note) => note === undefined),
-      ...noteOf(...notes),
     };
   },
 };

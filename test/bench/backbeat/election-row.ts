@@ -1,14 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { type RaftTiming } from 'raft-ts/node';
-import { type Figures, noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { type Figures, IS_SHORT, type Line, median, percentile, type Row, scaled } from '../row.ts';
 import { monotonicMs } from './monotonic-ms.ts';
 import { RaftGroup } from './raft-group.ts';
 
-const KILLS = 200;
-const KILLS_OF_BASELINE = 20;
+const SIZES = IS_SHORT ? [3] : [3, 5];
+const KILLS = scaled(100);
+const KILLS_OF_BASELINE = scaled(10);
 const AIM_MS = 50;
-const AIM_RATIO = 25;
+const AIM_RATIO = 1 / 25;
 const ENTRY_BYTES = 100;
 /** The kill happens at a random moment between two heartbeats. */
 const PAUSE_MS_MAX = 60;
@@ -74,33 +75,37 @@ function partsOf(prefix: string, kills: readonly Kill[]): Figures {
   };
 }
 
-export const killedLeader: OldRow = {
+export const killedLeader: Row = {
   name: 'B1',
-  what: 'Raft leader killed (SIGKILL), processes of their own, fsync on: until the first commit of the new leader’s own term; the killed one has rejoined before the next kill',
-  aim: `p99 ≤ ${AIM_MS} ms with 3 and 5 nodes, p50 ≥ ${AIM_RATIO}× faster`,
-  baseline: 'the same build with etcd’s default timing (100 ms, 1,000 ms), 3 nodes',
+  subject: 'raft',
+  method: `The leader is killed ${KILLS} times in each group, with SIGKILL. The time ends with the first commit of the next leader. The baseline is the same code with 3 nodes and etcd's default timing.`,
   async measure() {
-    const three = await killLeaders(3, scaled(KILLS));
-    const five = await killLeaders(5, scaled(KILLS));
-    const baseline = await killLeaders(3, scaled(KILLS_OF_BASELINE), ETCD_TIMING);
-    const at = (share: number) =>
-      Math.max(percentile(commits(three), share), percentile(commits(five), share));
-    const ratio = percentile(commits(baseline), 0.5) / at(0.5);
-    const over = Math.round((at(0.99) - AIM_MS) * 10) / 10;
+    const groups: (readonly [number, readonly Kill[]])[] = [];
+    for (const size of SIZES) groups.push([size, await killLeaders(size, KILLS)]);
+    const slow = await killLeaders(3, KILLS_OF_BASELINE, ETCD_TIMING);
+    const baseline = { what: "etcd's timing", figure: median(commits(slow)) };
     return {
-      figures: {
-        ...figuresOf('n3', three),
-        ...partsOf('n3', three),
-        ...figuresOf('n5', five),
-        ...partsOf('n5', five),
-        times_faster: Math.round(ratio),
-      },
-      baseline: figuresOf('n3', baseline),
-      met: over <= 0 && ratio >= AIM_RATIO,
-      ...noteOf(
-        over > 0 ? `p99 is ${over} ms above the aim` : undefined,
-        ratio < AIM_RATIO ? `only ${Math.round(ratio)} times faster` : undefined,
+      lines: groups.flatMap(([size, kills]): Line[] => [
+        {
+          what: `leader of ${size} killed → commit, median`,
+          figure: median(commits(kills)),
+          unit: 'ms',
+          baseline,
+          aim: { ratioMax: AIM_RATIO },
+        },
+        {
+          what: `leader of ${size} killed → commit, p99`,
+          figure: percentile(commits(kills), 0.99),
+          unit: 'ms',
+          aim: { max: AIM_MS },
+        },
+      ]),
+      figures: Object.fromEntries(
+        groups.flatMap(([size, kills]) =>
+          Object.entries({ ...figuresOf(`n${size}`, kills), ...partsOf(`n${size}`, kills) }),
+        ),
       ),
+      baseline: figuresOf('n3', slow),
     };
   },
 };

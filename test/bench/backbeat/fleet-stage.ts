@@ -3,6 +3,8 @@ import { type backbeat } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { type ServiceProcess } from './service-process.ts';
 
+const REPORTS_TIMEOUT_MS = 30_000;
+
 /** The last metrics of a stopped fleet. */
 export interface FleetEnd {
   readonly sent: number;
@@ -27,7 +29,7 @@ export interface WindowSample {
   readonly agents: number;
 }
 
-/** One sample per closed window, and the highest memory use in between. */
+/** One sample per closed window, and the highest memory use in between. It takes longer when it has fewer than two samples. */
 export async function sampleWindows(
   reverb: ServiceProcess,
   seconds: number,
@@ -36,7 +38,8 @@ export async function sampleWindows(
   const beganMs = performance.now();
   let last = '';
   let rssMaxMb = 0;
-  while (performance.now() - beganMs < seconds * 1_000) {
+  const isBefore = (ms: number) => performance.now() - beganMs < seconds * 1_000 + ms;
+  while (isBefore(samples.length < 2 ? REPORTS_TIMEOUT_MS : 0)) {
     const metrics = await reverb.metrics();
     const rssMb = megabytes(metrics.get('process_resident_memory_bytes'));
     rssMaxMb = Math.max(rssMaxMb, rssMb);

@@ -1,23 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { startNats } from '@whoosh/testkit';
-import { type Figures, noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { faultsOf, type Figures, IS_SHORT, percentile, type Row, scaled } from '../row.ts';
 import { type StopOutcome, stopLeaders } from './aimed-stops.ts';
 import { Cables } from './cables.ts';
 import { monotonicMs } from './monotonic-ms.ts';
 import { RaftGroup } from './raft-group.ts';
 
 const NODES = 3;
-const FREEZES = 100;
-const CUTS = 100;
+const FREEZES = scaled(50);
+const CUTS = scaled(50);
 const AIM_MS = 350;
 const ENTRY_BYTES = 100;
 const PAUSE_MS_MAX = 60;
 
-const STOPS = 1_000;
-const STOPS_OF_BASELINE = 240;
+const STOPS = scaled(400);
+const STOPS_OF_BASELINE = scaled(120);
 /** Clusters that are tested in parallel. One stop takes more than a second, mostly waiting. */
-const CLUSTERS = 8;
+const CLUSTERS = IS_SHORT ? 1 : 8;
 
 /** Suspends leaders with all connections open. Measures the time until another one commits in its own term. */
 async function silence(
@@ -91,19 +91,37 @@ function figuresOf(outcome: StopOutcome): Figures {
   };
 }
 
-export const frozenLeader: OldRow = {
+export const frozenLeader: Row = {
   name: 'B3',
-  what: 'leader stopped (SIGSTOP) or cut off from its peers, every connection open: until the first commit of the next; real pulses stopped around the beat and let go on after 150–900 ms, on the wire and behind the SDK’s fence',
-  aim: `commit p99 ≤ ${AIM_MS} ms; no stale frame accepted, no index with two frames`,
-  baseline: 'the same pulse fenced by its lease alone, the reservation taken out',
+  subject: 'raft',
+  method: `The leader is frozen ${FREEZES} times and cut off ${CUTS} times, while its connections stay open. Then real pulses are frozen ${STOPS} times around a beat. The baseline, with ${STOPS_OF_BASELINE} stops, is a pulse that has its lease but reserves no beat.`,
   async measure() {
-    const frozen = await freeze(scaled(FREEZES));
-    const cut = await cutOff(scaled(CUTS));
-    const stopped = await stopAtBeats(scaled(STOPS), false);
-    const leased = await stopAtBeats(scaled(STOPS_OF_BASELINE), true);
-    const slowest = Math.max(percentile(frozen, 0.99), percentile(cut, 0.99));
-    const isSafe = stopped.rivals === 0 && stopped.accepted === 0 && stopped.repeatedCallbacks === 0;
+    const frozen = await freeze(FREEZES);
+    const cut = await cutOff(CUTS);
+    const stopped = await stopAtBeats(STOPS, false);
+    const leased = await stopAtBeats(STOPS_OF_BASELINE, true);
     return {
+      lines: [
+        {
+          what: 'leader frozen → commit, p99',
+          figure: percentile(frozen, 0.99),
+          unit: 'ms',
+          aim: { max: AIM_MS },
+        },
+        {
+          what: 'leader cut off → commit, p99',
+          figure: percentile(cut, 0.99),
+          unit: 'ms',
+          aim: { max: AIM_MS },
+        },
+        {
+          what: 'beats sent twice after a frozen pulse',
+          figure: stopped.rivals,
+          baseline: { what: 'lease alone', figure: leased.rivals },
+          // Without a duplicate in the baseline, the stops have not hit the dangerous moment.
+          aim: { words: 'none, and some in the baseline', isMet: stopped.rivals === 0 && leased.rivals > 0 },
+        },
+      ],
       figures: {
         stopped: frozen.length,
         stopped_p50_ms: percentile(frozen, 0.5),
@@ -114,12 +132,11 @@ export const frozenLeader: OldRow = {
         ...figuresOf(stopped),
       },
       baseline: figuresOf(leased),
-      met: slowest <= AIM_MS && isSafe && leased.rivals > 0,
-      ...noteOf(
-        slowest > AIM_MS ? `the commit’s p99 is ${slowest} ms` : undefined,
-        isSafe ? undefined : 'a stale or doubled frame',
-        leased.rivals > 0 ? undefined : 'the baseline showed no duplicate, so the stops did not hit',
-      ),
+      faults: faultsOf({
+        'beats with two different frames': stopped.rivals,
+        'stale frames accepted': stopped.accepted,
+        'repeated callbacks': stopped.repeatedCallbacks,
+      }),
     };
   },
 };

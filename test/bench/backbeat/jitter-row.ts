@@ -4,16 +4,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
 import { startNats } from '@whoosh/testkit';
-import { type Figures, noteOf, type OldRow, scaled } from '../row.ts';
+import { type Figures, IS_SHORT, type Line, percentile, type Row, scaled } from '../row.ts';
 import { compileC } from './c-program.ts';
 import { finishedProgram } from './finished-program.ts';
-import { quantile, quantiles } from './quantiles.ts';
+import { quantiles } from './quantiles.ts';
 
-/** Number of beats for beat driver, timer and baseline: 55 s at 987.6 BPM. */
-const SAMPLES = 900;
+/** Number of beats for beat driver, timer and baseline: 30 s at 987.6 BPM. */
+const SAMPLES = scaled(500, 10);
 /** The beat has 60.8 ms and the timer 61.3 ms. With this period, no two of them coincide for long. */
 const FLOOR_PERIOD_NS = 61_700_000;
 const BUSY_PER_CORE = 2;
+const BUSY = IS_SHORT ? 1 : BUSY_PER_CORE * availableParallelism();
 const DRIVER = fileURLToPath(new URL('../../../services/pulse/test/driver-jitter.ts', import.meta.url));
 
 /** An absolute time would measure what else runs on the machine. */
@@ -21,6 +22,7 @@ const TIMES_FLOOR_MAX = 1.5;
 
 type Condition = 'idle' | 'gc' | 'load';
 const CONDITIONS: readonly Condition[] = ['idle', 'gc', 'load'];
+const WORDS = { idle: 'idle', gc: 'beside garbage', load: 'beside load' } as const;
 
 interface Timed {
   readonly condition: Condition;
@@ -47,13 +49,12 @@ async function busyProcesses(program: string, count: number): Promise<AsyncDispo
 
 /** All three run during the same minute, under the same conditions. */
 async function timeUnder(condition: Condition, nats: string, floorProgram: string): Promise<Timed> {
-  const samples = scaled(SAMPLES);
-  const busy = condition === 'load' ? BUSY_PER_CORE * availableParallelism() : 0;
+  const busy = condition === 'load' ? BUSY : 0;
   await using _ = await busyProcesses(floorProgram, busy);
   const garbage = condition === 'gc' ? ['--garbage'] : [];
   const [lines, floor] = await Promise.all([
-    finishedProgram(process.execPath, [DRIVER, '--nats', nats, '--samples', String(samples), ...garbage]),
-    finishedProgram(floorProgram, [String(samples), String(FLOOR_PERIOD_NS)]),
+    finishedProgram(process.execPath, [DRIVER, '--nats', nats, '--samples', String(SAMPLES), ...garbage]),
+    finishedProgram(floorProgram, [String(SAMPLES), String(FLOOR_PERIOD_NS)]),
   ]);
   const printed = JSON.parse(lines.find((line) => line.startsWith('{')) ?? '{}') as {
     fast: number[];
@@ -63,7 +64,7 @@ async function timeUnder(condition: Condition, nats: string, floorProgram: strin
     isFirst: boolean;
     garbage?: Figures;
   };
-  const magnitudes = (values: readonly number[]): number[] => values.slice(0, samples).map(Math.abs);
+  const magnitudes = (values: readonly number[]): number[] => values.slice(0, SAMPLES).map(Math.abs);
   return {
     condition,
     fast: magnitudes(printed.fast),
@@ -76,19 +77,20 @@ async function timeUnder(condition: Condition, nats: string, floorProgram: strin
   };
 }
 
-function missedAims(timed: readonly Timed[]): string[] {
-  return timed.flatMap(({ condition, fast, floor }) => {
-    const [p95, floorP95] = [quantile(fast, 0.95), quantile(floor, 0.95)];
-    return p95 <= TIMES_FLOOR_MAX * floorP95 ? [] : [`${condition}: p95 ${p95} ms, floor ${floorP95} ms`];
-  });
+function lineOf({ condition, fast, floor }: Timed): Line {
+  return {
+    what: `jitter of the beat, ${WORDS[condition]}, p95`,
+    figure: percentile(fast, 0.95),
+    unit: 'ms',
+    baseline: { what: 'C program', figure: percentile(floor, 0.95) },
+    aim: { ratioMax: TIMES_FLOOR_MAX },
+  };
 }
 
-export const driverJitter: OldRow = {
+export const driverJitter: Row = {
   name: 'B4',
-  what: 'how far from its time, either way, the thread of pulse’s beat driver sends a beat, own Raft log and broker included: at 987.6 BPM for the count, at 120 BPM beside it; gc: 200 MB/s of garbage over 80 MB live on the main thread; load: 2 busy processes per core',
-  aim: `p95 ≤ ${TIMES_FLOOR_MAX} × the p95 of the C floor: idle, gc and load`,
-  baseline:
-    'at the same time: drift-corrected setTimeout on the main thread of the same process; a C clock_nanosleep floor',
+  subject: 'beat',
+  method: `${SAMPLES} beats of pulse's own thread at 987.6 BPM: idle, beside 200 MB/s of garbage on the main thread, and beside ${BUSY_PER_CORE} busy processes for each core. At the same time, a C program only waits with \`clock_nanosleep\`.`,
   async measure() {
     const directory = await mkdtemp(join(tmpdir(), 'whoosh-bench-jitter-'));
     try {
@@ -96,13 +98,13 @@ export const driverJitter: OldRow = {
       await using nats = await startNats();
       const timed: Timed[] = [];
       for (const condition of CONDITIONS) timed.push(await timeUnder(condition, nats.url, floorProgram));
-      const missed = missedAims(timed);
       return {
+        lines: timed.map(lineOf),
         figures: {
           n: timed[0]?.fast.length ?? 0,
           ...merged(timed, ({ condition: name, fast, steady }) => ({
             ...quantiles(name, fast),
-            [`${name}_120_bpm_p95_ms`]: quantile(steady, 0.95),
+            [`${name}_120_bpm_p95_ms`]: percentile(steady, 0.95),
           })),
           n_120_bpm: timed[0]?.steady.length ?? 0,
           beats_missed: timed.reduce((sum, each) => sum + each.missed, 0),
@@ -113,8 +115,6 @@ export const driverJitter: OldRow = {
           ...quantiles(`${name}_setTimeout`, corrected),
           ...quantiles(`${name}_floor`, floor),
         })),
-        met: missed.length === 0,
-        ...noteOf(...missed),
       };
     } finally {
       await rm(directory, { recursive: true, force: true });

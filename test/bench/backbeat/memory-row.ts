@@ -1,16 +1,15 @@
 import { fileURLToPath } from 'node:url';
 import { freePort, startNats } from '@whoosh/testkit';
-import { noteOf, type OldRow, scaled } from '../row.ts';
+import { faultsOf, IS_SHORT, percentile, type Row, scaled, withCommas } from '../row.ts';
 import { finishedProgram } from './finished-program.ts';
 import { endFleet, idleMb, sampleWindows, type WindowSample } from './fleet-stage.ts';
-import { quantile } from './quantiles.ts';
 import { ServiceProcess } from './service-process.ts';
 
 const CLUSTER = 'bench';
-const AGENTS = 10_000;
-const BPM = 60;
-const WARM_UP_SECONDS = 30;
-const MEASURED_SECONDS = 180;
+const AGENTS = IS_SHORT ? 100 : 10_000;
+const BPM = IS_SHORT ? 480 : 60;
+const WARM_UP_SECONDS = IS_SHORT ? 0 : 30;
+const MEASURED_SECONDS = scaled(90);
 const HEAP_FLAGS = ['--max-old-space-size=144', '--max-semi-space-size=8'] as const;
 
 const BYTES_PER_AGENT_MAX = 1_000;
@@ -52,18 +51,17 @@ function slopePerMinute(samples: readonly WindowSample[]): number {
 function growth(samples: readonly WindowSample[]): number {
   const third = Math.max(1, Math.floor(samples.length / 3));
   const middle = (part: readonly WindowSample[]) =>
-    quantile(
+    percentile(
       part.map(({ rssMb }) => rssMb),
       0.5,
     );
   return middle(samples.slice(-third)) / middle(samples.slice(0, third)) - 1;
 }
 
-export const memory: OldRow = {
+export const memory: Row = {
   name: 'B9',
-  what: `memory of reverb with ${AGENTS} agents that claim on every beat at ${BPM} BPM, bars of 4 (real pulse, fleet, broker); node ${HEAP_FLAGS.join(' ')}`,
-  aim: `≤ 1 kB per agent and window, RSS ≤ ${RSS_MB_MAX} MB, flat`,
-  baseline: 'the same process before the fleet joins',
+  subject: 'claims',
+  method: `${withCommas(AGENTS)} agents claim on every beat at ${BPM} BPM, for ${WARM_UP_SECONDS + MEASURED_SECONDS} s. Reverb runs with \`${HEAP_FLAGS.join(' ')}\`. The growth compares the last third of the windows with the first.`,
   async measure() {
     const perWindow = await windowMemory();
     await using nats = await startNats();
@@ -83,23 +81,45 @@ export const memory: OldRow = {
       service: 'agent-sim',
       flags: { ...common, agents: String(AGENTS), seed: '9' },
     });
+    await fleet.ready();
     const warmUp = await sampleWindows(reverb, WARM_UP_SECONDS);
-    const { samples, rssMaxMb } = await sampleWindows(reverb, scaled(MEASURED_SECONDS));
+    const { samples, rssMaxMb } = await sampleWindows(reverb, MEASURED_SECONDS);
     const end = await endFleet(fleet);
-    const agents = quantile(
+    const agents = percentile(
       samples.map((sample) => sample.agents),
       0.5,
     );
     const grown = growth(samples);
     const rssMax = Math.max(rssMaxMb, warmUp.rssMaxMb);
-    const isLoaded = agents >= AGENTS * AGENTS_SHARE_MIN;
     return {
+      lines: [
+        {
+          what: 'memory of reverb',
+          figure: rssMax,
+          unit: 'MB',
+          baseline: { what: 'without agents', figure: idle },
+          aim: { max: RSS_MB_MAX },
+        },
+        {
+          what: 'growth of this memory',
+          figure: grown * 100,
+          unit: '%',
+          aim: { max: GROWTH_SHARE_MAX * 100 },
+        },
+        {
+          what: 'memory of an open window, for each agent',
+          figure: perWindow.openBytesPerAgent,
+          unit: 'bytes',
+          aim: { max: BYTES_PER_AGENT_MAX },
+        },
+        { what: 'agents in a window, median', figure: agents, aim: { min: AGENTS * AGENTS_SHARE_MIN } },
+      ],
       figures: {
         windows: samples.length,
         agents_per_window_p50: agents,
         open_window_bytes_per_agent: perWindow.openBytesPerAgent,
         'finished_windows,_promises_bytes_per_agent': perWindow.restBytesPerAgent,
-        rss_p50_mb: quantile(
+        rss_p50_mb: percentile(
           samples.map(({ rssMb }) => rssMb),
           0.5,
         ),
@@ -112,19 +132,7 @@ export const memory: OldRow = {
         claims_held_back: end.held,
       },
       baseline: { idle_rss_mb: idle },
-      met:
-        isLoaded &&
-        perWindow.openBytesPerAgent <= BYTES_PER_AGENT_MAX &&
-        rssMax <= RSS_MB_MAX &&
-        grown <= GROWTH_SHARE_MAX,
-      ...noteOf(
-        isLoaded ? undefined : `the machine did not carry the load: ${agents} agents in a window`,
-        rssMax <= RSS_MB_MAX ? undefined : `${rssMax - RSS_MB_MAX} MB above the aim`,
-        perWindow.openBytesPerAgent <= BYTES_PER_AGENT_MAX
-          ? undefined
-          : `an open window takes ${perWindow.openBytesPerAgent} bytes per agent`,
-        grown <= GROWTH_SHARE_MAX ? undefined : `grown by ${Math.round(grown * 1_000) / 10} %`,
-      ),
+      faults: faultsOf({ 'lost StatusClaims': end.lost }),
     };
   },
 };

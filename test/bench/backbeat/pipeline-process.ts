@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
+import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import { MESSAGE_MS } from './claim-streamer.ts';
 import { jsonLines } from './json-lines.ts';
 
@@ -57,7 +58,7 @@ export class PipelineProcess implements AsyncDisposable {
     const child = await OwnedProcess.start({
       file: process.execPath,
       args: [PROGRAM, ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)])],
-      env: { PATH: process.env['PATH'] },
+      env: INHERITED_VARIABLES,
       onOutput: jsonLines<{ ready?: true } & PipelineResult>(
         (line) => (line.ready === true ? ready.resolve() : result.resolve(line)),
         (text) => (said += `${text}\n`),

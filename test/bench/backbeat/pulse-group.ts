@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
-import { freePort, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 
 const MAIN = fileURLToPath(new URL('../../../services/pulse/src/main.ts', import.meta.url));
 const START_TIMEOUT_MS = 60_000;
@@ -92,7 +92,7 @@ export class PulseGroup implements AsyncDisposable {
         ...Object.entries(pulse.flags).flatMap(([flag, value]) => [`--${flag}`, value]),
       ],
       env: {
-        PATH: process.env['PATH'],
+        ...INHERITED_VARIABLES,
         WHOOSH_OPENTELEMETRY_ENABLED: 'false',
         WHOOSH_ADMIN_PORTS_FILE: portsFile,
       },

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
-import { freePort, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 import { jsonLines } from './json-lines.ts';
 import { type RaftNodeLine, type RaftNodePlan } from './raft-node-plan.ts';
 
@@ -74,7 +74,7 @@ export class RaftGroup implements AsyncDisposable {
     node.process = await OwnedProcess.start({
       file: process.execPath,
       args: [PROGRAM, JSON.stringify(node.plan)],
-      env: { PATH: process.env['PATH'] },
+      env: INHERITED_VARIABLES,
       onOutput: jsonLines<RaftNodeLine>(
         (line) => this.#hear(node, line),
         (text) => this.#text.push(`${name}: ${text}`),

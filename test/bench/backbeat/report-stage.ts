@@ -5,7 +5,7 @@ import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
 import { OwnedProcess, stateDirectory } from '@whoosh/devkit';
-import { startNats, type TestNats, until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, startNats, type TestNats, until } from '@whoosh/testkit';
 import { ReferenceModel, type ReferenceWindow, type StoredMessage } from '@whoosh/testkit/reference-model';
 import { openBenchBus } from './bench-bus.ts';
 import { readRecord, recordClaims, recordIsWhole } from './claims-record.ts';
@@ -102,7 +102,7 @@ export class ReportStage implements AsyncDisposable {
     const crowd = await OwnedProcess.start({
       file: process.execPath,
       args: [CROWD, ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)])],
-      env: { PATH: process.env['PATH'] },
+      env: INHERITED_VARIABLES,
       onOutput: jsonLines<{ ready?: true }>(
         (line) => line.ready === true && ready.resolve(),
         (text) => (said += `${text}\n`),

@@ -1,12 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
+import { scaled } from '../row.ts';
 import { type Audit, ReportStage } from './report-stage.ts';
 import { type ServiceProcess } from './service-process.ts';
 
 const TEMPO_BPM = 600;
 const BAR_LENGTH = 4;
-const AGENTS = 300;
+const AGENTS = scaled(300, 20);
 const REPORT_TIMEOUT_MS = 30_000;
 /** Half of the kills happen between storing a marker and storing its report. */
 const AIMED_SHARE = 0.5;

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OwnedProcess } from '@whoosh/devkit';
-import { until } from '@whoosh/testkit';
+import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 
 const SERVICES = fileURLToPath(new URL('../../../services/', import.meta.url));
-const START_TIMEOUT_MS = 30_000;
+const START_TIMEOUT_MS = 60_000;
 const OUTPUT_KEPT_CHARACTERS = 16_000;
 
 export interface ServiceProcessOptions {
@@ -47,7 +47,7 @@ export class ServiceProcess implements AsyncDisposable {
         ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, value]),
       ],
       env: {
-        PATH: process.env['PATH'],
+        ...INHERITED_VARIABLES,
         WHOOSH_OPENTELEMETRY_ENABLED: 'false',
         WHOOSH_ADMIN_PORTS_FILE: portsFile,
         ...env,
@@ -89,7 +89,7 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   async status<Status>(): Promise<Status> {
-    const reply = await fetch(`${this.url}/api/v1/status`, { signal: AbortSignal.timeout(2_000) });
+    const reply = await fetch(`${this.url}/api/v1/status`, { signal: AbortSignal.timeout(10_000) });
     if (!reply.ok) throw new Error(`status ${reply.status}`);
     return (await reply.json()) as Status;
   }

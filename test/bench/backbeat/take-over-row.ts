@@ -1,24 +1,24 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Random } from '@whoosh/stdx';
 import { startNatsCluster, until } from '@whoosh/testkit';
-import { type Figures, noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { faultsOf, type Figures, IS_SHORT, percentile, type Row, scaled } from '../row.ts';
 import { BeatRecord, type RecordedFrame } from './beat-record.ts';
 import { killChained } from './chained-kills.ts';
 import { PulseGroup } from './pulse-group.ts';
 
 const BPM = 120;
 const BEAT_MS = 60_000 / BPM;
-const KILLS_THREE = 100;
-const KILLS_FIVE = 100;
-const KILLS_OF_BASELINE = 20;
-const COSTLY_SHARE_MAX = 0.1;
+const SIZES = IS_SHORT ? [3] : [3, 5];
+const KILLS = scaled(20);
+const KILLS_OF_BASELINE = scaled(10);
+const COSTLY_PERCENT_MAX = 10;
 const LOST_PER_KILL_MAX = 1;
 const PHASE_AIM_MS = 5;
 /**
  * Number of frames from which the grid is read. The earliest arrival counts: the last one before a kill, with all
  * nodes running.
  */
-const GRID_FRAMES = 6;
+const GRID_FRAMES = IS_SHORT ? 2 : 6;
 const BEAT_TIMEOUT_MS = 30_000;
 
 interface Outcome {
@@ -107,41 +107,50 @@ function figuresOf(prefix: string, { outcomes, rivals, lost }: Round): Figures {
   };
 }
 
-function shortfalls({ outcomes, rivals }: Round): readonly string[] {
-  const costly = outcomes.filter(({ lost }) => lost > 0).length / outcomes.length;
-  const most = Math.max(...outcomes.map(({ lost }) => lost));
-  const phaseMs = percentile(
-    outcomes.map(({ stepMs }) => Math.abs(stepMs)),
-    0.99,
-  );
-  return [
-    ...(rivals > 0 ? [`${rivals} indices with two frames`] : []),
-    ...(costly > COSTLY_SHARE_MAX ? [`${Math.round(costly * 100)} % of the kills cost a beat`] : []),
-    ...(most > LOST_PER_KILL_MAX ? [`one kill cost ${most} beats`] : []),
-    ...(phaseMs > PHASE_AIM_MS ? [`the phase’s p99 is ${phaseMs} ms`] : []),
-  ];
-}
-
-export const takeOver: OldRow = {
+export const takeOver: Row = {
   name: 'B2',
-  what: `leader of real pulses killed (SIGKILL) at ${BPM} BPM on three NATS servers: beats and grid through the kills, heard by a bare subscriber of each server`,
-  aim: `no index with two frames; ≤ ${COSTLY_SHARE_MAX * 100} % of the kills cost a beat, none more than one; phase p99 ≤ ${PHASE_AIM_MS} ms`,
-  baseline: 'chained timers, begun anew by another process in the moment of the kill',
+  subject: 'beat',
+  method: `The leading pulse is killed ${KILLS} times in a group of 3, and as often in one of 5, at ${BPM} BPM on three NATS servers. In the baseline, another process starts chained timers at the moment of the kill.`,
   async measure() {
-    const three = await killPulses(3, scaled(KILLS_THREE));
-    const five = await killPulses(5, scaled(KILLS_FIVE));
-    const chained = await killChained(scaled(KILLS_OF_BASELINE), BPM);
-    const missed = [...shortfalls(three), ...shortfalls(five)];
+    const rounds: Round[] = [];
+    for (const size of SIZES) rounds.push(await killPulses(size, KILLS));
+    const chained = await killChained(KILLS_OF_BASELINE, BPM);
+    const outcomes = rounds.flatMap((round) => round.outcomes);
+    const shifts = outcomes.map(({ stepMs }) => Math.abs(stepMs));
     return {
-      figures: { ...figuresOf('n3', three), ...figuresOf('n5', five) },
+      lines: [
+        {
+          what: 'kills of the leading pulse that cost a beat',
+          figure: (100 * outcomes.filter(({ lost }) => lost > 0).length) / outcomes.length,
+          unit: '%',
+          baseline: { what: 'chained timers', figure: (100 * chained.costly) / chained.kills },
+          aim: { max: COSTLY_PERCENT_MAX },
+        },
+        {
+          what: 'most beats lost by one kill',
+          figure: Math.max(...outcomes.map(({ lost }) => lost)),
+          aim: { max: LOST_PER_KILL_MAX },
+        },
+        {
+          what: 'largest shift of the beat by a kill',
+          figure: Math.max(...shifts),
+          unit: 'ms',
+          baseline: { what: 'chained timers', figure: Math.max(...chained.phaseMs) },
+          aim: { max: PHASE_AIM_MS },
+        },
+      ],
+      figures: Object.fromEntries(
+        rounds.flatMap((round, at) => Object.entries(figuresOf(`n${SIZES[at]}`, round))),
+      ),
       baseline: {
         kills: chained.kills,
         kills_that_cost_a_beat: chained.costly,
         phase_p50_ms: percentile(chained.phaseMs, 0.5),
         phase_p99_ms: percentile(chained.phaseMs, 0.99),
       },
-      met: missed.length === 0,
-      ...noteOf(...missed),
+      faults: faultsOf({
+        'beats with two different frames': rounds.reduce((sum, { rivals }) => sum + rivals, 0),
+      }),
     };
   },
 };

@@ -4,12 +4,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { distribution, IS_SHORT, median, type Row, scaled } from '../row.ts';
+import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 import { startServersAlone } from './servers-alone.ts';
-import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
-import { distribution, type OldRow } from '../row.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const STARTS = 3;
+const STARTS = scaled(3);
+/** The short form installs the packages of one workspace. */
+const NPM_CI = [
+  'ci',
+  '--no-audit',
+  '--no-fund',
+  ...(IS_SHORT ? ['--workspace', 'packages/hlc-ts', '--omit', 'dev'] : []),
+];
 const run = promisify(execFile);
 
 async function seconds(work: () => Promise<unknown>): Promise<number> {
@@ -18,45 +25,51 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
   return Math.round((performance.now() - started) / 100) / 10;
 }
 
-export const coldStart: OldRow = {
+export const coldStart: Row = {
   name: 'M3',
-  what: 'cold start of the dev run on fresh data, after the installation: broker, database, migrations, page, all services ready',
-  aim: '≤ 30 s',
-  baseline: 'broker and database alone',
+  subject: 'footprint',
+  method: `\`whoosh up\` starts ${STARTS} times in an installed checkout, on fresh data, until it says that it runs. Gitea runs already. The baseline starts an empty NATS server and an empty PostgreSQL.`,
   async measure() {
     const samples: number[] = [];
     const alone: number[] = [];
     for (let i = 0; i < STARTS; i++) {
-      const started = performance.now();
-      const whoosh = await startWhoosh();
-      samples.push(performance.now() - started);
+      const whoosh = await startWorkingWhoosh();
+      samples.push(whoosh.startMs);
       await whoosh[Symbol.asyncDispose]();
       const before = performance.now();
-      const servers = await startServersAlone();
+      await using _servers = await startServersAlone();
       alone.push(performance.now() - before);
-      await servers[Symbol.asyncDispose]();
     }
     return {
+      lines: [
+        {
+          what: 'first start of `whoosh up`, slowest',
+          figure: Math.max(...samples) / 1_000,
+          unit: 's',
+          baseline: { what: 'servers alone', figure: median(alone) / 1_000 },
+          aim: { max: 30 },
+        },
+      ],
       figures: distribution(samples),
       baseline: distribution(alone),
-      met: Math.max(...samples) <= 30_000,
     };
   },
 };
 
-export const install: OldRow = {
+export const install: Row = {
   name: 'M4',
-  what: 'npm ci in a fresh clone (a warm npm cache, as far as there is one)',
-  aim: '≤ 180 s',
-  baseline: 'git clone of the same commit',
+  subject: 'footprint',
+  method: "The packages are installed into a fresh clone, with what npm's cache already has.",
   async measure() {
     const directory = await mkdtemp(join(tmpdir(), 'whoosh install-'));
     try {
       const clone = await seconds(() => run('git', ['clone', '--quiet', ROOT, directory]));
-      const ci = await seconds(() =>
-        run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: directory, maxBuffer: 64 * 1024 * 1024 }),
-      );
-      return { figures: { npm_ci_s: ci }, baseline: { clone_s: clone }, met: ci <= 180 };
+      const ci = await seconds(() => run('npm', NPM_CI, { cwd: directory, maxBuffer: 64 * 1024 * 1024 }));
+      return {
+        lines: [{ what: '`npm ci`', figure: ci, unit: 's', aim: { max: 180 } }],
+        figures: { npm_ci_s: ci },
+        baseline: { clone_s: clone },
+      };
     } finally {
       await rm(directory, { recursive: true, force: true });
     }

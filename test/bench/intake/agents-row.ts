@@ -1,29 +1,24 @@
 import { jetstreamManager } from '@nats-io/jetstream';
 import { STREAMS } from '@whoosh/contracts';
-import { startDeliveryRelay } from '../../chaos/webhooks/delivery-relay.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
-import { type RunningWhoosh, startWhoosh } from '../../main-workflow/running-whoosh.ts';
-import { ALONE } from '../systems/quiet-whoosh.ts';
-import { distribution, noteOf, percentile, type OldRow, scaled } from '../row.ts';
-import { FLEET_STORAGE, startFleet } from '../systems/start-fleet.ts';
+import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
+import { startQuietWhoosh } from '../systems/quiet-whoosh.ts';
+import { distribution, percentile, type Row, scaled, withCommas } from '../row.ts';
+import { FLEET_SETTINGS, startFleet } from '../systems/start-fleet.ts';
 import { webhooksToCouncils } from './webhook-to-council.ts';
 
-export const AGENTS = scaled(10_000);
-const SAMPLES = 100;
+export const AGENTS = scaled(10_000, 5);
+const SAMPLES = scaled(60);
 const RATIO_MAX = 1.25;
 
-export const besideAgents: OldRow = {
+export const besideAgents: Row = {
   name: 'M6',
-  what: `signed webhook sent → council stored, while ${AGENTS} registered agents send a StatusClaim on every beat at 30 BPM (their process has a low priority, since real agents run elsewhere)`,
-  aim: `p95 ≤ ${RATIO_MAX} × the p95 without agents`,
-  baseline: 'the same without agents, just before',
+  subject: 'intake',
+  method: `${SAMPLES} webhooks as in M1, while ${withCommas(AGENTS)} registered agents send a StatusClaim on every beat at 30 BPM. Their process has a low priority, because real agents run elsewhere.`,
   async measure() {
-    await using discarding = await startDeliveryRelay();
-    await using whoosh = await startWhoosh({
-      env: { ...ALONE, ...FLEET_STORAGE, ...discarding.env, DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30' },
-    });
+    await using whoosh = await startQuietWhoosh(FLEET_SETTINGS);
     await addRepository(whoosh);
-    await webhooksToCouncils(whoosh, SAMPLES / 5);
+    await webhooksToCouncils(whoosh, Math.floor(SAMPLES / 5));
     const without = await webhooksToCouncils(whoosh, SAMPLES);
     await using _fleet = await startFleet(whoosh, AGENTS);
     const before = await counts(whoosh);
@@ -33,6 +28,15 @@ export const besideAgents: OldRow = {
     const after = await counts(whoosh);
     const ratio = percentile(beside, 0.95) / percentile(without, 0.95);
     return {
+      lines: [
+        {
+          what: `webhook → council beside ${withCommas(AGENTS)} agents, p95`,
+          figure: percentile(beside, 0.95),
+          unit: 'ms',
+          baseline: { what: 'without agents', figure: percentile(without, 0.95) },
+          aim: { ratioMax: RATIO_MAX },
+        },
+      ],
       figures: {
         ...distribution(beside),
         p95_ratio: Math.round(ratio * 100) / 100,
@@ -40,8 +44,6 @@ export const besideAgents: OldRow = {
         claims_per_s: Math.round((after.claims - before.claims) / seconds),
       },
       baseline: distribution(without),
-      met: ratio <= RATIO_MAX,
-      ...noteOf(),
     };
   },
 };

@@ -13,16 +13,19 @@ import { cloudEventOf, taskView } from '@whoosh/contracts/testing';
 import { migrate } from '@whoosh/db';
 import { generatedPassword, startEmbeddedPostgres, startNatsServer } from '@whoosh/devkit';
 import { openLog, Registry } from '@whoosh/telemetry';
+import { INHERITED_VARIABLES } from '@whoosh/testkit';
 import pg from 'pg';
-import { noteOf, type OldRow, scaled } from '../row.ts';
+import { IS_SHORT, type Row, scaled, withCommas } from '../row.ts';
 
 const WORKER = fileURLToPath(new URL('./inbox-worker.ts', import.meta.url));
 const EVENTS_PER_ENTITY = 10;
-const FAILS_MS = 30_000;
+const ENTITIES = scaled(500, 20);
+const FAILS_MS = 15_000;
+const RUN_MS_MAX = 120_000;
 const PUBLISHED_AT_ONCE = 500;
 const RATIO_MIN = 1.6;
 /** Other programs on the machine only slow a run down, so the fastest one counts. */
-const ROUNDS = 2;
+const ROUNDS = IS_SHORT ? 1 : 2;
 /** The others may lose this share of their speed to the failing entity and to the noise of the machine. */
 const SPEED_WITH_FAILURE_MIN = 0.9;
 
@@ -48,25 +51,26 @@ async function run(replicas: number, hasFailure: boolean): Promise<Run> {
   );
   const log = openLog({ service: 'bench', level: 'error', pretty: false });
   await migrate({ url: new Secret(postgres.url), direction: 'up', log });
-  const entities = Array.from({ length: scaled(1_000) }, () => randomUUID());
+  const entities = Array.from({ length: ENTITIES }, () => randomUUID());
   await publishAll(nats.url, entities);
 
   const [failing = ''] = entities;
   const failsUntil = Date.now() + FAILS_MS;
   const env = {
-    PATH: process.env['PATH'],
+    ...INHERITED_VARIABLES,
     DATABASE_URL: postgres.url,
     NATS_URL: nats.url,
     ...(hasFailure && { FAILING_ENTITY: failing, FAILS_UNTIL: String(failsUntil) }),
   };
   for (let replica = 0; replica < replicas; replica += 1) {
     const worker = fork(WORKER, { env, execArgv: [] });
+    const exited = once(worker, 'exit');
     resources.defer(async () => {
-      const exited = once(worker, 'exit');
       worker.kill('SIGKILL');
       await exited;
     });
-    await once(worker, 'message');
+    await Promise.race([once(worker, 'message'), exited]);
+    if (worker.exitCode !== null) throw new Error('a replica ended at its start');
   }
   const database = new pg.Pool({ connectionString: postgres.url, max: 1 });
   // PostgreSQL stops while the pool closes.
@@ -111,13 +115,14 @@ async function measure(
   { failing, expected }: { failing: string; expected: number },
 ): Promise<Run> {
   const others = failing === '' ? expected : expected - EVENTS_PER_ENTITY;
-  for (;;) {
+  for (const endMs = performance.now() + RUN_MS_MAX; ;) {
     const { rows } = await database.query<{ count: number }>(
       'select count(*)::int as count from composer_inbox where done_at is not null and entity <> $1',
       [failing],
     );
     if ((rows[0]?.count ?? 0) >= others) break;
-    await wait(500);
+    if (performance.now() > endMs) throw new Error(`only ${rows[0]?.count} of ${others} events were handled`);
+    await wait(250);
   }
   const { rows } = await database.query<{ seconds: number; pause: number }>(
     `select extract(epoch from max(done_at) - min(done_at))::float8 as seconds, max(pause)::float8 as pause from (
@@ -139,11 +144,10 @@ function fastest(runs: readonly Run[]): Run {
   );
 }
 
-export const inboxThroughput: OldRow = {
+export const inboxThroughput: Row = {
   name: 'M5',
-  what: '10,000 events of 1,000 entities through the inbox; 8 handlers per replica that wait 20 ms each; one entity fails for 30 s',
-  aim: `two replicas ≥ ${RATIO_MIN} × one; the others ≥ ${SPEED_WITH_FAILURE_MIN} × their speed without the failure`,
-  baseline: 'one replica, no entity fails',
+  subject: 'intake',
+  method: `${withCommas(ENTITIES * EVENTS_PER_ENTITY)} events of ${ENTITIES} entities wait in the stream. Each replica has 8 handlers that wait 20 ms. One entity fails for ${FAILS_MS / 1_000} s. The faster of ${ROUNDS} rounds counts.`,
   async measure() {
     const undisturbed: Run[] = [];
     const withFailure: Run[] = [];
@@ -156,6 +160,22 @@ export const inboxThroughput: OldRow = {
     const [alone, one, two] = [fastest(undisturbed), fastest(withFailure), fastest(twoReplicas)];
     const ratio = Math.round((two.eventsPerSecond / one.eventsPerSecond) * 100) / 100;
     return {
+      lines: [
+        {
+          what: 'events handled while one entity fails',
+          figure: one.eventsPerSecond,
+          unit: 'per s',
+          baseline: { what: 'no failure', figure: alone.eventsPerSecond },
+          aim: { ratioMin: SPEED_WITH_FAILURE_MIN },
+        },
+        {
+          what: 'events handled by two replicas',
+          figure: two.eventsPerSecond,
+          unit: 'per s',
+          baseline: { what: 'one replica', figure: one.eventsPerSecond },
+          aim: { ratioMin: RATIO_MIN },
+        },
+      ],
       figures: {
         one_replica_per_s: one.eventsPerSecond,
         two_replicas_per_s: two.eventsPerSecond,
@@ -163,8 +183,6 @@ export const inboxThroughput: OldRow = {
         longest_pause_ms: Math.max(one.longestPauseMs, two.longestPauseMs),
       },
       baseline: { per_s: alone.eventsPerSecond, longest_pause_ms: alone.longestPauseMs },
-      met: ratio >= RATIO_MIN && one.eventsPerSecond >= SPEED_WITH_FAILURE_MIN * alone.eventsPerSecond,
-      ...noteOf(),
     };
   },
 };

@@ -4,7 +4,7 @@ import { IS_SHORT } from '../row.ts';
 import { sharedSystem } from './shared-systems.ts';
 
 /** Without agents and polling, so that only the path through the services is measured. */
-export const ALONE = {
+const ALONE = {
   DEV_AGENTS: '0',
   WHOOSH_AGENT_RUNTIME: 'none',
   WHOOSH_MONITOR_POLL_INTERVAL: '1h',

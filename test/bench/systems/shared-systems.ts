@@ -1,14 +1,12 @@
 /** In the short form, the rows of one process share their started systems, because a start takes longer than a row. */
-import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
-
-const started = new Map<string, Promise<RunningWhoosh>>();
+const started = new Map<string, Promise<AsyncDisposable>>();
 
 /** Starts the system on its first use. Disposing the result leaves it running. */
-export async function sharedSystem(
+export async function sharedSystem<System extends AsyncDisposable>(
   name: string,
-  start: () => Promise<RunningWhoosh>,
-): Promise<RunningWhoosh> {
-  const system = started.get(name) ?? start();
+  start: () => Promise<System>,
+): Promise<System> {
+  const system = (started.get(name) as Promise<System> | undefined) ?? start();
   started.set(name, system);
   return { ...(await system), [Symbol.asyncDispose]: () => Promise.resolve() };
 }

@@ -9,7 +9,7 @@ const ONLINE_TIMEOUT_MS = 300_000;
 const CALM = fileURLToPath(new URL('../../../services/agent-sim/workloads/calm.yaml', import.meta.url));
 
 /** The default size of the streams is too small for the claims of a large fleet. */
-export const FLEET_STORAGE = { WHOOSH_NATS_STORAGE_MIB: '12544' };
+export const FLEET_SETTINGS = { WHOOSH_NATS_STORAGE_MIB: '12544', BACKBEAT_TEMPO_BPM: '30' };
 
 /**
  * Registers the agents by inserting their rows, and resolves when each has sent a claim that is saved.
@@ -24,7 +24,7 @@ export async function startFleet(
   await whoosh.database.query(
     `insert into agents (id, agent_id, name, capabilities, source, status, created_at, updated_at, last_seen)
     select gen_random_uuid(), 'sim-' || lpad(n::text, greatest(4, length(n::text)), '0'), 'sim', '{testing}', 'registered', 'online', now(), now(), now()
-    from generate_series(1, $1) as n`,
+    from generate_series(1, $1) as n on conflict do nothing`,
     [agents],
   );
   const fleet = await ServiceProcess.start({
@@ -51,7 +51,7 @@ export async function startFleet(
   };
   await until(online, {
     timeoutMs: ONLINE_TIMEOUT_MS,
-    everyMs: 1_000,
+    everyMs: 500,
     describe: `${onlineMin} agents are online`,
   });
   return fleet;

@@ -2,23 +2,23 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { assert } from '@whoosh/stdx';
-import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
-import { SCRIPT_AGENT, UserRepository } from '../../main-workflow/user-repository.ts';
+import { UserRepository } from '../../main-workflow/user-repository.ts';
+import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 import { FILES, pushHistory } from './generated-history.ts';
-import { noteOf, percentile, type OldRow, scaled } from '../row.ts';
+import { median, percentile, type Row, scaled, withCommas } from '../row.ts';
 
-const COMMITS = 20_000;
-const LATER_TASKS = 5;
+const COMMITS = scaled(20_000, 3);
+const FILE_COUNT = scaled(FILES, 20);
+const LATER_TASKS = scaled(5);
 const FACTOR_MAX = 1.5;
 const EXTRA_MS_MAX = 3_000;
 
-export const largeRepository: OldRow = {
+export const largeRepository: Row = {
   name: 'M12',
-  what: `issue with its label opened → the agent starts, in a generated repository of ${COMMITS} commits and ${FILES} files with an install, in the process runtime; the disk space of the task while its agent works`,
-  aim: `from the second task on: p50 ≤ ${FACTOR_MAX} × the shallow clone + 3 s, disk ≤ ${FACTOR_MAX} × the working tree, no further install`,
-  baseline: '`git clone --depth 1` after each task; the working tree; one full clone',
+  subject: 'tasks',
+  method: `A generated repository has ${withCommas(COMMITS)} commits, ${withCommas(FILE_COUNT)} files and an install step. ${LATER_TASKS} tasks follow the first one, in the process runtime.`,
   async measure() {
-    await using whoosh = await startWhoosh({ env: SCRIPT_AGENT });
+    await using whoosh = await startWorkingWhoosh();
     const [installs, started] = [join(whoosh.directory, 'installs'), join(whoosh.directory, 'started')];
     await writeFile(installs, '');
     const rules = { install: { run: `printf x >> '${installs}'; echo 1 > installed`, key: ['lock'] } };
@@ -27,7 +27,7 @@ export const largeRepository: OldRow = {
       '.gitignore': 'installed\n',
       lock: '1\n',
     });
-    await pushHistory(repository.clone, scaled(COMMITS));
+    await pushHistory(repository.clone, COMMITS, FILE_COUNT);
     await repository.watch();
     const mib = async (path: string, ...options: string[]) =>
       Math.round(Number.parseInt(await repository.sh(`du -sk ${options.join(' ')} '${path}'`), 10) / 1_024);
@@ -70,15 +70,30 @@ export const largeRepository: OldRow = {
       task_mib: Math.max(...later.map((one) => one.mib)),
       installs: statSync(installs).size,
     };
-    const shallowMs = percentile(shallow, 0.5);
+    const shallowMs = median(shallow);
     return {
+      lines: [
+        {
+          what: 'large repository: label → agent starts, median',
+          figure: figures.p50_ms,
+          unit: 'ms',
+          baseline: { what: 'shallow clone', figure: shallowMs },
+          aim: {
+            words: `at most ${FACTOR_MAX} × the baseline + ${EXTRA_MS_MAX / 1_000} s`,
+            isMet: figures.p50_ms <= FACTOR_MAX * shallowMs + EXTRA_MS_MAX,
+          },
+        },
+        {
+          what: 'large repository: disk space of a task',
+          figure: figures.task_mib,
+          unit: 'MiB',
+          baseline: { what: 'working tree', figure: tree },
+          aim: { ratioMax: FACTOR_MAX },
+        },
+        { what: 'large repository: installs for all tasks', figure: figures.installs, aim: { max: 1 } },
+      ],
       figures,
       baseline: { shallow_p50_ms: shallowMs, tree_mib: tree, ...full },
-      met:
-        figures.p50_ms <= FACTOR_MAX * shallowMs + EXTRA_MS_MAX &&
-        figures.task_mib <= FACTOR_MAX * tree &&
-        figures.installs === 1,
-      ...noteOf(),
     };
   },
 };

@@ -2,13 +2,13 @@ import { layersOf } from '@whoosh/plans';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { type ScriptStep } from '../../projects/script.ts';
 import { SCRIPTED_AGENT, ScriptedProject } from '../../projects/scripted-project.ts';
-import { noteOf, type OldRow, scaled } from '../row.ts';
+import { IS_SHORT, type Row, scaled } from '../row.ts';
 
 /** A short task of a real coding agent. WHOOSH's own time is fixed, so a longer one gives a lower ratio. */
-const STEP_SECONDS = 120;
+const STEP_SECONDS = scaled(120);
 const AIM = 1.3;
-const LAYERS = ['a', 'b', 'c'];
-const WIDTH = [1, 2, 3];
+const LAYERS = IS_SHORT ? ['a'] : ['a', 'b', 'c'];
+const WIDTH = IS_SHORT ? [1] : [1, 2, 3];
 
 /** Each step depends on all steps of the layer before it, and has a criterion of its own. */
 function stepsOf(seconds: number): ScriptStep[] {
@@ -22,15 +22,14 @@ function stepsOf(seconds: number): ScriptStep[] {
   );
 }
 
-export const projectGraph: OldRow = {
+export const projectGraph: Row = {
   name: 'M13',
-  what: `plan merged → the result's pull request is open: nine steps in three layers on a project branch, each with an agent that needs ${STEP_SECONDS} s, a reviewer, checks and a tested merge; then the trial`,
-  aim: `≤ ${AIM} × the critical path`,
-  baseline: "the agents' own time",
+  subject: 'tasks',
+  method: `Nine steps in three layers, on a project branch. Each has an agent that needs ${STEP_SECONDS} s, a reviewer, checks and a tested merge. The trial of the result follows. The critical path is the agents' own time.`,
   async measure() {
     await using whoosh = await startWhoosh({ env: SCRIPTED_AGENT });
     const project = await ScriptedProject.create(whoosh, 'layers');
-    const steps = stepsOf(scaled(STEP_SECONDS));
+    const steps = stepsOf(STEP_SECONDS);
     const criteria = Object.fromEntries(steps.map(({ id }) => [id, `test -e ${id}.txt`]));
     await project.open({ criteria, steps }, { hasProjectBranch: true });
     await project.mergePlan();
@@ -51,10 +50,17 @@ export const projectGraph: OldRow = {
     const path = layers.reduce((sum, layer) => sum + Math.max(...layer.map(secondsOf)), 0);
     const line = steps.reduce((sum, step) => sum + secondsOf(step), 0);
     return {
+      lines: [
+        {
+          what: 'project: plan merged → result ready',
+          figure: seconds,
+          unit: 's',
+          baseline: { what: 'critical path', figure: path },
+          aim: { ratioMax: AIM },
+        },
+      ],
       figures: { seconds: Math.round(seconds), ratio: Math.round((seconds / path) * 100) / 100 },
       baseline: { critical_path_s: Math.round(path), in_a_line_s: Math.round(line) },
-      met: seconds / path <= AIM,
-      ...noteOf(),
     };
   },
 };

@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { repositoryRoot } from '@whoosh/devkit';
-import { type Figures, type OldRow } from '../../bench/row.ts';
-import { FLEET_STORAGE, startFleet } from '../../bench/systems/start-fleet.ts';
+import { type Figures, IS_SHORT, type Row, withCommas } from '../../bench/row.ts';
+import { FLEET_SETTINGS, startFleet } from '../../bench/systems/start-fleet.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { ConstantWork } from '../suite/constant-work.ts';
@@ -13,13 +13,16 @@ import { type Series, type Trend, trendOf } from './flat-rules.ts';
 import { Sampler } from './sampler.ts';
 import { retentionSettings, shortenStreams } from './short-retention.ts';
 
-const MINUTES = Number(process.env['MINUTES'] ?? 60);
-const AGENTS = Number(process.env['AGENTS'] ?? 10_000);
+const MINUTES = IS_SHORT ? 0 : Number(process.env['MINUTES'] || 60);
+const AGENTS = IS_SHORT ? 5 : Number(process.env['AGENTS'] || 10_000);
 const MS_PER_MINUTE = 60_000;
 /** A twelfth of the run, so that it ends early in the warm-up. */
-const RETENTION_S = Math.ceil(MINUTES * 5);
+const RETENTION_S = IS_SHORT ? 60 : Math.ceil(MINUTES * 5);
 const SAMPLES = 240;
-const SAMPLE_MS_MIN = 2_000;
+const SAMPLE_MS_MIN = IS_SHORT ? 500 : 2_000;
+/** The short form ends after one merge and this many samples, which suffice for a trend. */
+const SHORT_SAMPLES = 20;
+const SHORT_MS_MAX = 150_000;
 const SAMPLES_FILE = join(repositoryRoot, '.whoosh', 'soak.json');
 const SEED = 1;
 /** Two cores must have time for everything, so that no backlog grows. */
@@ -27,15 +30,18 @@ const LOAD_PAUSE_MS = 3_000;
 /** On a busy machine, some claims are late. */
 const ONLINE_SHARE_MIN = 0.5;
 
-export const soak: OldRow = {
+export const soak: Row = {
   name: 'S1',
-  what: 'constant work (tasks until their merge, requests, webhooks) beside simulated agents that send a StatusClaim on every beat at 30 BPM: growth after the warm-up of memory, heap and handles of each process, of connections, waiting messages, each stream, table and folder, with a retention of a twelfth of the run',
-  aim: 'everything stays within the limits of test/chaos/soak/flat-rules.ts, and the work continues until the end',
-  baseline: 'the length of the run',
+  subject: 'soak',
+  method: `Tasks until their merge, requests and webhooks for ${MINUTES} minutes, beside ${withCommas(AGENTS)} simulated agents. After a warm-up, the memory and handles of each process, and the size of each table, stream and folder must stay flat.`,
   isTest: true,
   async measure() {
     await using whoosh = await startWhoosh({
-      env: { DEV_AGENTS: '0', BACKBEAT_TEMPO_BPM: '30', ...FLEET_STORAGE, ...retentionSettings(RETENTION_S) },
+      env: {
+        DEV_AGENTS: '0',
+        ...(IS_SHORT ? { DEV_PULSES: '1' } : FLEET_SETTINGS),
+        ...retentionSettings(RETENTION_S),
+      },
     });
     await shortenStreams(whoosh, RETENTION_S);
     await addRepository(whoosh);
@@ -43,27 +49,37 @@ export const soak: OldRow = {
     const load = await startLoad(whoosh, { pauseMs: LOAD_PAUSE_MS });
     const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: false });
     const sampler = new Sampler(whoosh, () => work.done.merged);
-    const endsMs = performance.now() + MINUTES * MS_PER_MINUTE;
+    const endsMs = performance.now() + (IS_SHORT ? SHORT_MS_MAX : MINUTES * MS_PER_MINUTE);
+    const isEnough = () => IS_SHORT && work.done.merged > 0 && sampler.activities.length >= SHORT_SAMPLES;
     const pauseMs = Math.max(SAMPLE_MS_MIN, (MINUTES * MS_PER_MINUTE) / SAMPLES);
-    console.log(`     The soak runs for ${MINUTES} minutes. The samples so far are in ${SAMPLES_FILE}.`);
-    while (performance.now() < endsMs) {
+    if (!IS_SHORT)
+      console.log(`     The soak runs for ${MINUTES} minutes. The samples so far are in ${SAMPLES_FILE}.`);
+    while (performance.now() < endsMs && !isEnough()) {
       await sampler.sample().catch((cause: unknown) => console.log(`     a sample failed: ${String(cause)}`));
-      await writeFile(SAMPLES_FILE, JSON.stringify(sampler.series));
+      if (!IS_SHORT) await writeFile(SAMPLES_FILE, JSON.stringify(sampler.series));
       await wait(pauseMs);
     }
     await load.stop();
     await work.end();
     const trends = sampler.series.map((series) => trendOf(series));
     const growing = trends.filter(({ isFlat }) => !isFlat);
-    const restarts = sampler.restarted.map((name) => `${name} restarted`);
-    const violations = [
-      ...growing.map((trend) => lineOf(trend)),
-      ...restarts,
-      ...judgeActivity(sampler.activities, AGENTS),
+    const idle = judgeActivity(sampler.activities, AGENTS);
+    const changed = trends.filter(({ growth }) => growth !== 0).map((trend) => lineOf(trend));
+    const findings = [
+      ...growing.map((trend) => `BROKEN ${lineOf(trend)}`),
+      ...idle.map((part) => `BROKEN ${part}`),
+      ...changed,
     ];
-    for (const violation of violations) console.log(`     BROKEN ${violation}`);
-    for (const trend of trends.filter(({ growth }) => growth !== 0)) console.log(`     ${lineOf(trend)}`);
+    if (!IS_SHORT) for (const finding of findings) console.log(`     ${finding}`);
     return {
+      lines: [
+        { what: `values that keep growing, of ${trends.length}`, figure: growing.length, aim: { max: 0 } },
+        {
+          what: 'pull requests merged',
+          figure: work.done.merged,
+          aim: { words: 'work goes on until the end', isMet: idle.length === 0 },
+        },
+      ],
       figures: {
         series: trends.length,
         growing: growing.length,
@@ -80,8 +96,13 @@ export const soak: OldRow = {
         records_mb_grew: recordsGrowth(trends).toFixed(1),
       },
       baseline: { minutes: MINUTES, agents: AGENTS },
-      met: violations.length === 0 && load.failures.length === 0,
-      ...(violations.length > 0 && { note: violations.join('; ') }),
+      faults: [
+        ...sampler.restarted.map((name) => `${name} restarted`),
+        ...(load.failures.length > 0
+          ? [`${load.failures.length} failed requests, first ${load.failures[0]}`]
+          : []),
+        ...(work.done.merged === 0 ? ['no pull request was merged'] : []),
+      ],
     };
   },
 };
@@ -92,12 +113,17 @@ function lineOf({ series: { owner, kind }, median, growth, limit, isFlat }: Tren
 }
 
 function recordsGrowth(trends: readonly Trend[]): number {
-  return trends.reduce((sum, { series, growth }) => sum + (series.kind === 'records_mb' ? growth : 0), 0);
+  return trends.reduce(
+    (sum, { series, growth }) => sum + (series.kind === 'records_mb' ? growth || 0 : 0),
+    0,
+  );
 }
 
 /** The series of this kind that grew most. */
 function largest(trends: readonly Trend[], kind: Series['kind']): Figures {
-  const [most] = trends.filter(({ series }) => series.kind === kind).toSorted((a, b) => b.growth - a.growth);
+  const [most] = trends
+    .filter(({ series, growth }) => series.kind === kind && !Number.isNaN(growth))
+    .toSorted((a, b) => b.growth - a.growth);
   if (most === undefined) return {};
   return { [`${kind}_grew_most`]: `${most.series.owner} ${most.growth.toFixed(1)}` };
 }

@@ -1,0 +1,89 @@
+/** Writes the tables of docs/BENCHMARKS.md. The text outside the two markers is written by hand. */
+import { type Row, SUBJECTS } from '../row.ts';
+import { type Result } from './result.ts';
+
+const BEGIN = '<!-- generated:rows -->';
+const END = '<!-- /generated:rows -->';
+const FAULT_CHARS_MAX = 120;
+/** With more, the figures of a row say little. */
+const STOLEN_PERCENT_MAX = 5;
+
+export interface Report {
+  readonly commit: string;
+  readonly machine: string;
+  readonly rows: readonly Row[];
+  /** All are from that commit and that machine. */
+  readonly results: readonly Result[];
+}
+
+export function withReport(page: string, report: Report): string {
+  const [begin, end] = [page.indexOf(BEGIN), page.indexOf(END)];
+  if (begin < 0 || end < begin) throw new Error(`The page lacks the markers ${BEGIN} and ${END}.`);
+  return `${page.slice(0, begin)}${BEGIN}\n${sections(report).join('\n\n')}\n${page.slice(end)}`;
+}
+
+/** The lines of a result for the terminal. */
+export function describe(result: Result): string[] {
+  return [
+    ...result.lines.map(({ what, figure, baseline, ratio, aim, met }) =>
+      [`${what}: ${figure}`, baseline, ratio, aim && `aim: ${aim}`, verdict(met, result)]
+        .filter(Boolean)
+        .join(' | '),
+    ),
+    ...result.faults.map((fault) => `FAILED: ${fault}`),
+  ];
+}
+
+function sections({ commit, machine, rows, results }: Report): string[] {
+  const resultOf = (row: Row) => results.find((result) => result.row === row.name);
+  const tables = Object.entries(SUBJECTS).flatMap(([subject, title]) => {
+    const own = rows.filter((row) => row.subject === subject);
+    const measured = own.flatMap((row) => resultOf(row) ?? []);
+    const missing = own.filter((row) => resultOf(row) === undefined).map(({ name }) => name);
+    return [
+      ...(own.length > 0 ? [`## ${title}`] : []),
+      ...(measured.length > 0 ? [table(measured)] : []),
+      ...(missing.length > 0
+        ? [`Not measured at this commit: \`make bench ROW=${missing.join(',')}\`.`]
+        : []),
+    ];
+  });
+  const disturbed = results.filter(({ stolen_percent: stolen = 0 }) => stolen > STOLEN_PERCENT_MAX);
+  const shares = disturbed.map((result) => `${result.stolen_percent} % during ${result.row}`).join(', ');
+  return [
+    ...tables,
+    '## Method',
+    rows.map(({ name, method }) => `- **${name}.** ${method}`).join('\n'),
+    '## Machine',
+    `All rows were measured at commit ${commit}, on ${machine}.${shares && ` The host of this virtual machine took a part of the processor time: ${shares}.`}`,
+  ];
+}
+
+function table(results: readonly Result[]): string {
+  const lines = results.flatMap((result) => [
+    ...result.lines.map(({ what, figure, baseline, ratio, aim, met }) => [
+      result.row,
+      what,
+      figure,
+      baseline,
+      ratio,
+      aim,
+      verdict(met, result),
+    ]),
+    ...result.faults.map((fault) => [result.row, asCell(fault), '', '', '', '', '**failed**']),
+  ]);
+  const head = ['row', 'what', 'figure', 'baseline', 'ratio', 'aim', 'result'];
+  return [head, head.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+function verdict(met: boolean | null, { faults }: Result): string {
+  if (faults.length > 0) return 'failed';
+  return met === null ? '' : met ? 'met' : 'missed';
+}
+
+/** The message of a crash can be long, and can contain anything. */
+function asCell(fault: string): string {
+  const [first = ''] = fault.split('\n');
+  const text = first.length > FAULT_CHARS_MAX ? `${first.slice(0, FAULT_CHARS_MAX)}…` : first;
+  return text.replaceAll(/[\\|<[`*]/g, '\\$&');
+}
