@@ -92,7 +92,7 @@ export async function stopLeaders(options: {
     cluster,
     nats,
     bpm: BPM,
-    nodeFlags: leaseOnly ? ['--import', PRELOAD] : [],
+    ...(leaseOnly && { preload: PRELOAD }),
   });
   const [connection] = record.connections;
   if (connection === undefined) throw new Error('no connection');

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OwnedProcess } from '@whoosh/devkit';
+import { compiledProgram, OwnedProcess } from '@whoosh/devkit';
 import { INHERITED_VARIABLES, freePort, until } from '@whoosh/testkit';
 
 const MAIN = fileURLToPath(new URL('../../../services/pulse/src/main.ts', import.meta.url));
@@ -15,8 +15,8 @@ export interface PulseGroupOptions {
   readonly cluster: string;
   readonly nats: string;
   readonly bpm: number;
-  /** Options of Node itself. */
-  readonly nodeFlags?: readonly string[];
+  /** A module that changes the sources while they are loaded. With it, pulse does not run compiled. */
+  readonly preload?: string;
 }
 
 interface Pulse {
@@ -82,13 +82,13 @@ export class PulseGroup implements AsyncDisposable {
   /** Resolves when the pulse is ready: it knows a leader, is connected to NATS, and receives beats. */
   async startPulse(name: string): Promise<void> {
     const pulse = this.#pulse(name);
+    const { preload } = this.#options;
     const portsFile = `${pulse.directory}.admin.json`;
     await rm(portsFile, { force: true });
     pulse.process = await OwnedProcess.start({
       file: process.execPath,
       args: [
-        ...(this.#options.nodeFlags ?? []),
-        MAIN,
+        ...(preload === undefined ? [compiledProgram(MAIN)] : ['--import', preload, MAIN]),
         ...Object.entries(pulse.flags).flatMap(([flag, value]) => [`--${flag}`, value]),
       ],
       env: {

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OwnedProcess } from '@whoosh/devkit';
+import { compiledProgram, OwnedProcess } from '@whoosh/devkit';
 import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
 
 const SERVICES = fileURLToPath(new URL('../../../services/', import.meta.url));
@@ -43,7 +43,7 @@ export class ServiceProcess implements AsyncDisposable {
       file: process.execPath,
       args: [
         ...nodeFlags,
-        join(SERVICES, service, 'src', 'main.ts'),
+        compiledProgram(join(SERVICES, service, 'src', 'main.ts')),
         ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, value]),
       ],
       env: {
