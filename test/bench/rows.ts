@@ -20,6 +20,7 @@ import { initialScan } from './intake/first-scan-row.ts';
 import { inboxThroughput } from './intake/inbox-row.ts';
 import { type Row } from './row.ts';
 import { largeRepository } from './tasks/large-repository-row.ts';
+import { processorTime } from './tasks/processor-time-row.ts';
 import { projectGraph } from './tasks/project-row.ts';
 import { labelToPullRequest } from './tasks/pull-request-row.ts';
 
@@ -27,6 +28,7 @@ import { labelToPullRequest } from './tasks/pull-request-row.ts';
 export const ROWS: readonly Row[] = [
   // Tasks
   labelToPullRequest,
+  processorTime,
   largeRepository,
   projectGraph,
 
@@ -72,7 +74,7 @@ export const ROWS: readonly Row[] = [
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
-  [coldStart, labelToPullRequest, largeRepository],
+  [coldStart, labelToPullRequest, processorTime, largeRepository],
   // It would otherwise be the last one, and it is long.
   [soak],
 ];
