@@ -75,6 +75,9 @@ export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
   [coldStart, labelToPullRequest, processorTime, largeRepository],
-  // It would otherwise be the last one, and it is long.
   [soak],
+  // These share no system, but each process needs seconds to load the rows.
+  [takeOver, driverJitter, delivery, brokerLoss, alone, raftCommit],
+  [killedLeader, frozenLeader, claimsThroughReverb, barReports, memory],
+  [projectGraph, inboxThroughput, install],
 ];

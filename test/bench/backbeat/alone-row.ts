@@ -111,7 +111,7 @@ export const alone: Row = {
           what: 'error of the tempo without a pulse',
           figure: worst,
           unit: 'ppm',
-          baseline: { what: 'chained timers', figure: chained },
+          baseline: { what: 'chained timers', figure: Math.abs(chained) },
           aim: { max: AIM_PPM },
         },
       ],

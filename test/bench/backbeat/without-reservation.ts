@@ -7,8 +7,8 @@ import { registerHooks } from 'node:module';
 const CHANGES: readonly (readonly [from: RegExp, to: string])[] = [
   [/return \(\s*reserved !== null &&[^;]*\);/, 'return reserved !== undefined && index >= 0;'],
   [
-    /const free = nextFreeIndex\(this\.#score\);/,
-    'const free = Math.max(nextFreeIndex(this.#score), this.#publisher.expected);',
+    /const free = nextFreeIndex\(this\.#schedule\);/,
+    'const free = Math.max(nextFreeIndex(this.#schedule), this.#publisher.expected);',
   ],
 ];
 
@@ -21,7 +21,7 @@ registerHooks({
         ? loaded.source
         : new TextDecoder().decode(loaded.source ?? undefined);
     for (const [from, to] of CHANGES) {
-      if (!from.test(source)) throw new Error('the conductor has changed: its reservation is not found');
+      if (!from.test(source)) throw new Error('beat-publisher.ts has changed: its reservation is not found');
       source = source.replace(from, to);
     }
     return { ...loaded, source };
