@@ -135,10 +135,11 @@ export class Raft {
 
   /**
    * Until this time on the monotonic clock (`performance.now()` of this thread), the quorum elects no other
-   * leader. `undefined` when this node does not lead. Strict only in read mode `lease`; otherwise followers
+   * leader. `undefined` when this node does not lead, infinite without peers. Strict only in read mode `lease`; otherwise followers
    * can elect another leader when this node's connection closes.
    */
   leaseUntilMs(bounds: LeaseBounds = LEASE_BOUNDS): number | undefined {
+    if (this.#leadsAlone()) return Number.POSITIVE_INFINITY;
     const { leaseTick } = this.#node.status();
     const sentAtMs = leaseTick === undefined ? undefined : this.#tickTimes.at(leaseTick);
     if (sentAtMs === undefined) return undefined;
@@ -280,6 +281,12 @@ export class Raft {
     this.#tickTimes.push(performance.now());
     this.#node.tick();
     this.#pump();
+    if (this.#leadsAlone()) this.#ticker.stop();
+  }
+
+  /** Such a node never loses its leadership and sends no heartbeats, so it needs no ticks. */
+  #leadsAlone(): boolean {
+    return this.membership.peers.length === 1 && !this.#stopping && this.#node.status().role === 'leader';
   }
 
   #receive(message: Message): void {
