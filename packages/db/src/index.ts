@@ -21,3 +21,4 @@ export { type DB as Database } from './schema.ts';
 export { isForeignKeyViolation, isUniqueViolation, isRetryable } from './sqlstate.ts';
 export { transaction, TRANSACTION_ATTEMPTS_MAX } from './transaction.ts';
 export { untilAvailable } from './until-available.ts';
+export { type HasWork, type WatchedJob, WorkWatch } from './work-watch.ts';

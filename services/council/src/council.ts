@@ -185,7 +185,12 @@ function startJobs(resources: AsyncDisposableStack, options: CouncilOptions, par
   );
   const offerSeats = opportunitiesJob({ bus, http, roles, lock, ...parts });
   const advanceRounds = roundsJob({ bus, db, settings, log, ...parts });
+  let hadCouncils = false;
   const onDownbeat = async (beat: CouncilBeat): Promise<void> => {
+    // The bar after the last council ends its offers.
+    const needsBar = hadCouncils;
+    hadCouncils = (await parts.queries.countRunning()).length > 0;
+    if (!hadCouncils && !needsBar) return;
     await advanceRounds(beat);
     await offerSeats();
   };

@@ -2,7 +2,7 @@
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
 import { history, proof } from '@whoosh/contracts';
-import { AdvisoryLock, type DB } from '@whoosh/db';
+import { AdvisoryLock, type DB, WorkWatch } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { FORGE, type Forge } from '@whoosh/forge';
 import { giteaWebhooks } from '@whoosh/forge/gitea';
@@ -30,7 +30,7 @@ import { wireRepositories } from './repositories/wiring.ts';
 import { attachScreenshot } from './screenshots/attach-screenshot.ts';
 import { wireSecrets } from './secrets/wiring.ts';
 import { findEntities } from './shared/find-entities.ts';
-import { type Service } from './shared/service.ts';
+import { SCHEDULE_INTERVAL_MS, type Service } from './shared/service.ts';
 import { wireSignIn } from './sign-in/wiring.ts';
 import { wireSubmodules } from './submodules/wiring.ts';
 import { wireTasks } from './tasks/wiring.ts';
@@ -82,6 +82,21 @@ export function openService(
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service: 'monitor', clock, hlc, newId });
   const locks = new Map<string, AdvisoryLock>();
+  const watch = new WorkWatch({ db, clock, log });
+  resources.use(supervise('work of the jobs', (signal) => watch.run(signal), { log }));
+  const repeat = (
+    name: string,
+    job: () => Promise<unknown>,
+    rest: (signal: AbortSignal) => Promise<unknown>,
+  ) => {
+    const loop = async (signal: AbortSignal): Promise<void> => {
+      while (!signal.aborted) {
+        await job();
+        await rest(signal);
+      }
+    };
+    resources.use(supervise(name, loop, { log }));
+  };
   return {
     bus,
     db,
@@ -100,13 +115,11 @@ export function openService(
       return lock;
     },
     every(name, intervalMs, job, wake = new WakeSignal()) {
-      const repeat = async (signal: AbortSignal): Promise<void> => {
-        while (!signal.aborted) {
-          await job();
-          await wake.sleep(intervalMs, signal);
-        }
-      };
-      resources.use(supervise(name, repeat, { log }));
+      repeat(name, job, (signal) => wake.sleep(intervalMs, signal));
+    },
+    whileWork(name, hasWork, job, wake = new WakeSignal(), intervalMs = SCHEDULE_INTERVAL_MS) {
+      const watched = watch.add(hasWork);
+      repeat(name, job, (signal) => watched.sleep(wake, intervalMs, signal));
     },
     onStop: (wait) => resources.defer(wait),
   };

@@ -5,7 +5,7 @@ import { type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
 import { environments, history } from '@whoosh/contracts';
-import { AdvisoryLock, type DB } from '@whoosh/db';
+import { AdvisoryLock, type DB, WorkWatch } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter, type Retention } from '@whoosh/outbox';
@@ -110,7 +110,9 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   };
   const tokens = new AgentTokens(options.jwtSecret);
   const base = { bus, clock, log, registry };
-  const writing = { ...base, writer, types, newId, agents };
+  const workWatch = new WorkWatch({ db, clock, log });
+  resources.use(supervise('work of the jobs', (signal) => workWatch.run(signal), { log }));
+  const writing = { ...base, writer, types, newId, agents, workWatch };
 
   const { cluster, signatures, keys, docker, discovery, poolSizes, kachingUrl, workFolders } = options;
   const { repositoryImages = [] } = options;

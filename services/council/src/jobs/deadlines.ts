@@ -28,11 +28,14 @@ export function deadlineJob(deps: DeadlineDependencies) {
   let checkedAt: Instant | undefined;
   return async (signal: AbortSignal): Promise<void> => {
     while (!signal.aborted) {
-      deps.metrics.setRunning(await deps.queries.countRunning());
+      const running = await deps.queries.countRunning();
+      deps.metrics.setRunning(running);
       // One time for both steps: a deadline that passes between them is judged by the next check.
       const at = deps.clock.now();
-      await extendDeadlines(deps, at, wasInterrupted(checkedAt, at, deps.settings.deadlineCheckMs));
-      await checkDeadlines(deps, at);
+      if (running.length > 0) {
+        await extendDeadlines(deps, at, wasInterrupted(checkedAt, at, deps.settings.deadlineCheckMs));
+        await checkDeadlines(deps, at);
+      }
       checkedAt = at;
       await pause(deps.settings.deadlineCheckMs, signal);
     }

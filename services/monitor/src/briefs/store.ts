@@ -1,9 +1,9 @@
 /** When each brief is due, and its plan. The monitor is the only writer of `briefs`. */
-import { type DB } from '@whoosh/db';
+import { type DB, type HasWork } from '@whoosh/db';
 import { type Plan } from '@whoosh/plans';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull, type Transaction } from 'kysely';
-import { isRowDue, reconcileWaitMs } from '../shared/due-rows.ts';
+import { type Kysely, type NotNull, type Transaction, sql } from 'kysely';
+import { isRowDue, reconcileWaitMs, isInPresentRepository } from '../shared/due-rows.ts';
 import { type DueRow } from '../shared/reconcile-due.ts';
 import { type Task } from '../tasks/domain/task.ts';
 
@@ -169,3 +169,7 @@ function storable(_key: string, value: unknown): unknown {
 function update(db: Connection, { taskId, attempt }: BriefKey) {
   return db.updateTable('briefs').where('task_id', '=', taskId).where('attempt', '=', attempt);
 }
+
+export const hasDueBriefs: HasWork = (now) =>
+  sql`exists (select from briefs where ${isRowDue('briefs.due_at', now, reconcileWaitMs('briefs.failures'))}
+    and ${isInPresentRepository('briefs.task_id')}) or exists (select from kickoffs where due_at is not null)`;

@@ -1,7 +1,7 @@
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type ChangeListener } from '../intake/change-hints.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
-import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { type Service } from '../shared/service.ts';
 import { taskType } from '../tasks/entity.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { wireCriteria } from './criteria/wiring.ts';
@@ -12,7 +12,14 @@ import { PUSH_POLL_MS_MIN, PushWatcher } from './push-watcher.ts';
 import { reconcileBrief } from './reconcile-brief.ts';
 import { wireStatus } from './status/wiring.ts';
 import { wireSteps } from './steps/wiring.ts';
-import { type DueBrief, listDue, makeRepositoryDue, reconciled, reconcileFailed } from './store.ts';
+import {
+  type DueBrief,
+  listDue,
+  makeRepositoryDue,
+  reconciled,
+  reconcileFailed,
+  hasDueBriefs,
+} from './store.ts';
 
 type Needs = Omit<PartNeeds, 'taskType' | 'reconcileNow'> & {
   readonly pollIntervalMs: number;
@@ -28,7 +35,7 @@ export interface BriefsSubject {
 }
 
 export function wireBriefs(service: Service, given: Needs): BriefsSubject {
-  const { db, clock, log, lockFor, every } = service;
+  const { db, clock, log, lockFor, every, whileWork } = service;
   const wake = new WakeSignal();
   const needs = { ...given, taskType: taskType(new TaskStore()), reconcileNow: () => wake.wake() };
   const planning = wirePlanning(service, needs);
@@ -52,7 +59,7 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
     stuck: status.showStuck,
   };
   const job = { forge: given.forge, clock, log, lock: lockFor('monitor-kickoffs') };
-  every('briefs', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
+  whileWork('briefs', hasDueBriefs, () => reconcileDue(job, reconciler), wake);
 
   const hint = async (repositoryId: string, which: 'watched' | 'all'): Promise<void> => {
     if ((await makeRepositoryDue(db, repositoryId, which, clock.now())) > 0) wake.wake();

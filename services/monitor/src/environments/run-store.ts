@@ -1,7 +1,7 @@
 import { environments } from '@whoosh/contracts';
-import { type DB, type EnvironmentRuns } from '@whoosh/db';
+import { type DB, type EnvironmentRuns, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type Selectable } from 'kysely';
+import { type Kysely, type Selectable, sql } from 'kysely';
 import { type Run, type RunWithoutReport } from './domain/run.ts';
 
 /** At most one run with these values is open. */
@@ -176,3 +176,6 @@ function fromRow(row: Pick<Selectable<EnvironmentRuns>, (typeof WITHOUT_REPORT)[
     endedAt: row.ended_at?.getTime() ?? null,
   };
 }
+
+export const hasUnreleasedRuns: HasWork = () =>
+  sql`exists (select from environment_runs where not is_released)`;

@@ -4,7 +4,7 @@ import { WakeSignal } from '@whoosh/lifecycle';
 import { type InstallSettings } from '../config.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { type SecretStore } from '../secrets/store.ts';
-import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { type Service } from '../shared/service.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { ArchiveStore } from './archive-store.ts';
 import { readRequester } from './callers.ts';
@@ -12,7 +12,7 @@ import { runSummary, runView, type RunWithoutReport } from './domain/run.ts';
 import { getRunWork, revealSecrets, submitRun, writeArchivePart } from './host-calls.ts';
 import { reconcileRuns } from './reconcile-runs.ts';
 import { requestInstall, startSetup } from './request-calls.ts';
-import { RunStore } from './run-store.ts';
+import { RunStore, hasUnreleasedRuns } from './run-store.ts';
 
 interface Needs {
   readonly forge: Forge;
@@ -27,7 +27,7 @@ interface Needs {
 /** Runs without a coding agent, and the archives of their installs. The result starts the job that deploys new runs. */
 export function wireEnvironments(service: Service, needs: Needs): () => void {
   const { forge, secrets, installs, onChecked, onTested } = needs;
-  const { bus, db, clock, every } = service;
+  const { bus, db, clock, whileWork } = service;
   const [runs, repositories, archives] = [
     new RunStore(),
     new RepositoryStore(),
@@ -70,6 +70,6 @@ export function wireEnvironments(service: Service, needs: Needs): () => void {
   });
 
   // All replicas do this without a lock, because each step changes nothing a second time.
-  every('runs', SCHEDULE_INTERVAL_MS, () => reconcileRuns({ ...deps, installMsMax: installs.msMax }), wake);
+  whileWork('runs', hasUnreleasedRuns, () => reconcileRuns({ ...deps, installMsMax: installs.msMax }), wake);
   return () => wake.wake();
 }

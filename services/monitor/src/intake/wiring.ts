@@ -14,7 +14,7 @@ import { taskType } from '../tasks/entity.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { ChangeHints, type ChangeListener } from './change-hints.ts';
 import { checkDue } from './gestures/check-due.ts';
-import { GestureCheckStore } from './gestures/check-store.ts';
+import { GestureCheckStore, hasDueGestureChecks } from './gestures/check-store.ts';
 import { GestureHints } from './gestures/gesture-hints.ts';
 import { GestureStore } from './gestures/store.ts';
 import { IssueProblems } from './issue-problems.ts';
@@ -24,7 +24,7 @@ import { endTasks } from './scan-repository.ts';
 import { Scanner } from './scanner.ts';
 import { IssueTextStore } from './triggers/issue-text-store.ts';
 import { retryTriggerChecks } from './triggers/retry-trigger-checks.ts';
-import { TriggerCheckStore } from './triggers/trigger-check-store.ts';
+import { TriggerCheckStore, hasDueTriggerChecks } from './triggers/trigger-check-store.ts';
 import { type OwnTrigger, TriggerChecker } from './triggers/trigger-checker.ts';
 import { type WriteAccess } from './triggers/write-access.ts';
 import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
@@ -60,7 +60,7 @@ export interface IntakeSubject {
 }
 
 export async function wireIntake(service: Service, needs: Needs): Promise<IntakeSubject> {
-  const { db, writer, clock, newId, log, metrics, stopping, lockFor, every, onStop } = service;
+  const { db, writer, clock, newId, log, metrics, stopping, lockFor, every, whileWork, onStop } = service;
   const { forge, access, comments, settings, ownTriggers, listeners, outbox, webhooks } = needs;
   const [tasks, repositories] = [new TaskStore(), new RepositoryStore()];
   const [issueTexts, triggerChecks] = [new IssueTextStore(), new TriggerCheckStore()];
@@ -125,7 +125,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   onStop(() => scanner.ended());
   every('scans', SCHEDULE_INTERVAL_MS, () => scanner.startDue(), scanSignal);
 
-  every('trigger checks', SCHEDULE_INTERVAL_MS, () => retryTriggerChecks({ ...reading, triggerChecks }));
+  whileWork('trigger checks', hasDueTriggerChecks, () => retryTriggerChecks({ ...reading, triggerChecks }));
   const { branchPrefix, commenting: isCommenting } = settings;
   const judging = {
     ...needs,
@@ -139,7 +139,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   };
   // Each lock holds a connection to the database, so the replica that polls also checks.
   const gestureChecks = { ...judging, taskType: taskType(tasks), lock: lockFor('monitor-poll') };
-  every('gestures', SCHEDULE_INTERVAL_MS, () => checkDue(gestureChecks), gestureSignal);
+  whileWork('gestures', hasDueGestureChecks, () => checkDue(gestureChecks), gestureSignal);
   return {
     problems,
     recordIssue: async (id, number) =>

@@ -1,5 +1,5 @@
-import { type DB, type ProviderWaits } from '@whoosh/db';
-import { type Kysely, type Selectable, type Transaction } from 'kysely';
+import { type DB, type ProviderWaits, type HasWork } from '@whoosh/db';
+import { type Kysely, type Selectable, type Transaction, sql } from 'kysely';
 import { type Wait } from './domain/wait.ts';
 
 /** One row per agent that waits. The monitor is the only writer of `provider_waits`, and changes rows only while it locks their task. */
@@ -47,3 +47,5 @@ function fromRow({ seat_id, task_id, since, until, reported_at, ...same }: Selec
     reportedAt: reported_at.getTime(),
   };
 }
+
+export const hasWaits: HasWork = () => sql`exists (select from provider_waits)`;

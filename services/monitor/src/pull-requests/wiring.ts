@@ -8,11 +8,11 @@ import { type ChangeListener } from '../intake/change-hints.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
-import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { type Service } from '../shared/service.ts';
 import { type TaskType, taskType } from '../tasks/entity.ts';
 import { stuckSetter } from '../tasks/set-stuck.ts';
 import { TaskStore } from '../tasks/store.ts';
-import { type DueAttempt, WorkStore } from '../tasks/work-store.ts';
+import { type DueAttempt, WorkStore, hasDueAttempts } from '../tasks/work-store.ts';
 import { BaseWatcher } from './ci/base-watcher.ts';
 import { CiFeedback } from './ci/ci-feedback.ts';
 import { CiReader } from './ci/ci-reader.ts';
@@ -46,7 +46,7 @@ export interface PullRequestsSubject extends ChangeListener {
 }
 
 export function wirePullRequests(service: Service, needs: Needs): PullRequestsSubject {
-  const { bus, db, writer, clock, log, lockFor, every } = service;
+  const { bus, db, writer, clock, log, lockFor, every, whileWork } = service;
   const tasks = new TaskStore();
   const work = new WorkStore();
   const readers = {
@@ -90,7 +90,7 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   };
   const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-pull-requests') };
   const wake = new WakeSignal();
-  every('pull requests', SCHEDULE_INTERVAL_MS, () => reconcileDue(job, reconciler), wake);
+  whileWork('pull requests', hasDueAttempts, () => reconcileDue(job, reconciler), wake);
   const bases = new BaseWatcher({ ...job, db, reconcileNow: () => wake.wake() });
   every('bases of pull requests', needs.pollIntervalMs, () => bases.poll());
   return {

@@ -31,3 +31,8 @@ export function reconcileWaitMs(failures: string): RawBuilder<number> {
   const count = sql.ref<number>(failures);
   return sql`case when ${count} = 0 then ${OPEN_INTERVAL_MS}::int else ${retryWaitMs(RETRY_DELAY, count)} end`;
 }
+
+/** The rows of a removed repository stay due, but no job takes them. */
+export function isInPresentRepository(taskId: string): RawBuilder<SqlBool> {
+  return sql`(select (select removed_at is null from repositories where id = tasks.repository_id) from tasks where id = ${sql.ref(taskId)})`;
+}

@@ -1,5 +1,5 @@
 import { type Bus } from '@whoosh/bus';
-import { type AdvisoryLock, type DB } from '@whoosh/db';
+import { type AdvisoryLock, type DB, type HasWork } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { type WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
@@ -7,7 +7,7 @@ import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../metrics.ts';
 
-/** Jobs that work off due rows look for them this often, even without a wake-up. */
+/** A job repeats this often while it has work. */
 export const SCHEDULE_INTERVAL_MS = 1_000;
 export const TRIM_INTERVAL_MS = 3_600_000;
 
@@ -25,6 +25,14 @@ export interface Service {
   readonly lockFor: (name: string) => AdvisoryLock;
   /** Runs a job at once, and again after each interval or wake-up. */
   readonly every: (name: string, intervalMs: number, job: () => Promise<unknown>, wake?: WakeSignal) => void;
+  /** As `every`, but the job sleeps while it has no work. */
+  readonly whileWork: (
+    name: string,
+    hasWork: HasWork,
+    job: () => Promise<unknown>,
+    wake?: WakeSignal,
+    intervalMs?: number,
+  ) => void;
   /** Stopping waits for this function, after the later jobs have ended and before the earlier locks are released. */
   readonly onStop: (wait: () => Promise<void>) => void;
 }

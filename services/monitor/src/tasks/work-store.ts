@@ -1,10 +1,10 @@
 import { type acceptance, type proof, type tasks, work as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull, type Transaction } from 'kysely';
+import { type Kysely, type NotNull, type Transaction, sql } from 'kysely';
 import { newestFeedback } from '../feedback/feedback-store.ts';
 import { type IssueContext } from './domain/issue-context.ts';
-import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
+import { reconcileWaitMs, isRowDue, isInPresentRepository } from '../shared/due-rows.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -352,3 +352,7 @@ function currentOf(db: Connection, repositoryId: string) {
     .where('task_attempts.branch', 'is not', null)
     .where('tasks.repository_id', '=', repositoryId);
 }
+
+export const hasDueAttempts: HasWork = (now) =>
+  sql`exists (select from task_attempts as work where ${isRowDue('work.due_at', now, reconcileWaitMs('work.failures'))}
+    and work.branch is not null and ${isInPresentRepository('work.task_id')})`;

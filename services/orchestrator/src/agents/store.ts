@@ -2,7 +2,15 @@ import { type Page } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
 import { type Agents, type Database } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import {
+  type Insertable,
+  type Kysely,
+  type Selectable,
+  sql,
+  type Transaction,
+  type RawBuilder,
+  type SqlBool,
+} from 'kysely';
 import { type Agent, type ReceivedClaim } from './domain/agent.ts';
 import { isAgentInRepositories } from '../deployments/in-repositories.ts';
 import { CLOCK_DIFFERENCE_MS_MAX } from '../time/domain/limits.ts';
@@ -343,4 +351,10 @@ function toRow(agent: Agent): Insertable<Agents> {
     created_at: toDate(agent.createdAt),
     updated_at: toDate(agent.updatedAt),
   };
+}
+
+/** Whether `silentSince` finds an agent that is online or stale. */
+export function hasSilentAgents(since: Instant): RawBuilder<SqlBool> {
+  return sql`exists (select from agents where removed_at is null and source <> 'profile' and status in ('online', 'stale')
+    and coalesce(last_seen, created_at) <= ${new Date(since)}::timestamptz)`;
 }

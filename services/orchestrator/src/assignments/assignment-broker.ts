@@ -1,5 +1,5 @@
 import { type Bus } from '@whoosh/bus';
-import { isUniqueViolation } from '@whoosh/db';
+import { isUniqueViolation, type WatchedJob, type WorkWatch } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
@@ -9,7 +9,7 @@ import { type BrokerInput, brokerInputs } from './domain/broker.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { LastWaits } from './last-waits.ts';
-import { type AssignmentStore } from './store.ts';
+import { type AssignmentStore, hasOpenAssignments } from './store.ts';
 
 export interface AssignmentBrokerOptions {
   readonly bus: Bus;
@@ -18,6 +18,7 @@ export interface AssignmentBrokerOptions {
   readonly writer: EntityWriter;
   readonly types: EntityTypes<'assignment'>;
   readonly clock: Clock;
+  readonly workWatch: WorkWatch;
   readonly beatMs: () => number | undefined;
   readonly log: Log;
   /** Whether this process holds the lock of the job. */
@@ -34,9 +35,11 @@ export class AssignmentBroker {
   readonly #options: AssignmentBrokerOptions;
   readonly #wakeSignal = new WakeSignal();
   readonly #lastWaits: LastWaits;
+  readonly #watched: WatchedJob;
 
   constructor(options: AssignmentBrokerOptions) {
     this.#options = options;
+    this.#watched = options.workWatch.add(hasOpenAssignments);
     this.#lastWaits = new LastWaits(options.bus);
   }
 
@@ -53,7 +56,7 @@ export class AssignmentBroker {
       } catch (cause) {
         log.error({ err: cause }, 'assignments not brokered');
       }
-      await this.#wakeSignal.sleep(INTERVAL_MS, signal);
+      await this.#watched.sleep(this.#wakeSignal, INTERVAL_MS, signal);
     }
   }
 

@@ -1,6 +1,6 @@
 import { type Page } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { type Assignments, type Database } from '@whoosh/db';
+import { type Assignments, type Database, type HasWork } from '@whoosh/db';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type AssignedSeat, type Assignment } from './domain/assignment.ts';
 import { toDate, toInstant } from '../time/convert.ts';
@@ -152,3 +152,6 @@ function toRow(assignment: Assignment): Insertable<Assignments> {
     updated_at: toDate(assignment.updatedAt),
   };
 }
+
+export const hasOpenAssignments: HasWork = () =>
+  sql`exists (select from assignments where status in ('waiting', 'offered', 'accepted'))`;

@@ -1,6 +1,6 @@
 import { type Page } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { type Database, type Deployments } from '@whoosh/db';
+import { type Database, type Deployments, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type Agent } from '../agents/domain/agent.ts';
@@ -232,3 +232,6 @@ function toRow(deployment: Deployment): Insertable<Deployments> {
     updated_at: toDate(deployment.updatedAt),
   };
 }
+
+export const hasUnfinishedDeployments: HasWork = () =>
+  sql`exists (select from deployments where status <> 'removed')`;

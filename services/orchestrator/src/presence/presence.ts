@@ -1,4 +1,5 @@
 import { agents as contract, type claimedWork } from '@whoosh/contracts';
+import { type WatchedJob, type WorkWatch } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { pause, Semaphore } from '@whoosh/lifecycle';
 import { type Clock, type Instant, LogThrottle } from '@whoosh/stdx';
@@ -19,7 +20,7 @@ import { changeDeployment } from '../deployments/entity.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type PresenceMetrics } from './metrics.ts';
 import { withoutFiles } from './status-claim.ts';
-import { type AgentStore } from '../agents/store.ts';
+import { type AgentStore, hasSilentAgents } from '../agents/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 import { type TimeGaps } from '../time/time-gaps.ts';
 
@@ -30,6 +31,7 @@ export interface PresenceOptions {
   readonly types: EntityTypes<'agent' | 'deployment'>;
   readonly clock: Clock;
   readonly timeGaps: Pick<TimeGaps, 'hasNew'>;
+  readonly workWatch: WorkWatch;
   readonly metrics: PresenceMetrics;
   readonly log: Log;
   /** Length of a beat. Undefined without a beat. */
@@ -41,6 +43,8 @@ export interface PresenceOptions {
 }
 
 const CHECK_INTERVAL_MS = 500;
+/** Only a claim makes a deployment healthy, so the check goes on for this long after the last one. */
+const HEARD_MS = 10_000;
 const SAVE_INTERVAL_MS = 5_000;
 /** Per check. Many small statements delay other transactions less than a large one every 5 s. */
 const SAVED_PER_CHECK_MAX = 2_000;
@@ -77,11 +81,17 @@ export class Presence {
   /** Attempts left to read the missed claims; 0 when they have been read. */
   #missedAttempts = MISSED_ATTEMPTS_MAX;
   #refreshedAt: Instant;
+  readonly #silence: WatchedJob;
+  /** When a known agent was last heard, on the monotonic clock. */
+  #heardAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: PresenceOptions) {
     this.#options = options;
     this.#receivingSince = options.clock.now();
     this.#refreshedAt = this.#receivingSince;
+    this.#silence = options.workWatch.add((now) =>
+      hasSilentAgents(now - limitMs(contract.STALE_AFTER, options.beatMs())),
+    );
   }
 
   /** An agent was stored: from now on its claims count. */
@@ -95,6 +105,7 @@ export class Presence {
     const claim = withoutFiles(received);
     const result = this.#tracked.receive(agentId, claim);
     if (result === 'kept' || result === 'changes') this.#files.receive(agentId, claim, received.files);
+    if (result !== 'unknown') this.#heardAtMs = performance.now();
     if (result === 'unknown') this.#unknown.receive(agentId, claim);
     else if (result === 'changes') this.#storeChange(agentId, claim);
   }
@@ -130,7 +141,7 @@ export class Presence {
       if (!isConnected()) this.#awaitClaims();
       else if (this.#missedAttempts > 0) await this.#readMissedClaims(now);
       await this.#lookUpUnknown(now);
-      await this.#markHealthy();
+      if (performance.now() - this.#heardAtMs < HEARD_MS) await this.#markHealthy();
       await this.saveLastSeen(SAVE_INTERVAL_MS, SAVED_PER_CHECK_MAX);
       if (now - this.#refreshedAt >= SAVE_INTERVAL_MS) await this.#refresh();
       await this.#markSilent(now, 'offline');
@@ -166,6 +177,7 @@ export class Presence {
     const { agents, clock } = this.#options;
     const since = this.#refreshedAt;
     this.#refreshedAt = clock.now();
+    if (this.#tracked.size === 0) return;
     // Twice the interval: a transaction of another replica may commit after the time it stores.
     for (const agent of await agents.changedSince(since - SAVE_INTERVAL_MS)) {
       if (this.#tracked.get(agent.agentId) !== undefined) this.#tracked.set(agent);
@@ -187,6 +199,7 @@ export class Presence {
         const since = Math.max(lastSeen ?? 0, updatedAt, now - MISSED_MS_MAX);
         for (const claim of await missedClaims(agentId, since)) {
           this.#tracked.receive(agentId, claim);
+          this.#heardAtMs = performance.now();
           await this.#applyClaim(agentId, claim);
         }
       }
@@ -222,7 +235,7 @@ export class Presence {
   async #markSilent(now: Instant, level: 'stale' | 'offline'): Promise<void> {
     const { agents, beatMs } = this.#options;
     const afterMs = limitMs(level === 'stale' ? contract.STALE_AFTER : contract.OFFLINE_AFTER, beatMs());
-    if (now - this.#receivingSince < afterMs) return;
+    if (!this.#silence.hasWork || now - this.#receivingSince < afterMs) return;
     const since = now - afterMs;
     const statuses: Agent['status'][] = level === 'stale' ? ['online'] : ['online', 'stale'];
     for (const agentId of await agents.silentSince(statuses, since, SILENT_AGENTS_MAX)) {

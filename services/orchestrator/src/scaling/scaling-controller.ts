@@ -1,3 +1,4 @@
+import { type WatchedJob } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
@@ -18,6 +19,7 @@ export interface ScalingControllerOptions {
   readonly gates: HealthGates;
   readonly pool: Pool;
   readonly clock: Clock;
+  readonly watched: WatchedJob;
   readonly beatMs: () => number | undefined;
   readonly log: Log;
   /** Whether this process holds the lock of the job. */
@@ -57,7 +59,7 @@ export class ScalingController {
       } catch (cause) {
         log.error({ err: cause }, 'scaling operations not continued');
       }
-      await this.#wakeSignal.sleep(INTERVAL_MS, signal);
+      await this.#options.watched.sleep(this.#wakeSignal, INTERVAL_MS, signal);
     }
   }
 

@@ -1,16 +1,18 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { type Bus } from '@whoosh/bus';
+import { type WorkWatch } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { supervise } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
+import { sql } from 'kysely';
 import { type EntityTypes } from '../entities.ts';
 import { ScalingController } from './scaling-controller.ts';
 import { type AgentRuntime } from '../runtime/agent-runtime.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
-import { type ScalingStore } from './store.ts';
+import { hasScalingWork, type ScalingStore } from './store.ts';
 import { HealthGates } from './health-gates.ts';
 import { Pool } from './pool.ts';
 import { ScalingOperations } from './scaling-operations.ts';
@@ -33,6 +35,7 @@ export interface ScalingOptions {
   readonly clock: Clock;
   readonly newId: () => string;
   readonly log: Log;
+  readonly workWatch: WorkWatch;
   readonly hasLock: () => Promise<boolean>;
   /** Deployments have changed. */
   readonly onDeployments: () => void;
@@ -46,7 +49,9 @@ export function startScaling(options: ScalingOptions): AsyncDisposable {
   const gates = new HealthGates({ ...options, kachingUrl });
   const pool = new Pool({ ...options, sizes: profile === undefined ? new Map() : poolSizes, operations });
   const parts = { ...options, profile, operations, gates, pool };
-  const controller = new ScalingController({ ...parts, onChanged: onDeployments });
+  // A pool with a size has work as soon as an agent is missing.
+  const watched = options.workWatch.add(poolSizes.size > 0 ? () => sql`true` : hasScalingWork);
+  const controller = new ScalingController({ ...parts, watched, onChanged: onDeployments });
   const onChanged = () => {
     controller.wake();
     onDeployments();

@@ -1,6 +1,6 @@
 import { type Page } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
-import { type Database, type ScalingOperations, type ScalingWaves } from '@whoosh/db';
+import { type Database, type ScalingOperations, type ScalingWaves, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type Gate } from './domain/gates.ts';
@@ -178,3 +178,8 @@ function waveRow(operationId: string, wave: Wave): Insertable<ScalingWaves> {
     ended_at: toDate(wave.endedAt),
   };
 }
+
+/** An operation goes on, or the pool has agents. */
+export const hasScalingWork: HasWork =
+  () => sql`exists (select from scaling_operations where status in ('running', 'held'))
+    or exists (select from deployments where status <> 'removed' and owner_kind = 'pool')`;

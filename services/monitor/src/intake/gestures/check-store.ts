@@ -1,4 +1,4 @@
-import { type DB } from '@whoosh/db';
+import { type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { isRowDue, reconcileWaitMs } from '../../shared/due-rows.ts';
@@ -90,3 +90,6 @@ export class GestureCheckStore {
       .where('number', '=', number);
   }
 }
+
+export const hasDueGestureChecks: HasWork = (now) =>
+  sql`exists (select from gesture_checks where ${isRowDue('due_at', now, reconcileWaitMs('failures'))})`;

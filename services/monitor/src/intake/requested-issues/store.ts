@@ -1,4 +1,4 @@
-import { type DB } from '@whoosh/db';
+import { type DB, type HasWork } from '@whoosh/db';
 import { type Backoff, type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type RequestedIssue, type RequestedKind } from './domain/requested-issue.ts';
@@ -165,3 +165,6 @@ function toRequest(row: Selectable<DB['requested_issues']>): StoredRequest {
     isLabelled: row.labelled_at !== null,
   };
 }
+
+export const hasDueRequests: HasWork = (now) =>
+  sql`exists (select from requested_issues where ${isDue(now)})`;

@@ -1,20 +1,20 @@
 import { repositories as contract } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
 import { RepositoryStore } from '../../repositories/store.ts';
-import { SCHEDULE_INTERVAL_MS, type Service } from '../../shared/service.ts';
+import { type Service } from '../../shared/service.ts';
 import { type OwnTrigger } from '../triggers/trigger-checker.ts';
 import { continueRequestedIssues } from './continue-requested-issues.ts';
 import { createRequestedIssue } from './create-issue-call.ts';
 import { isRequestTrigger } from './domain/requested-issue.ts';
-import { RequestedIssueStore } from './store.ts';
+import { RequestedIssueStore, hasDueRequests } from './store.ts';
 
 /** Returns the rule that accepts the labels of the issues that it creates. */
 export function wireRequestedIssues(service: Service, forge: Forge): OwnTrigger {
-  const { bus, db, writer, clock, newId, log, every } = service;
+  const { bus, db, writer, clock, newId, log, whileWork } = service;
   const requestedIssues = new RequestedIssueStore();
   const deps = { db, clock, forge, requestedIssues, repositories: new RepositoryStore() };
   bus.serve(contract.createIssue, createRequestedIssue({ ...deps, writer, newId }));
-  every('requested issues', SCHEDULE_INTERVAL_MS, () => continueRequestedIssues({ ...deps, log }));
+  whileWork('requested issues', hasDueRequests, () => continueRequestedIssues({ ...deps, log }));
   return async (repositoryId, content, user) =>
     isRequestTrigger(content, user, await requestedIssues.ofIssue(db, repositoryId, content.number ?? 0));
 }

@@ -1,5 +1,5 @@
 import { sql, type Kysely } from 'kysely';
-import { type DB } from '@whoosh/db';
+import { type DB, type HasWork } from '@whoosh/db';
 import { type Backoff, type Instant } from '@whoosh/stdx';
 import { isRowDue, retryWaitMs, timeAfter } from '../../shared/due-rows.ts';
 
@@ -84,3 +84,6 @@ export class TriggerCheckStore {
     );
   }
 }
+
+export const hasDueTriggerChecks: HasWork = (now) =>
+  sql`exists (select from order_checks where ${isRowDue('retry_at', now, retryWaitMs(RETRY, sql`failures`))})`;
