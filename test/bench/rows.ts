@@ -13,6 +13,7 @@ import { frozenLeader } from './backbeat/frozen-leader-row.ts';
 import { driverJitter } from './backbeat/jitter-row.ts';
 import { memory } from './backbeat/memory-row.ts';
 import { takeOver } from './backbeat/take-over-row.ts';
+import { idleCost } from './footprint/idle-row.ts';
 import { coldStart, install } from './footprint/start-rows.ts';
 import { besideAgents } from './intake/agents-row.ts';
 import { taskToTeam, webhookToCouncil } from './intake/council-row.ts';
@@ -49,6 +50,7 @@ export const ROWS: readonly Row[] = [
   // Start and idle
   coldStart,
   install,
+  idleCost,
 
   // The beat
   takeOver,

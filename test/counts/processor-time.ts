@@ -26,11 +26,25 @@ function readProcess(pid: number): Process[] {
   return [{ pid, parent: fields[1] ?? 0, seconds: ticks / TICKS_PER_SECOND }];
 }
 
-/** Seconds by name, with all that each process has started. A process with several names counts for the first one. */
-export function processorSeconds(pids: Readonly<Record<string, number>>): Map<string, number> {
-  const all = readdirSync('/proc')
+function readProcesses(): Process[] {
+  return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((name) => readProcess(Number(name)));
+}
+
+/** The pids of a process and of all that it has started. */
+export function processTree(root: number): number[] {
+  const all = readProcesses();
+  const tree = (pid: number): number[] => [
+    pid,
+    ...all.filter(({ parent }) => parent === pid).flatMap((child) => tree(child.pid)),
+  ];
+  return tree(root);
+}
+
+/** Seconds by name, with all that each process has started. A process with several names counts for the first one. */
+export function processorSeconds(pids: Readonly<Record<string, number>>): Map<string, number> {
+  const all = readProcesses();
   const named = new Set(Object.values(pids));
   const tree = ({ pid, seconds }: Process): number =>
     all

@@ -1,0 +1,67 @@
+import { readFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
+import { processorSeconds, processTree } from '../../counts/processor-time.ts';
+import { addRepository } from '../../main-workflow/main-workflow.ts';
+import { startRelease } from '../release.ts';
+import { IS_SHORT, type Row, scaled } from '../row.ts';
+import { type CommandOptions, type StartedCommand, startUp } from '../systems/start-command.ts';
+import { startTeamGitea } from '../systems/team-gitea.ts';
+
+const SETTLE_SECONDS = scaled(40, 0);
+const IDLE_SECONDS = scaled(50, 1);
+const KIB_PER_MB = 1_024;
+
+type IdleCost = Readonly<Record<'core_percent' | 'pss_mb' | 'rss_mb' | 'processes', number>>;
+
+export const idleCost: Row = {
+  name: 'M15',
+  subject: 'footprint',
+  method:
+    `\`whoosh up\` and the release's \`make run-dev\` each watch one repository of a real Gitea, without simulated agents. After ${SETTLE_SECONDS} s, the processor time of ${IDLE_SECONDS} s is counted, and then the memory. ` +
+    'All processes count, also NATS, PostgreSQL, the launcher and a spare agent host; Gitea counts on neither side. PSS counts a shared page once, and RSS once for each process that uses it.',
+  async measure() {
+    // Two systems at once would share pages, but the short form judges no figure.
+    const [own, release] = IS_SHORT
+      ? await Promise.all([measureIdle(startUp), measureIdle(startRelease)])
+      : [await measureIdle(startUp), await measureIdle(startRelease)];
+    const line = (what: string, name: keyof IdleCost, unit: string, ratioMax: number) => ({
+      what,
+      figure: own[name],
+      unit,
+      baseline: { what: 'the release', figure: release[name] },
+      aim: { ratioMax },
+    });
+    return {
+      lines: [
+        line('idle, processor time', 'core_percent', '% of a core', 0.1),
+        line('idle, memory (PSS)', 'pss_mb', 'MB', 0.4),
+        line('idle, memory (RSS)', 'rss_mb', 'MB', 0.4),
+      ],
+      figures: own,
+      baseline: release,
+    };
+  },
+};
+
+async function measureIdle(start: (options: CommandOptions) => Promise<StartedCommand>): Promise<IdleCost> {
+  await using gitea = await startTeamGitea();
+  await using whoosh = await start({ gitea });
+  await addRepository(whoosh);
+  await delay(SETTLE_SECONDS * 1_000);
+  const usedSeconds = (): number => processorSeconds({ all: whoosh.pid }).get('all') ?? Number.NaN;
+  const [before, startedMs] = [usedSeconds(), performance.now()];
+  await delay(IDLE_SECONDS * 1_000);
+  const share = (usedSeconds() - before) / ((performance.now() - startedMs) / 1_000);
+  // A process can end between the listing and the reading.
+  const reports = await Promise.all(
+    processTree(whoosh.pid).map((pid) => readFile(`/proc/${pid}/smaps_rollup`, 'utf8').catch(() => '')),
+  );
+  const megabytes = (field: RegExp): number =>
+    Math.round(reports.reduce((sum, text) => sum + Number(field.exec(text)?.[1] ?? 0), 0) / KIB_PER_MB);
+  return {
+    core_percent: Math.round(share * 10_000) / 100,
+    pss_mb: megabytes(/^Pss:\s+(\d+)/m),
+    rss_mb: megabytes(/^Rss:\s+(\d+)/m),
+    processes: reports.length,
+  };
+}
