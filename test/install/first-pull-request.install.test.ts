@@ -146,6 +146,15 @@ describe('from the tarball', () => {
     expect((await running).stdout).toMatch(/^beat \d+, \w+\nboth claims are stored\n$/);
   });
 
+  test('the services share one process, which returns after a crash', async () => {
+    const readPids = async () => (JSON.parse(await readFile(devFile(), 'utf8')) as DevFile).pids;
+    const { monitor = Number.NaN, gateway } = await readPids();
+    expect(gateway).toBe(monitor);
+    process.kill(monitor, 'SIGKILL');
+    await expect.poll(async () => (await readPids())['monitor'], { timeout: 120_000 }).not.toBe(monitor);
+    expect(await whoosh('ps')).toMatch(/^monitor +\d+ +ready/m);
+  });
+
   test('the task is back after backup, loss of the data, and restore', async () => {
     expect(await whoosh('logs', 'monitor', '--tail', '1000')).toContain('service started');
     const data = dirname(devFile());

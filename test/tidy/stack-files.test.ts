@@ -155,7 +155,10 @@ const DECIDED_BY_THE_STACK: readonly (readonly [RegExp, string])[] = [
   [/_PREVIOUS$/, '`make stack-deploy` adds the second value of a secret while it changes'],
   [/ WHOOSH_ROLES_FILES$/, '`make stack-deploy` passes on their content as WHOOSH_ROLES'],
   [/_ADMIN_(?:HOST|PORT|PORTS_FILE)$/, 'the health checks and Prometheus use the ports of the images'],
-  [/ (?:NATS_URL|NATS_USER|\w*NATS_CREDENTIALS|BACKBEAT_NATS|\w+_NATS_URL)$/, 'NATS is a part of the stack'],
+  [
+    / (?:NATS_URL|NATS_USER|NATS_PING_INTERVAL|\w*NATS_CREDENTIALS|BACKBEAT_NATS|\w+_NATS_URL)$/,
+    'NATS is a part of the stack',
+  ],
   [/ (?:BACKBEAT_NODE|BACKBEAT_RAFT_\w+)$/, 'the pulses are a part of the stack'],
   [/ (?:DOCKER_HOST|WHOOSH_DOCKER_(?:HOST|NETWORK|PROXY_\w+))$/, 'docker-proxy is a part of the stack'],
   [/ WHOOSH_(?:EGRESS_(?:HOST|PORT)|AGENT_PROXY)$/, 'egress is a part of the stack'],

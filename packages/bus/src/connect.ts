@@ -23,6 +23,8 @@ export interface BusOptions {
   /** Identifies this process among the replicas. */
   readonly instance?: string;
   readonly profile: 'beat' | 'service' | 'agent';
+  /** Replaces the interval of the profile. */
+  readonly pingIntervalMs?: number | undefined;
   /** The largest message of this process. A lower limit of the server is logged. Default: the largest message of all contracts. */
   readonly payloadBytesMax?: number;
   /** The disk space of all streams together. The default is small on a server without a cluster. */
@@ -73,6 +75,7 @@ export async function openConnection(options: BusOptions): Promise<NatsConnectio
     servers,
     how: {
       ...PROFILES[profile],
+      pingInterval: options.pingIntervalMs ?? PROFILES[profile].pingInterval,
       name: instance === undefined ? service : `${service} ${instance}`,
       maxReconnectAttempts: -1,
       // An operator may replace credentials while the process runs. Without this, the client gives up.

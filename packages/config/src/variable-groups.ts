@@ -1,6 +1,15 @@
 import * as z from 'zod';
 import { certificates, databaseHost, databaseUrl, SSL_MODES } from './database-address.ts';
-import { duration, flag, integer, number, port, requiredInteger, secret } from './variable-types.ts';
+import {
+  duration,
+  flag,
+  integer,
+  number,
+  optionalDuration,
+  port,
+  requiredInteger,
+  secret,
+} from './variable-types.ts';
 
 /** When two variables have one meaning, the specific one is optional here and has priority in `resolve.ts`. */
 const url = () => z.string().min(1);
@@ -24,6 +33,8 @@ export const natsEnv = {
   /** Tried too, while the password changes. */
   NATS_PASSWORD_PREVIOUS: secret().optional(),
   NATS_CREDENTIALS: natsCredentials().optional(),
+  /** Without it, each kind of connection has its own interval. */
+  NATS_PING_INTERVAL: optionalDuration(10),
   /** The same for all services: signs the identity of a caller. */
   WHOOSH_CALL_SECRET: secret({ lengthMin: 32 }).optional(),
   /** Accepted too, while the secret changes. */

@@ -21,6 +21,10 @@ const millis = z.string().transform((text, context) => {
 /** A time span such as `30s`, `5m` or `24h`, in milliseconds. */
 export const duration = (byDefault: string) => millis.prefault(byDefault);
 
+/** A time span of at least `minMs` that may be missing. */
+export const optionalDuration = (minMs: number) =>
+  millis.refine((ms) => ms >= minMs, `must be at least ${minMs}ms`).optional();
+
 const switches = new WeakSet<object>();
 
 /** Whether a variable is on or off. Then its flag needs no value. */

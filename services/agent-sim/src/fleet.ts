@@ -67,7 +67,11 @@ async function joinFleet({ env, log, readiness, resources }: ServiceContext<Env>
       readiness,
       signer: signerOf(env),
       signatures: signaturePolicy(env),
-      natsOptions: { ...FLEET_PROFILE, ...loginOptions(natsAuth(env)) },
+      natsOptions: {
+        ...FLEET_PROFILE,
+        pingInterval: env.NATS_PING_INTERVAL ?? FLEET_PROFILE.pingInterval,
+        ...loginOptions(natsAuth(env)),
+      },
     }),
   );
 }

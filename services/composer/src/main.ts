@@ -26,6 +26,7 @@ await runService({
       await connectBus({
         servers: natsServers(env),
         callSecrets: callSecrets(env),
+        pingIntervalMs: env.NATS_PING_INTERVAL,
         service: 'composer',
         instance,
         profile: 'service',

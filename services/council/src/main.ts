@@ -24,6 +24,7 @@ await runService({
       await connectBus({
         servers: natsServers(env),
         callSecrets: callSecrets(env),
+        pingIntervalMs: env.NATS_PING_INTERVAL,
         service: 'council',
         instance,
         profile: 'service',

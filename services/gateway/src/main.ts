@@ -31,6 +31,7 @@ await runService({
       await connectBus({
         servers: natsServers(env),
         callSecrets: callSecrets(env),
+        pingIntervalMs: env.NATS_PING_INTERVAL,
         service: 'gateway',
         instance,
         profile: 'service',

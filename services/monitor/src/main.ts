@@ -18,6 +18,7 @@ await runService({
       await connectBus({
         servers: natsServers(env),
         callSecrets: callSecrets(env),
+        pingIntervalMs: env.NATS_PING_INTERVAL,
         service: 'monitor',
         instance,
         profile: 'service',

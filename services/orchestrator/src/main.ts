@@ -39,6 +39,7 @@ await runService({
     const connection = {
       servers: natsServers(env),
       callSecrets: callSecrets(env),
+      pingIntervalMs: env.NATS_PING_INTERVAL,
       auth: natsAuth(env),
       profile: 'service',
     } as const;

@@ -121,6 +121,7 @@ export function driverSettings(env: PulseEnv, version: string): DriverSettings {
       .split(',')
       .map((server) => server.trim())
       .filter((server) => server !== ''),
+    natsPingMs: env.NATS_PING_INTERVAL,
     natsAuth: auth && {
       user: auth.user,
       password: auth.password?.reveal(),

@@ -19,7 +19,7 @@ await runService({
   service: 'pulse',
   env: PulseEnv,
   check: pulseProblems,
-  start: async ({ env, log, registry, resources, readiness, admin, instance, version, stopping }) => {
+  start: async ({ env, log, registry, resources, readiness, admin, instance, version, stopping, crash }) => {
     const startedAtMs = performance.now();
     const settings = driverSettings(env, version);
     const { cluster, node, natsServers } = settings;
@@ -37,10 +37,9 @@ await runService({
       leaders.handle(event);
       refusals.handle(event, performance.now());
     };
-    const driver = await BeatDriverThread.start(settings, onEvent, (failure) => {
-      log.fatal({ err: failure }, 'beat driver stopped');
-      process.exit(1);
-    });
+    const driver = await BeatDriverThread.start(settings, onEvent, (failure) =>
+      crash('beat driver stopped', failure),
+    );
     resources.use(driver);
     const slo = () => metrics.objectives.met(performance.now());
     const tokens = [env.BACKBEAT_ADMIN_TOKEN, env.BACKBEAT_ADMIN_TOKEN_PREVIOUS]
@@ -67,6 +66,7 @@ await runService({
     const bus = await connectBus({
       servers: natsServers,
       callSecrets: callSecrets(env),
+      pingIntervalMs: env.NATS_PING_INTERVAL,
       service: 'pulse',
       instance,
       profile: 'beat',

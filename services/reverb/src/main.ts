@@ -27,6 +27,7 @@ await runService({
     const options = {
       servers: natsServers(env),
       callSecrets: callSecrets(env),
+      pingIntervalMs: env.NATS_PING_INTERVAL,
       service: 'reverb',
       instance,
       profile: 'beat',

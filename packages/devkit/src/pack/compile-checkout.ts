@@ -4,7 +4,11 @@ import { join } from 'node:path';
 import { repositoryRoot } from '@whoosh/launcher/paths';
 import { bundlePrograms } from './bundle-programs.ts';
 
-const PROGRAMS = ['packages/{db,setup}/src/main.ts', 'services/*/src/main.ts'];
+const PROGRAMS = [
+  'packages/{db,setup}/src/main.ts',
+  'packages/launcher/src/run/services-main.ts',
+  'services/*/src/main.ts',
+];
 
 /** The build has only code. It reads all other files from the checkout. */
 export async function compileCheckout(folder: string): Promise<void> {

@@ -13,8 +13,11 @@ const probeTimeoutMs = 2_000;
 export async function ps(options: Options): Promise<void> {
   const { directory } = await requireRunning(options);
   const [state, file] = [await readRunState(runStateFile(directory)), await readRunningDevFile(directory)];
+  const entries = (state?.processes ?? []).flatMap((entry) =>
+    (entry.services ?? [entry.name]).map((name) => ({ ...entry, name })),
+  );
   const processes = await Promise.all(
-    (state?.processes ?? []).map(async (entry) => {
+    entries.map(async (entry) => {
       const admin = file?.admin[entry.name];
       const verdict = (await isRunning(entry)) ? await probe(admin) : 'gone';
       return { name: entry.name, pid: entry.pid, state: verdict, admin };

@@ -112,7 +112,7 @@ function requireAdded(isAdded: boolean): void {
 }
 
 async function demo(home: Home): Promise<void> {
-  process.exit((await runDemo(settingsOf(home))) ? 0 : 1);
+  process.exit((await runDemo(settingsOf(home, true))) ? 0 : 1);
 }
 
 async function runDev(home: Home): Promise<void> {

@@ -12,12 +12,19 @@ export class BoundedLog {
   #tail = '';
 
   /** Starts a new file. Renames the file of the previous run to `<path>.1`. */
-  constructor(path: string, bytesMax: number = bytesMaxDefault) {
+  constructor(path: string, bytesMax: number = bytesMaxDefault, resumes = false) {
     this.path = path;
     this.#bytesMax = bytesMax;
     mkdirSync(dirname(path), { recursive: true });
-    if (statSync(path, { throwIfNoEntry: false }) !== undefined) renameSync(path, `${path}.1`);
+    const size = statSync(path, { throwIfNoEntry: false })?.size;
+    if (resumes) this.#bytes = size ?? 0;
+    else if (size !== undefined) renameSync(path, `${path}.1`);
     this.#file = openSync(path, 'a', 0o600);
+  }
+
+  /** Continues the file of this run. */
+  static resume(path: string): BoundedLog {
+    return new BoundedLog(path, bytesMaxDefault, true);
   }
 
   write(chunk: Buffer): void {

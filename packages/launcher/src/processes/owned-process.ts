@@ -14,6 +14,8 @@ export interface OwnedProcessOptions {
   readonly gid?: number;
   /** The signal that stops the program. */
   readonly stopSignal?: NodeJS.Signals;
+  /** The program reads this text from its standard input. */
+  readonly input?: string;
   /** Receives the program's output. */
   readonly onOutput?: (chunk: Buffer) => void;
 }
@@ -38,18 +40,20 @@ export class OwnedProcess {
   }
 
   static async start(options: OwnedProcessOptions): Promise<OwnedProcess> {
-    const { file, args, env = process.env, cwd, uid, gid, stopSignal = 'SIGTERM', onOutput } = options;
+    const { file, args, env = process.env, cwd, uid, gid, stopSignal = 'SIGTERM', input, onOutput } = options;
     const child = spawn(file, args, {
       env,
       detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
       ...(cwd === undefined ? {} : { cwd }),
       ...(uid === undefined ? {} : { uid }),
       ...(gid === undefined ? {} : { gid }),
     });
     const read = onOutput ?? ((): void => {});
-    child.stdout.on('data', read);
-    child.stderr.on('data', read);
+    child.stdout?.on('data', read);
+    child.stderr?.on('data', read);
+    // A program that ends without reading is reported by its exit.
+    child.stdin?.on('error', () => {}).end(input);
     // Stop the processes that the program started in its group: nobody else stops them.
     child.once('exit', () => signalGroup(child.pid, 'SIGKILL'));
     const exited: OwnedProcess['exited'] = new Promise((done) => {

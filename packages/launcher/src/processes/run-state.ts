@@ -11,6 +11,8 @@ export interface RunState {
   readonly supervisor: ProcessIdentity;
   readonly processes: readonly (ProcessIdentity & {
     readonly name: string;
+    /** The services in this process, when it has several. */
+    readonly services?: readonly string[];
     readonly signal: NodeJS.Signals;
   })[];
 }

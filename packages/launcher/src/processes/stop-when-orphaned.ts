@@ -12,12 +12,21 @@ export interface ReapedProcess extends ProcessIdentity {
   readonly signal: NodeJS.Signals;
 }
 
-export type ReaperMessage =
-  | { readonly add: ReapedProcess }
-  | { readonly remove: number }
-  /** A folder with the files of running agents. The reaper stops these agents too. */
-  | { readonly agents: string };
+/** What the reaper stops. */
+export interface Orphans {
+  readonly processes: readonly ReapedProcess[];
+  /** Folders with the files of running agents. */
+  readonly agents: readonly string[];
+}
 
+/**
+ * A shell waits for the end of this process, because it needs 1 MB where Node needs 50. It keeps the last complete line, and starts the
+ * reaper with it. Ctrl-C in a terminal must not end it. After an orderly stop the line is empty.
+ */
+const WAIT_SCRIPT = `trap '' INT TERM HUP; last=; while read -r line; do last=$line; done; [ -z "$last" ] || exec "$0" "$1" "$last"`;
+
+const guarded = new Map<number, ReapedProcess>();
+const agentDirectories = new Set<string>();
 let reaper: ChildProcess | undefined;
 
 /**
@@ -33,23 +42,30 @@ export async function stopWhenOrphaned(
   const identity = await identityOf(pid);
   // The child has already ended. The caller reports the reason when it waits for the child to be ready.
   if (identity === undefined) return { pid, started: 'gone' };
-  sendToReaper({ add: { ...identity, signal } });
-  child.once('exit', () => sendToReaper({ remove: pid }));
+  guarded.set(pid, { ...identity, signal });
+  tellReaper();
+  child.once('exit', () => {
+    guarded.delete(pid);
+    tellReaper();
+  });
   return identity;
 }
 
 /** Stops the agents whose files are in this folder, too. */
 export function stopAgentsWhenOrphaned(directory: string): void {
-  sendToReaper({ agents: directory });
+  agentDirectories.add(directory);
+  tellReaper();
 }
 
-function sendToReaper(line: ReaperMessage): void {
+function tellReaper(): void {
+  const orphans: Orphans = { processes: [...guarded.values()], agents: [...agentDirectories] };
   reaper ??= startReaper();
-  reaper.stdin?.write(`${JSON.stringify(line)}\n`);
+  reaper.stdin?.write(`${guarded.size === 0 ? '' : JSON.stringify(orphans)}\n`);
 }
 
 function startReaper(): ChildProcess {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'orphan-reaper.ts')], {
+  const program = join(import.meta.dirname, 'orphan-reaper.ts');
+  const child = spawn('/bin/sh', ['-c', WAIT_SCRIPT, process.execPath, program], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });

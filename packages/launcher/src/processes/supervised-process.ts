@@ -13,14 +13,20 @@ const logLinesShown = 12;
 
 export interface ProcessSpec {
   readonly name: string;
+  /** The services in this process, when it has several. Each writes a log of its own. */
+  readonly services?: readonly string[];
   /** Node runs a TypeScript or JavaScript file. Other files are started directly. */
   readonly file: string;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
+  /** The program reads this text from its standard input, at each start. */
+  readonly input?: string;
   readonly cwd?: string;
   readonly uid?: number;
   readonly gid?: number;
   readonly stopSignal?: NodeJS.Signals;
+  /** The time for an orderly stop, in place of the supervisor's default. */
+  readonly graceMs?: number;
   /** Returns true when the process is ready, otherwise the reason. Called again until it returns true. */
   readonly ready?: (pid: number) => Promise<true | string>;
   readonly readyTimeoutMs?: number;
@@ -100,13 +106,14 @@ export class SupervisedProcess {
   }
 
   async #spawn(): Promise<OwnedProcess> {
-    const { file, args = [], env, cwd, uid, gid, stopSignal } = this.spec;
+    const { file, args = [], env, input, cwd, uid, gid, stopSignal } = this.spec;
     const script = /\.[mc]?[jt]s$/.test(file);
     const started = await OwnedProcess.start({
       file: script ? process.execPath : file,
       args: script ? [file, ...args] : args,
       onOutput: (chunk) => this.log.write(chunk),
       ...(env === undefined ? {} : { env }),
+      ...(input === undefined ? {} : { input }),
       ...(cwd === undefined ? {} : { cwd }),
       ...(uid === undefined || gid === undefined ? {} : { uid, gid }),
       ...(stopSignal === undefined ? {} : { stopSignal }),

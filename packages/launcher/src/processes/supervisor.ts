@@ -77,6 +77,8 @@ export class Supervisor implements AsyncDisposable {
   async start(...specs: readonly ProcessSpec[]): Promise<void> {
     const { print, logDirectory, policy } = this.#options;
     if (this.#stopped !== undefined) throw new Error('The run is being stopped');
+    for (const name of specs.flatMap(({ services = [] }) => services))
+      new BoundedLog(join(logDirectory, `${name}.log`)).close();
     const stage = specs.map(
       (spec) =>
         new SupervisedProcess(spec, new BoundedLog(join(logDirectory, `${spec.name}.log`)), {
@@ -109,7 +111,7 @@ export class Supervisor implements AsyncDisposable {
   writeState(): Promise<void> {
     const write = async (): Promise<void> => {
       const processes = this.processes.flatMap(({ identity, spec }) =>
-        identity === undefined ? [] : [{ ...identity, name: spec.name }],
+        identity === undefined ? [] : [{ ...identity, name: spec.name, services: spec.services }],
       );
       const state = { supervisor: await ownIdentity(), processes };
       await writePrivateFile(this.#options.stateFile, `${JSON.stringify(state, undefined, 2)}\n`);
@@ -121,7 +123,7 @@ export class Supervisor implements AsyncDisposable {
   async #stop(): Promise<void> {
     const { graceMs = graceMsDefault, agentsDirectory, stateFile } = this.#options;
     for (const stage of this.#stages.toReversed()) {
-      await Promise.all(stage.map((each) => each.stop(graceMs)));
+      await Promise.all(stage.map((each) => each.stop(each.spec.graceMs ?? graceMs)));
       const startsAgents = stage.some(({ spec }) => spec.startsAgents === true);
       if (agentsDirectory !== undefined && startsAgents) await stopOrphanedAgents(agentsDirectory);
     }

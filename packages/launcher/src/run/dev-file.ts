@@ -31,6 +31,7 @@ export interface DevFile {
   readonly admin: Readonly<Record<string, string>>;
   readonly pulse: string;
   readonly reverb: string;
+  /** By the name of the server or service. Services in one process have the same pid. */
   readonly pids: Readonly<Record<string, number>>;
   readonly started_at: string;
 }

@@ -15,7 +15,10 @@ export interface DevSettings {
   readonly gatewayHost: string;
   readonly gatewayPort: number;
   readonly natsServers: number;
+  /** The number of pulses for new data. Stored data keeps its number, unless `DEV_PULSES` is set. */
   readonly pulses: number;
+  /** All services share one process. */
+  readonly isOneProcess: boolean;
   readonly agents: number;
   readonly tempoBpm: number;
   readonly barLength: number;
@@ -27,7 +30,7 @@ export interface DevSettings {
   };
   /** Starts a Gitea server with sample repositories. Otherwise the environment or an administrator connects a Gitea server. */
   readonly hasSample: boolean;
-  /** WHOOSH does real work for a team. It needs one pulse, and registers webhooks only at an address that the settings name. */
+  /** WHOOSH does real work for a team. It registers webhooks only at an address that the settings name. */
   readonly isForTeam?: boolean;
   /** Returns the address that the services use in place of Gitea's own. Tests put a proxy there. */
   readonly reachGitea?: (url: string) => Promise<string>;
@@ -43,7 +46,10 @@ export class DevSettingsError extends Error {
   override readonly name = 'DevSettingsError';
 }
 
-export function readDevSettings(env: Env): DevSettings {
+export function readDevSettings(
+  env: Env,
+  defaults: Pick<DevSettings, 'pulses' | 'isOneProcess'> = { pulses: 3, isOneProcess: false },
+): DevSettings {
   const problems: string[] = [];
   const whole = (name: string, otherwise: number, max = numberMax): number => {
     const text = env[name];
@@ -60,6 +66,8 @@ export function readDevSettings(env: Env): DevSettings {
     problems.push('WHOOSH_SERVER_LISTEN_ADDR ends with a port, as in 127.0.0.1:8080');
   const wantsSample = parseSwitch(env['DEV_SAMPLE'] || 'true');
   if (wantsSample === undefined) problems.push('DEV_SAMPLE is true or false');
+  const isOneProcess = parseSwitch(env['DEV_ONE_PROCESS'] || String(defaults.isOneProcess));
+  if (isOneProcess === undefined) problems.push('DEV_ONE_PROCESS is true or false');
   const hasSample = wantsSample === true && nonEmpty(env['WHOOSH_GITEA_BASE_URL']) === undefined;
   const directory = nonEmpty(env['DEV_DIRECTORY']) ?? stateDirectory;
   const settings: DevSettings = {
@@ -69,7 +77,8 @@ export function readDevSettings(env: Env): DevSettings {
     gatewayHost: host === '' ? '127.0.0.1' : host,
     gatewayPort,
     natsServers: Math.max(1, whole('DEV_NATS_SERVERS', 1, 5)),
-    pulses: whole('DEV_PULSES', 3, 5),
+    pulses: whole('DEV_PULSES', defaults.pulses, 5),
+    isOneProcess: isOneProcess === true,
     // Simulated agents would hide the user's own.
     agents: whole('DEV_AGENTS', hasSample ? 8 : 0),
     tempoBpm: whole('BACKBEAT_TEMPO_BPM', 120),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { readDevSettings } from './dev-settings.ts';
+import { inOneProcess } from './one-process.ts';
 import { serviceStages } from './process-table.ts';
 import { type DevSecrets } from './secrets.ts';
 
@@ -133,4 +134,13 @@ test('lists all pulses in the peers of each pulse', () => {
       'pulse-1@127.0.0.1:4,pulse-2@127.0.0.1:5,pulse-3@127.0.0.1:6',
     );
   }
+});
+
+test('the one process, from which agents descend, has no key of another service in its environment', () => {
+  const keys = { ANTHROPIC_API_KEY: 'model-key', WHOOSH_GITEA_TOKEN: 'gitea-key' };
+  const stages = serviceStages(readDevSettings(keys), secrets, addresses);
+  const { env, args, input } = inOneProcess([stages.work, stages.gateway, stages.runtime], '/run');
+  expect(env).toMatchObject({ WHOOSH_AGENT_RUNTIME: 'process' });
+  expect(JSON.stringify([env, args])).not.toMatch(/model-key|gitea-key/);
+  expect(input).toMatch(/gitea-key.*model-key/);
 });

@@ -209,9 +209,13 @@ function serviceSpec(service: Service, settings: DevSettings, addresses: Address
 }
 
 function commonValues(settings: DevSettings, { nats, databaseUrl }: Addresses): Record<string, string> {
+  const { isOneProcess, external, natsServers } = settings;
+  // There is no other server to move to, and the end of a local one closes its connections at once.
+  const pingsRarely = isOneProcess && external.nats === undefined && natsServers === 1;
   return {
     ENVIRONMENT: 'development',
     NATS_URL: nats,
+    ...(pingsRarely && { NATS_PING_INTERVAL: '10s' }),
     ...(databaseUrl === undefined ? {} : { WHOOSH_DATABASE_URL: databaseUrl }),
     WHOOSH_DATABASE_AUTO_MIGRATE: 'false',
     WHOOSH_DATABASE_MAX_OPEN_CONNS: '10',

@@ -7,6 +7,7 @@ import { natsServerBinary } from '../servers/nats/nats-server-binary.ts';
 import { repositoryRoot } from '../paths.ts';
 import { withProgress, type PrintLine } from '../progress.ts';
 import { runStateFile } from '../processes/run-state.ts';
+import { type ProcessSpec } from '../processes/supervised-process.ts';
 import { superviseProcesses, type Supervisor } from '../processes/supervisor.ts';
 import { startBacking, type Backing } from './backing-processes.ts';
 import { buildPage } from './build-page.ts';
@@ -21,6 +22,7 @@ import {
   serviceStages,
   type ServiceStages,
 } from './process-table.ts';
+import { inOneProcess } from './one-process.ts';
 import { runToEnd } from './run-to-end.ts';
 import { messageOf } from './print-error.ts';
 import { type NatsCredentials, natsVariables, openNatsCredentials } from './nats-credentials.ts';
@@ -109,7 +111,7 @@ async function startEverything(
   if (settings.hasSample) await requireSameSample(backing, secrets.gitea_token.value);
   // The system also works without its page.
   await buildPage(print).catch((cause: unknown) => print(`  ! ${messageOf(cause)}`));
-  await startStages(supervisor, stages, print);
+  await startStages(supervisor, stages, settings, print);
 
   const link = await startSignInLink(() => `${current.gateway}/#token=${current.tokens.admin}`);
   const describe = async (): Promise<DevFile> => {
@@ -163,23 +165,32 @@ async function startEverything(
   };
 }
 
-/** One machine needs only one pulse. Stored logs keep all their pulses, because a single log can lack committed entries. */
-async function countPulses({ isForTeam, env, pulses, dataDirectory }: DevSettings): Promise<number> {
-  if (isForTeam !== true || env['DEV_PULSES']) return pulses;
+/** Stored logs keep all their pulses, because a single log can lack committed entries. */
+async function countPulses({ env, pulses, dataDirectory }: DevSettings): Promise<number> {
+  if (env['DEV_PULSES']) return pulses;
   const names = await readdir(join(dataDirectory, 'pulse')).catch(() => []);
-  return Math.max(1, names.filter((name) => /^pulse-\d$/.test(name)).length);
+  return names.filter((name) => /^pulse-\d$/.test(name)).length || pulses;
 }
 
 async function startStages(
   supervisor: Supervisor,
   { beat, work, gateway, runtime, agents }: ServiceStages,
+  { isOneProcess, directory }: DevSettings,
   print: PrintLine,
 ): Promise<void> {
-  for (const stage of [beat, work, gateway, runtime, agents]) {
-    if (stage.length === 0) continue;
-    print(`Starting ${stage.map(({ name }) => name).join(', ')}`);
-    await supervisor.start(...stage.map((spec) => ({ ...spec, file: compiledProgram(spec.file) })));
+  const compiled = (spec: ProcessSpec): ProcessSpec => ({ ...spec, file: compiledProgram(spec.file) });
+  const stages = [beat, work, gateway, runtime, agents].map((stage) => stage.map(compiled));
+  for (const stage of isOneProcess ? [[compiled(inOneProcess(stages, directory))]] : stages) {
+    print(`Starting ${stage.flatMap(({ name, services }) => services ?? name).join(', ')}`);
+    await supervisor.start(...stage);
   }
+}
+
+/** The pid of each running server and service, by its name. Services in one process have the same. */
+function pidsByName({ processes }: Supervisor): (readonly [string, number])[] {
+  return processes.flatMap(({ spec: { name, services = [name] }, identity }) =>
+    identity === undefined ? [] : services.map((each) => [each, identity.pid] as const),
+  );
 }
 
 /** Creates tables and streams before the services start. Their NATS users may not create streams. */
@@ -206,10 +217,9 @@ async function adminAddresses(
 ): Promise<Record<string, string>> {
   const addresses: Record<string, string> = {};
   await withProgress('collecting addresses', async () => {
-    for (const { spec, identity } of supervisor.processes) {
-      if (identity === undefined) continue;
-      const address = await adminAddress(adminFile(settings, spec.name), identity.pid);
-      if (address !== undefined) addresses[spec.name] = address;
+    for (const [name, pid] of pidsByName(supervisor)) {
+      const address = await adminAddress(adminFile(settings, name), pid);
+      if (address !== undefined) addresses[name] = address;
     }
   });
   return addresses;
@@ -243,9 +253,6 @@ function devFile({
   const issuedAt = Math.floor(Date.now() / 1_000);
   const token = (user_id: string, role: 'admin' | 'user'): string =>
     signJwt(secrets.jwt_secret.value, { user_id, role }, { issuedAt, lifetime: tokenLifetimeSeconds });
-  const pids = supervisor.processes.flatMap(({ spec, identity }) =>
-    identity === undefined ? [] : [[spec.name, identity.pid] as const],
-  );
   return {
     gateway,
     ...(publicUrl && { public_url: publicUrl }),
@@ -268,7 +275,7 @@ function devFile({
     admin,
     pulse: admin['pulse-1'] ?? '',
     reverb: admin['reverb'] ?? '',
-    pids: { supervisor: process.pid, ...Object.fromEntries(pids) },
+    pids: { supervisor: process.pid, ...Object.fromEntries(pidsByName(supervisor)) },
     started_at: startedAt.toISOString(),
   };
 }

@@ -24,8 +24,10 @@ export interface ServeOptions {
   readonly lastLine: string;
 }
 
-export function settingsOf({ isCheckout, isSample }: Home): DevSettings {
-  return { ...readDevSettings(process.env), isForTeam: !isCheckout && !isSample };
+/** `make run-dev` is for developers, who stop single services and watch an election. `make demo` shares its data, and so its pulses. */
+export function settingsOf({ isCheckout, isSample }: Home, isDemo = false): DevSettings {
+  const defaults = { pulses: isCheckout ? 3 : 1, isOneProcess: isDemo || !isCheckout };
+  return { ...readDevSettings(process.env, defaults), isForTeam: !isCheckout && !isSample };
 }
 
 export async function serve({ settings, started, print, onReady, lastLine }: ServeOptions): Promise<void> {

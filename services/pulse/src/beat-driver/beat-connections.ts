@@ -25,6 +25,7 @@ const ENCODER = new TextEncoder();
 export interface BeatConnectionsOptions {
   readonly servers: readonly string[];
   readonly auth: NatsLogin | undefined;
+  readonly pingMs?: number | undefined;
   readonly name: string;
   readonly subject: string;
   /** Signs the frames. */
@@ -146,6 +147,7 @@ export class BeatConnections {
       servers: wire.servers,
       how: {
         ...BEAT_PROFILE,
+        pingInterval: this.#options.pingMs ?? BEAT_PROFILE.pingInterval,
         name,
         // Each connection uses only its own servers. Otherwise both could end up at the same one.
         ignoreClusterUpdates: this.#connections.length > 1,

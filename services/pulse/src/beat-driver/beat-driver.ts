@@ -86,6 +86,7 @@ export class BeatDriver implements AsyncDisposable {
     this.#connections = new BeatConnections({
       servers: settings.natsServers,
       auth: settings.natsAuth,
+      pingMs: settings.natsPingMs,
       name: `pulse ${settings.node} beat`,
       subject: settings.subject,
       signer: settings.signing && readSigner(settings.signing.keyName, settings.signing.privateKey),

@@ -18,6 +18,7 @@ export interface DriverSettings {
   /** The key for frames: its name for other programs, and the private key in PEM. */
   readonly signing?: { readonly keyName: string; readonly privateKey: string } | undefined;
   readonly natsServers: readonly string[];
+  readonly natsPingMs?: number | undefined;
   readonly natsAuth: NatsLogin | undefined;
   readonly subject: string;
   readonly tempoBpm: number;
