@@ -1,4 +1,5 @@
 /** Which machine leads what, and how to change that. */
+import { lockKey } from '@whoosh/db';
 import { until } from '@whoosh/testkit';
 import { type StackClients } from '../swarm/stack-clients.ts';
 import { type SwarmMachine } from './swarm.ts';
@@ -24,7 +25,8 @@ export async function pulseLeader({ rest }: StackClients, machines: Machines): R
 export async function orchestratorLeader({ database }: StackClients, machines: Machines): ReturnType<Holder> {
   const { rows } = await database.query<{ address: string }>(
     `select host(client_addr) as address from pg_stat_activity join pg_locks using (pid)
-     where locktype = 'advisory' and granted and application_name = 'lock orchestrator reconciler'`,
+     where locktype = 'advisory' and granted and (classid::bigint << 32 | objid::bigint) = $1`,
+    [lockKey('orchestrator reconciler')],
   );
   return machines.find(({ address }) => address === rows[0]?.address);
 }

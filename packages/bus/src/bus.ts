@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { jetstream, type JetStreamClient, type JetStreamManager, jetstreamManager } from '@nats-io/jetstream';
 import { type NatsConnection, type Subscription } from '@nats-io/transport-node';
-import { type CallContract, type StreamName } from '@whoosh/contracts';
+import { type CallContract, type StreamName, wakeSubject } from '@whoosh/contracts';
 import { NATS_CHECK } from '@whoosh/nats-connect';
 import { assert } from '@whoosh/stdx';
 import { CallServer, type CallHandler } from './call-server.ts';
@@ -20,6 +20,7 @@ import { BusMetrics } from './metrics.ts';
 import { headersOf } from './nats-headers.ts';
 import { publishToStream, type PublishResult, type PublishOptions } from './publish-to-stream.ts';
 import { ReplicaUpdater } from './replica-updater.ts';
+import { SharedWakeUps } from './shared-wake-ups.ts';
 import { type Ensurer, ensureStreams, resizeStreams } from './streams.ts';
 
 /** No handler may take longer. Then the connection closes anyway. */
@@ -136,6 +137,11 @@ export class Bus implements AsyncDisposable {
   publish(subject: string, body: unknown, headers: Readonly<Record<string, string>> = {}): void {
     const payload = body instanceof Uint8Array ? body : JSON.stringify(body);
     this.connection.publish(subject, payload, { headers: headersOf(headers) });
+  }
+
+  /** Calls `onWake` when another replica of this service wakes the loop with this name, and after a lost connection. */
+  shareWakeUps(loop: string, onWake: () => void): SharedWakeUps {
+    return new SharedWakeUps(this.connection, wakeSubject(this.service, loop), onWake);
   }
 
   /** Publishes a message and waits until a stream has stored it. Throws PublishRejected or the CallError `unavailable`. */

@@ -164,8 +164,13 @@ function contextOf(headers: Readonly<Record<string, string>>, principal: Princip
   const idempotencyKey = headers[HEADERS.idempotencyKey];
   const requestId = headers[HEADERS.requestId];
   const causationId = headers[HEADERS.causationId];
+  const endsAtMs = performance.now() + waits;
+  let signal: AbortSignal | undefined;
   return {
-    signal: AbortSignal.timeout(waits),
+    // Few handlers read the signal, and each one keeps a timer until its end.
+    get signal() {
+      return (signal ??= AbortSignal.timeout(Math.max(0, Math.ceil(endsAtMs - performance.now()))));
+    },
     ...(principal !== undefined && { principal }),
     ...(idempotencyKey !== undefined && { idempotencyKey }),
     ...(requestId !== undefined && { requestId }),

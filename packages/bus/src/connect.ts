@@ -78,6 +78,8 @@ export async function openConnection(options: BusOptions): Promise<NatsConnectio
       pingInterval: options.pingIntervalMs ?? PROFILES[profile].pingInterval,
       name: instance === undefined ? service : `${service} ${instance}`,
       maxReconnectAttempts: -1,
+      // Otherwise the client captures two stack traces for each request.
+      noAsyncTraces: true,
       // An operator may replace credentials while the process runs. Without this, the client gives up.
       ignoreAuthErrorAbort: true,
       ...credentials(options.auth),

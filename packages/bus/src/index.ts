@@ -21,3 +21,4 @@ export {
   type PublishRejection,
   PublishRejected,
 } from './publish-to-stream.ts';
+export { type SharedWakeUps } from './shared-wake-ups.ts';

@@ -102,7 +102,7 @@ export function clusterProblems(env: Partial<Read<typeof backbeatEnv>>): string[
 
 export interface DatabaseConfig {
   readonly url: Secret;
-  /** For locks, LISTEN and migrations, which need a session of their own. Differs from `url` only with a pooler. */
+  /** For locks and migrations, which need a session of their own. Differs from `url` only with a pooler. */
   readonly sessionUrl: Secret;
   readonly maxConns: number;
   readonly maxIdleConns: number;

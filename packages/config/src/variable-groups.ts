@@ -50,7 +50,7 @@ export const setupEnv = {
 /** PostgreSQL. `WHOOSH_DATABASE_URL` replaces the parts; see `databaseConfig`. */
 export const databaseEnv = {
   WHOOSH_DATABASE_URL: databaseUrl().optional(),
-  /** Without a transaction pooler in between. For locks and LISTEN; see `databaseConfig`. */
+  /** Without a transaction pooler in between. For locks and migrations; see `databaseConfig`. */
   WHOOSH_DATABASE_SESSION_URL: databaseUrl().optional(),
   /** Default: `localhost`. */
   WHOOSH_DATABASE_HOST: databaseHost().optional(),
@@ -67,7 +67,7 @@ export const databaseEnv = {
   WHOOSH_DATABASE_MAX_OPEN_CONNS: integer(25, { min: 1, max: 500 }),
   WHOOSH_DATABASE_MAX_IDLE_CONNS: integer(5, { min: 0, max: 500 }),
   WHOOSH_DATABASE_MAX_CONN_LIFETIME: duration('1h'),
-  WHOOSH_DATABASE_MAX_CONN_IDLE_TIME: duration('30m'),
+  WHOOSH_DATABASE_MAX_CONN_IDLE_TIME: duration('30s'),
   WHOOSH_DATABASE_LOG_LEVEL: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'none']).default('none'),
   /** How long the tables keep published events, ids of handled messages, and histories; see `tableRetention`. */
   WHOOSH_DATABASE_KEEP_EVENTS: duration('7d'),

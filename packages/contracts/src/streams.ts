@@ -137,6 +137,10 @@ export function retrySubject(consumer: string): string {
 export function deadSubject(consumer: string): string {
   return `whoosh.v1.dead.${consumer}`;
 }
+/** The replicas of a service wake one of their loops on this subject. */
+export function wakeSubject(service: string, loop: string): string {
+  return `whoosh.v1.wake.${service}.${loop}`;
+}
 function retriesOf(stream: string): string[] {
   return Object.values(CONSUMERS)
     .filter((consumer) => consumer.stream === stream)

@@ -1,15 +1,23 @@
 import { type PostgresPool, type PostgresPoolClient } from 'kysely';
 import type pg from 'pg';
 import { type Connector } from './connect-client.ts';
+import { PreparedStatements, SeenStatements } from './prepared-statements.ts';
+import { isStaleStatement } from './sqlstate.ts';
 
 const CHECK_AFTER_IDLE_MS = 10_000;
 const CHECK_TIMEOUT_MS = 2_000;
+/** Work comes in bursts, and a new connection costs as much as a hundred statements. */
+const SURPLUS_KEPT_MS = 3_000;
+/** A connection that can prepare no further statement is replaced at this age. */
+const FULL_KEPT_MS = 60_000;
 
 export interface ConnectionPoolOptions {
   /** The pool of the driver must use its settings. */
   readonly connector: Connector;
-  /** Close a released connection when this many are idle already. The driver itself has no such limit. */
+  /** Further idle connections close after a few seconds. The driver itself has no such limit. */
   readonly maxIdleConns: number;
+  /** Whether the connection leads to the server itself. A pooler may run each transaction on another one, so nothing is prepared there. */
+  readonly isDirect?: (client: pg.PoolClient) => boolean;
   /** Check a connection before its next use after this idle time. A network device may have dropped it silently. Default: 10 s. */
   readonly checkAfterIdleMs?: number;
   readonly checkTimeoutMs?: number;
@@ -24,7 +32,9 @@ export class ConnectionPool implements PostgresPool {
   readonly #pool: pg.Pool;
   readonly #settings: ConnectionPoolOptions;
   readonly #connections = new WeakMap<pg.PoolClient, PooledConnection>();
+  readonly #seen = new SeenStatements();
   #trustedSinceMs = 0;
+  #trimming: NodeJS.Timeout | undefined;
 
   constructor(pool: pg.Pool, settings: ConnectionPoolOptions) {
     this.#pool = pool;
@@ -43,15 +53,32 @@ export class ConnectionPool implements PostgresPool {
   }
 
   async end(): Promise<void> {
+    clearTimeout(this.#trimming);
     await this.#pool.end();
+  }
+
+  #planTrim(): void {
+    if (this.#pool.ending || this.#pool.idleCount <= this.#settings.maxIdleConns) return;
+    this.#trimming ??= setTimeout(() => void this.#trim(), SURPLUS_KEPT_MS).unref();
+  }
+
+  /** The driver hands out the connection that was used last. Those stay, because they have the most statements prepared. */
+  async #trim(): Promise<void> {
+    this.#trimming = undefined;
+    const { maxIdleConns } = this.#settings;
+    const length = this.#pool.idleCount > maxIdleConns ? this.#pool.idleCount : 0;
+    const taken = await Promise.allSettled(Array.from({ length }, () => this.#pool.connect()));
+    for (const [at, result] of [...taken.entries()].toReversed())
+      if (result.status === 'fulfilled') result.value.release(at >= maxIdleConns);
   }
 
   #connectionOf(client: pg.PoolClient): PooledConnection {
     const known = this.#connections.get(client);
     if (known !== undefined) return known;
     const connection = new PooledConnection(client, {
+      prepared: this.#settings.isDirect?.(client) === true ? new PreparedStatements(this.#seen) : undefined,
       onBroken: () => (this.#trustedSinceMs = performance.now()),
-      isSurplus: () => this.#pool.waitingCount === 0 && this.#pool.idleCount >= this.#settings.maxIdleConns,
+      onReleased: () => this.#planTrim(),
     });
     this.#connections.set(client, connection);
     return connection;
@@ -60,14 +87,16 @@ export class ConnectionPool implements PostgresPool {
   async #isUsable(connection: PooledConnection): Promise<boolean> {
     if (connection.openedAtMs < this.#trustedSinceMs) return false;
     const { checkAfterIdleMs = CHECK_AFTER_IDLE_MS, checkTimeoutMs = CHECK_TIMEOUT_MS } = this.#settings;
+    if (connection.isPlanDiscardDue()) return await connection.answers('discard plans', checkTimeoutMs);
     if (performance.now() - connection.usedAtMs < checkAfterIdleMs) return true;
-    return await connection.answers(checkTimeoutMs);
+    return await connection.answers('select 1', checkTimeoutMs);
   }
 }
 
 interface PooledConnectionOptions {
+  readonly prepared: PreparedStatements | undefined;
   readonly onBroken: () => void;
-  readonly isSurplus: () => boolean;
+  readonly onReleased: () => void;
 }
 
 class PooledConnection {
@@ -94,16 +123,20 @@ class PooledConnection {
       throw this.#failure;
     }
     try {
-      return await this.#client.query(statement, parameters);
+      return await this.#send(statement, parameters);
     } catch (cause) {
       if (cause instanceof Error && isConnectionBroken(cause)) this.#close(cause);
       throw cause;
     }
   }
 
-  async answers(timeoutMs: number): Promise<boolean> {
+  isPlanDiscardDue(): boolean {
+    return this.#options.prepared?.takeDiscard() === true;
+  }
+
+  async answers(text: string, timeoutMs: number): Promise<boolean> {
     try {
-      await this.query({ text: 'select 1', query_timeout: timeoutMs } as pg.QueryConfig);
+      await this.query({ text, query_timeout: timeoutMs } as pg.QueryConfig);
       return true;
     } catch {
       return false;
@@ -112,7 +145,27 @@ class PooledConnection {
 
   release(shouldClose = false): void {
     this.usedAtMs = performance.now();
-    this.#client.release(shouldClose || this.#failure !== undefined || this.#options.isSurplus());
+    const isWorn = this.#options.prepared?.isFull === true && this.usedAtMs - this.openedAtMs > FULL_KEPT_MS;
+    this.#client.release(shouldClose || isWorn || this.#failure !== undefined);
+    this.#options.onReleased();
+  }
+
+  async #send(text: string | pg.QueryConfig, values: unknown[] | undefined): Promise<pg.QueryResult> {
+    const client = this.#client;
+    // A text with several statements cannot be prepared.
+    const isSingle = typeof text === 'string' && !text.includes(';');
+    const name = isSingle ? this.#options.prepared?.nameFor(text) : undefined;
+    if (!isSingle || name === undefined) return await client.query(text, values);
+    const isInTransaction = client.getTransactionStatus() !== 'I';
+    try {
+      return await client.query({ name, text }, values);
+    } catch (cause) {
+      if (!isStaleStatement(cause)) throw cause;
+      // The other connections have such statements too. `transaction` repeats its work on a new one.
+      this.#options.onBroken();
+      if (isInTransaction) throw cause;
+      return await client.query(text, values);
+    }
   }
 
   #close(failure: Error): void {
@@ -125,8 +178,8 @@ class PooledConnection {
 
 const ROLLED_BACK: pg.QueryResult = { command: 'ROLLBACK', rowCount: null, oid: 0, fields: [], rows: [] };
 
-/** Read-only after a failover, ended by the server, or an error of the connection itself. */
-const BROKEN_SQLSTATE = /^(25006|25P03|57P0[1-5]|08...)$/;
+/** Read-only after a failover, without a prepared statement, ended by the server, or an error of the connection itself. */
+const BROKEN_SQLSTATE = /^(25006|25P03|26000|57P0[1-5]|08...)$/;
 const BROKEN_MESSAGE =
   /^(Query read timeout|Connection terminated|Client has encountered a connection error|Client was closed)/;
 

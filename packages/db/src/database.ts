@@ -1,5 +1,5 @@
 import { type DatabaseConfig } from '@whoosh/config';
-import { type Log, recordEnded, type Registry } from '@whoosh/telemetry';
+import { type Log, isRecording, recordEnded, type Registry } from '@whoosh/telemetry';
 import { Kysely, type LogEvent, PostgresDialect } from 'kysely';
 import pg from 'pg';
 import { type Address, Connector } from './connect-client.ts';
@@ -43,6 +43,10 @@ export function openDatabase(
   config: DatabaseSettings,
   { service, log, registry, readiness }: OpenDatabaseOptions,
 ): Kysely<DB> {
+  const direct = new WeakSet<pg.ClientBase>();
+  const onConnect = async (client: pg.ClientBase): Promise<void> => {
+    if (await limitServerTime(client)) direct.add(client);
+  };
   const pool = new pg.Pool({
     application_name: service,
     max: config.maxConns,
@@ -53,7 +57,7 @@ export function openDatabase(
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_DELAY_MS,
     // The pool waits for the promise, but its type does not say so.
-    onConnect: limitServerTime as (client: pg.ClientBase) => void,
+    onConnect: onConnect as (client: pg.ClientBase) => void,
   });
   // Each new connection reads them: the password and the use of TLS can change while the process runs.
   const connector = new Connector(config.url);
@@ -71,7 +75,7 @@ export function openDatabase(
   metrics.watch(pool);
   const db = new Kysely<DB>({
     dialect: new PostgresDialect({
-      pool: new ConnectionPool(pool, { ...config, connector }),
+      pool: new ConnectionPool(pool, { ...config, connector, isDirect: (client) => direct.has(client) }),
       controlClient: pg.Client,
     }),
     log: (event) => {
@@ -79,7 +83,7 @@ export function openDatabase(
         { outcome: event.level === 'error' ? 'error' : 'ok' },
         event.queryDurationMillis / 1_000,
       );
-      recordQuery(event);
+      if (isRecording()) recordQuery(event);
       logQuery(event, config.logLevel, log);
     },
   });
@@ -93,15 +97,16 @@ export function openDatabase(
 
 /**
  * Sets the server's time limits after connecting. PgBouncer rejects them as start parameters. Behind a pooler they are not set at all,
- * because its connections belong to other clients too. The process id that a pooler reports is not the server's.
+ * because its connections belong to other clients too. The process id that a pooler reports is not the server's. Returns whether they are set.
  */
-async function limitServerTime(client: pg.ClientBase): Promise<void> {
+async function limitServerTime(client: pg.ClientBase): Promise<boolean> {
   const { processID } = client as { processID?: number };
-  await client.query(
+  const { rows } = await client.query(
     `select set_config('statement_timeout', $2, false), set_config('idle_in_transaction_session_timeout', $3, false)
      where pg_backend_pid() = $1`,
     [processID, String(STATEMENT_TIMEOUT_MS), String(IDLE_IN_TRANSACTION_TIMEOUT_MS)],
   );
+  return rows.length > 0;
 }
 
 /** Adds the statement to the active trace, without its parameters. */

@@ -1,8 +1,9 @@
 export { openDatabase, type DatabaseSettings, type OpenDatabaseOptions } from './database.ts';
-export { AdvisoryLock, type AdvisoryLockOptions } from './advisory-lock.ts';
+export { AdvisoryLock, type AdvisoryLockOptions, lockKey } from './advisory-lock.ts';
 export { type Address, connectClient } from './connect-client.ts';
 export { databaseHealth, type DatabaseHealth } from './health.ts';
 export { installationId } from './installation-id.ts';
+export { LockConnection } from './lock-connection.ts';
 export { migrateOnStart, type MigrateOnStartOptions } from './migrate-on-start.ts';
 export { MIGRATIONS_DIRECTORY, readMigrations, type MigrationFile } from './migration-files.ts';
 export {

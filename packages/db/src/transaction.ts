@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { guardTransaction } from '@whoosh/lifecycle';
 import { backoffMs } from '@whoosh/stdx';
-import { type IsolationLevel, type Kysely, type Transaction } from 'kysely';
+import { type AccessMode, type IsolationLevel, type Kysely, type Transaction } from 'kysely';
 import { type DB } from './schema.ts';
 import { isRetryable } from './sqlstate.ts';
 
@@ -10,17 +10,19 @@ export const TRANSACTION_ATTEMPTS_MAX = 5;
 const BACKOFF = { baseMs: 10, maxMs: 200 };
 
 /**
- * Runs `fn` in one transaction and commits it. After a conflict with another transaction (40001, 40P01), runs `fn` again. So `fn` may
- * only have effects that a rollback undoes.
+ * Runs `fn` in one transaction and commits it. After a conflict with another transaction (40001, 40P01) or with a migration, runs
+ * `fn` again. So `fn` may only have effects that a rollback undoes.
  */
 export async function transaction<T>(
   db: Kysely<DB>,
   fn: (trx: Transaction<DB>) => Promise<T>,
-  { isolation = 'read committed' }: { isolation?: IsolationLevel } = {},
+  { isolation = 'read committed', access }: { isolation?: IsolationLevel; access?: AccessMode } = {},
 ): Promise<T> {
+  const isolated = db.transaction().setIsolationLevel(isolation);
+  const builder = access === undefined ? isolated : isolated.setAccessMode(access);
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await guardTransaction(() => db.transaction().setIsolationLevel(isolation).execute(fn));
+      return await guardTransaction(() => builder.execute(fn));
     } catch (cause) {
       if (attempt >= TRANSACTION_ATTEMPTS_MAX || !isRetryable(cause)) throw cause;
       await wait(backoffMs(BACKOFF, attempt, Math.random()));

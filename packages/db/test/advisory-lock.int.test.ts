@@ -5,7 +5,7 @@ import { Secret } from '@whoosh/config';
 import { cloneDatabase, quietLog, startTcpProxy, type TestDatabase, until } from '@whoosh/testkit';
 import pg from 'pg';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { AdvisoryLock, type AdvisoryLockOptions } from '../src/index.ts';
+import { AdvisoryLock, LockConnection } from '../src/index.ts';
 
 const SILENCE_MAX_MS = 1_000;
 
@@ -16,7 +16,7 @@ beforeEach(async () => {
 });
 afterEach(() => database[Symbol.asyncDispose]());
 
-const newLock = (options: Partial<AdvisoryLockOptions> = {}) =>
+const newLock = (options: { url?: Secret; name?: string; silenceMaxMs?: number } = {}) =>
   new AdvisoryLock({ url: new Secret(database.url), name: 'sample', log: quietLog(), ...options });
 
 test('one process holds the lock, and the next one gets it when it is released', async () => {
@@ -30,6 +30,19 @@ test('one process holds the lock, and the next one gets it when it is released',
   await first[Symbol.asyncDispose]();
   expect(await second.tryAcquire()).toBe(true);
   expect(await first.tryAcquire()).toBe(false);
+});
+
+test('locks on one connection are taken one by one, and end together', async () => {
+  const connection = new LockConnection({ url: new Secret(database.url), name: 'shared' });
+  const shared = ['a', 'b', 'c'].map((name) => new AdvisoryLock({ connection, name }));
+  await using b = newLock({ name: 'b' });
+  await using c = newLock({ name: 'c' });
+  expect(await b.tryAcquire()).toBe(true);
+  expect(await Promise.all(shared.map((lock) => lock.tryAcquire()))).toEqual([true, false, true]);
+  expect(await c.tryAcquire()).toBe(false);
+  await connection[Symbol.asyncDispose]();
+  expect(await c.tryAcquire()).toBe(true);
+  expect(await shared[0]?.tryAcquire()).toBe(false);
 });
 
 test('a holder that lost its connection notices it before the next action', async () => {

@@ -8,6 +8,7 @@ import {
   isForeignKeyViolation,
   isUniqueViolation,
   openDatabase,
+  readSnapshot,
   transaction,
   TRANSACTION_ATTEMPTS_MAX,
 } from '../src/index.ts';
@@ -135,10 +136,26 @@ describe('errors of constraints', () => {
 describe('the pool', () => {
   test('keeps at most the configured number of idle connections, and counts them', async () => {
     await Promise.all(Array.from({ length: 8 }, () => sql`select pg_sleep(0.01)`.execute(db)));
+    await until(async () => (await registry.metrics()).includes('db_pool_connections{state="idle"} 2'));
     const text = await registry.metrics();
-    expect(text).toContain('db_pool_connections{state="idle"} 2');
     expect(text).toContain('db_pool_connections{state="busy"} 0');
     expect(text).toMatch(/db_query_seconds_count\{outcome="ok"\} \d+/);
+  });
+
+  test('prepares a repeated statement, and still runs it after a migration has added a column', async () => {
+    const read = async (executor: Kysely<DB>) =>
+      (await sql<object>`select * from counters where id = ${1}`.execute(executor)).rows[0];
+    for (const [column, readAgain] of [
+      ['first', () => read(db)],
+      ['second', () => transaction(db, read)],
+      ['third', () => readSnapshot(db, read)],
+    ] as const) {
+      for (let use = 0; use < 3; use += 1) await read(db);
+      const prepared = sql`select from pg_prepared_statements where statement like 'select * from counters%'`;
+      expect((await prepared.execute(db)).rows).toHaveLength(1);
+      await sql`alter table counters add column ${sql.id(column)} int`.execute(db);
+      expect(await readAgain()).toHaveProperty(column);
+    }
   });
 
   test('works after the server has ended its sessions', async () => {

@@ -13,7 +13,7 @@ export interface EntityWriterOptions {
   readonly service: OutboxService;
   readonly db: Kysely<DB>;
   readonly outbox: OutboxWriter;
-  /** Called after each commit: there may be events to publish. */
+  /** Called after each commit that has stored an event. */
   readonly onCommit: () => void;
 }
 
@@ -40,17 +40,19 @@ export class EntityWriter {
   async transaction<T>(work: (unit: UnitOfWork) => Promise<T>, { message, call }: Once = {}): Promise<T> {
     const { db, outbox, service, onCommit } = this.#options;
     let actions: readonly (() => void)[] = [];
+    let hasEvents = false;
     const result = await transaction(db, async (trx) => {
-      const unit = new UnitOfWork(trx, outbox);
-      await message?.lease.check(trx);
+      const unit = new UnitOfWork(trx);
       const done = call ? await idempotent(trx, service, call, () => work(unit)) : await work(unit);
+      await outbox.recordChanges(trx, unit.changes);
       await message?.lease.complete(trx);
+      hasEvents = outbox.hasEvents(trx);
       ({ actions } = unit);
       return done;
     });
     message?.lease.committed();
+    if (hasEvents) onCommit();
     for (const action of actions) action();
-    onCommit();
     return result;
   }
 }

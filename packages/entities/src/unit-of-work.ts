@@ -1,5 +1,6 @@
 import { type DB } from '@whoosh/db';
-import { type OutboxWriter, type RecordedChange } from '@whoosh/outbox';
+import { type RecordedChange } from '@whoosh/outbox';
+import { traceHeaders } from '@whoosh/telemetry';
 import { type Transaction } from 'kysely';
 import { type Entity, type EntityType, type Transition } from './entity-type.ts';
 
@@ -8,18 +9,24 @@ export interface Actor {
   readonly by: string;
   /** The event, delivery or request that caused the change. */
   readonly causationId?: string | undefined;
+  /** The trace of the change, when it is not the active one. */
+  readonly traceparent?: string | undefined;
 }
 
 /** One transaction. Stores the state of entities together with their history and events. */
 export class UnitOfWork {
   /** For further rows of the same transaction, such as a comment. */
   readonly trx: Transaction<DB>;
-  readonly #outbox: OutboxWriter;
+  readonly #changes: RecordedChange[] = [];
   readonly #actions: (() => void)[] = [];
 
-  constructor(trx: Transaction<DB>, outbox: OutboxWriter) {
+  constructor(trx: Transaction<DB>) {
     this.trx = trx;
-    this.#outbox = outbox;
+  }
+
+  /** The history and the events so far. One statement stores them at the end of the transaction. */
+  get changes(): readonly RecordedChange[] {
+    return this.#changes;
   }
 
   /** What {@link afterCommit} got so far. */
@@ -36,7 +43,7 @@ export class UnitOfWork {
     const result = type.step(undefined, input);
     if ('rejected' in result) throw result.rejected;
     if (!(await type.insert(this.trx, result.state))) return undefined;
-    await this.#record(type, input, result.transitions, actor);
+    this.#record(type, input, result.transitions, actor);
     return result.state;
   }
 
@@ -46,7 +53,7 @@ export class UnitOfWork {
   async createAll<S extends Entity, Input, Key>(
     type: EntityType<S, Input, Key> & Required<Pick<EntityType<S, Input, Key>, 'insertAll'>>,
     inputs: readonly Input[],
-    actor: Actor,
+    actor: Actor | ((input: Input) => Actor),
   ): Promise<S[]> {
     const created = inputs.map((input) => {
       const result = type.step(undefined, input);
@@ -59,10 +66,8 @@ export class UnitOfWork {
       created.map(({ state }) => state),
     );
     const stored = created.filter(({ state }) => ids.has(state.id));
-    await this.#outbox.recordChanges(
-      this.trx,
-      stored.flatMap(({ input, transitions }) => this.#changesOf(type, input, transitions, actor)),
-    );
+    for (const { input, transitions } of stored)
+      this.#record(type, input, transitions, typeof actor === 'function' ? actor(input) : actor);
     return stored.map(({ state }) => state);
   }
 
@@ -82,7 +87,7 @@ export class UnitOfWork {
     const result = type.step(before, input);
     if ('rejected' in result) throw result.rejected;
     if (result.state !== before) await type.update(this.trx, before, result.state);
-    await this.#record(type, input, result.transitions, actor);
+    this.#record(type, input, result.transitions, actor);
     return result.state;
   }
 
@@ -91,22 +96,13 @@ export class UnitOfWork {
     this.#actions.push(action);
   }
 
-  async #record<S extends Entity, Input, Key>(
+  #record<S extends Entity, Input, Key>(
     type: EntityType<S, Input, Key>,
     input: Input,
     transitions: readonly Transition<S>[],
-    actor: Actor,
-  ): Promise<void> {
-    await this.#outbox.recordChanges(this.trx, this.#changesOf(type, input, transitions, actor));
-  }
-
-  #changesOf<S extends Entity, Input, Key>(
-    type: EntityType<S, Input, Key>,
-    input: Input,
-    transitions: readonly Transition<S>[],
-    { by, causationId }: Actor,
-  ): RecordedChange[] {
-    return transitions.map((transition, index) => {
+    { by, causationId, traceparent = traceHeaders().traceparent }: Actor,
+  ): void {
+    for (const [index, transition] of transitions.entries()) {
       const { name, state, from, to, reason } = transition;
       const event = type.events[name];
       if (event === undefined) throw new TypeError(`the transition ${name} has no event contract`);
@@ -119,9 +115,10 @@ export class UnitOfWork {
         // Kept with the first transition, so that a replay of all inputs gives the same entity.
         ...(index === 0 && { input: type.toHistory ? type.toHistory(input) : input }),
         causationId,
+        traceparent,
         continuesTrace: type.continuesTrace === true,
       };
-      return { event, change };
-    });
+      this.#changes.push({ event, change });
+    }
   }
 }

@@ -185,7 +185,7 @@ describe('EntityWriter', () => {
     const id = randomUUID();
     const lost = () => Promise.reject(new LeaseLostError('tasks', id));
     const message = {
-      lease: { check: () => Promise.resolve(), complete: lost, committed: () => undefined },
+      lease: { complete: lost, committed: () => undefined },
     } as unknown as InboxMessage;
     const working = writer.transaction(
       (unit) => unit.create(taskType, { kind: 'open', id, title: 'late' }, by),

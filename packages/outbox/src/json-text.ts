@@ -3,10 +3,11 @@
  * the replacement character.
  */
 export function jsonText(value: unknown): string {
-  return (
-    JSON.stringify(value, (_key, member: unknown) =>
-      typeof member === 'string' ? storableText(member) : member,
-    ) ?? 'null'
+  const text = JSON.stringify(value) ?? 'null';
+  // In JSON both are escape sequences, and most texts have none.
+  if (!/\\u(0000|d)/.test(text)) return text;
+  return JSON.stringify(value, (_key, member: unknown) =>
+    typeof member === 'string' ? storableText(member) : member,
   );
 }
 

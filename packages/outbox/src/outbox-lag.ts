@@ -1,11 +1,12 @@
 import { type DB } from '@whoosh/db';
 import { type Kysely, sql } from 'kysely';
-import { pause } from '@whoosh/lifecycle';
+import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { type OutboxService, outboxTable } from './tables.ts';
 
-const MEASURE_EVERY_MS = 1_000;
-/** A measurement may take this long before the time without one counts as lag. */
-const STALE_AFTER_MS = 5_000;
+const MEASURE_EVERY_MS = 5_000;
+const WHILE_LAGGING_EVERY_MS = 1_000;
+/** After this time without a measurement, that time counts as lag. */
+const STALE_AFTER_MS = 10_000;
 
 /**
  * Measures the age of the oldest unpublished event. Publishing can hang on a broken connection, so this has a loop of its own.
@@ -16,6 +17,7 @@ export class OutboxLag {
   readonly #service: OutboxService;
   readonly #now: () => number;
   #seconds = 0;
+  #hasRows = false;
   #measuredAt: number;
 
   constructor({
@@ -38,15 +40,17 @@ export class OutboxLag {
     return unmeasuredMs < STALE_AFTER_MS ? this.#seconds : this.#seconds + unmeasuredMs / 1_000;
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const stopped = new Promise<void>((resolve) => {
-      signal.addEventListener('abort', () => resolve(), { once: true });
-      if (signal.aborted) resolve();
-    });
+  /** Calls `onLag` each time that it finds an unpublished event. */
+  async run(signal: AbortSignal, onLag: () => void): Promise<void> {
+    const measured = new WakeSignal();
     while (!signal.aborted) {
       // A query that hangs must not hold the end of the process back.
-      await Promise.race([this.measure().catch(() => undefined), stopped]);
-      await pause(MEASURE_EVERY_MS, signal);
+      void this.measure()
+        .catch(() => undefined)
+        .finally(() => measured.wake());
+      while (!signal.aborted && !(await measured.sleep(STALE_AFTER_MS, signal)));
+      if (this.#hasRows) onLag();
+      await pause(this.#hasRows ? WHILE_LAGGING_EVERY_MS : MEASURE_EVERY_MS, signal);
     }
   }
 
@@ -57,6 +61,7 @@ export class OutboxLag {
       .where('published_at', 'is', null)
       .executeTakeFirstOrThrow();
     this.#seconds = lag ?? 0;
+    this.#hasRows = lag !== null;
     this.#measuredAt = this.#now();
   }
 }

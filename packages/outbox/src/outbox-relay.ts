@@ -1,5 +1,5 @@
-import { type Bus } from '@whoosh/bus';
-import { type Address, AdvisoryLock, type DB } from '@whoosh/db';
+import { type Bus, type SharedWakeUps } from '@whoosh/bus';
+import { AdvisoryLock, type DB, type LockConnection } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { backoffMs } from '@whoosh/stdx';
@@ -7,14 +7,14 @@ import { type Log, type Registry } from '@whoosh/telemetry';
 import { type Kysely, sql } from 'kysely';
 import { OutboxMetrics } from './metrics.ts';
 import { OutboxLag } from './outbox-lag.ts';
-import { OutboxListener } from './outbox-listener.ts';
 import { type Retention, RETENTION_DEFAULT, TableCleaner } from './table-cleaner.ts';
-import { outboxChannel, type OutboxService, outboxTable } from './tables.ts';
+import { type OutboxService, outboxTable, WITHOUT_FLUSH } from './tables.ts';
 
 export interface OutboxRelayOptions {
   readonly service: OutboxService;
   readonly db: Kysely<DB>;
-  readonly databaseUrl: Address | string;
+  /** The connection for the locks of the service. */
+  readonly locks: LockConnection;
   readonly bus: Bus;
   readonly log: Log;
   readonly registry: Registry;
@@ -25,8 +25,12 @@ export interface OutboxRelayOptions {
 }
 
 const BATCH_MAX_DEFAULT = 200;
-/** The relay looks this often without a notification. A relay without the lock tries to get it as often. */
-const POLL_MS = 1_000;
+/** A relay without the lock tries to get it this often. */
+const LOCK_EVERY_MS = 1_000;
+/** The measurement of the lag finds rows whose wake-up was lost. This poll only matters when that hangs. */
+const POLL_MS = 30_000;
+/** The next query for rows also marks the published ones. Without new rows it comes after this time. */
+const MARK_AFTER_MS = 100;
 const RETRY = { baseMs: 100, maxMs: 5_000 };
 
 interface Row {
@@ -44,17 +48,16 @@ export class OutboxRelay {
   readonly #options: OutboxRelayOptions;
   readonly #metrics: OutboxMetrics;
   readonly #lag: OutboxLag;
-  readonly #url: Address;
   readonly #wakeSignal = new WakeSignal();
   /** The stream has these events; their rows do not show it yet. */
   #unmarked: string[] = [];
+  #replicas: SharedWakeUps | undefined;
+  #isHolder = false;
 
   constructor(options: OutboxRelayOptions) {
     this.#options = options;
     this.#lag = new OutboxLag(options);
     this.#metrics = new OutboxMetrics(options.registry, () => this.#lag.seconds());
-    const { databaseUrl } = options;
-    this.#url = typeof databaseUrl === 'string' ? { reveal: () => databaseUrl } : databaseUrl;
   }
 
   /** The age of the oldest unpublished event in seconds; 0 when there is none. It grows while it cannot be measured. */
@@ -62,28 +65,27 @@ export class OutboxRelay {
     return this.#lag.seconds();
   }
 
-  /** Looks for new rows now. */
+  /** Call it after a commit with events. The replica that publishes looks for new rows at once. */
   wake(): void {
+    if (!this.#isHolder) this.#replicas?.wakeOthers();
     this.#wakeSignal.wake();
   }
 
   /** Publishes until the signal aborts. Survives every failure of the database and of NATS. */
   async run(signal: AbortSignal): Promise<void> {
-    const { service, log } = this.#options;
-    await using lock = new AdvisoryLock({ url: this.#url, name: `${service} outbox`, log });
-    await using listener = new OutboxListener({
-      url: this.#url,
-      channel: outboxChannel(service),
-      onRow: () => this.wake(),
-      log,
-    });
+    const { service, locks, bus, log } = this.#options;
+    const lock = new AdvisoryLock({ connection: locks, name: `${service} outbox` });
+    const wake = () => this.#wakeSignal.wake();
+    using replicas = bus.shareWakeUps('outbox', wake);
+    this.#replicas = replicas;
     // Loops of their own: publishing can hang, and a large clean-up must not delay it.
-    const others = [this.#lag.run(signal), this.#clean(lock, signal)];
+    const others = [this.#lag.run(signal, wake), this.#clean(lock, signal)];
     for (let failures = 0; !signal.aborted;) {
       try {
-        const isMore = await this.#publishBatch(lock, listener);
+        if (!(await this.#holds(lock))) await pause(LOCK_EVERY_MS, signal);
+        else if (!(await this.#publishBatch()))
+          await this.#wakeSignal.sleep(this.#unmarked.length > 0 ? MARK_AFTER_MS : POLL_MS, signal);
         failures = 0;
-        if (!isMore) await this.#wakeSignal.sleep(POLL_MS, signal);
       } catch (error) {
         failures += 1;
         const waitMs = backoffMs(RETRY, failures, Math.random());
@@ -92,37 +94,49 @@ export class OutboxRelay {
         await pause(waitMs, signal);
       }
     }
+    // Rows that stay unmarked are published again, and the stream ignores them.
+    if (this.#unmarked.length > 0) await this.#markAndRead(0).catch(() => undefined);
     await Promise.all(others);
   }
 
-  /** Returns whether there may be more rows. Without the lock there is nothing to do. */
-  async #publishBatch(lock: AdvisoryLock, listener: OutboxListener): Promise<boolean> {
+  async #holds(lock: AdvisoryLock): Promise<boolean> {
+    const wasHolder = this.#isHolder;
+    this.#isHolder = await lock.tryAcquire();
+    // The last wake-up was meant for the replica that has taken over.
+    if (wasHolder && !this.#isHolder) this.#replicas?.wakeOthers();
+    return this.#isHolder;
+  }
+
+  /** Returns whether there may be more rows. */
+  async #publishBatch(): Promise<boolean> {
     const { batchMax = BATCH_MAX_DEFAULT } = this.#options;
-    if (!(await lock.tryAcquire())) return false;
-    await listener.listen();
-    // Rows that could not be marked before: the stream recognises a repeated event for minutes only.
-    await this.#mark();
-    const rows = await this.#unpublished(batchMax);
-    try {
-      // One after another: the stream gets the events in the order of the rows.
-      for (const row of rows) {
-        await this.#publish(row);
-        this.#unmarked.push(row.id);
-      }
-    } finally {
-      await this.#mark();
+    const rows = await this.#markAndRead(batchMax);
+    // One after another: the stream gets the events in the order of the rows.
+    for (const row of rows) {
+      await this.#publish(row);
+      this.#unmarked.push(row.id);
     }
     return rows.length === batchMax;
   }
 
-  async #unpublished(batchMax: number): Promise<Row[]> {
-    return await this.#options.db
-      .selectFrom(outboxTable(this.#options.service))
-      .select(['id', 'subject', 'headers', 'body'])
-      .where('published_at', 'is', null)
-      .orderBy('seq')
-      .limit(batchMax)
-      .execute();
+  /**
+   * Marks the published rows, and returns the next ones. The commit does not wait for the disk: after a crash of PostgreSQL the last
+   * events are published again, as after a crash of this process.
+   */
+  async #markAndRead(batchMax: number): Promise<Row[]> {
+    const { db, service } = this.#options;
+    const outbox = sql.table(outboxTable(service));
+    const { rows } = await sql<Row>`
+      with marked as (
+        update ${outbox} set published_at = now()
+        where id = any(${this.#unmarked}::uuid[]) and published_at is null and ${WITHOUT_FLUSH}
+      )
+      select id, subject, headers, body from ${outbox}
+      where published_at is null and id <> all(${this.#unmarked}::uuid[]) order by seq limit ${batchMax}`.execute(
+      db,
+    );
+    this.#unmarked = [];
+    return rows;
   }
 
   async #publish(row: Row): Promise<void> {
@@ -156,17 +170,6 @@ export class OutboxRelay {
       key: row.id,
     });
     this.#metrics.published.inc({ outcome: 'rejected' });
-  }
-
-  async #mark(): Promise<void> {
-    if (this.#unmarked.length === 0) return;
-    await this.#options.db
-      .updateTable(outboxTable(this.#options.service))
-      .set({ published_at: sql<Date>`now()` })
-      .where('id', 'in', this.#unmarked)
-      .where('published_at', 'is', null)
-      .execute();
-    this.#unmarked = [];
   }
 
   async #clean(lock: AdvisoryLock, signal: AbortSignal): Promise<void> {

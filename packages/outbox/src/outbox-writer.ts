@@ -6,13 +6,13 @@ import {
   type EventContract,
 } from '@whoosh/contracts';
 import { type Clock, sha256Hex, uuidFromHash } from '@whoosh/stdx';
-import { messageTrace } from '@whoosh/telemetry';
+import { messageTrace, withRemoteTrace } from '@whoosh/telemetry';
 import { encodeFull, type Hlc } from 'hlc-ts';
 import { sql } from 'kysely';
 import * as z from 'zod';
-import { EntityTraces } from './entity-traces.ts';
+import { EntityTraces, type KnownTraces } from './entity-traces.ts';
 import { jsonText, storableText } from './json-text.ts';
-import { type Executor, historyTable, outboxChannel, type OutboxService, outboxTable } from './tables.ts';
+import { type Executor, historyTable, type OutboxService, outboxTable } from './tables.ts';
 
 export interface OutboxWriterOptions {
   readonly service: OutboxService;
@@ -35,6 +35,8 @@ export interface EntityChange<View> {
   readonly causationId?: string | undefined;
   /** Whether the event belongs to the trace in which the entity was created. Otherwise it belongs to the active trace. */
   readonly continuesTrace?: boolean;
+  /** Replaces the active trace, for a change that is stored later than it was made. */
+  readonly traceparent?: string | undefined;
 }
 
 /** A change together with the contract of its event. */
@@ -62,9 +64,17 @@ const EVENTS_STREAM = 'WHOOSH_EVENTS';
  */
 export class OutboxWriter {
   readonly #options: OutboxWriterOptions;
+  readonly #traces: EntityTraces;
+  readonly #withEvents = new WeakSet<Executor>();
 
   constructor(options: OutboxWriterOptions) {
     this.#options = options;
+    this.#traces = new EntityTraces(options.service);
+  }
+
+  /** Whether this transaction has stored an event. Then wake the relay after the commit. */
+  hasEvents(trx: Executor): boolean {
+    return this.#withEvents.has(trx);
   }
 
   /** Stores one change of an entity. Returns the id of the event. Throws when the view breaks the contract of the event. */
@@ -77,20 +87,13 @@ export class OutboxWriter {
     return id;
   }
 
-  /** As {@link recordChange} for many changes, with one statement per table. Returns the ids of the events. */
+  /** As {@link recordChange} for many changes, with one statement. Returns the ids of the events. */
   async recordChanges(trx: Executor, changes: readonly RecordedChange[]): Promise<string[]> {
     if (changes.length === 0) return [];
-    const traces = await EntityTraces.read(trx, this.#options.service, changes);
-    const rows = changes.map((change) => this.#rowsOf(change, traces));
-    await trx
-      .insertInto(historyTable(this.#options.service))
-      .values(rows.map(({ history }) => history))
-      .execute();
-    await this.#append(
-      trx,
-      rows.map(({ outbox }) => outbox),
-    );
-    return rows.map(({ outbox }) => outbox.id);
+    const traces = await this.#traces.read(trx, changes);
+    const rows = changes.map((change) => this.#rowOfChange(change, traces));
+    await this.#append(trx, rows);
+    return rows.map(({ id }) => id);
   }
 
   /** Stores an event without an entity, such as a push to a repository. The same `dedupeKey` is stored once. */
@@ -108,23 +111,24 @@ export class OutboxWriter {
     const { traceparent } = eventTrace(event, id);
     const parts = { id, subject: plain.id, revision: 0, data, causationId, traceparent };
     const envelope = this.#envelope(event, parts);
-    await this.#append(trx, [outboxRow(event.subject.at({ id: plain.id }), plain.id, envelope)]);
+    await this.#append(trx, [rowOf(event.subject.at({ id: plain.id }), envelope)]);
     return id;
   }
 
-  #rowsOf(recorded: RecordedChange, traces: EntityTraces) {
+  #rowOfChange(recorded: RecordedChange, traces: KnownTraces): Row {
     const { event } = recorded;
     const { entityId, revision, causationId, input } = recorded.change;
     const reason = storableText(recorded.change.change.reason, CHANGE_REASON_CHARACTERS_MAX);
     const change = { ...recorded.change.change, reason };
     const data = checked(event, { ...recorded.change.data, change });
     const id = this.#options.newId();
-    const { traceparent } = eventTrace(event, id, traces.of(recorded));
+    const { traceparent } = withRemoteTrace(recorded.change.traceparent, () =>
+      eventTrace(event, id, traces.of(recorded)),
+    );
     const parts = { id, subject: entityId, revision, data, causationId, traceparent };
     const envelope = this.#envelope(event, parts);
     const history = {
       life: event.noun,
-      life_id: entityId,
       revision,
       at: envelope.time,
       hlc: envelope.hlc,
@@ -132,10 +136,10 @@ export class OutboxWriter {
       reason: change.reason,
       from_state: change.from,
       to_state: change.to,
-      input: input === undefined ? null : sql<string>`${jsonText(input)}::jsonb`,
+      input,
       traceparent: traces.continued(recorded, traceparent) ?? null,
     };
-    return { history, outbox: outboxRow(event.subject.at({ id: entityId }), entityId, envelope) };
+    return rowOf(event.subject.at({ id: entityId }), envelope, history);
   }
 
   #envelope<Data>(
@@ -165,15 +169,24 @@ export class OutboxWriter {
     };
   }
 
-  async #append(trx: Executor, rows: readonly OutboxRow[]): Promise<void> {
+  /** The rows are one JSON parameter, so the statement is the same for any number of them. */
+  async #append(trx: Executor, rows: readonly Row[]): Promise<void> {
     const { service } = this.#options;
-    await trx
-      .insertInto(outboxTable(service))
-      .values([...rows])
-      .onConflict((conflict) => conflict.column('id').doNothing())
-      .execute();
-    // PostgreSQL sends one notification per transaction, after its commit.
-    await sql`select pg_notify(${outboxChannel(service)}, '')`.execute(trx);
+    this.#withEvents.add(trx);
+    await sql`
+      with given as (
+        select * from jsonb_to_recordset(${`[${rows.map(({ json }) => json).join(',')}]`}::jsonb) as given (
+          id uuid, subject text, headers jsonb, body jsonb, life text, life_id text, revision int, at timestamptz, hlc text,
+          "by" text, reason text, from_state text, to_state text, input jsonb, traceparent text
+        )
+      ), history as (
+        insert into ${sql.table(historyTable(service))}
+          (life, life_id, revision, at, hlc, "by", reason, from_state, to_state, input, traceparent)
+        select life, life_id, revision, at, hlc, "by", reason, from_state, to_state, input, traceparent
+        from given where life is not null
+      )
+      insert into ${sql.table(outboxTable(service))} (id, subject, headers, body, life_id)
+      select id, subject, headers, body, life_id from given on conflict (id) do nothing`.execute(trx);
   }
 }
 
@@ -189,8 +202,14 @@ function eventTrace({ type }: EventContract, id: string, continued?: string): { 
   return messageTrace(`create ${type}`, attributes, continued);
 }
 
-function outboxRow(subject: string, entityId: string, envelope: CloudEvent) {
-  const { traceparent } = envelope;
+/** The columns of an event in the outbox, and those of its change in the history. */
+interface Row {
+  readonly id: string;
+  readonly json: string;
+}
+
+function rowOf(subject: string, envelope: CloudEvent, history?: object): Row {
+  const { id, subject: entityId, traceparent } = envelope;
   const headers = { 'content-type': CONTENT_TYPE, ...(traceparent !== undefined && { traceparent }) };
   const body = jsonText(envelope);
   const bytes = Buffer.byteLength(body);
@@ -198,15 +217,9 @@ function outboxRow(subject: string, entityId: string, envelope: CloudEvent) {
     throw new Error(
       `The event ${envelope.type} of ${entityId} has ${bytes} bytes. The maximum is ${EVENT_BYTES_MAX}.`,
     );
-  return {
-    id: envelope.id,
-    subject,
-    headers: sql<string>`${jsonText(headers)}::jsonb`,
-    body: sql<string>`${body}::jsonb`,
-    life_id: entityId,
-  };
+  const others = jsonText({ id, subject, headers, life_id: entityId, ...history });
+  return { id, json: `{"body":${body},${others.slice(1)}` };
 }
-type OutboxRow = ReturnType<typeof outboxRow>;
 
 /** Every consumer would reject such an event, so it must not be stored. */
 function checked<Data>(event: EventContract<Data>, data: unknown): Data {

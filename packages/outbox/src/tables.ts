@@ -1,5 +1,5 @@
 import { type DB } from '@whoosh/db';
-import { type Kysely, type Transaction } from 'kysely';
+import { type Kysely, sql, type Transaction } from 'kysely';
 
 /** The services that own entities. Each one is the only writer of its tables. */
 export const OUTBOX_SERVICES = ['monitor', 'council', 'composer', 'orchestrator'] as const;
@@ -17,5 +17,8 @@ export const inboxTable = (service: OutboxService) => `${service}_inbox` as 'mon
 export const inboxEntitiesTable = (service: OutboxService) =>
   `${service}_inbox_entities` as 'monitor_inbox_entities';
 
-/** The channel of the notifications about new rows in the outbox. */
-export const outboxChannel = (service: OutboxService) => `${service}_outbox`;
+/**
+ * A condition that is always true, and lets the commit of its transaction return before the disk has it. Only for bookkeeping whose loss
+ * repeats idempotent work. A later durable commit makes it durable too, so the order is kept.
+ */
+export const WITHOUT_FLUSH = sql`(select set_config('synchronous_commit', 'off', true)) = 'off'`;

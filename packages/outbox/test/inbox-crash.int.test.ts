@@ -98,7 +98,6 @@ test('a handler that has lost its lease changes nothing', async () => {
     await before();
     try {
       await transaction(environment.db, async (trx) => {
-        await message.lease.check(trx);
         await sql`insert into effects (entity, title) values (${message.entity}, ${name})`.execute(trx);
         await message.lease.complete(trx);
       });

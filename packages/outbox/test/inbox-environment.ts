@@ -3,7 +3,7 @@ import { CONSUMERS, type EventContract, tasks } from '@whoosh/contracts';
 import { cloudEventOf, taskView } from '@whoosh/contracts/testing';
 import { Registry } from '@whoosh/telemetry';
 import { quietLog } from '@whoosh/testkit';
-import { Inbox, type InboxHandler, type InboxOptions } from '../src/index.ts';
+import { Inbox, type InboxConsumeOptions, type InboxHandler, type InboxOptions } from '../src/index.ts';
 import {
   connectTestBus,
   openTestDatabase,
@@ -44,7 +44,10 @@ export class InboxEnvironment implements AsyncDisposable {
   }
 
   /** One process of the composer; disposing stops it in the normal way. */
-  async replica(handler: InboxHandler, options: Partial<InboxOptions> = {}): Promise<Replica> {
+  async replica(
+    handler: InboxHandler,
+    { ignores, ...options }: Partial<InboxOptions> & Pick<InboxConsumeOptions, 'ignores'> = {},
+  ): Promise<Replica> {
     await using resources = new AsyncDisposableStack();
     const db = openTestDatabase(this.#environment.databaseUrl);
     resources.defer(() => db.destroy());
@@ -61,7 +64,7 @@ export class InboxEnvironment implements AsyncDisposable {
         ...options,
       }),
     );
-    await inbox.consume(TASKS, handler);
+    await inbox.consume(TASKS, handler, { ...(ignores && { ignores }) });
     const owned = resources.move();
     return { inbox, [Symbol.asyncDispose]: () => owned.disposeAsync() };
   }

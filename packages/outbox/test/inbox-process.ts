@@ -31,7 +31,6 @@ await inbox.consume(CONSUMERS['composer-tasks'], async (message) => {
   await wait(2);
   const { title } = inboxEvent(message).data as { title: string };
   await transaction(db, async (trx) => {
-    await message.lease.check(trx);
     await sql`insert into effects (entity, title) values (${message.entity}, ${title})`.execute(trx);
     await message.lease.complete(trx);
   });

@@ -3,7 +3,9 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { listDeadLetters, replayDeadLetter } from '@whoosh/bus';
 import { type DataOf, type tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
+import { sql } from 'kysely';
 import { describe, expect, test } from 'vitest';
+import { InboxStore } from '../src/inbox/inbox-store.ts';
 import { inboxEvent, type InboxMessage } from '../src/index.ts';
 import { InboxEnvironment, TASKS } from './inbox-environment.ts';
 
@@ -84,6 +86,43 @@ describe('the inbox', () => {
     await until(async () => !(await replica.inbox.health()).isDegraded);
     expect((await listDeadLetters(environment.bus.jsm, { limit: 10 })).letters).toEqual([]);
   });
+});
+
+test('an event that the consumer ignores is stored as done, and reaches no handler', async () => {
+  await using environment = await InboxEnvironment.start();
+  const handled: string[] = [];
+  await using _replica = await environment.replica(async (message) => void handled.push(titleOf(message)), {
+    ignores: ({ data }) => (data as tasks.TaskView).title === 'ignored',
+  });
+  const id = randomUUID();
+  for (const title of ['ignored', 'wanted', 'ignored']) await environment.publish(id, title);
+  const done = environment.db
+    .selectFrom('composer_inbox')
+    .select('position')
+    .where('done_at', 'is not', null);
+  await until(async () => (await done.execute()).length === 3);
+  expect(handled).toEqual(['wanted']);
+});
+
+test('a worker keeps its entity when the next message is committed while it completes the last one', async () => {
+  await using environment = await InboxEnvironment.start();
+  const { db } = environment;
+  const options = { service: 'composer', owner: 'me', version: 'v' } as const;
+  const store = new InboxStore({ db, ...options });
+  const message = (messageId: string) => [
+    { messageId, entity: 'e', subject: 's', headers: {}, body: Buffer.from('x') },
+  ];
+  const [first] = (await store.append('c', message('1'), ['e'])).claimed.get('e') ?? [];
+  if (first === undefined) throw new Error('the entity was not claimed');
+  const [isReleased] = await db.transaction().execute(async (trx) => {
+    await new InboxStore({ db: trx, ...options }).append('c', message('2'), ['e']);
+    const completing = store.complete('c', first);
+    const waiting = sql`select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`;
+    await until(async () => (await waiting.execute(db)).rows.length > 0);
+    return [completing];
+  });
+  expect(await isReleased).toBe(false);
+  expect(await store.next('c', 'e')).toMatchObject([{ messageId: '2' }]);
 });
 
 test('the stream keeps what the inbox has no space for', async () => {

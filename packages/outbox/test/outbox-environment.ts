@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
 import { taskView } from '@whoosh/contracts/testing';
-import { type DB, transaction } from '@whoosh/db';
+import { type DB, LockConnection, transaction } from '@whoosh/db';
 import { Registry } from '@whoosh/telemetry';
 import { quietLog, type TestNats } from '@whoosh/testkit';
 import { Hlc } from 'hlc-ts';
@@ -18,6 +18,7 @@ export class OutboxEnvironment implements AsyncDisposable {
   readonly databaseUrl: string;
   readonly writer: OutboxWriter;
   readonly #resources: AsyncDisposableStack;
+  readonly #relays: OutboxRelay[] = [];
 
   private constructor({ nats, bus, db, databaseUrl, resources }: TestEnvironment) {
     this.nats = nats;
@@ -42,10 +43,11 @@ export class OutboxEnvironment implements AsyncDisposable {
   /** Starts a relay. Disposing stops it. */
   relay(registry = new Registry()): { relay: OutboxRelay } & AsyncDisposable {
     const { db, databaseUrl, bus } = this;
+    const locks = new LockConnection({ url: { reveal: () => databaseUrl }, name: 'monitor' });
     const relay = new OutboxRelay({
       service: 'monitor',
       db,
-      databaseUrl,
+      locks,
       bus,
       log: quietLog(),
       registry,
@@ -53,22 +55,26 @@ export class OutboxEnvironment implements AsyncDisposable {
     });
     const stop = new AbortController();
     const ended = relay.run(stop.signal);
+    this.#relays.push(relay);
     return {
       relay,
       async [Symbol.asyncDispose]() {
         stop.abort();
         await ended;
+        await locks[Symbol.asyncDispose]();
       },
     };
   }
 
-  /** Commits one change of a task. */
-  change(
+  /** Commits one change of a task, as the replica with the newest relay does. */
+  async change(
     id: string,
     revision: number,
     more: { title?: string; body_excerpt?: string; reason?: string } = {},
   ): Promise<string> {
-    return transaction(this.db, (trx) => this.record(trx, id, revision, more));
+    const eventId = await transaction(this.db, (trx) => this.record(trx, id, revision, more));
+    this.#relays.at(-1)?.wake();
+    return eventId;
   }
 
   record(

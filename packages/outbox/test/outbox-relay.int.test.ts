@@ -58,7 +58,7 @@ async function rejectMarks(): Promise<() => Promise<void>> {
   await sql`create function reject() returns trigger language plpgsql as $$ begin raise 'unavailable'; end $$`.execute(
     environment.db,
   );
-  await sql`create trigger reject before update on monitor_outbox execute function reject()`.execute(
+  await sql`create trigger reject before update on monitor_outbox for each row execute function reject()`.execute(
     environment.db,
   );
   return async () => {
@@ -155,7 +155,7 @@ test('survives a killed nats-server and lost database sessions', async () => {
     if (revision === 10) await environment.nats.kill('SIGKILL');
     if (revision === 20) {
       await sql`select pg_terminate_backend(pid) from pg_stat_activity
-        where application_name in ('duty monitor outbox', 'listen monitor_outbox')`.execute(environment.db);
+        where application_name = 'lock monitor' and datname = current_database()`.execute(environment.db);
     }
     if (revision === 30) await environment.nats.restart();
   }

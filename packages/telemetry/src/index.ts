@@ -3,6 +3,7 @@ export { newRegistry } from './metrics.ts';
 export {
   describeSpan,
   inSpan,
+  isRecording,
   linkToTrace,
   messageTrace,
   outsideTrace,
@@ -13,5 +14,5 @@ export {
   type SpanOptions,
   type WorkKind,
 } from './spans.ts';
-export { otlpEndpoint, startTracing, type Tracing, type TracingOptions } from './tracing.ts';
+export { isTracingOn, otlpEndpoint, startTracing, type Tracing, type TracingOptions } from './tracing.ts';
 export { Counter, Gauge, Histogram, Registry } from 'prom-client';

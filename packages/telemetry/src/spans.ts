@@ -10,6 +10,7 @@ import {
   SpanStatusCode,
   trace,
 } from '@opentelemetry/api';
+import { isTracingOn } from './tracing.ts';
 
 const TRACER = 'whoosh';
 const STATUS_TEXT_MAX = 200;
@@ -38,6 +39,7 @@ export interface SpanOptions {
 
 /** Runs `fn` in a span. Records an exception and throws it again. */
 export async function inSpan<T>(name: string, options: SpanOptions, fn: () => Promise<T>): Promise<T> {
+  if (!isTracingOn()) return await fn();
   const { kind = 'generic', attributes = {}, isError = () => true } = options;
   const spanOptions = { kind: KINDS[kind], attributes: { ...attributes, 'whoosh.kind': kind } };
   return await trace.getTracer(TRACER).startActiveSpan(name, spanOptions, async (span) => {
@@ -72,6 +74,7 @@ export function serveInSpan(
   response: ServerResponse,
   handle: () => void,
 ): void {
+  if (!isTracingOn()) return withRemoteTrace(traceparent, handle);
   const parent = remoteContext(traceparent);
   const known = { ...attributes, 'http.request.method': method, 'whoosh.kind': 'server' };
   const span = trace
@@ -129,9 +132,14 @@ function placeIn(continued: string | undefined): { parent: Context; links: Link[
   return { parent: work, links: active === undefined ? [] : [{ context: active }] };
 }
 
+/** Whether there is an active span that is recorded. */
+export function isRecording(): boolean {
+  return trace.getActiveSpan()?.isRecording() === true;
+}
+
 /** Records work that has ended, as a part of the active span. Does nothing outside of a recorded span. */
 export function recordEnded(name: string, attributes: Attributes, durationMs: number): void {
-  if (trace.getActiveSpan()?.isRecording() !== true) return;
+  if (!isRecording()) return;
   const startTime = Date.now() - durationMs;
   trace.getTracer(TRACER).startSpan(name, { kind: SpanKind.CLIENT, attributes, startTime }).end();
 }

@@ -34,6 +34,13 @@ const EXPORT_EVERY_MS = 1_000;
 const JAEGER_THRIFT_PORT = '14268';
 const OTLP_HTTP_PORT = '4318';
 
+let isOn = false;
+
+/** Whether this process records spans. Otherwise it only passes on the trace context of others. */
+export function isTracingOn(): boolean {
+  return isOn;
+}
+
 /**
  * Starts to record and send spans. Without a reachable collector, only the spans are lost. Passes on the trace context of other
  * processes even when this process records nothing.
@@ -83,6 +90,7 @@ export async function startTracing(options: TracingOptions): Promise<Tracing> {
     ],
   });
   trace.setGlobalTracerProvider(provider);
+  isOn = true;
   return {
     collector,
     sendTo(url, token) {
@@ -97,6 +105,7 @@ export async function startTracing(options: TracingOptions): Promise<Tracing> {
 }
 
 function unregister(): void {
+  isOn = false;
   for (const api of [trace, propagation, context, diag]) api.disable();
 }
 

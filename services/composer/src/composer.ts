@@ -1,7 +1,7 @@
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
 import { CONSUMERS, history, teams } from '@whoosh/contracts';
-import { type DB, databaseHealth } from '@whoosh/db';
+import { type DB, databaseHealth, LockConnection } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
@@ -48,10 +48,11 @@ export async function startComposer(options: ComposerOptions): Promise<ComposerS
   const { bus, db, databaseUrl, log, registry } = options;
   await using resources = new AsyncDisposableStack();
   await bus.ensureStreams(['WHOOSH_EVENTS']);
+  const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'composer', log }));
   const relay = new OutboxRelay({
     service: 'composer',
     db,
-    databaseUrl,
+    locks,
     bus,
     log,
     registry,

@@ -2,7 +2,7 @@ import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
 import { CONSUMERS, councils, history, slurp } from '@whoosh/contracts';
-import { AdvisoryLock, type DB, databaseHealth } from '@whoosh/db';
+import { AdvisoryLock, type DB, databaseHealth, LockConnection } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
@@ -66,10 +66,11 @@ export async function startCouncil(options: CouncilOptions): Promise<CouncilServ
   const { bus, db, databaseUrl, log, registry } = options;
   await using resources = new AsyncDisposableStack();
   await bus.ensureStreams(['WHOOSH_EVENTS', 'WHOOSH_AGENTS', 'WHOOSH_DEAD']);
+  const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'council', log }));
   const relay = new OutboxRelay({
     service: 'council',
     db,
-    databaseUrl,
+    locks,
     bus,
     log,
     registry,
@@ -81,7 +82,7 @@ export async function startCouncil(options: CouncilOptions): Promise<CouncilServ
 
   serveCalls(options, parts);
   await startConsumers(inbox, options, parts);
-  startJobs(resources, options, parts);
+  startJobs(resources, { ...options, locks }, parts);
 
   await bus.flush();
   const started = resources.move();
@@ -170,8 +171,10 @@ async function startConsumers(
   await inbox.consume(CONSUMERS['council-agents'], onAgent({ settings, ...parts }));
 }
 
-function startJobs(resources: AsyncDisposableStack, options: CouncilOptions, parts: Parts): void {
-  const { bus, db, databaseUrl, roles, settings, log } = options;
+type JobOptions = CouncilOptions & { readonly locks: LockConnection };
+
+function startJobs(resources: AsyncDisposableStack, options: JobOptions, parts: Parts): void {
+  const { bus, db, locks, roles, settings, log } = options;
   if (settings.slurp !== undefined) startForwarding(resources, options, parts, settings.slurp);
   const registration = new RegistrationCheck(bus);
   const deadlines = deadlineJob({ db, registration, settings, log, ...parts });
@@ -179,7 +182,7 @@ function startJobs(resources: AsyncDisposableStack, options: CouncilOptions, par
   const planRequests = planRequestsJob({ bus, roles, settings, newId, log, ...parts });
   resources.use(supervise('plan requests', planRequests, { log }));
 
-  const lock = resources.use(new AdvisoryLock({ url: databaseUrl, name: 'council opportunities', log }));
+  const lock = new AdvisoryLock({ connection: locks, name: 'council opportunities' });
   const http = resources.use(
     new HttpOpportunities({ bus, metrics: parts.metrics, log, networks: settings.agentNetworks }),
   );
@@ -199,11 +202,11 @@ function startJobs(resources: AsyncDisposableStack, options: CouncilOptions, par
 
 function startForwarding(
   resources: AsyncDisposableStack,
-  { bus, db, databaseUrl, settings, log }: CouncilOptions,
+  { bus, db, locks, settings, log }: JobOptions,
   { metrics }: Parts,
   server: SlurpServer,
 ): void {
-  const lock = resources.use(new AdvisoryLock({ url: databaseUrl, name: 'council documents', log }));
+  const lock = new AdvisoryLock({ connection: locks, name: 'council documents' });
   const documents = new ForwardedDocuments(db);
   const forward = forwardDocuments({
     bus,

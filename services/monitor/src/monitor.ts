@@ -2,7 +2,7 @@
 import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
 import { history, proof } from '@whoosh/contracts';
-import { AdvisoryLock, type DB, WorkWatch } from '@whoosh/db';
+import { AdvisoryLock, type DB, LockConnection, WorkWatch } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { FORGE, type Forge } from '@whoosh/forge';
 import { giteaWebhooks } from '@whoosh/forge/gitea';
@@ -78,10 +78,10 @@ export function openService(
 ): OpenService {
   const clock = systemClock;
   const { retention } = settings;
-  const relay = new OutboxRelay({ service: 'monitor', db, databaseUrl, bus, log, registry, retention });
+  const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'monitor', log }));
+  const relay = new OutboxRelay({ service: 'monitor', db, locks, bus, log, registry, retention });
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service: 'monitor', clock, hlc, newId });
-  const locks = new Map<string, AdvisoryLock>();
   const watch = new WorkWatch({ db, clock, log });
   resources.use(supervise('work of the jobs', (signal) => watch.run(signal), { log }));
   const repeat = (
@@ -109,11 +109,7 @@ export function openService(
     resources,
     writer: new EntityWriter({ service: 'monitor', db, outbox, onCommit: () => relay.wake() }),
     metrics: new MonitorMetrics(registry),
-    lockFor(name) {
-      const lock = locks.get(name) ?? resources.use(new AdvisoryLock({ url: databaseUrl, name, log }));
-      locks.set(name, lock);
-      return lock;
-    },
+    lockFor: (name) => new AdvisoryLock({ connection: locks, name }),
     every(name, intervalMs, job, wake = new WakeSignal()) {
       repeat(name, job, (signal) => wake.sleep(intervalMs, signal));
     },

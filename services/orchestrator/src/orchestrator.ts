@@ -5,7 +5,7 @@ import { type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
 import { type Secret } from '@whoosh/config';
 import { environments, history } from '@whoosh/contracts';
-import { AdvisoryLock, type DB, WorkWatch } from '@whoosh/db';
+import { AdvisoryLock, type DB, LockConnection, WorkWatch } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter, type Retention } from '@whoosh/outbox';
@@ -99,10 +99,15 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const { bus, db, databaseUrl, beat, self, runtime, profiles, image, log, registry, retention } = options;
   const { clock = systemClock, clockOffsetMs = systemClockOffsetMs } = options;
   await using resources = new AsyncDisposableStack();
-  const { agents, deployments, assignments, scaling, types, writer, relay } = openEntities(options, clock);
+  const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'orchestrator', log }));
+  const { agents, deployments, assignments, scaling, types, writer, relay } = openEntities(
+    options,
+    clock,
+    locks,
+  );
   await bus.ensureStreams(['WHOOSH_EVENTS']);
   resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
-  const lock = resources.use(new AdvisoryLock({ url: databaseUrl, name: 'orchestrator reconciler', log }));
+  const lock = new AdvisoryLock({ connection: locks, name: 'orchestrator reconciler' });
   const hasLock = () => lock.tryAcquire();
   const beatMs = () => {
     const tempo = beat?.tempo();
@@ -160,14 +165,14 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   } as const;
   await startSeats({ ...owners, ...consuming });
   bus.serve(environments.deployRun, deployRun(owners));
-  if (self !== undefined) startOwnClaims({ ...base, self, databaseUrl }, resources);
+  if (self !== undefined) startOwnClaims({ ...base, self, locks }, resources);
   await bus.flush();
   const running = resources.move();
   return { relay, inbox, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }
 
-function openEntities(options: OrchestratorOptions, clock: Clock) {
-  const { db, databaseUrl, bus, instance, log, registry, retention } = options;
+function openEntities(options: OrchestratorOptions, clock: Clock, locks: LockConnection) {
+  const { db, bus, instance, log, registry, retention } = options;
   const agents = new AgentStore(db);
   const deployments = new DeploymentStore(db);
   const assignments = new AssignmentStore(db);
@@ -180,7 +185,7 @@ function openEntities(options: OrchestratorOptions, clock: Clock) {
   };
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service, clock, hlc, newId });
-  const relay = new OutboxRelay({ service, db, databaseUrl, bus, log, registry, retention });
+  const relay = new OutboxRelay({ service, db, locks, bus, log, registry, retention });
   const writer = new EntityWriter({ service, db, outbox, onCommit: () => relay.wake() });
   return { agents, deployments, assignments, scaling, types, writer, relay };
 }

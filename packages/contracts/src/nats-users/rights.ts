@@ -2,7 +2,14 @@
 import { CALLS, EVENTS, MESSAGES } from '../catalog.ts';
 import { type CallContract, type EventContract } from '../define.ts';
 import { type Program, type Service } from '../programs.ts';
-import { CONSUMERS, type ConsumerDecl, deadSubject, type StreamDecl, STREAMS } from '../streams.ts';
+import {
+  CONSUMERS,
+  type ConsumerDecl,
+  deadSubject,
+  type StreamDecl,
+  STREAMS,
+  wakeSubject,
+} from '../streams.ts';
 
 /** One right, in words for the documentation and as subjects for nats-server. */
 export interface Right {
@@ -45,7 +52,7 @@ export function rightsOf(program: Program): Right[] {
   return [
     ...callRights(program),
     ...eventRights(program),
-    ...(ENTITY_SERVICES.includes(program) ? [right('publish', deadSubject(`${program}-outbox`))] : []),
+    ...(ENTITY_SERVICES.includes(program) ? entityServiceRights(program) : []),
     ...MESSAGES.flatMap(({ subject, from, to }) => [
       ...(from.includes(program) ? [right('publish', subject.wildcard, subject.pattern)] : []),
       ...(to.includes(program) ? [right('subscribe', subject.wildcard, subject.pattern)] : []),
@@ -58,6 +65,15 @@ export function rightsOf(program: Program): Right[] {
 
 function right(kind: Right['kind'], subject: string, pattern = subject): Right {
   return { kind, what: `\`${pattern}\``, subjects: [subject] };
+}
+
+function entityServiceRights(service: Program): Right[] {
+  const wakeUps = wakeSubject(service, '*');
+  return [
+    right('publish', deadSubject(`${service}-outbox`)),
+    right('publish', wakeUps),
+    right('subscribe', wakeUps),
+  ];
 }
 
 function callRights(program: Program): Right[] {

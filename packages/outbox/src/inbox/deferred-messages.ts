@@ -10,7 +10,7 @@ import { type StoredMessage } from './inbox-store.ts';
 const DEFERRED_MAX_HOURS = 24;
 const BATCH_MAX = 500;
 /** A running process of another version takes an entity within this time. */
-const TAKEN_WITHIN_S = 5;
+const TAKEN_WITHIN_S = 10;
 const PARKED_S = 60;
 
 interface DeferredMessagesOptions {

@@ -4,9 +4,7 @@ import { type Transaction } from 'kysely';
 
 /** The right of one process to handle the messages of one entity. It ends after 5 s without a renewal. */
 export interface MessageLease {
-  /** Call it first in the transaction. Throws {@link LeaseLostError} when another process has taken the entity. */
-  check(trx: Transaction<DB>): Promise<void>;
-  /** Call it last in the transaction: marks the message as done. */
+  /** Call it last in the transaction: marks the message as done. Throws {@link LeaseLostError} when another process has taken the entity. */
   complete(trx: Transaction<DB>): Promise<void>;
   /** Call it after the commit. */
   committed(): void;
@@ -30,6 +28,10 @@ export interface InboxMessage {
 }
 
 export type InboxHandler = (message: InboxMessage) => Promise<void>;
+
+export function isEventSubject(subject: string): boolean {
+  return subject.startsWith('whoosh.v1.event.');
+}
 
 /** The event of a message whose consumer reads events only. */
 export function inboxEvent(message: Pick<InboxMessage, 'body'>): CloudEvent {

@@ -24,8 +24,10 @@ interface InboxReaderOptions {
   readonly openMax: number;
   readonly metrics: InboxMetrics;
   readonly log: Log;
-  /** Called after each commit. */
-  readonly onStored: () => void;
+  /** Whether no handler needs the message. */
+  readonly ignores: (message: MissedEvent) => boolean;
+  /** Stores messages in the table. */
+  readonly append: (messages: readonly ReceivedMessage[]) => Promise<void>;
 }
 
 const BATCH_MAX = 200;
@@ -38,7 +40,16 @@ const FULL_CHECK_MS = 1_000;
 const COUNT_EVERY = 1_000;
 /** The former reader may store its last messages. Nothing else wakes this one then. */
 const OLDER_CHECK_MS = 100;
+/** Messages that no handler needs wait this long for further ones, so that one statement stores them all. */
+const IGNORED_WAIT_MS = 100;
+const SLEEP_MS_MAX = 60_000;
 const PIN_HEADER = 'Nats-Pin-Id';
+
+interface Delivery {
+  readonly message: JsMsg;
+  readonly received: ReceivedMessage;
+  readonly atMs: number;
+}
 
 /**
  * Moves messages from the stream to the table `<service>_inbox`. Acknowledges them after the commit. One replica reads;
@@ -47,7 +58,7 @@ const PIN_HEADER = 'Nats-Pin-Id';
 export class InboxReader {
   readonly #options: InboxReaderOptions;
   readonly #arrived = new WakeSignal();
-  #received: JsMsg[] = [];
+  #received: Delivery[] = [];
   #messages: ConsumerMessages | undefined;
   #pin = '';
   /** Another reader may have older messages that are not stored yet. */
@@ -107,7 +118,6 @@ export class InboxReader {
   async store(events: readonly MissedEvent[]): Promise<void> {
     if (events.length === 0) return;
     await this.#append(events.map((event) => this.#withEntity(event)));
-    this.#options.onStored();
   }
 
   async #waitForSpace(signal: AbortSignal): Promise<void> {
@@ -150,7 +160,8 @@ export class InboxReader {
     try {
       if (signal.aborted) stop();
       while (!isEnded || this.#received.length > 0) {
-        if (this.#received.length === 0) await this.#arrived.sleep(FULL_CHECK_MS);
+        const waitMs = isEnded ? 0 : this.#waitMs();
+        if (waitMs > 0) await this.#arrived.sleep(waitMs);
         else if (!this.#isPinNew) await this.#storeBatch();
         else if (!(await this.#hasOlderMessages())) {
           // NATS delivers the received messages again, to the next reader.
@@ -167,6 +178,15 @@ export class InboxReader {
     }
   }
 
+  /** How long the received messages may wait for further ones. */
+  #waitMs(): number {
+    const [first] = this.#received;
+    if (first === undefined) return SLEEP_MS_MAX;
+    const mayWait =
+      this.#received.length < BATCH_MAX && this.#received.every(({ received }) => received.isIgnored);
+    return mayWait ? Math.floor(first.atMs + IGNORED_WAIT_MS - performance.now()) : 0;
+  }
+
   async #receive(messages: ConsumerMessages): Promise<void> {
     for await (const message of messages) {
       const pin = message.headers?.get(PIN_HEADER) ?? '';
@@ -174,8 +194,9 @@ export class InboxReader {
         this.#pin = pin;
         this.#isPinNew = true;
       }
-      this.#received.push(message);
-      this.#arrived.wake();
+      const received = this.#toReceived(message);
+      const count = this.#received.push({ message, received, atMs: performance.now() });
+      if (received.isIgnored !== true || count === 1 || count >= BATCH_MAX) this.#arrived.wake();
     }
   }
 
@@ -187,12 +208,12 @@ export class InboxReader {
     const { bus, store, consumer } = this.#options;
     const pin = this.#pin;
     const received = new Map(
-      this.#received.map((message) => [message.info.streamSequence, messageIdOf(message)]),
+      this.#received.map(({ message }) => [message.info.streamSequence, messageIdOf(message)]),
     );
     const { num_ack_pending: unacknowledged } = await bus.jsm.consumers.info(consumer.stream, consumer.name);
     // Ask PostgreSQL after NATS: a message that is not stored now was not acknowledged then, so it is in the number.
     const stored = await store.findStored(consumer.name, [...received.values()]);
-    this.#received = this.#received.filter((message) => {
+    this.#received = this.#received.filter(({ message }) => {
       const isStored = stored.has(messageIdOf(message));
       if (isStored) message.ack();
       return !isStored;
@@ -204,18 +225,16 @@ export class InboxReader {
   }
 
   async #storeBatch(): Promise<void> {
-    this.#received.sort((a, b) => a.info.streamSequence - b.info.streamSequence);
+    this.#received.sort((a, b) => a.message.info.streamSequence - b.message.info.streamSequence);
     const batch = this.#received.splice(0, BATCH_MAX);
-    await this.#append(batch.map((message) => this.#toReceived(message)));
-    for (const message of batch) message.ack();
+    await this.#append(batch.map(({ received }) => received));
+    for (const { message } of batch) message.ack();
     this.#storedSinceCount += batch.length;
-    this.#options.onStored();
   }
 
   async #append(batch: readonly ReceivedMessage[]): Promise<void> {
-    const { store, consumer } = this.#options;
     try {
-      await store.append(consumer.name, batch);
+      await this.#options.append(batch);
     } catch (error) {
       if (!isMessageAtFault(error)) throw error;
       // PostgreSQL rejects one of the messages: store the others without it.
@@ -224,12 +243,12 @@ export class InboxReader {
   }
 
   async #storeOne(received: ReceivedMessage): Promise<void> {
-    const { bus, store, consumer, log } = this.#options;
+    const { bus, append, consumer, log } = this.#options;
     try {
-      await store.append(consumer.name, [received]);
+      await append([received]);
     } catch (error) {
       if (!isMessageAtFault(error)) throw error;
-      const { messageId: key, ...message } = received;
+      const { messageId: key, isIgnored: _, ...message } = received;
       log.error(
         { err: error, consumer: consumer.name, subject: message.subject },
         'message cannot be stored, stored as dead letter',
@@ -248,7 +267,8 @@ export class InboxReader {
 
   #withEntity({ messageId, subject, headers, body }: MissedEvent): ReceivedMessage {
     const entity = this.#options.entityOf?.({ subject, headers, body }) ?? subject.split('.').at(-1) ?? '';
-    return { messageId, entity, subject, headers, body };
+    const message = { messageId, entity, subject, headers, body };
+    return { ...message, isIgnored: this.#options.ignores(message) };
   }
 
   /** Lets another replica read at once. */

@@ -3,7 +3,7 @@ import { type FailureClass } from '@whoosh/failures';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { jsonText, storableText } from '../json-text.ts';
 import { storedError } from '../stored-error.ts';
-import { type Executor, inboxEntitiesTable, inboxTable, type OutboxService } from '../tables.ts';
+import { inboxEntitiesTable, inboxTable, type OutboxService, WITHOUT_FLUSH } from '../tables.ts';
 import { LeaseLostError } from './inbox-message.ts';
 import { type FailureRecord } from './next-step.ts';
 
@@ -14,6 +14,8 @@ export interface ReceivedMessage {
   readonly subject: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
+  /** No handler needs it. The table only remembers its id. */
+  readonly isIgnored?: boolean;
 }
 
 export interface StoredMessage extends ReceivedMessage {
@@ -23,6 +25,13 @@ export interface StoredMessage extends ReceivedMessage {
 /** An entity that this process may handle. */
 export interface TakenEntity extends FailureRecord {
   readonly entity: string;
+}
+
+export interface Appended {
+  /** The entities that this process may handle now, each with all its open messages. */
+  readonly claimed: ReadonlyMap<string, StoredMessage[]>;
+  /** Whether a message belongs to an entity that this process does not have. */
+  readonly hasOthers: boolean;
 }
 
 export interface FailingEntity {
@@ -66,29 +75,74 @@ export class InboxStore {
     this.#entities = sql.table(inboxEntitiesTable(service));
   }
 
-  /** Stores messages in their order. A message that is stored already changes nothing. */
-  async append(consumer: string, messages: readonly ReceivedMessage[]): Promise<void> {
+  /**
+   * Stores messages in their order. A message that is stored already changes nothing. Takes those of the entities `wanted` that have no
+   * older open message.
+   */
+  async append(
+    consumer: string,
+    messages: readonly ReceivedMessage[],
+    wanted: readonly string[],
+  ): Promise<Appended> {
     const column = <T>(pick: (message: ReceivedMessage) => T) => messages.map(pick);
-    const entities = [...new Set(column(({ entity }) => entity))].toSorted();
-    await transaction(this.#db, async (trx) => {
-      await sql`
-        insert into ${this.#messages} (consumer, message_id, entity, subject, headers, body)
-        select ${consumer}, m.id, m.entity, m.subject, m.headers::jsonb, m.body
+    const ids = column(({ messageId }) => storableText(messageId));
+    const hasWork = messages.some(({ isIgnored }) => isIgnored !== true);
+    // The update of an entity always writes its row. So `complete` and `release` notice the new message.
+    const { rows } = await sql<{ position: string; id: string; isMine: boolean | null; isNew: boolean }>`
+      with stored as (
+        insert into ${this.#messages} (consumer, message_id, entity, subject, headers, body, done_at)
+        select ${consumer}, m.id, m.entity, m.subject, m.headers::jsonb, m.body, case when m.body is null then now() end
         from unnest(
-          ${column(({ messageId }) => storableText(messageId))}::text[], ${column(({ entity }) => entity)}::text[],
-          ${column(({ subject }) => subject)}::text[], ${column(({ headers }) => jsonText(headers))}::text[],
-          ${column(({ body }) => Buffer.from(body))}::bytea[]
+          ${ids}::text[], ${column(({ entity }) => entity)}::text[], ${column(({ subject }) => subject)}::text[],
+          ${column(({ headers, isIgnored }) => (isIgnored ? '{}' : jsonText(headers)))}::text[],
+          ${column(({ body, isIgnored }) => (isIgnored ? null : Buffer.from(body)))}::bytea[]
         ) with ordinality as m (id, entity, subject, headers, body, position)
-        order by m.position
-        on conflict (consumer, message_id) do nothing`.execute(trx);
-      // The update locks the row. A worker that looks for further messages waits for this commit and finds the new ones.
-      await sql`
-        insert into ${this.#entities} as e (consumer, entity)
-        select ${consumer}, entity from unnest(${entities}::text[]) as entity order by entity
+        where ${hasWork ? sql`true` : WITHOUT_FLUSH} order by m.position
+        on conflict (consumer, message_id) do nothing returning position, message_id, entity, done_at
+      ), touched as (
+        insert into ${this.#entities} as e (consumer, entity, owner, next_at)
+        select ${consumer}, entity, case when is_wanted then ${this.#owner} end,
+          case when is_wanted then now() + ${this.#lease} else now() end
+        from (select distinct entity, entity = any(${wanted}::text[]) as is_wanted from stored where done_at is null) as open
+        order by entity
         on conflict (consumer, entity) do update set next_at = case
           when e.owner is null and e.failing_since is null then least(e.next_at, now()) else e.next_at
-        end`.execute(trx);
+        end
+        returning entity, owner = ${this.#owner} as is_mine, e.xmax = 0 as is_new
+      )
+      select position, message_id as id, is_mine as "isMine", is_new as "isNew"
+      from stored join touched using (entity) where done_at is null order by position`.execute(this.#db);
+    const claimed = rows.flatMap(({ position, id, isMine, isNew }) => {
+      const message = messages[ids.indexOf(id)];
+      return isMine === true && isNew && message !== undefined
+        ? [{ ...message, messageId: id, position }]
+        : [];
     });
+    return {
+      claimed: Map.groupBy(claimed, ({ entity }) => entity),
+      hasOthers: rows.some(({ isMine }) => isMine !== true),
+    };
+  }
+
+  /** The consumers that have an open message. Without any, the other queries of the inbox find nothing. */
+  async busyConsumers(): Promise<string[]> {
+    const { rows } = await sql<{ consumer: string }>`select distinct consumer from ${this.#entities}`.execute(
+      this.#db,
+    );
+    return rows.map(({ consumer }) => consumer);
+  }
+
+  /** Deletes entities whose messages were given up, or that an earlier version has left behind. See `complete` for `xmin`. */
+  async deleteEmptyEntities(): Promise<void> {
+    await sql`
+      delete from ${this.#entities} as e using (
+        select consumer, entity, xmin as version from ${this.#entities} as e where owner is null and not exists (
+          select from ${this.#messages} as m where m.consumer = e.consumer and m.entity = e.entity and done_at is null
+        )
+      ) as empty
+      where e.consumer = empty.consumer and e.entity = empty.entity and e.xmin = empty.version`.execute(
+      this.#db,
+    );
   }
 
   /** Those of the messages that are stored, done or not. */
@@ -110,9 +164,12 @@ export class InboxStore {
     return rows[0]?.count ?? 0;
   }
 
-  /** Takes entities that are due, at most `max`. Two processes never get the same one. */
-  async take(consumer: string, max: number): Promise<TakenEntity[]> {
-    const { rows } = await sql<TakenEntity>`
+  /**
+   * Takes entities that are due, at most `max`. Two processes never get the same one. `dueInMs` is the time until the next wait or lease
+   * ends.
+   */
+  async take(consumer: string, max: number): Promise<{ taken: TakenEntity[]; dueInMs: number | null }> {
+    const { rows } = await sql<FailureRecord & { entity: string | null; dueInMs: number | null }>`
       with due as materialized (
         select entity from ${this.#entities} as e
         where consumer = ${consumer} and next_at <= now() and exists (
@@ -120,11 +177,19 @@ export class InboxStore {
           where m.consumer = e.consumer and m.entity = e.entity and done_at is null and ${this.#isForThisVersion}
         )
         order by next_at limit ${max} for update skip locked
+      ), taken as (
+        update ${this.#entities} as e set owner = ${this.#owner}, next_at = now() + ${this.#lease}
+        where consumer = ${consumer} and entity = any(array(select entity from due))
+        returning e.entity, e.failure, e.attempts, e.failing_since as "failingSince"
+      ), later as (
+        select extract(epoch from min(next_at) - now())::float8 * 1000 as "dueInMs" from ${this.#entities}
+        where consumer = ${consumer} and next_at > now()
       )
-      update ${this.#entities} as e set owner = ${this.#owner}, next_at = now() + ${this.#lease}
-      from due where e.consumer = ${consumer} and e.entity = due.entity
-      returning e.entity, e.failure, e.attempts, e.failing_since as "failingSince"`.execute(this.#db);
-    return rows;
+      select * from later left join taken on true where ${WITHOUT_FLUSH}`.execute(this.#db);
+    const taken = rows.flatMap(({ entity, failure, attempts, failingSince }) =>
+      entity === null ? [] : [{ entity, failure, attempts, failingSince }],
+    );
+    return { taken, dueInMs: rows[0]?.dueInMs ?? null };
   }
 
   /**
@@ -139,7 +204,7 @@ export class InboxStore {
         where consumer = ${consumer} and entity = any(${entities}::text[]) and owner = ${this.#owner}
         for no key update skip locked
       ) as mine
-      where e.consumer = ${consumer} and e.entity = mine.entity`.execute(this.#db);
+      where e.consumer = ${consumer} and e.entity = mine.entity and ${WITHOUT_FLUSH}`.execute(this.#db);
   }
 
   /**
@@ -166,31 +231,35 @@ export class InboxStore {
   }
 
   /**
-   * Holds the entity until the transaction ends. The lock does not stop the reader, which only adds messages.
-   */
-  async checkLease(trx: Transaction<DB>, consumer: string, entity: string): Promise<void> {
-    const { rows } = await sql`
-      select from ${this.#entities}
-      where consumer = ${consumer} and entity = ${entity} and owner = ${this.#owner} for key share`.execute(
-      trx,
-    );
-    if (rows.length === 0) throw new LeaseLostError(consumer, entity);
-  }
-
-  /**
    * Marks a message as done, in the transaction of its effect or by itself. The next message of the entity begins without failures.
+   * Returns true when there is none, and the entity is given back.
    */
-  async complete(trx: Executor, consumer: string, message: StoredMessage): Promise<void> {
-    const { entity, position } = message;
-    const { rows } = await sql`
+  async complete(
+    consumer: string,
+    { entity, position }: StoredMessage,
+    trx?: Transaction<DB>,
+  ): Promise<boolean> {
+    const isEntity = sql`consumer = ${consumer} and entity = ${entity}`;
+    const isMine = sql`${isEntity} and owner = ${this.#owner} and exists (select from done)`;
+    // The statement cannot see a message that is committed while it runs. But that commit changes `xmin` of the entity's row.
+    const { rows } = await sql<{ isReleased: boolean; isKept: boolean }>`
       with done as (
         update ${this.#messages} set done_at = now(), body = null
         where position = ${position} and done_at is null returning position
+      ), released as (
+        delete from ${this.#entities}
+        where ${isMine} and xmin = (select xmin from ${this.#entities} where ${isEntity}) and not exists (
+          select from ${this.#messages} where ${isEntity} and done_at is null and position <> ${position}
+        ) returning entity
+      ), kept as (
+        update ${this.#entities} set failure = null, attempts = 0, error = null, failing_since = null
+        where ${isMine} and not exists (select from released) returning entity
       )
-      update ${this.#entities} set failure = null, attempts = 0, error = null, failing_since = null
-      where consumer = ${consumer} and entity = ${entity} and owner = ${this.#owner} and exists (select from done)
-      returning entity`.execute(trx);
-    if (rows.length === 0) throw new LeaseLostError(consumer, entity);
+      select exists (select from released) as "isReleased", exists (select from kept) as "isKept"
+      where ${trx === undefined ? WITHOUT_FLUSH : sql`true`}`.execute(trx ?? this.#db);
+    const { isReleased = false, isKept = false } = rows[0] ?? {};
+    if (!isReleased && !isKept) throw new LeaseLostError(consumer, entity);
+    return isReleased;
   }
 
   /** Gives an entity back. Another process may take it at once when messages are left. */
@@ -260,6 +329,6 @@ export class InboxStore {
   }
 
   get #lease() {
-    return sql`make_interval(secs => ${LEASE_MS / 1_000})`;
+    return sql`make_interval(secs => ${sql.lit(LEASE_MS / 1_000)})`;
   }
 }

@@ -1,20 +1,22 @@
-import { type Bus } from '@whoosh/bus';
+import { type Bus, type SharedWakeUps } from '@whoosh/bus';
 import { type ConsumerDecl, type EventContract, readEvent } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { classifyFailure, type Failure } from '@whoosh/failures';
-import { WakeSignal } from '@whoosh/lifecycle';
 import { backoffCeilingMs } from '@whoosh/stdx';
 import { inSpan, type Log, withRemoteTrace } from '@whoosh/telemetry';
-import { type Kysely } from 'kysely';
-import { type InboxHandler, type InboxMessage, LeaseLostError } from './inbox-message.ts';
+import { DueTime } from './due-time.ts';
+import { type InboxHandler, type InboxMessage, isEventSubject, LeaseLostError } from './inbox-message.ts';
 import { type InboxMetrics } from './inbox-metrics.ts';
-import { type InboxStore, type StoredMessage, type TakenEntity } from './inbox-store.ts';
+import {
+  type InboxStore,
+  type ReceivedMessage,
+  type StoredMessage,
+  type TakenEntity,
+} from './inbox-store.ts';
 import { type Backoffs, type FailureRecord, nextStep } from './next-step.ts';
 import { Pause } from './pause.ts';
 import { type Probe, probeFirst } from './probe.ts';
 
 export interface InboxWorkersOptions {
-  readonly db: Kysely<DB>;
   readonly bus: Bus;
   readonly store: InboxStore;
   readonly consumer: ConsumerDecl;
@@ -26,13 +28,14 @@ export interface InboxWorkersOptions {
   readonly backoffs: Backoffs;
   readonly metrics: InboxMetrics;
   readonly log: Log;
+  readonly signal: AbortSignal;
 }
 
 type Outcome = 'done' | 'retry' | 'dead_letter' | 'paused' | 'deferred' | 'lease_lost';
 
-/** Looks for entities that another replica stored or gave back. */
-const POLL_MS = 500;
-const EVENT_PREFIX = 'whoosh.v1.event.';
+/** A paused consumer looks this often whether another replica has handled its messages. */
+const PAUSED_POLL_MS = 500;
+const SLEEP_MS_MAX = 60_000;
 const NO_FAILURES: FailureRecord = { failure: null, attempts: 0, failingSince: null };
 
 /** A message that breaks its contract. Another message of the same entity can be valid. */
@@ -40,15 +43,27 @@ class InvalidMessageError extends Error {
   override readonly name = 'InvalidMessageError';
 }
 
+/** The work on one entity. */
+interface Turn {
+  /** Its last message is done, and another process can have taken it. */
+  isReleased: boolean;
+}
+
 /** Takes entities from the inbox and handles the messages of each one in order, several entities at once. */
 export class InboxWorkers {
   readonly #options: InboxWorkersOptions;
   readonly #running = new Map<string, Promise<void>>();
   readonly #pause = new Pause();
-  readonly #wake = new WakeSignal();
+  /** Entities that this process has taken once more while their worker still runs. */
+  readonly #takenAgain = new Set<string>();
+  readonly #due = new DueTime();
+  readonly #replicas: SharedWakeUps;
+  /** The workers that running statements may find entities for. */
+  #reserved = 0;
 
   constructor(options: InboxWorkersOptions) {
     this.#options = options;
+    this.#replicas = options.bus.shareWakeUps(options.consumer.name, () => this.wake());
   }
 
   /** Why the consumer is paused, and since when. Undefined when it works. */
@@ -60,7 +75,24 @@ export class InboxWorkers {
 
   /** Looks for work now. */
   wake(): void {
-    this.#wake.wake();
+    this.#due.now();
+  }
+
+  /** Stores messages, and hands them to free workers without reading them again. */
+  async store(messages: readonly ReceivedMessage[]): Promise<void> {
+    const { store, consumer, signal } = this.#options;
+    // Entities that wait in the table go first.
+    const mayClaim = !signal.aborted && !this.#due.isDue && this.#pause.reason === undefined;
+    const entities = new Set(messages.flatMap(({ entity, isIgnored }) => (isIgnored ? [] : [entity])));
+    const wanted = mayClaim ? [...entities].slice(0, this.#free()) : [];
+    const { claimed, hasOthers } = await this.#reserving(wanted.length, async () => {
+      const appended = await store.append(consumer.name, messages, wanted);
+      for (const [entity, open] of appended.claimed) this.#start({ entity, ...NO_FAILURES }, open);
+      return appended;
+    });
+    if (!hasOthers) return;
+    this.wake();
+    if (signal.aborted || entities.size - claimed.size > this.#free()) this.#replicas.wakeOthers();
   }
 
   async renewLeases(): Promise<void> {
@@ -68,76 +100,121 @@ export class InboxWorkers {
     await this.#options.store.renewLeases(this.#options.consumer.name, [...this.#running.keys()]);
   }
 
-  async run(signal: AbortSignal): Promise<void> {
+  /** Takes entities until the signal aborts. */
+  async run(): Promise<void> {
+    const { signal, metrics, consumer } = this.#options;
     while (!signal.aborted) {
-      const isMore = await this.#takeEntities(signal);
-      if (isMore) continue;
-      const probeMs = this.#pause.waitMs(performance.now());
-      await this.#wake.sleep(probeMs > 0 ? Math.min(POLL_MS, probeMs) : POLL_MS, signal);
+      const isDue = this.#due.isDue || this.#pause.reason !== undefined;
+      const free = isDue ? this.#free() : 0;
+      if (free > 0) await this.#reserving(free, () => this.#takeEntities(free));
+      const isPaused = this.#pause.reason !== undefined;
+      metrics.paused.set({ consumer: consumer.name }, isPaused ? 1 : 0);
+      const pausedMs = Math.min(PAUSED_POLL_MS, this.#pause.waitMs(performance.now()) || PAUSED_POLL_MS);
+      await this.#due.sleep(isPaused ? pausedMs : SLEEP_MS_MAX, signal, isDue && free === 0);
     }
-    await Promise.all(this.#running.values());
   }
 
-  /** Returns whether there may be more entities and a free worker for them. */
-  async #takeEntities(signal: AbortSignal): Promise<boolean> {
-    const { store, consumer, concurrency, metrics } = this.#options;
-    const free = this.#pause.slots(concurrency, this.#running.size, performance.now());
-    metrics.paused.set({ consumer: consumer.name }, this.#pause.reason === undefined ? 0 : 1);
-    if (free <= 0) return false;
+  /** Waits for the messages in work. The other replicas take over the rest. */
+  async finish(): Promise<void> {
+    await Promise.all(this.#running.values());
+    this.#replicas.wakeOthers();
+    this.#replicas[Symbol.dispose]();
+  }
+
+  #free(): number {
+    const busy = this.#running.size + this.#reserved;
+    return Math.max(0, this.#pause.slots(this.#options.concurrency, busy, performance.now()));
+  }
+
+  async #reserving<T>(workers: number, work: () => Promise<T>): Promise<T> {
+    this.#reserved += workers;
     try {
-      const taken = await store.take(consumer.name, free);
-      for (const entity of taken) this.#start(entity, signal);
-      if (this.#pause.reason === undefined) return taken.length === free && this.#running.size < concurrency;
+      return await work();
+    } finally {
+      this.#reserved -= workers;
+      if (workers > 0) this.#due.workerFreed();
+    }
+  }
+
+  async #takeEntities(free: number): Promise<void> {
+    const { store, consumer } = this.#options;
+    this.#due.clear();
+    try {
+      const { taken, dueInMs } = await store.take(consumer.name, free);
+      for (const entity of taken) this.#start(entity);
+      if (taken.length === free) this.#due.now();
+      else if (dueInMs !== null) this.#due.after(dueInMs);
       // Another replica may have handled all messages. Then there is nothing to try, and no reason to stay paused.
-      if (taken.length === 0 && (await store.countOpen(consumer.name, 1)) === 0) this.#pause.end();
-      return false;
+      const isPaused = this.#pause.reason !== undefined;
+      if (isPaused && taken.length === 0 && (await store.countOpen(consumer.name, 1)) === 0)
+        this.#pause.end();
     } catch (error) {
       this.#databaseFailed(error);
-      return false;
     }
   }
 
-  #start(taken: TakenEntity, signal: AbortSignal): void {
+  #start(taken: TakenEntity, messages?: readonly StoredMessage[]): void {
     const { entity } = taken;
-    // The lease ended, but no other process took the entity. Its worker continues.
-    if (this.#running.has(entity)) return;
-    const working = this.#handleEntity(taken, signal)
-      .catch((error: unknown) => this.#databaseFailed(error))
-      .finally(() => {
-        this.#running.delete(entity);
-        this.#wake.wake();
-      });
-    this.#running.set(entity, working);
+    // Its lease has ended, or its handler goes on after the last commit. No second worker may run beside it.
+    if (this.#running.has(entity)) this.#takenAgain.add(entity);
+    else this.#running.set(entity, this.#work(taken, messages));
   }
 
-  async #handleEntity({ entity, ...record }: TakenEntity, signal: AbortSignal): Promise<void> {
-    const { store, consumer } = this.#options;
+  async #work(taken: TakenEntity, messages: readonly StoredMessage[] | undefined): Promise<void> {
+    const { entity } = taken;
+    const turn: Turn = { isReleased: false };
+    const failed = (error: unknown) => this.#databaseFailed(error);
+    await this.#handleEntity(taken, messages, turn).catch(failed);
+    while (this.#takenAgain.delete(entity)) {
+      turn.isReleased = false;
+      await this.#release(entity).catch(failed);
+    }
+    this.#running.delete(entity);
+    // The next query also tells when an entity that has failed is due.
+    if (!turn.isReleased || this.#pause.reason !== undefined) this.wake();
+    else this.#due.workerFreed();
+  }
+
+  async #handleEntity(
+    { entity, ...record }: TakenEntity,
+    known: readonly StoredMessage[] | undefined,
+    turn: Turn,
+  ): Promise<void> {
+    const { store, consumer, signal } = this.#options;
+    const next = async () => (signal.aborted ? [] : await store.next(consumer.name, entity));
     let before: FailureRecord = record;
-    for (;;) {
-      const messages = signal.aborted ? [] : await store.next(consumer.name, entity);
+    for (let messages = known ?? (await next()); messages.length > 0; messages = await next()) {
       for (const message of messages) {
         if (signal.aborted) break;
         const outcome = await withRemoteTrace(message.headers['traceparent'], () =>
-          this.#handleMessage(message, before),
+          this.#handleMessage(message, before, turn),
         );
-        if (outcome === 'retry' || outcome === 'paused' || outcome === 'lease_lost') return;
+        if (turn.isReleased || outcome === 'retry' || outcome === 'paused' || outcome === 'lease_lost')
+          return;
         before = NO_FAILURES;
       }
-      if (messages.length > 0 && !signal.aborted) continue;
-      await store.release(consumer.name, entity);
-      return;
     }
+    await this.#release(entity);
   }
 
-  async #handleMessage(stored: StoredMessage, before: FailureRecord): Promise<Outcome> {
-    const { consumer, metrics, db, store } = this.#options;
+  async #release(entity: string): Promise<void> {
+    await this.#options.store.release(this.#options.consumer.name, entity);
+    // Another version may know the messages that are left.
+    this.#replicas.wakeOthers();
+  }
+
+  async #handleMessage(stored: StoredMessage, before: FailureRecord, turn: Turn): Promise<Outcome> {
+    const { consumer, metrics, store } = this.#options;
     const startedAt = performance.now();
     let outcome: Outcome = 'done';
     let isDone = false;
+    let isLast = false;
     const lease: InboxMessage['lease'] = {
-      check: (trx) => store.checkLease(trx, consumer.name, stored.entity),
-      complete: (trx) => store.complete(trx, consumer.name, stored),
-      committed: () => void (isDone = true),
+      complete: async (trx) => void (isLast = await store.complete(consumer.name, stored, trx)),
+      committed: () => {
+        isDone = true;
+        turn.isReleased = isLast;
+      },
     };
     try {
       const message = this.#toMessage(stored, before, lease);
@@ -147,10 +224,13 @@ export class InboxWorkers {
         () => this.#options.handler(message),
       );
       // The handler had nothing to change, or changed it without the message.
-      if (!isDone) await store.complete(db, consumer.name, stored);
+      if (!isDone) turn.isReleased = await store.complete(consumer.name, stored);
+      // The entities that the pause has held back are due.
+      if (this.#pause.reason !== undefined) this.wake();
       this.#pause.end();
     } catch (error) {
       outcome = await this.#failed(stored, before, error);
+      if (outcome === 'dead_letter' && !isDone) turn.isReleased = await store.complete(consumer.name, stored);
     }
     metrics.handled.inc({ consumer: consumer.name, outcome });
     const seconds = (performance.now() - startedAt) / 1_000;
@@ -163,7 +243,7 @@ export class InboxWorkers {
     const { consumer, contractOf } = this.#options;
     const { entity, subject, headers, messageId, body } = stored;
     const common = { consumer: consumer.name, entity, subject, headers, attempts: before.attempts, lease };
-    if (!subject.startsWith(EVENT_PREFIX)) return { ...common, eventId: messageId, body };
+    if (!isEventSubject(subject)) return { ...common, eventId: messageId, body };
     const reading = readEvent(body, contractOf);
     if (reading.kind === 'event') return { ...common, eventId: reading.event.id, body: reading.event };
     const classes = { unreadable: 'invalid', invalid: 'invalid', newer: 'newer_version' } as const;
@@ -210,13 +290,11 @@ export class InboxWorkers {
     const attempts = isPaused ? before.attempts : step.attempts;
     await store.postpone(consumer.name, entity, { delayMs, failure: failure.class, attempts, error: text });
     log.warn({ ...fields, attempts, wait_ms: delayMs }, 'message failed, trying again');
-    // Wake up when the entity is due, which may be before the next look.
-    setTimeout(() => this.#wake.wake(), delayMs).unref();
     return 'retry';
   }
 
   async #storeDeadLetter(stored: StoredMessage, reason: string, attempts: number): Promise<void> {
-    const { bus, db, store, consumer } = this.#options;
+    const { bus, consumer } = this.#options;
     await bus.storeDeadLetter({
       consumer: consumer.name,
       subject: stored.subject,
@@ -227,7 +305,6 @@ export class InboxWorkers {
       attempts,
       key: stored.messageId,
     });
-    await store.complete(db, consumer.name, stored);
   }
 
   #pauseFor({ dependency = 'a dependency', retryAfterMs }: Failure, error: unknown, now: number): void {

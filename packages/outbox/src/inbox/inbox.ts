@@ -1,6 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { type Bus } from '@whoosh/bus';
-import { type ConsumerDecl, type EventContract, EVENTS, type tasks } from '@whoosh/contracts';
+import {
+  type CloudEvent,
+  type ConsumerDecl,
+  type EventContract,
+  EVENTS,
+  readEvent,
+  type tasks,
+} from '@whoosh/contracts';
 import { type DB, untilAvailable } from '@whoosh/db';
 import { isDependencyUnavailable } from '@whoosh/failures';
 import { type Log, type Registry } from '@whoosh/telemetry';
@@ -8,12 +15,12 @@ import { type Kysely } from 'kysely';
 import { type OutboxService } from '../tables.ts';
 import { contractVersion } from './contract-version.ts';
 import { DeferredMessages } from './deferred-messages.ts';
-import { type InboxHandler } from './inbox-message.ts';
+import { type InboxHandler, isEventSubject } from './inbox-message.ts';
 import { InboxMetrics } from './inbox-metrics.ts';
 import { type EntityOf, InboxReader, OPEN_MAX } from './inbox-reader.ts';
 import { type FailingEntity, InboxStore } from './inbox-store.ts';
 import { InboxWorkers } from './inbox-workers.ts';
-import { MissedEvents, openTaskEvents } from './missed-events.ts';
+import { type MissedEvent, MissedEvents, openTaskEvents } from './missed-events.ts';
 import { BACKOFFS, type Backoffs } from './next-step.ts';
 import { defaultProbe, type Probes } from './probe.ts';
 
@@ -36,6 +43,8 @@ export interface InboxOptions {
 export interface InboxConsumeOptions {
   /** The last token of the subject when left out. */
   readonly entityOf?: EntityOf;
+  /** True for an event with which the handler would do nothing, whatever is stored. Such an event costs no worker. */
+  readonly ignores?: (event: CloudEvent) => boolean;
   /** Entities that this process handles at once. */
   readonly concurrency?: number;
   /** The handler also gets `task.changed` for each task of this kind that stays open. */
@@ -55,9 +64,8 @@ export interface InboxHealth {
 
 const CONCURRENCY_DEFAULT = 8;
 const RENEW_EVERY_MS = 1_500;
-const PARK_EVERY_MS = 5_000;
-const SHORTEN_EVERY_MS = 5_000;
-const COUNT_EVERY_MS = 10_000;
+/** Finds the entities of a crashed replica, and those whose wake-up was lost. */
+const LOOK_EVERY_MS = 5_000;
 const RECONCILE_EVERY_MS = 15_000;
 const EXPIRE_EVERY_MS = 600_000;
 const DEGRADED_AFTER_MS = 60_000;
@@ -96,9 +104,7 @@ export class Inbox implements AsyncDisposable {
     this.#metrics = new InboxMetrics(registry);
     this.#timers = [
       this.#every(RENEW_EVERY_MS, 'inbox leases not renewed', () => this.#renewLeases()),
-      this.#every(PARK_EVERY_MS, 'deferred messages not set aside', () => this.#deferred.park()),
-      this.#every(SHORTEN_EVERY_MS, 'waits not shortened', () => this.#store.shortenWaits()),
-      this.#every(COUNT_EVERY_MS, 'inbox not counted', () => this.#count()),
+      this.#every(LOOK_EVERY_MS, 'inbox not checked', () => this.#look()),
       this.#every(RECONCILE_EVERY_MS, 'inbox not reconciled', () => this.reconcile()),
       this.#every(EXPIRE_EVERY_MS, 'deferred messages not expired', () => this.expireDeferred()),
     ];
@@ -109,14 +115,14 @@ export class Inbox implements AsyncDisposable {
   async consume(
     consumer: ConsumerDecl,
     handler: InboxHandler,
-    { entityOf, openTasks, concurrency = CONCURRENCY_DEFAULT }: InboxConsumeOptions = {},
+    { entityOf, ignores, openTasks, concurrency = CONCURRENCY_DEFAULT }: InboxConsumeOptions = {},
   ): Promise<void> {
     const { service, db, bus, log, probes = {}, backoffs = BACKOFFS, openMax = OPEN_MAX } = this.#options;
     const store = this.#store;
     const { signal } = this.#stop;
     this.#metrics.begin(consumer.name);
     const workers = new InboxWorkers({
-      db,
+      signal,
       bus,
       store,
       consumer,
@@ -137,11 +143,12 @@ export class Inbox implements AsyncDisposable {
       openMax,
       metrics: this.#metrics,
       log,
-      onStored: () => workers.wake(),
+      ignores: (message) => ignores !== undefined && this.#isIgnored(message, ignores),
+      append: (messages) => workers.store(messages),
     });
     await reader.open();
     await untilAvailable(() => this.#deferred.offer(), signal);
-    const ended = Promise.all([reader.run(signal), workers.run(signal)]);
+    const ended = Promise.all([reader.run(signal), workers.run()]).then(() => workers.finish());
     this.#consumers.set(consumer.name, { reader, workers, openTasks, ended });
   }
 
@@ -212,9 +219,29 @@ export class Inbox implements AsyncDisposable {
     await Promise.all([...this.#consumers.values()].map(({ workers }) => workers.renewLeases()));
   }
 
-  async #count(): Promise<void> {
-    this.#metrics.failing.set(await this.#store.countFailing());
-    this.#metrics.deferred.set(await this.#store.countDeferred());
+  /** An event that breaks its contract, or that a predicate fails for, goes to the workers. They report what is wrong with it. */
+  #isIgnored({ subject, body }: MissedEvent, ignores: (event: CloudEvent) => boolean): boolean {
+    if (!isEventSubject(subject)) return false;
+    const reading = readEvent(body, this.#contractOf);
+    try {
+      return reading.kind === 'event' && ignores(reading.event);
+    } catch {
+      return false;
+    }
+  }
+
+  /** Costs one query while the inbox is empty. */
+  async #look(): Promise<void> {
+    const busy = await this.#store.busyConsumers();
+    const isEmpty = busy.length === 0;
+    if (!isEmpty) {
+      await this.#store.shortenWaits();
+      await this.#deferred.park();
+      await this.#store.deleteEmptyEntities();
+    }
+    for (const consumer of busy) this.#consumers.get(consumer)?.workers.wake();
+    this.#metrics.failing.set(isEmpty ? 0 : await this.#store.countFailing());
+    this.#metrics.deferred.set(isEmpty ? 0 : await this.#store.countDeferred());
   }
 
   /** After a lost connection, NATS has forgotten what the readers asked for. */

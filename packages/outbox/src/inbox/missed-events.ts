@@ -35,18 +35,21 @@ export class MissedEvents {
     const subjects = `^(${filters.join('|').replaceAll('.', '\\.').replaceAll('*', '[^.]+').replaceAll('>', '.+')})$`;
     const outboxes = OUTBOX_SERVICES.map((service) => sql`select * from ${sql.table(outboxTable(service))}`);
     const horizon = sql`(select complete_since from inbox_horizons where service = ${this.#service})`;
-    const { rows: clock } = await sql<{ now: Date }>`select now()`.execute(this.#db);
-    const { rows } = await sql<MissedEvent & { publishedAt: Date }>`
-      select id as "messageId", subject, headers, convert_to(body::text, 'UTF8') as body, published_at as "publishedAt"
+    // The result always has a row, with the clock of PostgreSQL.
+    const { rows: found } = await sql<MissedEvent & { publishedAt: Date | null; now: Date }>`
+      select now(), missed.* from (select) as clock left join (
+      select seq, id as "messageId", subject, headers, convert_to(body::text, 'UTF8') as body, published_at as "publishedAt"
       from (${sql.join(outboxes, sql` union all `)}) as event
       where published_at >= greatest(${this.#checkedUntil}, ${horizon}) and created_at > ${horizon} and subject ~ ${subjects}
         and not exists (
           select from ${sql.table(inboxTable(this.#service))} where consumer = ${name} and message_id = event.id::text
         )
-      order by published_at, seq limit ${BATCH_MAX}`.execute(this.#db);
+      order by published_at, seq limit ${BATCH_MAX}
+      ) as missed on true order by "publishedAt", seq`.execute(this.#db);
+    const rows = found.filter(({ publishedAt }) => publishedAt !== null);
     await store(rows);
     const last = rows[BATCH_MAX - 1];
-    this.#checkedUntil = last?.publishedAt ?? new Date((clock[0]?.now.getTime() ?? 0) - OVERLAP_MS);
+    this.#checkedUntil = last?.publishedAt ?? new Date((found[0]?.now.getTime() ?? 0) - OVERLAP_MS);
     return last !== undefined;
   }
 }

@@ -1,9 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { quietLog, until } from '@whoosh/testkit';
 import { sql } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OutboxLag } from '../src/outbox-lag.ts';
-import { OutboxListener } from '../src/outbox-listener.ts';
 import { OutboxEnvironment } from './outbox-environment.ts';
 
 let environment: OutboxEnvironment;
@@ -12,26 +10,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await environment[Symbol.asyncDispose]();
-});
-
-test('a connection that cannot listen is closed', async () => {
-  // PostgreSQL accepts the connection and rejects LISTEN for a channel without a name.
-  const options = {
-    url: { reveal: () => environment.databaseUrl },
-    channel: '',
-    onRow: () => undefined,
-    log: quietLog(),
-  };
-  await using listener = new OutboxListener(options);
-  for (let attempt = 0; attempt < 5; attempt += 1) {
-    await expect(listener.listen()).rejects.toThrow('zero-length delimited identifier');
-  }
-  await until(async () => {
-    const { rows } = await sql`select from pg_stat_activity where application_name like 'listen%'`.execute(
-      environment.db,
-    );
-    return rows.length === 0;
-  });
 });
 
 test('the lag grows while it cannot be measured', async () => {
