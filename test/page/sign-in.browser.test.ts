@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { repositoryRoot } from '@whoosh/devkit';
-import { browserPath, INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { authorizeInGitea, browserPath, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { addAxe, DESKTOP, expectUsable } from '@whoosh/testkit/page-checks';
 import { type PathProxy, proxyBelow } from '@whoosh/testkit/path-proxy';
 import { signInInBrowser } from './sign-in-in-browser.ts';
@@ -13,6 +13,8 @@ import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 
 const CLI = 'packages/cli/src/main.ts';
+/** The browser finds it at 127.0.0.1, but treats it as a server in the network. */
+const HOST = 'whoosh.test';
 const LIVE = '[role=status].link.live';
 
 let whoosh: RunningWhoosh;
@@ -38,8 +40,8 @@ const run = (...args: string[]) => start(CLI, args).result;
 const asAdmin = (...args: string[]) =>
   start(CLI, args, { WHOOSH_URL: whoosh.rest.base, WHOOSH_TOKEN: whoosh.run.file().tokens.admin }).result;
 
-async function readSession(token: string) {
-  const response = await fetch(`${proxy.url}api/v1/session`, {
+async function readSession(token: string, base = proxy.url) {
+  const response = await fetch(`${base}api/v1/session`, {
     headers: { authorization: `Bearer ${token.trim()}` },
   });
   return { ...((await response.json()) as { data?: object }).data, status: response.status };
@@ -56,7 +58,10 @@ beforeAll(async () => {
   whoosh = await startWhoosh({ env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
   await asAdmin('repos', 'add', REPOSITORY);
   proxy = await proxyBelow('/whoosh/', whoosh.rest.base);
-  browser = await chromium.launch({ executablePath: browserPath() ?? '' });
+  browser = await chromium.launch({
+    executablePath: browserPath() ?? '',
+    args: ['--no-proxy-server', `--host-resolver-rules=MAP ${HOST} 127.0.0.1`],
+  });
   page = await newPage();
 }, 240_000);
 afterAll(async () => {
@@ -162,4 +167,56 @@ test('an administrator creates tokens for one repository, with the command and w
   };
   const minted = await start('services/gateway/src/mint-token.ts', [...args, '--write'], env).result;
   expect([minted.errors, await readSession(minted.out)]).toMatchObject(['', limited(true)]);
+});
+
+test('a sign-in begins at one gateway and ends at another, and a sign-out ends the streams of both', async () => {
+  const { spec } = whoosh.run.supervisor.processes.find((each) => each.spec.name === 'gateway') ?? {};
+  const address = `127.0.0.1:${await freePort()}`;
+  const own = { WHOOSH_SERVER_LISTEN_ADDR: address, WHOOSH_ADMIN_PORTS_FILE: '' };
+  const replica = await OwnedProcess.start({
+    file: process.execPath,
+    args: [spec?.file ?? '', ...(spec?.args ?? [])],
+    env: { ...spec?.env, ...own },
+  });
+  onTestFinished(async () => void (await replica.stop()));
+  const [first, second] = [proxy.url, `http://${address}/`];
+  await until(async () => (await fetch(`${second}health/ready`).catch(() => undefined))?.ok, {
+    everyMs: 200,
+  });
+  const post = async (base: string, step: string, body: object) => {
+    const init = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    };
+    const response = await fetch(`${base}api/v1/sign-in/${step}`, init);
+    return ((await response.json()) as { data: Record<'attempt' | 'authorization_url' | 'token', string> })
+      .data;
+  };
+  const { attempt, authorization_url: url } = await post(first, 'start', {});
+  const { search: response } = await authorizeInGitea(url, account('dev'));
+  const { token } = await post(second, 'finish', { attempt, response });
+  const streams = [];
+  for (const base of [first, second]) {
+    expect(await readSession(token, base)).toMatchObject({ name: 'dev', role: 'user' });
+    streams.push(await fetch(`${base}api/v1/events`, { headers: { authorization: `Bearer ${token}` } }));
+  }
+  await post(first, 'end', { token });
+  for (const stream of streams) expect(await stream.text()).toContain('event: reset');
+  expect((await readSession(token, second)).status).toBe(401);
+});
+
+test('with plain http on an address in the network, the page names what is missing, and then a person signs in', async () => {
+  const address = proxy.url.replace('127.0.0.1', HOST);
+  const own = await newPage();
+  await own.goto(address);
+  await own.getByText(`sets WHOOSH_PUBLIC_URL to ${address}`).waitFor();
+  expect((await asAdmin('sign-in', 'setup', '--address', address)).code).toBe(0);
+  await until(async () => (await (await fetch(`${proxy.url}api/v1/sign-in`)).text()).includes(address), {
+    everyMs: 200,
+  });
+  await signInInBrowser(own, account('dev'));
+  await own.locator(LIVE).waitFor();
+  expect([own.url().startsWith(address), await own.evaluate('isSecureContext')]).toEqual([true, false]);
+  await own.context().close();
 });

@@ -1,7 +1,7 @@
 /** The sign-in with a real Gitea. The monitor reaches it through a proxy, so its address differs from Gitea's ROOT_URL. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { repositories, signIn } from '@whoosh/contracts';
+import { gitea as connection, repositories, signIn } from '@whoosh/contracts';
 import { authorizeInGitea, openTestGitea, startGiteaProxy, until } from '@whoosh/testkit';
 import { type Monitor } from '../src/monitor.ts';
 import {
@@ -151,6 +151,38 @@ describe('setting up', () => {
     expect(await env.gitea.as('whoosh').list('/user/applications/oauth2')).toHaveLength(1);
     await expect(configure({ address: 'http://other.example.com' })).rejects.toThrow('WHOOSH_PUBLIC_URL');
   });
+
+  test('with WHOOSH_SIGN_IN_CLIENT_ID, uses this application, and names the setting when Gitea refuses it', async () => {
+    const create = async (isConfidential: boolean) => {
+      const wanted = { name: 'own', redirect_uris: [ADDRESS], confidential_client: isConfidential };
+      return (await env.dev.send<{ client_id: string }>('POST', '/user/applications/oauth2', wanted))
+        .client_id;
+    };
+    const use = (clientId: string) => restart({ signIn: { publicUrl: ADDRESS, application: { clientId } } });
+    for (const refused of ['none', await create(true)]) {
+      await use(refused);
+      expect((await check()).problem).toContain('WHOOSH_SIGN_IN_CLIENT_ID');
+    }
+    const id = await create(false);
+    await use(id);
+    expect(await check()).toMatchObject({ problem: null, client_id: id, is_automatic: false });
+    expect(await personOf(await openSession('dev'))).toMatchObject({ login: 'dev' });
+    await expect(configure({ client_id: null })).rejects.toThrow('WHOOSH_SIGN_IN_CLIENT_ID');
+  });
+
+  test('with a Gitea that is connected on the page, works at once, and another monitor finishes the sign-in', async () => {
+    await restart({ isConnectedByPage: true });
+    expect((await check()).problem).toContain('not connected to Gitea');
+    await env.bus.call(connection.setConnection, { base_url: `${env.proxy.url}/api/v1/`, token });
+    const request = await begin('dev');
+    await restart({ isConnectedByPage: true });
+    await env.bus.call(signIn.finishSignIn, request);
+    expect(await personOf(request.token_sha256)).toMatchObject({ login: 'dev' });
+    await env.sql.query('delete from gitea_connection');
+    await restart();
+    // The environment now names the same server, so the session holds.
+    expect(await personOf(request.token_sha256)).toMatchObject({ login: 'dev' });
+  });
 });
 
 describe('signing in', () => {
@@ -237,6 +269,21 @@ describe('the rights of a person', () => {
     expect(await rightsOf(session)).toEqual({ 'acme/open': 'read', 'acme/team': 'write' });
     await env.admin.send('DELETE', `/teams/${coders}/members/ben`);
     expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' });
+  });
+
+  test('do not include the issues of a private repository whose code alone is open to everybody', async () => {
+    const session = await newPerson('dan');
+    const setCodeAccess = (mode: string) =>
+      env.gitea.submitForm('operator', '/acme/team/settings/public_access', { 'repo-unit-access-1': mode });
+    await setCodeAccess('everyone-read');
+    try {
+      const read = (path: string) => env.gitea.as('dan').send('GET', `/repos/acme/team/${path}`);
+      await read('branches');
+      await expect(read('issues')).rejects.toThrow('404');
+      expect(await rightsOf(session)).toEqual({ 'acme/open': 'read' });
+    } finally {
+      await setCodeAccess('not-set');
+    }
   });
 
   test('are the same with many repositories, which need one request for 50', async () => {

@@ -158,7 +158,10 @@ export class SignInSetup {
     try {
       const application = entered.application ?? (await forge.signIn.ensureApplication(address));
       if (application === undefined) return lacks('no_application');
-      const missing = await forge.signIn.checkApplication(application, address);
+      const found = await forge.signIn.checkApplication(application, address);
+      // The page cannot replace an application that a setting names.
+      const isWrongClient = found === 'unknown_client' || found === 'wrong_secret';
+      const missing = isWrongClient && settings.application !== undefined ? 'refused_setting' : found;
       return { address, application, forge, missing, isAutomatic: entered.application === undefined };
     } catch (error) {
       if (!(error instanceof ForgeError)) throw error;

@@ -10,6 +10,7 @@ export type Missing =
   | 'no_answer'
   | 'unknown_client'
   | 'wrong_secret'
+  | 'refused_setting'
   | 'unknown_redirect';
 
 const WHERE = 'under System → Settings → Sign-in, or with `whoosh sign-in setup`';
@@ -26,6 +27,8 @@ export function describeMissing(missing: Missing, address: string | undefined): 
     no_answer: "Gitea does not answer, or does not accept WHOOSH's token. `whoosh gitea` shows the reason.",
     unknown_client: `Gitea has no OAuth2 application with this client ID. An administrator enters the right one ${WHERE}.`,
     wrong_secret: `The OAuth2 application is confidential, and its client secret is missing or wrong. An administrator clears "Confidential Client" in Gitea, or enters the secret ${WHERE}.`,
+    refused_setting:
+      'Gitea does not accept WHOOSH_SIGN_IN_CLIENT_ID. An administrator sets it to the client ID of an OAuth2 application without "Confidential Client", and restarts WHOOSH.',
     unknown_redirect: `The OAuth2 application in Gitea lacks the redirect URI ${address}. Add it there, under Settings → Applications.`,
   };
   return sentences[missing];
