@@ -5,6 +5,7 @@ import { isRunning } from '../processes/process-identity.ts';
 import { readRunState, runStateFile } from '../processes/run-state.ts';
 import { printOnStdout as print } from '../progress.ts';
 import { adminLink, giteaSignIn, readRunningDevFile } from '../run/dev-file.ts';
+import { failOnStdout } from '../run/print-error.ts';
 
 type Options = HomeOptions & { readonly json?: boolean };
 
@@ -50,7 +51,9 @@ export async function link(options: Options): Promise<void> {
 async function requireRunning(options: HomeOptions): Promise<Home> {
   const home = await findRunningHome(options);
   if (await isAtWork(home)) return home;
-  throw new Error(`WHOOSH does not run. Start it with ${commandLine('up')}.`);
+  const problem = new Error(`WHOOSH does not run. Start it with ${commandLine('up')}.`);
+  if (home.isCheckout) failOnStdout(problem);
+  throw problem;
 }
 
 async function probe(admin: string | undefined): Promise<string> {

@@ -111,8 +111,11 @@ export async function build(flags: Flags): Promise<void> {
   const env = await environment(flags);
   const pushes = flags.push ?? (flags.checkout === true && readSwitch(env, 'PUSH', false));
   const images = readImageOptions(env, await sourceVersion(env));
-  if (pushes && images.registry === '')
-    throw new Error(`A push needs ${flagOrVariable('--registry', 'REGISTRY')}.`);
+  if (pushes && images.registry === '') {
+    if (flags.checkout !== true) throw new Error('A push needs --registry.');
+    // Released versions of `make docker-push` leave the choice to Docker.
+    print('  ! Without REGISTRY, Docker pushes to its default registry. Docker Hub refuses these names.');
+  }
   await buildAndPush(env, await dockerProgram(), images, pushes);
 }
 

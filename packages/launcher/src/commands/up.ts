@@ -4,6 +4,7 @@ import { commandLine } from '../home/command-line.ts';
 import { createHome, findHome, type Home, type HomeOptions, loadSettings } from '../home/home.ts';
 import { printOnStdout as print } from '../progress.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';
+import { failOnStdout } from '../run/print-error.ts';
 import { setupProblems } from '../run/setup-problems.ts';
 import { stopRun } from '../run/stop-run.ts';
 import { runDemo } from '../sample/run-demo.ts';
@@ -24,7 +25,7 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   if (flags.once === true && flags.sample !== true) throw new CliError(EXIT.usage, '--once needs --sample.');
   const shell = { ...process.env };
   const home = await findHome(flags);
-  if (home.isCheckout) return await (flags.once === true ? demo(home) : runDev(home));
+  if (home.isCheckout) return await (flags.once === true ? demo(home) : runDev(home).catch(failOnStdout));
   const running = await findRunning(home, print);
   if (running !== undefined && running.started === undefined)
     throw new Error(`Another command runs WHOOSH with this data. Stop it with ${commandLine('down')}.`);

@@ -1,4 +1,4 @@
-import { type PrintLine } from '../progress.ts';
+import { type PrintLine, printOnStdout } from '../progress.ts';
 
 /** Prints the error and the folder of the log files. */
 export function printError(cause: unknown, logDirectory: string, print: PrintLine): void {
@@ -9,4 +9,10 @@ export function printError(cause: unknown, logDirectory: string, print: PrintLin
 export function messageOf(cause: unknown): string {
   if (!(cause instanceof Error)) return String(cause);
   return cause.cause === undefined ? cause.message : `${cause.message}: ${messageOf(cause.cause)}`;
+}
+
+/** Ends `make run-dev` or `make status`. Scripts read the reason on standard output, as in released versions. */
+export function failOnStdout(cause: unknown): never {
+  printOnStdout(messageOf(cause));
+  process.exit(1);
 }
