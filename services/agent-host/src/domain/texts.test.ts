@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { agentNotice } from './agent-notice.ts';
 import { fill } from './fill.ts';
 import { sanitizeCommitText } from './sanitize-commit-text.ts';
 import { limited, marked } from './marked.ts';
@@ -31,3 +32,17 @@ test('a long text says how much is missing', () => {
 test('only known names in braces are replaced', () => {
   expect(fill('{"url": "{model_url}", "a": {b}}', { model_url: 'u' })).toBe('{"url": "u", "a": {b}}');
 });
+
+test.each([
+  ['cluade', 'claude'],
+  ['careful-on', 'careful-one'],
+  ['codex', undefined],
+  ['nobody', undefined],
+])(
+  'when the repository asks for the agent %s and another one works, the notice suggests %s',
+  (wanted, meant) => {
+    const [notice = ''] = agentNotice(wanted, 'careful-one');
+    expect(notice).toContain(`asks for the agent \`${wanted}\``);
+    expect(/Did you mean `(.+?)`/.exec(notice)?.[1]).toBe(meant);
+  },
+);

@@ -3,6 +3,7 @@ import { assert } from '@whoosh/stdx';
 import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
 import { UNFINISHED } from '../branch/domain/messages.ts';
 import { Hooks } from '../branch/hooks.ts';
+import { agentNotice } from '../domain/agent-notice.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
 import { withoutEmptyFixes } from '../domain/claimed-fixes.ts';
 import { findingPoints } from '../domain/finding-points.ts';
@@ -383,10 +384,4 @@ class Executor {
 
 function notPushed(problems: readonly string[]): string {
   return `The agent's change was not pushed, because ${problems.join('; ')}.`;
-}
-
-function agentNotice(wanted: string | undefined, used: string): string[] {
-  return wanted === undefined || wanted === used
-    ? []
-    : [`This repository asks for the agent \`${wanted}\`, but \`${used}\` has worked on it.`];
 }
