@@ -58,6 +58,18 @@ test.each([
   expect(workItems(mapOf(brief, task), [], ADMIN)).toHaveLength(count);
 });
 
+test.each([
+  [['- #8 for #5 “Count”'], []],
+  [['- #8 for #5 “Count”', 'The budget is used up.'], ['The budget is used up.']],
+  [['- #8 for #5 “Count”\n- #9 for #6 “Print”'], ['- #8 for #5 “Count”\n- #9 for #6 “Print”']],
+])('beside the item of the step #5, the needs %j of its project show as %j', (needs, shown) => {
+  const brief = taskView({ ...project('building', needs), id: SHOP });
+  const step = { brief_id: brief.id, brief_attempt: 1, step: 1, kind: 'planned' } as const;
+  const task = taskView({ number: 5, state: 'in_review', pull_request: PULL, step });
+  const [first, ...others] = workItems(mapOf(brief, task), [], ADMIN);
+  expect([first?.kind, others.map(({ reason }) => reason)]).toEqual(['Ready for review', shown]);
+});
+
 test('a quiet agent is an item of its task, unless it waits for its model provider', () => {
   const task = taskView({ state: 'working' });
   const beat = { beat_index: 9, due_beat: null, beats_left: null, progress: null, at: task.updated_at };

@@ -22,15 +22,25 @@ export function workItems(
   const quiet = new Map(
     [...agents].flatMap((agent) => (quietText(agent) ? [[agent.last_claim?.task_id, agent] as const] : [])),
   );
-  return [...tasks.values()].flatMap((task) => {
+  const toItems = (task: Task, listed?: ReadonlySet<string>): InboxItem[] => {
     const isMine = readsAll(session) || mayWrite(session, task.repository_id);
     if (!isMine || task.issue_state !== 'open' || task.removed_at !== null) return [];
     if (isLeftToProject(task, tasks.get(task.step?.brief_id ?? ''))) return [];
-    const need = needOf(task) ?? quietAgent(task, quiet.get(task.id));
+    const need = needOf(task, listed) ?? quietAgent(task, quiet.get(task.id));
     if (need === undefined) return [];
     const { id, title, updated_at: since } = task;
     return [{ ...need, key: id, title, where: issueName(task), page: workAddress(task), since, task }];
-  });
+  };
+  const all = [...tasks.values()];
+  const items = all.filter(({ brief }) => brief === undefined).flatMap((task) => toItems(task));
+  const listed = new Set(items.map(({ task }) => `${task?.step?.brief_id} ${task?.number}`));
+  return [...items, ...all.flatMap((task) => (task.brief === undefined ? [] : toItems(task, listed)))];
+}
+
+/** Whether a need of a project names only steps that have an item of their own. It names each as `#7 “Title”`. */
+function isListed(need: string, briefId: string, listed: ReadonlySet<string> | undefined): boolean {
+  const issues = [...need.matchAll(/#(\d+) “/g)];
+  return issues.length > 0 && issues.every(([, issue]) => listed?.has(`${briefId} ${issue}`));
 }
 
 /** A project judges its trial itself. With a branch of its own, it also merges its steps, and names those that it cannot merge. */
@@ -42,12 +52,16 @@ function isLeftToProject({ step, state, result }: Task, brief: Task | undefined)
   );
 }
 
-function needOf(task: Task): Need | undefined {
+function needOf(task: Task, listed: ReadonlySet<string> | undefined): Need | undefined {
   const { state, stuck, brief, kind, not_started: notStarted } = task;
   if (task.status === 'cancelled' && brief === undefined) return undefined;
   if (stuck) return { urgency: 'stopped', kind: 'Stuck', reason: withoutEscapes(stuck) };
   if (state === 'failed' && kind === 'brief') return { urgency: 'stopped', kind: 'Council failed' };
-  if (brief !== undefined) return briefNeed(task, brief);
+  if (brief !== undefined) {
+    const needs = brief.needs.filter((need) => !isListed(need, task.id, listed));
+    const isLeftToSteps = needs.length === 0 && brief.needs.length > 0 && brief.stage !== 'plan_in_review';
+    return isLeftToSteps ? undefined : briefNeed(task, { ...brief, needs });
+  }
   if (state === 'failed') return { urgency: 'stopped', kind: 'Failed' };
   if (kind === 'other' && notStarted && !task.is_blocked) {
     const link = task.url === null ? undefined : { text: 'Open the issue', href: task.url };

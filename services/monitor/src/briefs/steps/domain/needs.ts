@@ -72,6 +72,7 @@ export function stuckNeed(step: JudgedStep, problem: string): Need {
   };
 }
 
+/** The inbox of the page recognizes the issue of a step by this form. */
 function nameOf({ step, issue, title }: JudgedStep): string {
   return `${issue === null ? step : `#${issue}`} “${sanitizeLine(title, TITLE_CHARACTERS_MAX)}”`;
 }
