@@ -129,7 +129,7 @@ test('work that a person starts in WHOOSH names them, and has its timeline and i
     'Checks passed: npm test.',
     'WHOOSH opened pull request #2.',
     'Pull request #2 is ready for review.',
-    'Pull request #2 was merged.',
+    'Pull request #2 was merged by dev.',
   ]);
 });
 

@@ -23,7 +23,7 @@ import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
 import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
-import { type PullState, pullRequestView } from './domain/pull-request-state.ts';
+import { type PullState, mergerOf, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
 import { type LaterHeadDeps, readLaterHead } from './later-heads/read-later-head.ts';
 import {
@@ -219,6 +219,7 @@ async function storePullRequest(
     attempt,
     pullRequest: pullRequestView(state),
     baseBranch: state.pull.baseBranch,
+    ...mergerOf(state.pull),
     by,
     at: clock.now(),
   } as const;

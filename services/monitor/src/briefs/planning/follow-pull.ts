@@ -1,6 +1,6 @@
 /** Stores what has happened to a pull request of the plan: a push, its merge, its closing. */
 import { type PullRequest } from '@whoosh/forge';
-import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
+import { mergerOf, pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
 import { presentBase } from '../finish/branch/domain/project-branch.ts';
 import { readBranch } from '../finish/branch/store.ts';
 import { addPoint } from './add-point.ts';
@@ -25,6 +25,7 @@ export async function followPull(run: Run, before: PlanPull): Promise<PullReques
     view,
     baseBranch: pull?.baseBranch ?? before.baseBranch,
     closedAt: pull?.closedAt ?? null,
+    ...mergerOf(pull),
     timesClosed: before.timesClosed + Number(isOpen(before) && view.state === 'closed'),
   };
   const { kickoff } = run;
@@ -79,7 +80,7 @@ export async function storePlanState(run: Run): Promise<void> {
   const { clock, db, due, kickoff, record, taskType, task, writer } = run;
   const [first] = record.state.pulls;
   if (first === undefined || kickoff === undefined) return;
-  const { view: pullRequest, baseBranch, planPath } = first;
+  const { view: pullRequest, baseBranch, planPath, mergedBy } = first;
   if (pullRequest.state === 'merged' && kickoff.mergedAt === null) {
     const mergedAt = clock.now();
     await changeKickoff(db, kickoff.councilId, {
@@ -91,6 +92,12 @@ export async function storePlanState(run: Run): Promise<void> {
   }
   const { state, checks } = task.plan ?? {};
   if (task.attempt !== due.attempt || (state === pullRequest.state && checks === pullRequest.checks)) return;
-  const input = { type: 'plan', pullRequest, attempt: due.attempt, at: clock.now() } as const;
+  const input = {
+    type: 'plan',
+    pullRequest,
+    ...(mergedBy && { mergedBy }),
+    attempt: due.attempt,
+    at: clock.now(),
+  } as const;
   await writer.transaction((unit) => unit.change(taskType, { id: task.id }, () => input, { by: 'monitor' }));
 }

@@ -34,3 +34,8 @@ export function pullRequestView({ pull, checks, draftReason }: PullState): tasks
   const reason = state === 'draft' && draftReason !== undefined && { draft_reason: draftReason };
   return { number: pull.number, url: pull.url, state, checks: checks.state, ...reason };
 }
+
+/** Empty before the merge, and when the account is deleted. */
+export function mergerOf(pull: PullRequest | undefined): { readonly mergedBy?: string } {
+  return pull?.mergedBy ? { mergedBy: pull.mergedBy.login } : {};
+}

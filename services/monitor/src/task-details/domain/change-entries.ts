@@ -47,7 +47,7 @@ function describe(change: ChangeRecord, seen: Seen): Said[] {
   if (input.pullRequest !== undefined) {
     const before = seen.pull;
     seen.pull = input.pullRequest;
-    return pullEntries(before, input.pullRequest, input.type === 'plan');
+    return pullEntries(before, input.pullRequest, input);
   }
   if (input.type === 'team' || input.type === 'council') return ownerEntries(change, seen);
   if (input.type === 'project') {
@@ -112,8 +112,9 @@ function wait(seen: Seen, text: string | undefined, body?: string): Said[] {
 function pullEntries(
   before: tasks.PullRequestView | undefined,
   pull: tasks.PullRequestView,
-  isPlan: boolean,
+  { type, mergedBy: by }: ChangeRecord['input'],
 ): Said[] {
+  const isPlan = type === 'plan';
   const name = `${isPlan ? 'The plan in pull' : 'Pull'} request #${pull.number}`;
   const known = before?.number === pull.number ? before : undefined;
   const base = { kind: 'pull_request', url: pull.url } as const;
@@ -138,7 +139,13 @@ function pullEntries(
   const states: Record<tasks.PullRequestView['state'], Said> = {
     draft: { ...base, text: `${name} is a draft again.` },
     open: { ...base, tone: 'good', text: `${name} is ready for review.` },
-    merged: { ...base, kind: 'merged', tone: 'good', text: `${name} was merged.` },
+    merged: {
+      ...base,
+      kind: 'merged',
+      tone: 'good',
+      by: by ?? null,
+      text: `${name} was merged${by === undefined ? '' : ` by ${by}`}.`,
+    },
     closed: { ...base, text: `${name} was closed without a merge.` },
   };
   return [...said, states[pull.state]];

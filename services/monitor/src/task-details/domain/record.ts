@@ -46,6 +46,7 @@ export interface ChangeRecord {
     readonly queued?: tasks.Queued;
     readonly wait?: tasks.TaskWait | null;
     readonly pullRequest?: tasks.PullRequestView;
+    readonly mergedBy?: string;
     readonly patch?: { readonly brief?: project.BriefSummary };
   };
 }

@@ -89,6 +89,7 @@ export type TaskInput =
   | {
       readonly type: 'plan';
       readonly pullRequest: tasks.PullRequestView;
+      readonly mergedBy?: string | undefined;
       readonly attempt: number;
       readonly at: Instant;
     }
@@ -140,6 +141,8 @@ export type WorkInput = { readonly attempt: number; readonly by: string; readonl
       readonly pullRequest: tasks.PullRequestView;
       /** The branch into which it will be merged. People can choose another one. Missing in old histories. */
       readonly baseBranch?: string;
+      /** Only the timeline reads this login. */
+      readonly mergedBy?: string | undefined;
     }
   | { readonly type: 'feedback'; readonly feedback: number }
 );

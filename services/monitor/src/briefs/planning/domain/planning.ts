@@ -30,6 +30,7 @@ export interface PlanPull {
   readonly baseBranch: string;
   /** By Gitea's clock. */
   readonly closedAt: Instant | null;
+  readonly mergedBy?: string;
   /** The council that has opened it or revised it last. */
   readonly planNumber: number;
   readonly revisions: number;
