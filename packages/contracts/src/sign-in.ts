@@ -34,6 +34,7 @@ export const SignInSettings = SignInState.extend({
   administrators: z
     .array(z.string())
     .describe("The logins that administer WHOOSH, besides Gitea's administrators"),
+  warning: z.string().optional().describe('A danger and what to do, although people can sign in'),
 });
 export type SignInSettings = z.infer<typeof SignInSettings>;
 

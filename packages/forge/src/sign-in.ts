@@ -51,6 +51,8 @@ export interface SignIn {
   ensureApplication(redirectUrl: string): Promise<Application | undefined>;
   /** Changes nothing. Rejects with the kind `not_found` when the server has no OpenID Connect. */
   checkApplication(application: Application, redirectUrl: string): Promise<ApplicationProblem | undefined>;
+  /** The logins that no visible account has. Anybody who registers one would get what it was meant for. */
+  findUnknownLogins(logins: readonly string[]): Promise<string[]>;
   /** Returns the address to which the browser goes. */
   start(application: Application, redirectUrl: string): Promise<{ url: string; attempt: Attempt }>;
   /**

@@ -307,7 +307,12 @@ describe('the rights of a person', () => {
   });
 
   test("make Gitea's administrators and the listed logins administrators, as long as that holds", async () => {
+    const warning = async () => (await env.bus.call(signIn.checkSignIn, {})).warning;
+    expect(await warning()).toContain('no user Lead');
     expect(await rightsOf(await newPerson('lead'))).toBeNull();
+    expect(await warning()).toBeUndefined();
+    await env.admin.send('POST', '/admin/users/lead/rename', { new_username: 'chief' });
+    expect(await warning()).toContain('no user Lead');
     const session = await newPerson('boss');
     await editUser('boss', { admin: true });
     expect(await rightsOf(session)).toBeNull();

@@ -53,7 +53,7 @@ async function setUp(context: Context, _args: readonly string[], options: SetupO
   show(context, await rest.send<View>('PUT', PATH, change));
 }
 
-function show({ print }: Context, view: View): void {
+function show({ print, terminal }: Context, view: View): void {
   print(
     view,
     fields([
@@ -63,5 +63,6 @@ function show({ print }: Context, view: View): void {
       ['state', view.problem === null ? 'people can sign in' : 'people cannot sign in'],
     ]),
   );
+  if (view.warning !== undefined) terminal.writeError(view.warning);
   if (view.problem !== null) throw new CliError(EXIT.failed, view.problem);
 }

@@ -86,6 +86,12 @@ const failing = {
 
 test.each<[string, Partial<Observed>, string, string]>([
   [
+    'an administrator whom Gitea does not know',
+    { signIn: { is_enabled: true, address: 'http://whoosh/', problem: null, warning: 'Correct it.' } },
+    'warning sign-in',
+    'Correct it.',
+  ],
+  [
     'a sign-in that is not set up',
     { signIn: { is_enabled: true, address: null, problem: 'Set it.' } },
     'warning sign-in',

@@ -17,7 +17,7 @@ export interface Observed {
   readonly url: string;
   readonly session: Pick<gateway.Session, 'name' | 'role' | 'expires_at'>;
   /** Undefined when the monitor does not answer. */
-  readonly signIn?: Pick<signIn.SignInSettings, 'is_enabled' | 'address' | 'problem'> | undefined;
+  readonly signIn?: Pick<signIn.SignInSettings, 'is_enabled' | 'address' | 'problem' | 'warning'> | undefined;
   readonly health: gateway.HealthDetails;
   readonly beat: Beat;
   readonly profiles: readonly Pick<agents.AgentView, 'agent_id' | 'model'>[];
@@ -124,6 +124,8 @@ function signInFinding(settings: Observed['signIn']): Finding {
   if (settings === undefined)
     return { check, state: 'warning', text: 'not checked, because the monitor does not answer' };
   if (!settings.is_enabled) return { check, state: 'ok', text: 'turned off; only tokens are valid' };
+  if (settings.problem === null && settings.warning !== undefined)
+    return { check, state: 'warning', text: 'an administrator is unknown', advice: settings.warning };
   if (settings.problem === null) return { check, state: 'ok', text: `with Gitea, at ${settings.address}` };
   return { check, state: 'warning', text: 'people cannot sign in with Gitea', advice: settings.problem };
 }

@@ -7,7 +7,7 @@ import { type Application, type Connection, ForgeError, type SignIn } from '@who
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type SignInSettings } from '../config.ts';
-import { describeMissing, type Missing, pageAddress } from './domain/setup.ts';
+import { describeMissing, describeUnknownAdministrators, type Missing, pageAddress } from './domain/setup.ts';
 import { Sealer } from './sealer.ts';
 
 export interface OpenForge {
@@ -34,6 +34,7 @@ interface Checked extends Entered {
   readonly isAutomatic: boolean;
   readonly missing: Missing | undefined;
   readonly forge?: OpenForge;
+  readonly unknownAdministrators?: readonly string[];
 }
 
 export interface ReadySetup extends OpenForge {
@@ -162,7 +163,12 @@ export class SignInSetup {
       // The page cannot replace an application that a setting names.
       const isWrongClient = found === 'unknown_client' || found === 'wrong_secret';
       const missing = isWrongClient && settings.application !== undefined ? 'refused_setting' : found;
-      return { address, application, forge, missing, isAutomatic: entered.application === undefined };
+      // A token without the scope read:user cannot tell, and people can sign in all the same.
+      const unknownAdministrators = await forge.signIn
+        .findUnknownLogins(settings.administrators)
+        .catch(() => []);
+      const isAutomatic = entered.application === undefined;
+      return { address, application, forge, missing, isAutomatic, unknownAdministrators };
     } catch (error) {
       if (!(error instanceof ForgeError)) throw error;
       log.warn({ reason: error.message }, 'sign-in with gitea not possible');
@@ -170,7 +176,13 @@ export class SignInSetup {
     }
   }
 
-  #viewOf({ address, application, isAutomatic, missing }: Checked): contract.SignInSettings {
+  #viewOf({
+    address,
+    application,
+    isAutomatic,
+    missing,
+    unknownAdministrators: unknown = [],
+  }: Checked): contract.SignInSettings {
     const { isEnabled, administrators } = this.#options.settings;
     return {
       address: address ?? null,
@@ -179,6 +191,7 @@ export class SignInSetup {
       client_id: application?.clientId ?? null,
       is_automatic: isAutomatic,
       administrators: [...administrators],
+      ...(unknown.length > 0 && { warning: describeUnknownAdministrators(unknown) }),
     };
   }
 }

@@ -6,7 +6,7 @@ import { Api } from '../http/api.ts';
 import { GiteaRequests } from '../http/requests.ts';
 import { ensureApplication } from './applications.ts';
 import { OpenId } from './openid.ts';
-import { readAccess, readPerson } from './person-access.ts';
+import { findUnknownLogins, readAccess, readPerson } from './person-access.ts';
 
 const LIMITS = { retriesMax: 1, retryDelayMs: 100, debugUrls: false };
 
@@ -22,6 +22,7 @@ export function openGiteaSignIn(connection: Connection, log: Log, signal: AbortS
   return {
     ensureApplication: (redirectUrl) => ensureApplication(api(connection), redirectUrl),
     checkApplication: (application, redirectUrl) => openId.checkApplication(application, redirectUrl),
+    findUnknownLogins: (logins) => findUnknownLogins(api(connection), logins),
     start: (application, redirectUrl) => openId.start(application, redirectUrl),
     finish: (application, attempt, responseUrl) => openId.finish(application, attempt, responseUrl),
     refresh: (application, tokens) => openId.refresh(application, tokens),

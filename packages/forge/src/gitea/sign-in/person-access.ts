@@ -44,6 +44,14 @@ export function readPerson(api: Api): Promise<Person | undefined> {
   return api.get('/user', Account).catch(recover(undefined, 'forbidden'));
 }
 
+/** Gitea also finds a user by a former name, which is free again. */
+export async function findUnknownLogins(api: Api, logins: readonly string[]): Promise<string[]> {
+  const find = (login: string) =>
+    api.get(`/users/${encodeURIComponent(login)}`, Account).catch(recover(undefined, 'not_found'));
+  const found = await Promise.all(logins.map(find));
+  return logins.filter((login, index) => found[index]?.login.toLowerCase() !== login.toLowerCase());
+}
+
 export async function readAccess(
   api: Api,
   person: Person,

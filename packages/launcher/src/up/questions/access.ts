@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { readRunningDevFile } from '../../run/dev-file.ts';
 import { isLoopback, listenAddress, listenFor, publicAddress } from '../domain/addresses.ts';
+import { checkAdministrators } from './gitea.ts';
 import { askUntilValid, checkFlag, type Guide } from './guide.ts';
 
 const LISTEN = 'WHOOSH_SERVER_LISTEN_ADDR';
@@ -54,7 +55,9 @@ export async function askAccess(guide: Guide, mayAsk: boolean): Promise<void> {
   if (chosen !== undefined) await checkFlag('--listen', () => requireFree(guide, chosen));
 }
 
-async function askSignIn({ flags, draft, dialog }: Guide, mayAsk: boolean): Promise<void> {
+async function askSignIn(guide: Guide, mayAsk: boolean): Promise<void> {
+  const { flags, draft, dialog } = guide;
+  const logins = (text: string) => checkLogins(guide, text);
   const { signInClientId: clientId, admin } = flags;
   if (clientId !== undefined) draft.set({ WHOOSH_SIGN_IN_CLIENT_ID: clientId.trim() });
   if (admin !== undefined)
@@ -72,10 +75,12 @@ async function askSignIn({ flags, draft, dialog }: Guide, mayAsk: boolean): Prom
   draft.set({ WHOOSH_SIGN_IN_ADMINS: await askUntilValid(dialog, ask, logins) });
 }
 
-function logins(text: string): string {
+async function checkLogins(guide: Guide, text: string): Promise<string> {
   const names = text.split(/[\s,]+/).flatMap((name) => name.replace(/^@/, '') || []);
-  if (names.every((name) => /^[\w.-]+$/.test(name))) return names.join(',');
-  throw new Error('Use logins such as ada, with commas between them.');
+  if (!names.every((name) => /^[\w.-]+$/.test(name)))
+    throw new Error('Use logins such as ada, with commas between them.');
+  await checkAdministrators(guide, names);
+  return names.join(',');
 }
 
 /** Also moves the listen address, unless the user has chosen one. */

@@ -1,7 +1,7 @@
 /** Asks for the Gitea server, its token and the first repository. */
 import { Secret } from '@whoosh/config';
 import { type Forge, isForgeError, type Repository } from '@whoosh/forge';
-import { giteaAddress, networkProblem, openGitea } from '@whoosh/forge/gitea';
+import { giteaAddress, networkProblem, openGitea, openGiteaSignIn } from '@whoosh/forge/gitea';
 import { openLog } from '@whoosh/telemetry';
 import { lastDataDirectory, readGiteaServer } from '../../run/data-directory.ts';
 import { givenValue } from '../../run/given-secrets.ts';
@@ -96,8 +96,24 @@ async function findGitea(typed: string): Promise<string> {
   );
 }
 
+const openSilentLog = () => openLog({ service: 'whoosh', level: 'silent', pretty: false });
+
+/** Throws for a login that nobody has, because anybody could register it. `whoosh doctor` reports those that cannot be checked now. */
+export async function checkAdministrators({ draft, home }: Guide, logins: readonly string[]): Promise<void> {
+  const [baseUrl, token] = [draft.env[ADDRESS], await givenValue(draft.env, TOKEN)];
+  if (!baseUrl || !token) return;
+  const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+  const signIn = openGiteaSignIn({ baseUrl, token: new Secret(token) }, openSilentLog(), signal);
+  const unknown = await signIn.findUnknownLogins(logins).catch(() => []);
+  if (unknown.length > 0) {
+    throw new Error(
+      `Gitea shows no user ${unknown.join(', ')}. For a hidden user, set WHOOSH_SIGN_IN_ADMINS in ${home.settingsFile}.`,
+    );
+  }
+}
+
 function connect(baseUrl: string, token: string): Forge {
-  const log = openLog({ service: 'whoosh', level: 'silent', pretty: false });
+  const log = openSilentLog();
   const connection = { current: { baseUrl, token: new Secret(token) } };
   return openGitea({ connection, retriesMax: 0, retryDelayMs: 0, debugUrls: false, log });
 }
@@ -107,7 +123,11 @@ async function checkToken({ say }: Guide, address: string, token: string, help: 
     .checkToken()
     .catch((cause: unknown) => {
       const isRejected = isForgeError(cause, 'unauthenticated');
-      throw new Error(isRejected ? `Gitea rejects this token. ${help}` : (cause as Error).message);
+      throw new Error(
+        isRejected
+          ? `Gitea rejects this token. ${help || 'Copy all of it, or create a new one.'}`
+          : (cause as Error).message,
+      );
     });
   const problems = checks.flatMap(({ isOptional, problem }) =>
     isOptional ? [] : (problem?.replace(' Create a token with it in Gitea.', '') ?? []),

@@ -34,6 +34,11 @@ export function describeMissing(missing: Missing, address: string | undefined): 
   return sentences[missing];
 }
 
+/** Only administrators read this. */
+export function describeUnknownAdministrators(logins: readonly string[]): string {
+  return `Gitea shows WHOOSH no user ${logins.join(', ')}. Anybody who registers such a name administers WHOOSH. Correct \`whoosh up --admin\` or WHOOSH_SIGN_IN_ADMINS, unless the user is only hidden.`;
+}
+
 /** The address as a browser shows it on the page: the page's own paths are relative, so it ends with a slash. */
 export function pageAddress(text: string): string {
   const { origin, pathname } = new URL(text);

@@ -39,6 +39,7 @@ export function SignInSettings({ live }: { live: LiveData }) {
             Administrators: those of Gitea{view.administrators.map((login) => `, ${login}`)}. The setting{' '}
             <code>WHOOSH_SIGN_IN_ADMINS</code> adds logins.
           </li>
+          {view.warning !== undefined && <li class="problem">{view.warning}</li>}
         </ul>
       )}
       {view?.is_enabled && <Form view={view} onSave={save} />}
