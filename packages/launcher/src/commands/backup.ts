@@ -11,6 +11,7 @@ import { lastDataDirectory, readGiteaServer } from '../run/data-directory.ts';
 import { readDevSettings } from '../run/dev-settings.ts';
 import { sourceVersion } from '../stack/source-version.ts';
 import { secretsDirectory } from '../stack/write-secrets.ts';
+import { answersFile } from '../up/draft.ts';
 
 interface Options extends HomeOptions {
   readonly args: readonly string[];
@@ -39,5 +40,8 @@ export async function backup(options: Options): Promise<void> {
   const content = await describeData(installation.postgres);
   print(`${path} has the backup (${(bytes / 1e6).toFixed(1)} MB, ${content}). Copy it to another machine.`);
   const secrets = env['STACK'] ? secretsDirectory : join(home.directory, 'secrets');
-  print(`It does not contain the secrets. Keep ${secrets} and ${home.settingsFile} in another safe place.`);
+  const answers = home.isCheckout || env['STACK'] ? '' : `, ${answersFile(home)}`;
+  print(
+    `It does not contain the secrets. Keep ${secrets}${answers} and ${home.settingsFile} in another safe place.`,
+  );
 }

@@ -42,6 +42,7 @@ export class Draft {
     const text = forgets ? undefined : await readIfExists(answersFile(home));
     try {
       const answers = { settings: {}, settled: [], repositories: [], ...JSON.parse(text ?? '{}') } as Answers;
+      answers.settings = withPresentSecrets(home, answers.settings);
       return new Draft(home, given, answers, warn);
     } catch {
       throw new Error(`${answersFile(home)} is damaged. \`whoosh up --reconfigure\` replaces it.`);
@@ -108,6 +109,14 @@ export class Draft {
   }
 }
 
-function answersFile({ directory, isSample }: Home): string {
+/** The data folder can have moved since the answers were saved, as in a restore on another machine. */
+function withPresentSecrets({ directory }: Home, settings: Answers['settings']): Answers['settings'] {
+  const own = new RegExp(`^/.*/secrets/((?:sample-)?${SECRET_PREFIX}[^/]+)$`);
+  const present = (value: string) =>
+    value.replace(own, (_, name: string) => join(directory, 'secrets', name));
+  return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, present(value)]));
+}
+
+export function answersFile({ directory, isSample }: Home): string {
   return join(directory, isSample ? 'sample-answers.json' : 'answers.json');
 }
