@@ -10,6 +10,7 @@ import {
   logLevel,
   natsProblems,
   readEnv,
+  COMMAND_VARIABLE_NAMES,
   unknownVariables,
   unknownVariableWarnings,
   VARIABLE_NAMES,
@@ -155,7 +156,10 @@ export class Service<Schema extends EnvSchema = EnvSchema> {
 }
 
 function warnAboutUnknown(ownNames: readonly string[], source: EnvSource, log: Log): void {
-  for (const { name, nearest } of unknownVariables([...VARIABLE_NAMES, ...ownNames], source)) {
+  for (const { name, nearest } of unknownVariables(
+    [...VARIABLE_NAMES, ...COMMAND_VARIABLE_NAMES, ...ownNames],
+    source,
+  )) {
     log.warn({ variable: name, nearest }, 'unknown environment variable, ignored');
   }
 }

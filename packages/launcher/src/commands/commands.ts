@@ -181,7 +181,10 @@ function addStackCommands(program: Command): void {
       )
       .option('--port <port>', 'the port of the page; also STACK_PORT; default: 8080')
       .option('--no-sample', 'without WHOOSH_GITEA_BASE_URL, do not add the sample Gitea server')
-      .option('--observability', 'add Prometheus and Jaeger')
+      .option(
+        '--observability',
+        'add Prometheus and Jaeger; a deployment without it removes them; also OBSERVABILITY',
+      )
       .option('--end-rotation', 'stop accepting the old values of changed secrets now')
       .addHelpText('after', '\nSettings come from the environment and from settings.env in the data folder.'),
     async () => (await load()).deploy,

@@ -4,7 +4,7 @@ import { findRunningHome, type Home, type HomeOptions, isAtWork } from '../home/
 import { isRunning } from '../processes/process-identity.ts';
 import { readRunState, runStateFile } from '../processes/run-state.ts';
 import { printOnStdout as print } from '../progress.ts';
-import { adminLink, giteaSignIn, readRunningDevFile } from '../run/dev-file.ts';
+import { adminLink, type DevFile, giteaSignIn, readRunningDevFile } from '../run/dev-file.ts';
 import { failOnStdout } from '../run/print-error.ts';
 
 type Options = HomeOptions & { readonly json?: boolean };
@@ -12,7 +12,7 @@ type Options = HomeOptions & { readonly json?: boolean };
 const probeTimeoutMs = 2_000;
 
 export async function ps(options: Options): Promise<void> {
-  const { directory } = await requireRunning(options);
+  const { directory, isCheckout } = await requireRunning(options);
   const [state, file] = [await readRunState(runStateFile(directory)), await readRunningDevFile(directory)];
   const entries = (state?.processes ?? []).flatMap((entry) =>
     (entry.services ?? [entry.name]).map((name) => ({ ...entry, name })),
@@ -33,13 +33,22 @@ export async function ps(options: Options): Promise<void> {
   else {
     for (const { name, pid, state: verdict, admin = '' } of all)
       print(`${name.padEnd(14)} ${String(pid || '').padStart(8)}  ${verdict.padEnd(10)} ${admin}`);
-    print(file === undefined ? '\nWHOOSH is starting.' : `\npage ${file.page_url}`);
+    print(file === undefined ? '\nWHOOSH is starting.' : `\n${pageLine(file, isCheckout)}`);
     const signIn = file && giteaSignIn(file);
     if (signIn !== undefined) print(`Gitea ${signIn}`);
   }
   const failing = all.filter((each) => each.state !== 'ready' && each.state !== 'running');
   if (failing.length > 0)
     throw new Error(`Not ready: ${failing.map(({ name }) => name).join(', ')}. See ${commandLine('logs')}.`);
+}
+
+/** Scripts read the link in `make status`. It signs in as an administrator, so `whoosh ps` leaves it out. */
+function pageLine(
+  { page_url: withSignIn, public_url: publicUrl, gateway }: DevFile,
+  isCheckout: boolean,
+): string {
+  if (isCheckout) return `page ${withSignIn}`;
+  return `page ${publicUrl ?? gateway} (\`whoosh link\` prints a link that signs you in)`;
 }
 
 export async function link(options: Options): Promise<void> {

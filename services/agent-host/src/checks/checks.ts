@@ -95,7 +95,11 @@ class RepositoryChecks implements Checks {
     if (stored !== undefined) return { outcomes: stored, missing: [], hasStoppedBackground: false };
     const background = await beside.countBackground();
     try {
-      const run = await runChecks(this.#options, { commit, checks, label: 'without the change' }, beside);
+      const run = await runChecks(
+        this.#options,
+        { commit, checks, label: 'without the change and its tests' },
+        beside,
+      );
       this.#last = { commit, checks: checks.length, run };
       if (run.missing.length === 0)
         for (const [check, outcome] of run.outcomes) await this.#stored.store(commit, check, outcome);

@@ -76,7 +76,7 @@ async function runTests(
     const commit = await commitEdits(repository, commits, edits);
     return commit === commits.head ? head : await checks.runOn({ commit, checks: needed, label }, beside);
   };
-  const tested = await run(change.edits, 'only the tests of the change');
+  const tested = await run(change.edits, 'on the base with only the new tests (a failure is the proof)');
   const broken = tested.failedSteps.find(({ name }) => !head.failedSteps.some((step) => step.name === name));
   if (broken !== undefined)
     return unknown(`The step "${broken.name}" fails without the change, which is no proof.`);

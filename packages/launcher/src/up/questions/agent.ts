@@ -47,14 +47,18 @@ export async function askAgent(guide: Guide): Promise<void> {
     const dialog = requireDialog(guide, '--agent or --agent-command is missing.');
     await askUntilValid(
       dialog,
-      () => chooseAgent(dialog, draft.env),
+      (before) => chooseAgent(dialog, draft.env, before),
       (answer) =>
         useAgent(guide, knownAgent(answer) === undefined ? commandSetting(answer) : { WHOOSH_AGENT: answer }),
     );
   } else if (!draft.isSettled('agent')) await requireProgram(guide, draft.env);
 }
 
-async function chooseAgent(dialog: Dialog, env: Variables): Promise<string> {
+async function chooseAgent(dialog: Dialog, env: Variables, before = ''): Promise<string> {
+  if (before !== '' && knownAgent(before) === undefined) {
+    const corrected = await dialog.text('Its command, or nothing to choose again', before);
+    if (corrected !== '') return corrected;
+  }
   const agents = KNOWN_AGENT_NAMES.filter((name) => name !== 'builtin').map((name) => {
     const isThere = isInstalled(programOf(name), agentPath(env));
     const missing = packagesOf(name) === undefined ? 'not installed' : 'WHOOSH can install it';

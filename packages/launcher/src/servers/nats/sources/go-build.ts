@@ -23,7 +23,7 @@ export const goBuild: ProgramSource = {
     };
     try {
       await withProgress(
-        'building nats-server with Go (about a minute)',
+        'building nats-server with Go (one to three minutes, only once)',
         () => runProgram(go, args, options),
         {
           print,

@@ -48,7 +48,7 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
             <Check key={index} check={check} />
           ))}
         </ul>
-        {task.pull_request && <p class="hint">Statuses in Gitea: {STATUSES[task.pull_request.checks]}</p>}
+        {task.pull_request && <p class="hint">CI in Gitea: {STATUSES[task.pull_request.checks]}</p>}
       </Part>
       <Part
         name="Proof"
