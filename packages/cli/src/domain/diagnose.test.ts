@@ -89,7 +89,7 @@ test.each<[string, Partial<Observed>, string, string]>([
     'an administrator whom Gitea does not know',
     { signIn: { is_enabled: true, address: 'http://whoosh/', problem: null, warning: 'Correct it.' } },
     'warning sign-in',
-    'Correct it.',
+    'administrator is unknown',
   ],
   [
     'a sign-in that is not set up',
