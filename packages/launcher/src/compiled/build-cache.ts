@@ -52,7 +52,8 @@ export function useBuild({ root, directory, compile }: BuildCache): string {
   throw new Error('The sources changed during each attempt to compile them. Try again.');
 }
 
-function digestSources(root: string): string {
+/** Covers the code of all workspaces, the installed packages, and further folders of the checkout. */
+export function digestSources(root: string, ...folders: readonly string[]): string {
   // A build names its checkout, so a copy of the checkout needs its own.
   const hash = createHash('sha256').update(root);
   const add = (file: string): void => void hash.update(`\0${file}\0`).update(readFileSync(join(root, file)));
@@ -73,6 +74,7 @@ function digestSources(root: string): string {
       if (existsSync(join(root, group, name, 'src'))) addFolder(`${group}/${name}/src`);
     }
   }
+  for (const folder of folders) addFolder(folder);
   return hash.digest('hex').slice(0, 16);
 }
 

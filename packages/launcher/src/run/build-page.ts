@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { inCheckout, isSourceCheckout } from '../paths.ts';
+import { digestSources } from '../compiled/build-cache.ts';
+import { withFileLock } from '../files/file-lock.ts';
+import { cacheDirectory, inCheckout, isSourceCheckout, repositoryRoot } from '../paths.ts';
 import { type PrintLine } from '../progress.ts';
 import { runToEnd } from './run-to-end.ts';
 
@@ -9,8 +12,18 @@ export async function buildPage(print: PrintLine): Promise<void> {
   const directory = inCheckout('services/gateway');
   const vite = inCheckout('node_modules/vite/bin/vite.js');
   if (!isSourceCheckout || !existsSync(join(directory, 'page')) || !existsSync(vite)) return;
-  await runToEnd(
-    { what: 'building the page', file: process.execPath, args: [vite, 'build', 'page'], cwd: directory },
-    print,
-  );
+  // A build first deletes the page that other runs of this checkout serve, so it is skipped when nothing has changed.
+  await withFileLock(join(cacheDirectory, 'page.lock'), async () => {
+    const built = join(
+      directory,
+      'page-dist',
+      `.built-${digestSources(repositoryRoot, 'services/gateway/page')}`,
+    );
+    if (existsSync(built)) return;
+    await runToEnd(
+      { what: 'building the page', file: process.execPath, args: [vite, 'build', 'page'], cwd: directory },
+      print,
+    );
+    await writeFile(built, '');
+  });
 }
