@@ -5,14 +5,17 @@ import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { cacheDirectory, repositoryRoot, withFileLock } from '@whoosh/devkit';
+import { IS_SHORT } from './row.ts';
+import { sharedSystem } from './systems/shared-systems.ts';
 import { type CommandOptions, startCommand, type StartedCommand } from './systems/start-command.ts';
+import { startTeamGitea } from './systems/team-gitea.ts';
 
 export const RELEASE = '2d83196c';
 
 const run = promisify(execFile);
 
 /** Returns the folder of the installed checkout. */
-export async function installRelease(): Promise<string> {
+async function installRelease(): Promise<string> {
   const parent = resolve(process.env['BENCH_RELEASE_DIR'] || cacheDirectory);
   const checkout = join(parent, `release-${RELEASE}`);
   const installed = join(checkout, 'node_modules', '.whoosh-installed');
@@ -30,7 +33,18 @@ export async function installRelease(): Promise<string> {
   return checkout;
 }
 
-/** `make run-dev` of the release. */
-export async function startRelease(options: CommandOptions): Promise<StartedCommand> {
-  return await startCommand(await installRelease(), ['packages/devkit/src/run-dev.ts'], options);
+/** Starts a Gitea and `make run-dev` of the release. The short form ignores `env`, and shares the system with other rows. */
+export function startRelease(env: CommandOptions['env'] = {}): Promise<StartedCommand> {
+  return IS_SHORT ? sharedSystem('release', () => start({ DEV_PULSES: '1' })) : start(env);
+}
+
+async function start(env: NonNullable<CommandOptions['env']>): Promise<StartedCommand> {
+  const checkout = await installRelease();
+  await using resources = new AsyncDisposableStack();
+  const gitea = resources.use(await startTeamGitea());
+  const whoosh = resources.use(
+    await startCommand(checkout, ['packages/devkit/src/run-dev.ts'], { gitea, env }),
+  );
+  const owned = resources.move();
+  return { ...whoosh, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }

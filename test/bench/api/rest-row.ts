@@ -9,7 +9,7 @@ import { startQuietWhoosh } from '../systems/quiet-whoosh.ts';
 import { faultsOf, type Figures, IS_SHORT, type Line, percentile, type Row, scaled } from '../row.ts';
 
 const BARE = fileURLToPath(new URL('./bare-express.ts', import.meta.url));
-const CONNECTIONS = 16;
+const CONNECTIONS = IS_SHORT ? 2 : 16;
 const ROUNDS = IS_SHORT ? 1 : 5;
 const ROUND_SECONDS = scaled(4);
 const READ_SHARE_MIN = 0.4;

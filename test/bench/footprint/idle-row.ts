@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { processorSeconds, processTree } from '../../counts/processor-time.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
 import { startRelease } from '../release.ts';
-import { IS_SHORT, type Row, scaled } from '../row.ts';
-import { type CommandOptions, type StartedCommand, startUp } from '../systems/start-command.ts';
-import { startTeamGitea } from '../systems/team-gitea.ts';
+import { type Row, scaled } from '../row.ts';
+import { type StartedCommand } from '../systems/start-command.ts';
+import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
 const SETTLE_SECONDS = scaled(40, 0);
 const IDLE_SECONDS = scaled(50, 1);
@@ -20,10 +20,7 @@ export const idleCost: Row = {
     `\`whoosh up\` and the release's \`make run-dev\` each watch one repository of a real Gitea, without simulated agents. After ${SETTLE_SECONDS} s, the processor time of ${IDLE_SECONDS} s is counted, and then the memory. ` +
     'All processes count, also NATS, PostgreSQL, the launcher and a spare agent host; Gitea counts on neither side. PSS counts a shared page once, and RSS once for each process that uses it.',
   async measure() {
-    // Two systems at once would share pages, but the short form judges no figure.
-    const [own, release] = IS_SHORT
-      ? await Promise.all([measureIdle(startUp), measureIdle(startRelease)])
-      : [await measureIdle(startUp), await measureIdle(startRelease)];
+    const [own, release] = [await measureIdle(startWorkingWhoosh), await measureIdle(startRelease)];
     const line = (what: string, name: keyof IdleCost, unit: string, ratioMax: number) => ({
       what,
       figure: own[name],
@@ -43,9 +40,8 @@ export const idleCost: Row = {
   },
 };
 
-async function measureIdle(start: (options: CommandOptions) => Promise<StartedCommand>): Promise<IdleCost> {
-  await using gitea = await startTeamGitea();
-  await using whoosh = await start({ gitea });
+async function measureIdle(start: () => Promise<StartedCommand>): Promise<IdleCost> {
+  await using whoosh = await start();
   await addRepository(whoosh);
   await delay(SETTLE_SECONDS * 1_000);
   const usedSeconds = (): number => processorSeconds({ all: whoosh.pid }).get('all') ?? Number.NaN;

@@ -5,7 +5,6 @@ import { UserRepository } from '../../main-workflow/user-repository.ts';
 import { startRelease } from '../release.ts';
 import { faultsOf, IS_SHORT, type Row, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
-import { startTeamGitea } from '../systems/team-gitea.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
 const TASKS = scaled(12);
@@ -49,9 +48,8 @@ async function costNow(): Promise<Cost> {
 }
 
 async function costOfRelease(): Promise<Cost> {
-  await using gitea = await startTeamGitea();
   // Simulated agents and further pulses would count as cost of the tasks.
-  await using release = await startRelease({ gitea, env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
+  await using release = await startRelease({ DEV_AGENTS: '0', DEV_PULSES: '1' });
   return await costPerTask(release);
 }
 
