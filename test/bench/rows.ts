@@ -76,7 +76,7 @@ export const ROWS: readonly Row[] = [
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
-  [coldStart, labelToPullRequest, processorTime, largeRepository],
+  [coldStart, labelToPullRequest, largeRepository, processorTime, idleCost],
   [soak],
   // These share no system, but each process needs seconds to load the rows.
   [takeOver, driverJitter, delivery, brokerLoss, alone, raftCommit],
