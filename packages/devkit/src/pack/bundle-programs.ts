@@ -13,6 +13,7 @@ import {
   PACKAGE_URL,
   type Target,
 } from './own-paths.ts';
+import { markConstantsPure } from './pure-constants.ts';
 
 /** Native addons of ssh2, which dockerode loads. Without them, ssh2 uses its JavaScript code. */
 const NATIVE_ADDONS = [/\.node$/, 'cpu-features'];
@@ -29,6 +30,14 @@ const UNUSED_FILES: Readonly<Record<string, string>> = {
   'thread-stream': 'transports of pino',
 };
 
+/** Each task starts these programs. A bundle of their own has only the code that they use. */
+const SEPARATE_BUNDLES = [
+  ['services/agent-host/src/main.ts', 'services/agent-host/src/spare.ts'],
+  ['services/agent-sim/src/builtin-agent.ts'],
+];
+/** Nothing but the use of a constant of these modules has an effect. */
+const PURE_MODULES = /^packages\/(?:contracts|plans)\/src\/.*\.ts$/;
+
 export interface Bundled {
   /** The folders of the dependencies whose code is in the bundle. */
   readonly dependencies: readonly string[];
@@ -43,12 +52,28 @@ export async function bundlePrograms(
   target: Target = 'package',
 ): Promise<Bundled> {
   const namedFiles = new Map<string, string>();
+  const separate = SEPARATE_BUNDLES.flat();
+  const known = new Set([...programs, ...separate]);
+  const groups = [programs.filter((file) => !separate.includes(file)), ...SEPARATE_BUNDLES];
+  const modules: string[] = [];
+  for (const group of groups)
+    modules.push(...(await bundleGroup(group, folder, target, keepPaths(known, namedFiles, target))));
+  return { dependencies: dependencyFolders(modules), namedFiles };
+}
+
+/** Returns the ids of the bundled modules. */
+async function bundleGroup(
+  programs: readonly string[],
+  folder: string,
+  target: Target,
+  paths: Plugin,
+): Promise<string[]> {
   await using bundle = await rolldown({
     cwd: repositoryRoot,
     input: Object.fromEntries(programs.map((file) => [file.replace(/\.ts$/, ''), `./${file}`])),
     platform: 'node',
     external: NATIVE_ADDONS,
-    plugins: [keepPaths(new Set(programs), namedFiles, target)],
+    plugins: [paths, dropUnusedConstants, requireBuiltins],
     transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
     onLog(level, log, handle) {
       if (log.code === 'UNRESOLVED_IMPORT') handle('error', log);
@@ -76,9 +101,32 @@ export async function bundlePrograms(
       return `${inPackage}\n${pathFunctions(CHECKOUT_URL, CHECKOUT_PATH, pathToFileURL(repositoryRoot).href)}`;
     },
   });
-  const modules = output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
-  return { dependencies: dependencyFolders(modules), namedFiles };
+  return output.flatMap((chunk) => (chunk.type === 'chunk' ? chunk.moduleIds : []));
 }
+
+/** An import of a module of Node loads all of its lazy parts, such as all of `fetch` for `node:http`. A `require` does not. */
+const requireBuiltins: Plugin = {
+  name: 'require-builtins',
+  resolveId: { filter: { id: /^node:(?:http|https|crypto|util|fs)$/ }, handler: (id) => `\0${id}.cjs` },
+  load: {
+    // eslint-disable-next-line no-control-regex
+    filter: { id: /^\0node:/ },
+    handler: (id) => `module.exports = process.getBuiltinModule('${id.slice(1, -'.cjs'.length)}');`,
+  },
+};
+
+const dropUnusedConstants: Plugin = {
+  name: 'drop-unused-constants',
+  transform: {
+    filter: { id: /\.ts$/ },
+    handler(code, id) {
+      if (!PURE_MODULES.test(relative(repositoryRoot, id))) return undefined;
+      const changed = new RolldownMagicString(code);
+      for (const { start, text } of markConstantsPure(id, code)) changed.appendLeft(start, text);
+      return { code: changed.toString(), map: changed.generateMap({ hires: 'boundary' }).toString() };
+    },
+  },
+};
 
 /** The folders of the dependencies to which these modules belong, relative to the repository. */
 export function dependencyFolders(moduleIds: readonly string[]): string[] {
