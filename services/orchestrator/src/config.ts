@@ -12,6 +12,7 @@ import {
   databaseProblems,
   duration,
   environmentName,
+  flag,
   integer,
   loggingEnv,
   natsCredentials,
@@ -30,6 +31,7 @@ import { budget } from './usage/settings.ts';
 
 const JWT_SECRET_CHARACTERS_MIN = 32;
 const AGENT_HOST = fileURLToPath(new URL('../../agent-host/src/main.ts', import.meta.url));
+const SPARE_HOST = fileURLToPath(new URL('../../agent-host/src/spare.ts', import.meta.url));
 const AGENT_SIM = fileURLToPath(new URL('../../agent-sim/src/main.ts', import.meta.url));
 
 const POOL_AGENTS_MAX = 100;
@@ -97,6 +99,7 @@ export const Env = z.object({
     .default(AGENT_SIM)
     .describe('What the agents of councils run without a profile'),
   WHOOSH_AGENT_HOST_PROGRAM: z.string().min(1).default(AGENT_HOST).describe('What the agents of teams run'),
+  WHOOSH_AGENT_SPARE_HOST: flag(true).describe('Whether one agent process waits for the next task'),
   WHOOSH_AGENT: z.string().optional().describe('The coding agent of teams: a known name, or a profile'),
   WHOOSH_AGENT_COMMAND: z.string().optional().describe('Any other coding agent: `my-agent --acp`'),
   WHOOSH_AGENT_MODEL: z.string().optional(),
@@ -220,6 +223,11 @@ function invalidAgentSeed(env: Partial<Env>): string[] {
 function willRunAgents(env: Partial<Env>): boolean {
   const { WHOOSH_AGENT_RUNTIME: choice = 'auto' } = env;
   return choice === 'auto' ? isDevelopment(env) : choice !== 'none';
+}
+
+/** Another program of the operator cannot wait for its variables. */
+export function spareHostProgram(env: Env): string | undefined {
+  return env.WHOOSH_AGENT_SPARE_HOST && env.WHOOSH_AGENT_HOST_PROGRAM === AGENT_HOST ? SPARE_HOST : undefined;
 }
 
 export function isDevelopment(env: Partial<Env>): boolean {

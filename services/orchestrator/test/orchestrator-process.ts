@@ -86,6 +86,8 @@ function processVariables(
     WHOOSH_BACKBEAT_CLUSTER_ID: CLUSTER,
     WHOOSH_AUTH_JWT_SECRET: JWT_SECRET,
     WHOOSH_AGENT_RUNTIME: 'process',
+    // The environment of a spare does not name its lease.
+    WHOOSH_AGENT_SPARE_HOST: 'false',
     WHOOSH_AGENT_ENDPOINT: endpoint,
     WHOOSH_STATE_DIR: stateDirectory,
     WHOOSH_WORK_DIR: join(stateDirectory, 'work'),

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentProcess } from './agent-rules.ts';
 
@@ -6,22 +6,29 @@ const NUMBER = /^\d+$/;
 
 /** The processes of the agents whose leases are in this state directory. Reads `/proc`, so it needs Linux. */
 export function findAgents(directory: string): readonly AgentProcess[] {
-  const lease = `WHOOSH_AGENT_RECORD=${join(directory, 'agents')}/`;
+  const folder = `${join(directory, 'agents')}/`;
   const found = readdirSync('/proc')
     .filter((name) => NUMBER.test(name))
     .flatMap((name) => {
-      const variable = read(name, 'environ')
-        .split('\0')
-        .find((text) => text.startsWith(lease));
-      const [deploymentId = '', generation] = variable?.slice(lease.length).split('.') ?? [];
-      if (variable === undefined) return [];
+      // An agent that began as a spare has no lease in its environment. Each agent writes to the log beside its lease.
+      const log = outputOf(name);
+      if (!log.startsWith(folder)) return [];
+      const [deploymentId = '', generation] = log.slice(folder.length).split('.');
       return { pid: Number(name), parent: parentOf(name), deploymentId, generation: Number(generation) };
     });
   const pids = new Set(found.map(({ pid }) => pid));
-  // The programs that an agent starts inherit its environment.
+  // The programs that an agent starts can inherit its output.
   return found
     .filter(({ parent }) => !pids.has(parent))
     .map(({ pid, deploymentId, generation }) => ({ pid, deploymentId, generation }));
+}
+
+function outputOf(pid: string): string {
+  try {
+    return readlinkSync(`/proc/${pid}/fd/1`);
+  } catch {
+    return '';
+  }
 }
 
 function parentOf(pid: string): number {

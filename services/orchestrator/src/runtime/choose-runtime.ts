@@ -6,6 +6,7 @@ import {
   agentProcessEnvironment,
   type Env,
   isDevelopment,
+  spareHostProgram,
   stateDirectory,
   workDirectory,
 } from '../config.ts';
@@ -78,6 +79,7 @@ function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime>
   return ProcessRuntime.open({
     stateDirectory: stateDirectory(env),
     programs: { council: env.WHOOSH_AGENT_PROGRAM, team: env.WHOOSH_AGENT_HOST_PROGRAM },
+    spareProgram: spareHostProgram(env),
     workDirectory: workDirectory(env),
     environment: agentProcessEnvironment(process.env, {
       endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://127.0.0.1:8080',

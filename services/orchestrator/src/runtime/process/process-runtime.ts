@@ -1,8 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { mkdir, open } from 'node:fs/promises';
+import { closeSync, openSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { randomBytes } from 'node:crypto';
 import { killProcessesWith, processesWith } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/telemetry';
 import { type Observed } from '../../deployments/domain/plan.ts';
@@ -10,11 +11,14 @@ import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { type AgentFile, AgentFiles, type LogLimits, parseRef, formatRef } from './agent-files.ts';
 import { type AgentRuntime, type AgentSpec } from '../agent-runtime.ts';
 import { probeAgent, requestStop } from './probe-agent.ts';
+import { newNonce, NONCE, SpareHost } from './spare-host.ts';
 
 export interface ProcessRuntimeOptions {
   readonly stateDirectory: string;
   /** The files that agents run. Members of councils with a coding agent run that of teams, and so do pools. */
   readonly programs: Readonly<Record<'council' | 'team', string>>;
+  /** An agent host that waits for its variables. Without it, each agent starts when it is needed. */
+  readonly spareProgram?: string | undefined;
   /** Holds the checkouts of teams. Their agents start here. */
   readonly workDirectory: string;
   /** Variables of all agents. */
@@ -23,8 +27,6 @@ export interface ProcessRuntimeOptions {
   readonly log: Log;
 }
 
-const NONCE = 'WHOOSH_AGENT_NONCE';
-const NONCE_BYTES = 16;
 /** Until a process has added its address to its lease. On a busy machine this takes seconds. */
 const START_WITHIN_MS = 30_000;
 /** A process that an orchestrator has started just before its own end is visible within this time. */
@@ -47,6 +49,7 @@ export class ProcessRuntime implements AgentRuntime {
   readonly startingPollMs = 150;
   readonly #options: ProcessRuntimeOptions;
   readonly #files: AgentFiles;
+  readonly #spare: SpareHost | undefined;
   /** Agents that this process started: Node reports their end. */
   readonly #children = new Map<string, ChildProcess>();
   /** Agents whose lease is written and whose process does not run yet. */
@@ -58,6 +61,11 @@ export class ProcessRuntime implements AgentRuntime {
   private constructor(options: ProcessRuntimeOptions, files: AgentFiles) {
     this.#options = options;
     this.#files = files;
+    const { spareProgram: program, stateDirectory } = options;
+    this.#spare =
+      program === undefined
+        ? undefined
+        : new SpareHost({ ...options, program, directory: join(stateDirectory, 'spare') });
   }
 
   static async open(options: ProcessRuntimeOptions): Promise<ProcessRuntime> {
@@ -81,45 +89,57 @@ export class ProcessRuntime implements AgentRuntime {
 
   async #start(ref: string, spec: AgentSpec): Promise<void> {
     const isHost = spec.ownerKind !== 'council' || spec.environment['WHOOSH_AGENT_PROFILE'] !== undefined;
-    const nonce = randomBytes(NONCE_BYTES).toString('hex');
+    const spare = isHost ? this.#spare?.take(spec.environment) : undefined;
+    const nonce = spare?.nonce ?? newNonce();
     const { joinToken, key, run = null } = spec;
     const file = { nonce, started_at: new Date().toISOString(), pid: null, admin_url: null, run };
-    await this.#files.write(ref, file, { joinToken, privateKey: key?.privateKey });
-    const log = await open(this.#files.logPath(ref), 'a', 0o600);
+    const env = {
+      ...this.#options.environment,
+      ...spec.environment,
+      ...(isHost && { WHOOSH_WORK_DIR: this.#options.workDirectory, WHOOSH_AGENT_ISOLATED: 'false' }),
+      ...(key && { BACKBEAT_SIGNING_KEY_FILE: this.#files.keyPath(ref) }),
+      ...(key && { BACKBEAT_SIGNING_KEY_NAME: key.name }),
+      WHOOSH_AGENT_TOKEN_FILE: this.#files.tokenPath(ref),
+      NATS_USER: spec.agentId,
+      NATS_PASSWORD_FILE: this.#files.tokenPath(ref),
+      WHOOSH_AGENT_RECORD: this.#files.leasePath(ref),
+      // The reason of a failure is read from the log, which must be JSON.
+      WHOOSH_LOGGING_ENVIRONMENT: 'production',
+      [NONCE]: nonce,
+    };
     try {
-      const child = spawn(process.execPath, [this.#options.programs[isHost ? 'team' : 'council']], {
-        cwd: isHost ? this.#options.workDirectory : this.#files.directory,
-        detached: true,
-        env: {
-          ...this.#options.environment,
-          ...spec.environment,
-          ...(isHost && { WHOOSH_WORK_DIR: this.#options.workDirectory, WHOOSH_AGENT_ISOLATED: 'false' }),
-          ...(key && { BACKBEAT_SIGNING_KEY_FILE: this.#files.keyPath(ref) }),
-          ...(key && { BACKBEAT_SIGNING_KEY_NAME: key.name }),
-          WHOOSH_AGENT_TOKEN_FILE: this.#files.tokenPath(ref),
-          NATS_USER: spec.agentId,
-          NATS_PASSWORD_FILE: this.#files.tokenPath(ref),
-          WHOOSH_AGENT_RECORD: this.#files.leasePath(ref),
-          // The reason of a failure is read from the log, which must be JSON.
-          WHOOSH_LOGGING_ENVIRONMENT: 'production',
-          [NONCE]: nonce,
-        },
-        stdio: ['ignore', log.fd, log.fd],
-      });
-      await once(child, 'spawn');
-      child.unref();
+      await this.#files.write(ref, file, { joinToken, privateKey: key?.privateKey });
+      const child = spare?.assign(env, this.#files.logPath(ref)) ?? (await this.#spawn(ref, isHost, env));
       this.#children.set(ref, child);
       this.#changes.emit('change');
       child.once('exit', () => this.#changes.emit('change'));
     } catch (cause) {
+      spare?.dismiss();
       await this.#files.remove(ref);
       throw cause;
+    }
+  }
+
+  async #spawn(ref: string, isHost: boolean, env: NodeJS.ProcessEnv): Promise<ChildProcess> {
+    const log = openSync(this.#files.logPath(ref), 'a', 0o600);
+    try {
+      const child = spawn(process.execPath, [this.#options.programs[isHost ? 'team' : 'council']], {
+        cwd: isHost ? this.#options.workDirectory : this.#files.directory,
+        detached: true,
+        env,
+        stdio: ['ignore', log, log],
+      });
+      await once(child, 'spawn');
+      child.unref();
+      return child;
     } finally {
-      await log.close();
+      closeSync(log);
     }
   }
 
   async list(): Promise<Observed[]> {
+    // Only the replica that starts agents reads the list.
+    this.#spare?.begin();
     if (performance.now() - this.#cleanedAtMs > CLEAN_INTERVAL_MS) {
       this.#cleanedAtMs = performance.now();
       await this.#files.clean();
