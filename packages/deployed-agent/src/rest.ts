@@ -1,3 +1,5 @@
+import { type IncomingMessage } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
 import {
   type agents,
   type assignments,
@@ -13,6 +15,7 @@ import {
 } from '@whoosh/contracts';
 import { cleanText } from '@whoosh/stdx';
 import { inSpan, traceHeaders } from '@whoosh/telemetry';
+import { sendRequest } from './send-request.ts';
 
 const REQUEST_TIMEOUT_MS = 10_000;
 /** A longer `Retry-After` is cut to this. */
@@ -263,9 +266,9 @@ export class Rest {
     throw error;
   }
 
-  async #send(method: string, path: string, body: unknown, token: string): Promise<Response> {
+  async #send(method: string, path: string, body: unknown, token: string): Promise<IncomingMessage> {
     try {
-      return await fetch(this.urlOf(path), {
+      return await sendRequest(this.urlOf(path), {
         method,
         headers: {
           authorization: `Bearer ${token}`,
@@ -273,9 +276,8 @@ export class Rest {
           ...traceHeaders(),
           ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         },
-        body: body === undefined ? null : JSON.stringify(body),
+        body: body === undefined ? undefined : JSON.stringify(body),
         signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-        redirect: 'error',
       });
     } catch (cause) {
       this.#options.onResult('away');
@@ -290,30 +292,36 @@ interface Answer {
   readonly details?: unknown;
 }
 
-async function readAnswer(response: Response): Promise<Answer> {
-  const announced = Number(response.headers.get('content-length') ?? 0);
-  if (announced > REPLY_BYTES_MAX)
+async function readAnswer(response: IncomingMessage): Promise<Answer> {
+  const announced = Number(response.headers['content-length'] ?? 0);
+  if (announced > REPLY_BYTES_MAX) {
+    response.destroy();
     throw new Error(`the response has ${announced} bytes, more than ${REPLY_BYTES_MAX}`);
-  const text = await response.text();
+  }
+  const text = await readText(response);
   try {
     const value: unknown = JSON.parse(text);
     return typeof value === 'object' && value !== null ? value : {};
   } catch (cause) {
     // A proxy may return HTML. Its status still counts.
-    if (!response.ok) return {};
+    if (!isOk(response)) return {};
     throw cause;
   }
 }
 
-function errorOf(request: string, response: Response, answer: Answer): RestError | undefined {
-  if (response.ok) return undefined;
+function isOk({ statusCode = 0 }: IncomingMessage): boolean {
+  return statusCode >= 200 && statusCode < 300;
+}
+
+function errorOf(request: string, response: IncomingMessage, answer: Answer): RestError | undefined {
+  if (isOk(response)) return undefined;
   const details = answer.details;
   return new RestError(
-    `${request}: ${typeof answer.error === 'string' ? answer.error : response.statusText}`,
+    `${request}: ${typeof answer.error === 'string' ? answer.error : response.statusMessage}`,
     {
-      status: response.status,
+      status: response.statusCode ?? 0,
       ...(typeof details === 'object' && details !== null && { details: details as Record<string, unknown> }),
-      retryAfterMs: retryAfterMs(response.headers.get('retry-after')),
+      retryAfterMs: retryAfterMs(response.headers['retry-after'] ?? null),
     },
   );
 }

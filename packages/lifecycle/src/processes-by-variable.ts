@@ -47,16 +47,16 @@ function kill(pid: number): void {
 /** Reads synchronously: these files are in memory, and asynchronous reads of hundreds of them take ten times as long. */
 function fromProc(entry: string): number[] {
   return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name) && environmentOf(name).includes(entry))
+    .filter((name) => /^\d+$/.test(name) && `\0${environmentOf(name)}\0`.includes(`\0${entry}\0`))
     .map(Number);
 }
 
 /** Empty for a zombie, for a process of another user, and for one that has just ended. */
-function environmentOf(pid: string): string[] {
+function environmentOf(pid: string): string {
   try {
-    return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+    return readFileSync(`/proc/${pid}/environ`, 'utf8');
   } catch {
-    return [];
+    return '';
   }
 }
 

@@ -187,8 +187,11 @@ async function openRound(
   assert(endpoint, 'checked when the environment was read');
   const { task, transcript, signal, log } = known;
   const reports = roundReport(task.claims, report);
-  // Left by a host that was killed: it would change the same checkout.
-  await killProcessesWith('WHOOSH_RUN', run);
+  const [workingTime] = await Promise.all([
+    workingTimeOf(session, signal, log),
+    // Left by a host that was killed: it would change the same checkout.
+    killProcessesWith('WHOOSH_RUN', run),
+  ]);
   const attempt = `${task.task_id}.${task.attempt}`;
   const folder = await RoundFolder.open(env.WHOOSH_WORK_DIR, attempt, folderName);
   const readTask = () => withRetry(() => session.rest.work(task.task_id), signal, log);
@@ -198,13 +201,12 @@ async function openRound(
     token: () => session.token,
   };
   const cache = openCache(env, log);
-  const workingTime = await workingTimeOf(session, signal, log);
   const git = await openRepository({
     cache,
     run,
     log,
     folder: folder.path,
-    remote: access,
+    remote: { ...access, knownName: task.repository },
     facts: task.git,
     mayPush: mayPush(task.request),
     branches: { own: task.branch, base: task.base_branch },

@@ -1,5 +1,6 @@
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';
+import { hasLfsObjects } from '../git/lfs.ts';
 import { type MergeConflicts } from './domain/conflicts.ts';
 import { hasSecrets, secretsBetween, secretsInLfs, squash } from './unpushed.ts';
 import { type BranchParts, type WorkingBranch } from './working-branch.ts';
@@ -36,18 +37,19 @@ export class Publisher {
   async problems(head: string): Promise<string[]> {
     const { repository } = this.#parts;
     const from = await this.#branch.origin(head);
-    const count = await repository.countChanged(from, head);
+    // Finding renames can only lower the count.
+    const paths = (await repository.changes(from, head)).length;
+    const count = paths > this.#filesMax ? await repository.countChanged(from, head) : paths;
     if (count > this.#filesMax)
       return [
         `it has ${count} files, and the limit is ${this.#filesMax} (\`WHOOSH_PULL_REQUEST_FILES_MAX\`, or a lower \`limits.files\`)`,
       ];
+    const secrets = await secretsBetween(this.#parts, from, head);
+    if (!hasLfsObjects(repository)) return secrets;
     const flat = await repository.line(['commit-tree', `${head}^{tree}`, '-p', from], {
       input: 'only for a search',
     });
-    return [
-      ...(await secretsBetween(this.#parts, from, head)),
-      ...(await secretsInLfs(this.#parts, flat, [from])),
-    ];
+    return [...secrets, ...(await secretsInLfs(this.#parts, flat, [from]))];
   }
 
   /** Removes commits with secrets from the history, after the files have none any more. */

@@ -320,11 +320,16 @@ export class WorkingBranch {
     const { repository, checkout } = this.#parts;
     const named = (reason: LeftOut['reason'], paths: readonly string[]) =>
       paths.map((path) => ({ path, reason }));
+    const [caches, changed, elsewhere] = await Promise.all([
+      checkout.caches(),
+      checkout.submodules.changed(),
+      checkout.workElsewhere(),
+    ]);
     this.#leftOut = [
       ...leftOut,
-      ...named('cache', await checkout.caches()),
-      ...named('inSubmodule', await checkout.submodules.changed()),
-      ...named('elsewhere', await checkout.workElsewhere()),
+      ...named('cache', caches),
+      ...named('inSubmodule', changed),
+      ...named('elsewhere', elsewhere),
     ];
     // What was left out remains a change of the agent.
     this.#baseline = await repository.apply(

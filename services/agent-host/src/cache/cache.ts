@@ -70,6 +70,11 @@ export class Cache {
     };
   }
 
+  /** The path of a file that is too small to count towards the limit. Its folder may not exist. */
+  smallFile(kind: 'python', key: string): string {
+    return join(this.#options.folder, `${kind}-${sha256Hex(key).slice(0, KEY_CHARACTERS)}.json`);
+  }
+
   /** Deletes the least recently used entries until the others fit into the limit. Entries in use stay. Never rejects. */
   async trim(signal: AbortSignal): Promise<void> {
     const { folder, mibMax, log } = this.#options;

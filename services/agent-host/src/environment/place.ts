@@ -4,9 +4,10 @@ import {
   type Variables,
   workspaceVariables,
 } from '../domain/environment/variables.ts';
-import { createHome, createPythonLayer } from './home.ts';
+import { createHome } from './home.ts';
 import { javaTrustStore, toolchainFolders, toolEnvironment } from './machine.ts';
 import { findProgram } from './programs.ts';
+import { createPythonLayer } from './python-layer.ts';
 import { type CommandPlace } from './run-command.ts';
 import { type Display } from './shown-command.ts';
 import { type Tools } from './tools/tools.ts';
@@ -58,7 +59,11 @@ export async function preparePlace(
   const bare = { folder: checkout, environment: base, run, signal };
   const { prefix, steps, specs } = await tools.provide(bare, display);
   const path = [...(prefix?.path ?? []), base['PATH']].join(':');
-  const python = await createPythonLayer(home, { ...bare, environment: { ...base, PATH: path, HOME: home } });
+  const python = await createPythonLayer(
+    home,
+    { ...bare, environment: { ...base, PATH: path, HOME: home } },
+    options.cache,
+  );
   const sources = {
     checkout,
     home,

@@ -11,6 +11,7 @@ import { GitError, type GitOptions } from './git.ts';
 import { usesLfs } from './lfs.ts';
 import { type Mirror } from './mirror.ts';
 import { addNestedRepositories } from './nested-repositories.ts';
+import { readHead, readSmallFile } from './read-head.ts';
 import { Submodules } from './submodules.ts';
 import { type WorkRepository } from './work-repository.ts';
 
@@ -67,6 +68,9 @@ export class Checkout {
   /** The tree in the index of {@link changedSince}. */
   #compared: string | undefined;
 
+  /** The text of `.git/config` as the host has written it. */
+  #config: string | undefined;
+
   constructor(folder: string, branches: Branches, parts: CheckoutParts) {
     this.folder = folder;
     this.#branches = branches;
@@ -90,7 +94,7 @@ export class Checkout {
     await rm(join(this.#gitFolder, 'index.lock'), { force: true }).catch(() => undefined);
     const [known, origin] = await Promise.all([
       this.#find(`${commit}^{tree}`),
-      this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
+      this.#hasOwnConfig ? 'unchanged' : this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
     ]);
     if (known !== undefined && origin !== '') return;
     await deleteFolder(this.#gitFolder);
@@ -99,11 +103,18 @@ export class Checkout {
   }
 
   async snapshot(): Promise<Snapshot> {
-    const [head, mergeHead] = await Promise.all([this.#find('HEAD'), this.#find('MERGE_HEAD')]);
+    const { repository } = this.#parts;
+    const head = readHead(this.#gitFolder) ?? (await this.#find('HEAD'));
+    const mergeHead = existsSync(join(this.#gitFolder, 'MERGE_HEAD'))
+      ? await this.#find('MERGE_HEAD')
+      : undefined;
     const tree = await this.#stage();
+    if (head !== undefined && mergeHead === undefined && repository.known.tree(head) === tree)
+      return { head, mergeHead, tree };
     const parents = [head, mergeHead].flatMap((parent) => (parent === undefined ? [] : ['-p', parent]));
     const all = await this.#run(['commit-tree', '--no-gpg-sign', tree, ...parents], { input: 'snapshot' });
-    await this.#parts.repository.take(this.folder, all.trim());
+    await repository.take(this.folder, all.trim());
+    repository.known.addTree(tree);
     return { head, mergeHead, tree };
   }
 
@@ -140,9 +151,16 @@ export class Checkout {
 
   /** Stashes, and other local branches, with commits that are neither checked out nor at Gitea. */
   async workElsewhere(): Promise<readonly string[]> {
-    const refs = await this.#run(['for-each-ref', '--format=%(refname:short)', 'refs/heads', 'refs/stash']);
+    const refs = await this.#run([
+      'for-each-ref',
+      '--format=%(objectname) %(refname:short)',
+      'refs/heads',
+      'refs/stash',
+    ]);
+    const { branches } = this.#parts.repository;
     const found: string[] = [];
-    for (const name of refs.split('\n').filter((one) => one !== '' && one !== this.#branches.own)) {
+    for (const [id, name] of refs.split('\n').map((line) => line.split(' '))) {
+      if (name === undefined || name === this.#branches.own || branches.get(name) === id) continue;
       // Changes, not commits: the host signs the commits of the agent again.
       const known = await this.#run(['rev-list', '--count', name, '--not', '--remotes', 'HEAD', '--']);
       if (known.trim() !== '0' && /^\+/m.test(await this.#run(['cherry', 'HEAD', name]))) found.push(name);
@@ -198,7 +216,9 @@ export class Checkout {
   /** The paths of those of these hooks that are installed. */
   async hooks(names: readonly string[]): Promise<readonly string[]> {
     // The host's own setting is last, and switches all hooks off.
-    const listed = await this.#run(['config', '--type=path', '--get-all', 'core.hooksPath']);
+    const listed = this.#hasOwnConfig
+      ? ''
+      : await this.#run(['config', '--type=path', '--get-all', 'core.hooksPath']);
     const folder = resolve(this.folder, listed.trim().split('\n').at(-2) ?? '.git/hooks');
     const found = await Promise.all(
       names.map(async (name) => {
@@ -215,6 +235,11 @@ export class Checkout {
       }),
     );
     return found.flat();
+  }
+
+  /** Whether nobody has changed the settings of the checkout. Then git need not be asked for them. */
+  get #hasOwnConfig(): boolean {
+    return this.#config !== undefined && this.#config === readSmallFile(join(this.#gitFolder, 'config'));
   }
 
   async #init(): Promise<void> {
@@ -237,6 +262,7 @@ export class Checkout {
       repository.branches.has(main) &&
         write('refs/remotes/origin/HEAD', `ref: refs/remotes/origin/${main}\n`),
     ]);
+    this.#config = readSmallFile(join(this.#gitFolder, 'config'));
   }
 
   async #moveRefs(commit: string): Promise<void> {

@@ -8,7 +8,15 @@ const POINTER_BYTES = 1_024;
 const POINTER =
   /^version https:\/\/git-lfs\.github\.com\/spec\/v1\n(?:ext-.*\n)*oid sha256:([0-9a-f]{64})$/gm;
 
+const STORE = 'lfs/objects';
+
+/** Whether this round has stored a file of Git LFS. */
+export function hasLfsObjects(repository: WorkRepository): boolean {
+  return existsSync(join(repository.folder, STORE));
+}
+
 export async function usesLfs(repository: WorkRepository, tree: string): Promise<boolean> {
+  if (!repository.mayHave(tree, '.gitattributes')) return false;
   const args = ['grep', '--quiet', 'filter=lfs', tree, '--', ':(glob)**/.gitattributes'];
   return (await repository.answer(args, { accept: [0, 1] })).code === 0;
 }
@@ -45,8 +53,8 @@ export async function newLfsObjects(
   tip: string,
   without: Iterable<string>,
 ): Promise<readonly { readonly id: string; readonly file: string }[]> {
-  const store = join(repository.folder, 'lfs/objects');
-  if (!existsSync(store)) return [];
+  if (!hasLfsObjects(repository)) return [];
+  const store = join(repository.folder, STORE);
   const filters = [
     `--filter=blob:limit=${POINTER_BYTES}`,
     '--filter=object:type=blob',

@@ -2,8 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { Readable } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { sendRequest } from '@whoosh/deployed-agent';
+import { listRefsRequest, readListedRefs } from './domain/list-refs.ts';
 import { isReading, readRelayPath, type RelayPath, withLocalLinks } from './domain/relay-path.ts';
 
 export interface RemoteAccess {
@@ -11,6 +13,8 @@ export interface RemoteAccess {
   readonly endpoint: string;
   /** `owner/name`. Read before each transfer, because people rename repositories. It also renews an expired token. */
   readonly repository: () => Promise<string>;
+  /** The name, if the caller has just read it. */
+  readonly knownName?: string;
   readonly token: () => string;
 }
 
@@ -23,6 +27,7 @@ const REQUEST_HEADERS = [
   'range',
 ];
 const RESPONSE_HEADERS = ['content-type', 'content-range', 'retry-after', 'location'];
+const LIST_TIMEOUT_MS = 30_000;
 const READ_ONLY = 'This checkout cannot push. WHOOSH pushes its commits after it has checked them.';
 
 export function relayUrl(endpoint: string, repository: string): string {
@@ -61,7 +66,7 @@ export class LocalRelay implements AsyncDisposable {
   /** @param serverUrl where git reads a repository without a login when the relay does not serve it */
   static async start(access: RemoteAccess, serverUrl: string): Promise<LocalRelay> {
     const relay = new LocalRelay(access, serverUrl);
-    await relay.readName();
+    relay.#setName(access.knownName ?? (await access.repository()));
     await once(relay.#server.listen(0, '127.0.0.1'), 'listening');
     return relay;
   }
@@ -78,14 +83,41 @@ export class LocalRelay implements AsyncDisposable {
 
   /** Rejects when the agent may no longer work on the repository. */
   async readName(): Promise<void> {
-    this.#name = await this.#access.repository();
-    this.#ownNames.add(this.#name.toLowerCase());
+    this.#setName(await this.#access.repository());
+  }
+
+  /** The ids of the refs that begin with these names. Undefined after any failure: a fetch repeats it, and explains it. */
+  async listRefs(
+    refs: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, string> | undefined> {
+    try {
+      const response = await sendRequest(`${relayUrl(this.#access.endpoint, this.#name)}/git-upload-pack`, {
+        method: 'POST',
+        headers: {
+          authorization: relayLogin(this.#access.token()),
+          'content-type': 'application/x-git-upload-pack-request',
+          'git-protocol': 'version=2',
+        },
+        body: listRefsRequest(refs),
+        signal: AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]),
+      });
+      const text = await readText(response);
+      return response.statusCode === 200 ? readListedRefs(text) : undefined;
+    } catch {
+      return undefined;
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const closed = once(this.#server.close(), 'close');
     this.#server.closeAllConnections();
     await closed;
+  }
+
+  #setName(name: string): void {
+    this.#name = name;
+    this.#ownNames.add(name.toLowerCase());
   }
 
   async #pass(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -97,23 +129,25 @@ export class LocalRelay implements AsyncDisposable {
     const isOwn = this.#ownNames.has(path.repository.toLowerCase());
     const name = isOwn ? this.#name : path.repository;
     const from = await this.#send(request, response, name, path);
-    if (from.status === 401 || (from.status === 403 && isOwn)) {
+    const { statusCode: status = 0 } = from;
+    if (status === 401 || (status === 403 && isOwn)) {
       // The token has expired, or the repository has a new name.
       const token = this.#access.token();
       await this.readName().catch(() => undefined);
       const isRepaired = (isOwn && name !== this.#name) || token !== this.#access.token();
-      return answer(response, isRepaired ? 503 : 403, await from.text());
+      return answer(response, isRepaired ? 503 : 403, await readText(from));
     }
-    if (from.status === 403 && path.rest.startsWith('info/refs')) {
-      this.refusals.set(name.toLowerCase(), (await from.text()).trim());
+    if (status === 403 && path.rest.startsWith('info/refs')) {
+      this.refusals.set(name.toLowerCase(), (await readText(from)).trim());
       return void response.writeHead(302, { location: `${this.#serverUrl}${name}.git/${path.rest}` }).end();
     }
     response.writeHead(
-      from.headers.has('location') ? 307 : from.status,
-      Object.fromEntries([...from.headers].filter(([one]) => RESPONSE_HEADERS.includes(one))),
+      from.headers.location === undefined ? status : 307,
+      Object.fromEntries(Object.entries(from.headers).filter(([one]) => RESPONSE_HEADERS.includes(one))),
     );
-    if (isBatch && from.ok) response.end(withLocalLinks(await from.text(), this.url(access)));
-    else await pipeline(from.body ?? [], response);
+    if (isBatch && status >= 200 && status < 300)
+      response.end(withLocalLinks(await readText(from), this.url(access)));
+    else await pipeline(from, response);
   }
 
   #send(
@@ -121,7 +155,7 @@ export class LocalRelay implements AsyncDisposable {
     response: ServerResponse,
     name: string,
     { rest }: RelayPath,
-  ): Promise<Response> {
+  ): Promise<IncomingMessage> {
     const closed = new AbortController();
     response.on('close', () => closed.abort());
     const passed = REQUEST_HEADERS.flatMap((one) => {
@@ -129,18 +163,15 @@ export class LocalRelay implements AsyncDisposable {
       return typeof value === 'string' ? [[one, value] as const] : [];
     });
     const { method = 'GET' } = request;
-    return fetch(`${relayUrl(this.#access.endpoint, name)}/${rest}`, {
+    return sendRequest(`${relayUrl(this.#access.endpoint, name)}/${rest}`, {
       method,
       headers: {
         ...Object.fromEntries(passed),
         prefer: 'no-redirect',
         authorization: relayLogin(this.#access.token()),
       },
-      // With any other mode, fetch keeps a copy of the whole body.
-      redirect: 'error',
-      window: null,
       signal: closed.signal,
-      ...(method !== 'GET' && { body: Readable.toWeb(request) as ReadableStream, duplex: 'half' }),
+      ...(method !== 'GET' && { body: request }),
     });
   }
 }

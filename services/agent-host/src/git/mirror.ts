@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { glob, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CacheEntry } from '../cache/cache.ts';
@@ -9,6 +9,11 @@ import { GitError, type GitOptions } from './git.ts';
 const FETCH = ['fetch', '--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
 /** A round that waits for its provider still needs the commits that people have replaced meanwhile. */
 const KEPT_FOR = '1.month.ago';
+const LOOSE_OBJECTS_MAX = 6_700;
+const PACKS_MAX = 50;
+
+/** Asks Gitea for the ids of these refs. Undefined when it does not answer. */
+export type ListRefs = (refs: readonly string[]) => Promise<ReadonlyMap<string, string> | undefined>;
 
 /**
  * The branches, tags and objects of the repository at Gitea, in the cache. The host and all checkouts borrow its objects, so a task fetches only
@@ -18,11 +23,13 @@ export class Mirror {
   readonly #entry: CacheEntry;
   readonly #origin: Origin;
   readonly #git: GitRunner;
+  readonly #listRefs: ListRefs;
   #refs: ReadonlyMap<string, string> = new Map();
   /** Commits whose files are all here. */
   readonly #complete = new Set<string>();
 
-  constructor(entry: CacheEntry, origin: Origin, git: GitRunner) {
+  constructor(entry: CacheEntry, origin: Origin, git: GitRunner, listRefs: ListRefs) {
+    this.#listRefs = listRefs;
     this.#entry = entry;
     this.#origin = origin;
     this.#git = git;
@@ -37,6 +44,14 @@ export class Mirror {
     return this.#refs;
   }
 
+  /** Whether Gitea still has these branches as this process has fetched them. This takes one request, and no process and no lock. */
+  async isCurrent(branches: readonly string[]): Promise<boolean> {
+    if (this.#refs.size === 0) return false;
+    const refs = branches.map((name) => `refs/heads/${name}`);
+    const listed = await this.#listRefs(refs);
+    return listed !== undefined && refs.every((ref) => listed.get(ref) === this.#refs.get(ref));
+  }
+
   async update(): Promise<void> {
     const filter = this.#origin.isPartial ? ['--filter=blob:none'] : [];
     const all = ['+refs/heads/*:refs/heads/*', '+refs/tags/*:refs/tags/*'];
@@ -44,7 +59,8 @@ export class Mirror {
       const { folder } = this.#entry;
       if (!existsSync(join(folder, 'config')))
         await this.#git.once(['init', '--quiet', '--bare', '--template=', folder], {});
-      await this.#run([...FETCH, '--prune', ...filter, 'origin', ...all]);
+      // Version 2 needs one more request for the list of refs, and Gitea starts a process for each request.
+      await this.#run([...FETCH, '--prune', ...filter, 'origin', ...all], {}, { 'protocol.version': '0' });
       const listed = await this.#run(['for-each-ref', '--format=%(objectname) %(refname)']);
       const lines = listed.split('\n').filter((line) => line !== '');
       this.#refs = new Map(lines.map((line) => line.split(' ').toReversed() as [string, string]));
@@ -89,7 +105,15 @@ export class Mirror {
 
   /** Packs the objects of many small fetches. */
   async tidy(): Promise<void> {
-    const settings = { 'gc.auto': '6700', 'gc.autoDetach': 'false', 'gc.pruneExpire': KEPT_FOR };
+    const count = (folder: string) =>
+      existsSync(join(this.objects, folder)) ? readdirSync(join(this.objects, folder)).length : 0;
+    // Git estimates the loose objects by one of their 256 folders, and it decides exactly.
+    if (count('17') * 256 <= LOOSE_OBJECTS_MAX && count('pack') <= PACKS_MAX) return;
+    const settings = {
+      'gc.auto': String(LOOSE_OBJECTS_MAX),
+      'gc.autoDetach': 'false',
+      'gc.pruneExpire': KEPT_FOR,
+    };
     await this.#locked(async () => void (await this.#run(['gc', '--auto', '--quiet'], {}, settings)));
   }
 

@@ -4,6 +4,7 @@ import { type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Cache } from '../cache/cache.ts';
+import { findProgram } from '../environment/programs.ts';
 import { type CheckoutSource } from '../environment/types.ts';
 import { type Branches, Checkout } from './checkout.ts';
 import { type Author, globalConfig } from './domain/git-config.ts';
@@ -58,12 +59,8 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
   const [serverUrl = UNKNOWN_SERVER] = serverUrls;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await using resources = new AsyncDisposableStack();
-  const findingLfs = git(['lfs', 'version'], { cwd: '/' }).then(
-    () => true,
-    () => false,
-  );
   const relay = resources.use(await LocalRelay.start(options.remote, serverUrl));
-  const hasLfs = await findingLfs;
+  const hasLfs = await findLfs();
   // The agent can change its own copy, as `git config --global` does.
   const [own, shared] = [join(folder, 'host.gitconfig'), join(folder, 'gitconfig')];
   const config = globalConfig({ author, serverUrls, relayUrl: relay.url('read'), hasLfs });
@@ -75,6 +72,7 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
     resources.use(await cache.use('repository', `${key} ${origin.isPartial}`)),
     origin,
     runner,
+    (refs) => relay.listRefs(refs, signal),
   );
   const repository = await WorkRepository.open(join(folder, 'repository.git'), origin, mirror, runner);
   const { base = main ?? 'main', own: branch = base } = options.branches ?? {};
@@ -97,6 +95,15 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
     tidy: () => mirror.tidy(),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
+}
+
+/** Git also finds it beside its own programs. */
+async function findLfs(): Promise<boolean> {
+  if (findProgram('git-lfs', process.env['PATH']) !== undefined) return true;
+  return await git(['lfs', 'version'], { cwd: '/' }).then(
+    () => true,
+    () => false,
+  );
 }
 
 function sourceOf(checkout: (folder: string) => Checkout): CheckoutSource {

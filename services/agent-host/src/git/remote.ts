@@ -1,5 +1,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
+import { sendRequest } from '@whoosh/deployed-agent';
 import { commitObject, type NewCommit } from './domain/commit-object.ts';
 import { type Author } from './domain/git-config.ts';
 import { pushCommand, readTrialPush } from './domain/trial-push.ts';
@@ -39,7 +41,7 @@ export class Remote {
   async commit(commit: Omit<NewCommit, 'date'> & { readonly date?: string }): Promise<string> {
     const dated = { date: `${Math.floor(Date.now() / 1_000)} +0000`, ...commit };
     const signature = await this.#sign(commitObject(dated, this.author));
-    return await this.#parts.repository.writeCommit(commitObject(dated, this.author, signature));
+    return await this.#parts.repository.writeCommit(dated, commitObject(dated, this.author, signature));
   }
 
   /**
@@ -135,13 +137,13 @@ export class Remote {
     const { git } = this.#parts;
     return git.repeat(async () => {
       const signal = AbortSignal.any([git.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]);
-      const answer = await fetch(`${this.#url}/${path}`, {
+      const answer = await sendRequest(`${this.#url}/${path}`, {
         method: 'POST',
         headers: { 'content-type': type },
         body,
         signal,
       })
-        .then(async (response) => ({ status: response.status, text: await response.text() }))
+        .then(async (response) => ({ status: response.statusCode ?? 0, text: await readText(response) }))
         .catch((cause: unknown) => ({ status: 503, text: String(cause) }));
       git.signal.throwIfAborted();
       if (answer.status !== 429 && answer.status < 500) return answer;

@@ -1,11 +1,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type FileChange, isGone } from '../domain/diff.ts';
-import { type Commit, readCommits } from './domain/commit-object.ts';
+import { type Commit, type NewCommit, readCommits } from './domain/commit-object.ts';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { type MergedTree, readMerge } from './domain/merge-output.ts';
 import { type GitRunner } from './git-runner.ts';
 import { GitError, type GitOptions, type GitResult } from './git.ts';
+import { KnownObjects } from './known-objects.ts';
 import { type Mirror } from './mirror.ts';
 
 const DIFF = [
@@ -24,6 +25,7 @@ const DIFF = [
  */
 export class WorkRepository {
   readonly folder: string;
+  readonly known = new KnownObjects();
   readonly #mirror: Mirror;
   readonly #git: GitRunner;
 
@@ -42,9 +44,9 @@ export class WorkRepository {
     return new WorkRepository(folder, mirror, git);
   }
 
-  /** Fetches all branches and tags, and returns the newest commits of these branches. A branch that does not exist is missing. */
+  /** Returns the newest commits of these branches. It fetches all branches and tags the first time, and when one of these has moved. A branch that does not exist is missing. */
   async fetch(branches: readonly string[]): Promise<ReadonlyMap<string, string>> {
-    await this.#mirror.update();
+    if (!(await this.#mirror.isCurrent(branches))) await this.#mirror.update();
     const heads = new Map([...this.branches].filter(([name]) => branches.includes(name)));
     for (const commit of heads.values()) await this.#mirror.complete(commit);
     return heads;
@@ -96,9 +98,8 @@ export class WorkRepository {
   }
 
   async changes(from: string, to: string): Promise<readonly FileChange[]> {
-    if (from === to) return [];
-    const args = ['diff-tree', '-r', '-z', '--no-renames', '--ignore-submodules=none', '--raw', from, to];
-    const parts = (await this.run(args, { hasPaths: true })).split('\0');
+    const args = ['diff-tree', '-r', '-z', '--no-renames', '--ignore-submodules=none', '--raw'];
+    const parts = (await this.#compare(args, from, to, { hasPaths: true })).split('\0');
     const changes: FileChange[] = [];
     for (let index = 0; index + 1 < parts.length; index += 2) {
       const [before = '', after = '', idBefore = '', idAfter = ''] = (parts[index] ?? '').slice(1).split(' ');
@@ -113,7 +114,7 @@ export class WorkRepository {
 
   /** The number of changed files, in which a rename counts once. */
   async countChanged(from: string, to: string): Promise<number> {
-    const output = await this.run([...DIFF, '--name-only', '-z', from, to], { hasPaths: true });
+    const output = await this.#compare([...DIFF, '--name-only', '-z'], from, to, { hasPaths: true });
     return output.split('\0').length - 1;
   }
 
@@ -125,7 +126,7 @@ export class WorkRepository {
     const ordered = changes.toSorted((one, other) => Number(isGone(other.after)) - Number(isGone(one.after)));
     const lines = ordered.map(({ path, after }) => `${after.mode} ${after.id}\t${path}\0`);
     await this.run(['update-index', '-z', '--index-info'], { env, input: lines.join('') });
-    return await this.line(['write-tree', '--missing-ok'], { env });
+    return this.known.addTree(await this.line(['write-tree', '--missing-ok'], { env }));
   }
 
   /** The variables for a command that needs an index with this tree. */
@@ -135,13 +136,18 @@ export class WorkRepository {
     return env;
   }
 
-  async writeCommit(object: string): Promise<string> {
-    return await this.line(['hash-object', '-t', 'commit', '-w', '--stdin'], { input: object });
+  /** @param object the text of the commit */
+  async writeCommit(commit: NewCommit, object: string): Promise<string> {
+    const id = await this.line(['hash-object', '-t', 'commit', '-w', '--stdin'], { input: object });
+    this.known.addCommit(id, commit);
+    return id;
   }
 
   /** The commits that `tip` contains and none of the others, parents first. */
   async commits(tip: string, without: Iterable<string>, max?: number): Promise<readonly Commit[]> {
-    const input = [tip, ...[...without].map((commit) => `^${commit}`), ''].join('\n');
+    const others = [...new Set(without)].toSorted();
+    if (others.includes(tip)) return [];
+    const input = [tip, ...others.map((commit) => `^${commit}`), ''].join('\n');
     const format = '--format=%H%x00%T%x00%P%x00%an%x00%ae%x00%ad%x00%B%x00';
     const limit = max === undefined ? [] : [`--max-count=${max}`];
     const args = [
@@ -154,7 +160,9 @@ export class WorkRepository {
       ...limit,
       '--stdin',
     ];
-    return readCommits(await this.run(args, { input }));
+    return readCommits(
+      await this.known.ask(args.join(' '), [tip, ...others], () => this.run(args, { input })),
+    );
   }
 
   /** Merges two commits without a checkout. */
@@ -181,7 +189,8 @@ export class WorkRepository {
   }
 
   async mergeBase(one: string, other: string): Promise<string> {
-    return one === other ? one : await this.line(['merge-base', one, other]);
+    if (one === other || this.known.isParent(one, other)) return one;
+    return await this.known.ask('merge-base', [one, other], () => this.line(['merge-base', one, other]));
   }
 
   /** Those of these commits that none of the others contains. */
@@ -193,13 +202,14 @@ export class WorkRepository {
   async isAncestor(older: string, newer: string): Promise<boolean> {
     return (
       older === newer ||
+      this.known.isParent(older, newer) ||
       (await this.answer(['merge-base', '--is-ancestor', older, newer], { accept: [0, 1] })).code === 0
     );
   }
 
   /** The changed lines, for `parseDiff`. */
   async diff(from: string, to: string): Promise<string> {
-    return await this.run([...DIFF, '--unified=0', '--no-prefix', from, to]);
+    return await this.#compare([...DIFF, '--unified=0', '--no-prefix'], from, to);
   }
 
   /** The change as a person reads it. */
@@ -216,24 +226,29 @@ export class WorkRepository {
   }
 
   async paths(commit: string): Promise<readonly string[]> {
-    return (await this.run(['ls-tree', '-r', '--name-only', '-z', commit], { hasPaths: true }))
-      .split('\0')
-      .slice(0, -1);
+    const tree = await this.treeOf(commit);
+    const list = () => this.run(['ls-tree', '-r', '-z', tree], { hasPaths: true });
+    const lines = (await this.known.ask('files', [tree], list)).split('\0').slice(0, -1);
+    return lines.map((line) => line.slice(line.indexOf('\t') + 1));
+  }
+
+  /** Whether a commit or tree can have a file with this name, in any folder. False only if all of its files are known. */
+  mayHave(commit: string, name: string): boolean {
+    return this.#knownFiles(commit)?.includes(`${name}\0`) ?? true;
   }
 
   /** The text of a file. Undefined when it does not exist. */
-  async read(commit: string, path: string): Promise<string | undefined> {
-    const id = /^\d+ blob (\w+)\t/.exec(
-      await this.run(['--literal-pathspecs', 'ls-tree', commit, '--', path]),
-    )?.[1];
-    return id === undefined ? undefined : await this.run(['cat-file', 'blob', id], { isFile: true });
+  read(commit: string, path: string): Promise<string | undefined> {
+    return this.readFirst(commit, [path]);
   }
 
   /** The text of the first of these files that exists. */
   async readFirst(commit: string, paths: readonly string[]): Promise<string | undefined> {
-    const found = (await this.run(['ls-tree', '--name-only', '-z', commit, '--', ...paths])).split('\0');
-    const path = paths.find((one) => found.includes(one));
-    return path === undefined ? undefined : await this.read(commit, path);
+    const listed = await this.#list(commit, paths);
+    const id = paths.map((path) => findBlob(listed, path)).find((found) => found !== undefined);
+    return (
+      id && (await this.known.ask('blob', [id], () => this.run(['cat-file', 'blob', id], { isFile: true })))
+    );
   }
 
   async hasMarkers(blob: string): Promise<boolean> {
@@ -246,7 +261,10 @@ export class WorkRepository {
   }
 
   async treeOf(commit: string): Promise<string> {
-    return await this.line(['rev-parse', `${commit}^{tree}`]);
+    return (
+      this.known.tree(commit) ??
+      this.known.addTree(await this.line(['rev-parse', `${commit}^{tree}`]), commit)
+    );
   }
 
   answer(
@@ -272,4 +290,30 @@ export class WorkRepository {
   async line(args: readonly string[], options?: GitOptions): Promise<string> {
     return (await this.run(args, options)).trim();
   }
+
+  async #compare(args: readonly string[], from: string, to: string, options?: GitOptions): Promise<string> {
+    const trees = [from, to].map((id) => this.known.tree(id) ?? id);
+    if (trees[0] === trees[1]) return '';
+    return await this.known.ask(args.join(' '), trees, () => this.run([...args, from, to], options));
+  }
+
+  /** The lines of `ls-tree` for these paths, each after a NUL. If all files of the commit are known already, it returns those. */
+  async #list(commit: string, paths: readonly string[]): Promise<string> {
+    const args = ['--literal-pathspecs', 'ls-tree', '-z', commit, '--', ...paths];
+    return `\0${this.#knownFiles(commit) ?? (await this.run(args, { hasPaths: true }))}`;
+  }
+
+  #knownFiles(commit: string): string | undefined {
+    return this.known.output('files', [this.known.tree(commit) ?? commit]);
+  }
+}
+
+function findBlob(listed: string, path: string): string | undefined {
+  const end = `\t${path}\0`;
+  for (let at = listed.indexOf(end); at !== -1; at = listed.indexOf(end, at + 1)) {
+    // A name can contain a tab itself.
+    const id = /^\d+ blob (\w+)$/.exec(listed.slice(listed.lastIndexOf('\0', at) + 1, at))?.[1];
+    if (id !== undefined) return id;
+  }
+  return undefined;
 }

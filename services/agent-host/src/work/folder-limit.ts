@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { pause } from '@whoosh/lifecycle';
@@ -43,7 +44,7 @@ export class FolderLimit implements AsyncDisposable {
     const { folder, mibMax, log, intervalMs = INTERVAL_MS } = this.#options;
     const { signal } = this.#stop;
     while (!signal.aborted && !this.full.aborted) {
-      const mib = await sizeMib(folder, signal);
+      const mib = existsSync(folder) ? await sizeMib(folder, signal) : 0;
       if (mib > mibMax) {
         log.warn({ folder, mib, mib_max: mibMax }, 'work folder is too large');
         this.#full.abort(

@@ -65,12 +65,17 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   if (left !== undefined) log.info({ head: left.head }, 'continuing an interrupted round');
   const head = left?.head ?? first;
   const checkout = git.checkout(folder.checkout);
-  const [pushWarning, missing, files] = await allSettled([
-    willPush && isOwnBranch && left === undefined ? checkPush(round, head) : undefined,
+  await using resources = new AsyncDisposableStack();
+  // Gitea needs longer for the trial than the host for the checkout. Only the commands of the repository wait for it.
+  const trial =
+    willPush && isOwnBranch && left === undefined ? checkPush(round, head) : Promise.resolve(undefined);
+  const settled = Promise.allSettled([trial]);
+  resources.defer(async () => void (await settled));
+  const [, missing, files] = await allSettled([
+    hasCommands(read.plan) ? trial : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
   ]);
-  await using resources = new AsyncDisposableStack();
   const environment = resources.use(
     await openEnvironment(round, read.plan, rules, approach.isPrepared ? base : undefined),
   );
@@ -86,6 +91,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
   };
   const { workspace, branch } = await openWorkspace(round, environment, parts, left ?? head);
   resources.use(workspace);
+  const pushWarning = await trial;
   // The files on which the environment of a new project works come with its steps, but no step can repair the tools. For a trial, each failure
   // is a finding.
   const binding = workspace.steps.filter(({ name }) => task.project === undefined || name === 'tools');
@@ -123,6 +129,10 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     hasCommits: pushed !== undefined && isOwnBranch,
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
+}
+
+function hasCommands({ tools, install, services, setup }: ReadPlan['plan']): boolean {
+  return tools.length > 0 || services.length > 0 || install !== undefined || setup !== undefined;
 }
 
 async function fetchCommits(

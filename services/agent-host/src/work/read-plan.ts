@@ -22,10 +22,10 @@ export interface ReadPlan {
 
 /** Reads the rules of a commit, and completes them by its other files. Returns the problem when `.whoosh.yaml` is invalid. */
 export async function readPlan(repository: WorkRepository, commit: string): Promise<ReadPlan | string> {
+  const paths = await repository.paths(commit);
   const source = await repository.read(commit, RULES_FILE);
   const file = readRulesFile(source);
   if (typeof file === 'string') return file;
-  const paths = await repository.paths(commit);
   const misnamed = await findMisnamed(repository, commit, paths);
   // Work without the rules would ignore the checks and the protected paths that their author relies on.
   if (source === undefined && misnamed[0] !== undefined)
