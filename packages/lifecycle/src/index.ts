@@ -9,6 +9,7 @@ export { newId } from './new-id.ts';
 export { killProcessesWith, processesWith } from './processes-by-variable.ts';
 export { pause } from './pause.ts';
 export { Readiness, type ReadinessCheck } from './readiness.ts';
+export { releaseMemory } from './release-memory.ts';
 export { type RouteHandler, type RouteMatch } from './routes.ts';
 export { runService } from './run-service.ts';
 export { type HostedService, runServices, type ServiceStage } from './run-services.ts';

@@ -8,6 +8,7 @@ import { type Tracing } from '@whoosh/telemetry';
 import { pause } from './pause.ts';
 import { onUncaught, stopSignals } from './process-events.ts';
 import { loadService } from './load-service.ts';
+import { releaseMemory } from './release-memory.ts';
 import { Service, type ServiceInput, type ServiceSpec } from './service.ts';
 
 /** A stage that waits for a server delays the next stage by this time at most. */
@@ -61,6 +62,7 @@ export async function runServices(name: string, stages: readonly ServiceStage[])
       );
       await Promise.race([Promise.all(starts), pause(STAGE_WAIT_MS, ending.signal)]);
     }
+    await releaseMemory();
   };
   void startAll();
   const end = await Promise.race([

@@ -18,6 +18,8 @@ export interface ProcessSpec {
   /** Node runs a TypeScript or JavaScript file. Other files are started directly. */
   readonly file: string;
   readonly args?: readonly string[];
+  /** Options for Node. In `NODE_OPTIONS`, the programs that it starts would get them too. */
+  readonly nodeArgs?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** The program reads this text from its standard input, at each start. */
   readonly input?: string;
@@ -106,11 +108,11 @@ export class SupervisedProcess {
   }
 
   async #spawn(): Promise<OwnedProcess> {
-    const { file, args = [], env, input, cwd, uid, gid, stopSignal } = this.spec;
+    const { file, args = [], nodeArgs = [], env, input, cwd, uid, gid, stopSignal } = this.spec;
     const script = /\.[mc]?[jt]s$/.test(file);
     const started = await OwnedProcess.start({
       file: script ? process.execPath : file,
-      args: script ? [file, ...args] : args,
+      args: script ? [...nodeArgs, file, ...args] : args,
       onOutput: (chunk) => this.log.write(chunk),
       ...(env === undefined ? {} : { env }),
       ...(input === undefined ? {} : { input }),

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { flushCompileCache } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { type Home } from '../home/home.ts';
 import { type PrintLine } from '../progress.ts';
@@ -18,6 +19,8 @@ export interface Report {
 /** Starts WHOOSH in a session of its own, and resolves when it is ready. Until then, Ctrl-C stops it. */
 export async function startInBackground(start: BackgroundStart, print: PrintLine): Promise<void> {
   const program = fileURLToPath(new URL('./background.ts', import.meta.url));
+  // The new process stays, and needs less memory when it finds its modules compiled.
+  flushCompileCache();
   // An inherited pipe would keep the caller's shell waiting.
   const stdio = ['ignore', 'ignore', 'ignore', 'ipc'] as const;
   const child = spawn(process.execPath, [program], {

@@ -1,6 +1,7 @@
 /** Runs WHOOSH in this process until a signal stops it. */
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { releaseMemory } from '@whoosh/lifecycle';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type Home } from '../home/home.ts';
 import { AlreadyRunning } from '../processes/supervisor.ts';
@@ -44,6 +45,7 @@ export async function serve({ settings, started, print, onReady, lastLine }: Ser
     await Promise.race([onReady(run.file()), stopped]);
     if (settings.hasSample && !stopping.aborted) await followSample(run, settings, print, stopping);
     if (!stopping.aborted) print(`\n${lastLine}`);
+    await releaseMemory();
     await stopped;
   } catch (cause) {
     if (cause instanceof AlreadyRunning) throw cause;

@@ -1,5 +1,6 @@
+import { access } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
-import Dockerode from 'dockerode';
+import type Dockerode from 'dockerode';
 import { chooseApiVersion } from './domain/api-version.ts';
 import { DockerError, toDockerError } from './docker-error.ts';
 
@@ -70,16 +71,20 @@ export class DockerClient {
 
   /** Without a version in the path, Docker uses its newest API, whose fields change between releases. */
   async #connect(timeout: number | undefined): Promise<Dockerode> {
+    // The library needs 20 MB, and most machines that run agents as processes have no engine.
+    const { socketPath } = this.#connection;
+    if (socketPath !== undefined) await access(socketPath);
+    const { default: Client } = await import('dockerode');
     if (this.#version === undefined) {
       try {
-        const engine = new Dockerode({ ...this.#connection, timeout: REQUEST_TIMEOUT_MS });
+        const engine = new Client({ ...this.#connection, timeout: REQUEST_TIMEOUT_MS });
         this.#version = chooseApiVersion((await engine.version()).MinAPIVersion);
       } catch (cause) {
         // If the engine answers at all, the request itself gets the more exact error.
         if ((cause as { statusCode?: number }).statusCode === undefined) throw cause;
       }
     }
-    return new Dockerode({
+    return new Client({
       ...this.#connection,
       timeout,
       version: this.#version ?? chooseApiVersion(undefined),

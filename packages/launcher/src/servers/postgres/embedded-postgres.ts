@@ -147,6 +147,8 @@ function settings(port: number, { maxConnections = 300, fsync = true }: Embedded
     'timezone=UTC',
     'log_timezone=UTC',
     'jit=off',
+    // This saves the process that would start them.
+    'max_logical_replication_workers=0',
     'dynamic_shared_memory_type=mmap',
     ...(fsync ? [] : ['fsync=off', 'synchronous_commit=off', 'full_page_writes=off', 'autovacuum=off']),
   ];

@@ -1,4 +1,5 @@
-import { type ServiceSpec } from 'dockerode';
+// This form of import does not load the library.
+import type { ServiceSpec } from 'dockerode';
 import { type AgentSpec } from '../agent-runtime.ts';
 
 /** Limits and reservations of one agent. */
