@@ -77,9 +77,9 @@ export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
   [coldStart, labelToPullRequest, largeRepository, processorTime, idleCost],
+  [projectGraph, inboxThroughput, install],
   [soak],
   // These share no system, but each process needs seconds to load the rows.
   [takeOver, driverJitter, delivery, brokerLoss, alone, raftCommit],
   [killedLeader, frozenLeader, claimsThroughReverb, barReports, memory],
-  [projectGraph, inboxThroughput, install],
 ];

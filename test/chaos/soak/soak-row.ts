@@ -48,6 +48,7 @@ export const soak: Row = {
     await using _fleet = await startFleet(whoosh, AGENTS, AGENTS * ONLINE_SHARE_MIN);
     const load = await startLoad(whoosh, { pauseMs: LOAD_PAUSE_MS });
     const work = new ConstantWork(whoosh, { seed: SEED, hasBriefs: false });
+    if (IS_SHORT) work.stopOpening();
     const sampler = new Sampler(whoosh, () => work.done.merged);
     const endsMs = performance.now() + (IS_SHORT ? SHORT_MS_MAX : MINUTES * MS_PER_MINUTE);
     const isEnough = () => IS_SHORT && work.done.merged > 0 && sampler.activities.length >= SHORT_SAMPLES;
