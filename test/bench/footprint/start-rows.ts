@@ -28,7 +28,7 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
 export const coldStart: Row = {
   name: 'M3',
   subject: 'footprint',
-  method: `\`whoosh up\` starts ${STARTS} times in an installed checkout, on fresh data, until it says that it runs. Gitea runs already. The baseline starts an empty NATS server and an empty PostgreSQL.`,
+  method: `\`whoosh up\` starts ${STARTS} times in an installed checkout, on fresh data, until it says that it runs. Gitea runs already. After a change of the code, the first start also compiles it. The baseline starts an empty NATS server and an empty PostgreSQL.`,
   async measure() {
     const samples: number[] = [];
     const alone: number[] = [];

@@ -53,7 +53,7 @@ function sections({ commit, machine, rows, results }: Report): string[] {
   return [
     ...tables,
     '## Method',
-    rows.map(({ name, method }) => `- **${name}.** ${method}`).join('\n'),
+    results.map(({ row, method }) => `- **${row}.** ${method}`).join('\n'),
     '## Machine',
     `All rows were measured at commit ${commit}, on ${machine}.${shares && ` The host of this virtual machine took a part of the processor time: ${shares}.`}`,
   ];

@@ -9,6 +9,8 @@ export interface Result {
   readonly aim: string;
   /** False after a fault. Null when no aim was judged. */
   readonly met: boolean | null;
+  /** It names the sizes of this run, which variables can change. */
+  readonly method: string;
   readonly lines: readonly JudgedLine[];
   readonly faults: readonly string[];
   readonly seconds: number;
@@ -17,7 +19,12 @@ export interface Result {
 }
 
 /** @param isJudged false in the short form, whose figures mean nothing */
-export function resultOf({ name }: Row, measured: Measured, seconds: number, isJudged: boolean): Result {
+export function resultOf(
+  { name, method }: Row,
+  measured: Measured,
+  seconds: number,
+  isJudged: boolean,
+): Result {
   const faults = findFaults(measured);
   const lines = measured.lines.map((line) => ({ ...judge(line), ...(!isJudged && { met: null }) }));
   const verdicts = lines.flatMap(({ met }) => met ?? []);
@@ -28,14 +35,25 @@ export function resultOf({ name }: Row, measured: Measured, seconds: number, isJ
     baseline: measured.baseline,
     aim: lines.flatMap(({ what, aim }) => (aim === '' ? [] : `${what}: ${aim}`)).join('; '),
     met: faults.length === 0 && met,
+    method,
     lines,
     faults,
     seconds,
   };
 }
 
-export function crashOf({ name }: Row, reason: string, seconds: number): Result {
-  return { row: name, figures: {}, baseline: {}, aim: '', met: false, lines: [], faults: [reason], seconds };
+export function crashOf({ name, method }: Row, reason: string, seconds: number): Result {
+  return {
+    row: name,
+    figures: {},
+    baseline: {},
+    aim: '',
+    met: false,
+    method,
+    lines: [],
+    faults: [reason],
+    seconds,
+  };
 }
 
 /** A missed aim is a finding. It fails the command only for a row that is a test. */

@@ -76,7 +76,7 @@ export const soak: Row = {
       lines: [
         { what: `values that keep growing, of ${trends.length}`, figure: growing.length, aim: { max: 0 } },
         {
-          what: 'pull requests merged',
+          what: `pull requests merged in ${MINUTES} minutes`,
           figure: work.done.merged,
           aim: { words: 'work goes on until the end', isMet: idle.length === 0 },
         },
