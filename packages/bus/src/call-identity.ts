@@ -1,4 +1,4 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import { CallError, HEADERS, Principal } from '@whoosh/contracts';
 
 /** Masked when printed; a `Secret` of `@whoosh/config`. */
@@ -81,7 +81,7 @@ function signatureOf(
   time: string,
   secret: Revealed,
 ): string {
-  const digest = createHash('sha256').update(body).digest('hex');
+  const digest = hash('sha256', body);
   return createHmac('sha256', secret.reveal())
     .update([subject, time, principal, digest].join('\n'))
     .digest('base64url');

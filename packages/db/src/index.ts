@@ -1,5 +1,6 @@
 export { openDatabase, type DatabaseSettings, type OpenDatabaseOptions } from './database.ts';
 export { AdvisoryLock, type AdvisoryLockOptions, lockKey } from './advisory-lock.ts';
+export { batched } from './batched.ts';
 export { type Address, connectClient } from './connect-client.ts';
 export { databaseHealth, type DatabaseHealth } from './health.ts';
 export { installationId } from './installation-id.ts';

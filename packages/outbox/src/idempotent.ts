@@ -41,12 +41,12 @@ export function idempotentCall<Request, Reply>({
 export async function idempotent<Reply>(
   trx: Transaction<DB>,
   service: OutboxService,
-  { principal, route, key, bodyDigest }: IdempotentCall,
+  call: IdempotentCall,
   effect: () => Promise<Reply>,
 ): Promise<Reply> {
+  const { key, bodyDigest } = call;
   if (key === undefined) return await effect();
-  const owner = principal === undefined ? 'nobody' : `${principal.kind}:${principal.id}`;
-  const rowKey = `idempotency:${sha256Hex(JSON.stringify([owner, route, key]))}`;
+  const rowKey = rowKeyOf(call);
   const table = processedTable(service);
   if (!(await isFirst(trx, table, rowKey, bodyDigest))) {
     const row = await trx
@@ -70,6 +70,32 @@ export async function idempotent<Reply>(
     .where('key', '=', rowKey)
     .execute();
   return reply;
+}
+
+/**
+ * Stores the keys and replies of several calls with one statement. Returns false when a key is known or comes twice. Then roll the
+ * transaction back, and use {@link idempotent} for each call.
+ */
+export async function storeReplies(
+  trx: Transaction<DB>,
+  service: OutboxService,
+  answered: readonly { readonly call: IdempotentCall; readonly reply: unknown }[],
+): Promise<boolean> {
+  const rows = answered.flatMap(({ call, reply }) =>
+    call.key === undefined ? [] : [{ key: rowKeyOf(call), digest: call.bodyDigest, reply }],
+  );
+  if (rows.length === 0) return true;
+  const { numAffectedRows } = await sql`
+    insert into ${sql.table(processedTable(service))} (key, kind, digest, reply, expires_at)
+    select key, 'idempotency', digest, reply, now() + make_interval(hours => ${KEPT_HOURS})
+    from jsonb_to_recordset(${jsonText(rows)}::jsonb) as given (key text, digest text, reply jsonb)
+    on conflict (key) do nothing`.execute(trx);
+  return Number(numAffectedRows) === rows.length;
+}
+
+function rowKeyOf({ principal, route, key }: IdempotentCall): string {
+  const owner = principal === undefined ? 'nobody' : `${principal.kind}:${principal.id}`;
+  return `idempotency:${sha256Hex(JSON.stringify([owner, route, key]))}`;
 }
 
 /** Stores the key, or replaces an expired one. Waits while another transaction stores the same key. */

@@ -8,7 +8,7 @@ export {
 } from './inbox/inbox-message.ts';
 export { type EntityOf } from './inbox/inbox-reader.ts';
 export { type Probe, type Probes } from './inbox/probe.ts';
-export { idempotent, idempotentCall, type IdempotentCall } from './idempotent.ts';
+export { idempotent, idempotentCall, type IdempotentCall, storeReplies } from './idempotent.ts';
 export {
   OutboxWriter,
   type PlainEvent,

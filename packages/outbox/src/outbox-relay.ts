@@ -31,10 +31,13 @@ const LOCK_EVERY_MS = 1_000;
 const POLL_MS = 30_000;
 /** The next query for rows also marks the published ones. Without new rows it comes after this time. */
 const MARK_AFTER_MS = 100;
+/** The stream must store this many events within the timeout of one. */
+const IN_FLIGHT_MAX = 25;
 const RETRY = { baseMs: 100, maxMs: 5_000 };
 
 interface Row {
   readonly id: string;
+  readonly entity: string;
   readonly subject: string;
   readonly headers: unknown;
   readonly body: unknown;
@@ -111,10 +114,12 @@ export class OutboxRelay {
   async #publishBatch(): Promise<boolean> {
     const { batchMax = BATCH_MAX_DEFAULT } = this.#options;
     const rows = await this.#markAndRead(batchMax);
-    // One after another: the stream gets the events in the order of the rows.
-    for (const row of rows) {
-      await this.#publish(row);
-      this.#unmarked.push(row.id);
+    for (const group of independentGroups(rows)) {
+      const results = await Promise.allSettled(group.map((row) => this.#publish(row)));
+      this.#unmarked.push(
+        ...group.filter((_, at) => results[at]?.status === 'fulfilled').map(({ id }) => id),
+      );
+      for (const result of results) if (result.status === 'rejected') throw result.reason;
     }
     return rows.length === batchMax;
   }
@@ -131,7 +136,7 @@ export class OutboxRelay {
         update ${outbox} set published_at = now()
         where id = any(${this.#unmarked}::uuid[]) and published_at is null and ${WITHOUT_FLUSH}
       )
-      select id, subject, headers, body from ${outbox}
+      select id, life_id as entity, subject, headers, body from ${outbox}
       where published_at is null and id <> all(${this.#unmarked}::uuid[]) order by seq limit ${batchMax}`.execute(
       db,
     );
@@ -176,4 +181,20 @@ export class OutboxRelay {
     const { retention = RETENTION_DEFAULT } = this.#options;
     await new TableCleaner({ ...this.#options, retention }).run(() => lock.tryAcquire(), signal);
   }
+}
+
+/**
+ * Cuts the rows into groups that are sent without waiting in between. A group has one event per entity, so an event that fails is never
+ * overtaken by a later one of its entity.
+ */
+function* independentGroups(rows: readonly Row[]): Generator<Row[]> {
+  let group: Row[] = [];
+  for (const row of rows) {
+    if (group.length === IN_FLIGHT_MAX || group.some(({ entity }) => entity === row.entity)) {
+      yield group;
+      group = [];
+    }
+    group.push(row);
+  }
+  yield group;
 }

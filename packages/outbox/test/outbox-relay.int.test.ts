@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { getDeadLetter } from '@whoosh/bus';
+import { CallError } from '@whoosh/contracts';
 import { transaction } from '@whoosh/db';
 import { Registry } from '@whoosh/telemetry';
 import { until } from '@whoosh/testkit';
 import { sql } from 'kysely';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { OutboxEnvironment } from './outbox-environment.ts';
 
 let environment: OutboxEnvironment;
@@ -30,6 +31,17 @@ test('publishes more than one batch in the order of each entity, and counts it',
   }
   expect(await registry.metrics()).toContain('outbox_published_total{outcome="stored"} 36');
   await until(() => working.relay.lagSeconds() === 0);
+});
+
+test('an event that fails is not overtaken by a later one of its entity', async () => {
+  const id = randomUUID();
+  for (const revision of range(2)) await environment.change(id, revision);
+  vi.spyOn(environment.bus, 'publishToStream').mockRejectedValueOnce(
+    new CallError('unavailable', 'No stream.'),
+  );
+  await using _working = environment.relay();
+  await allPublished();
+  expect((await environment.published()).map(({ revision }) => revision)).toEqual([1, 2]);
 });
 
 test('publishes new rows after their commit', async () => {

@@ -12,7 +12,7 @@ import { type Kysely } from 'kysely';
 import { BeatSource } from './backbeat/beat-source.ts';
 import { type CouncilSettings } from './config.ts';
 import { onAgent } from './consumers/agents.ts';
-import { onTask } from './consumers/tasks.ts';
+import { isOtherNewTask, onTask } from './consumers/tasks.ts';
 import { type CouncilBeat } from './domain/local-grid.ts';
 import { createCouncilType } from './entities.ts';
 import { addArtifact } from './handlers/add-artifact.ts';
@@ -167,6 +167,7 @@ async function startConsumers(
 ): Promise<void> {
   await inbox.consume(CONSUMERS['council-tasks'], onTask({ bus, roles, settings, newId, log, ...parts }), {
     openTasks: 'brief',
+    ignores: isOtherNewTask,
   });
   await inbox.consume(CONSUMERS['council-agents'], onAgent({ settings, ...parts }));
 }

@@ -10,6 +10,7 @@ import { runService, supervise } from '@whoosh/lifecycle';
 import { Env, gatewayConfig, problems } from './config.ts';
 import { DiscardedEvents } from './events/discarded-events.ts';
 import { buildGateway } from './gateway.ts';
+import { messageClasses } from './http/message-classes.ts';
 import { openSigner } from './git/signer.ts';
 import { sendEvents } from './receivers/send-events.ts';
 import { RELAY_TOTAL_MS } from './relay/forward.ts';
@@ -90,7 +91,7 @@ await runService({
     await bus.flush();
 
     const server = createServer(
-      { requestTimeout: RELAY_TOTAL_MS, headersTimeout: HEADERS_TIMEOUT_MS },
+      { requestTimeout: RELAY_TOTAL_MS, headersTimeout: HEADERS_TIMEOUT_MS, ...messageClasses(gateway.app) },
       gateway.app,
     );
     server.timeout = env.WHOOSH_SERVER_WRITE_TIMEOUT;

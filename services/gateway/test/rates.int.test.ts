@@ -27,6 +27,15 @@ describe('the rate limit', () => {
     expect(refused.headers.get('ratelimit-remaining')).toBe('0');
   });
 
+  test.each([
+    [3, '100'],
+    [5_000, '5000'],
+  ])('%i requests per minute give a service token %s per second', async (requestsPerMinute, limit) => {
+    await using run = await runGateway({ requestsPerMinute });
+    const { headers } = await run.fetch('/api/v1/unknown', { token: SERVICE_TOKEN });
+    expect(headers.get('ratelimit-policy')).toBe(`${limit};w=1`);
+  });
+
   test('uses X-Forwarded-For only from a trusted proxy', async () => {
     const once = async (trustedProxies: string[]) => {
       await using strict = await runGateway({ requestsPerMinute: 1, trustedProxies });

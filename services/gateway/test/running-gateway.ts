@@ -14,6 +14,7 @@ import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import { type GatewayConfig } from '../src/config.ts';
 import { limitClaims } from '../src/domain/identity.ts';
 import { buildGateway, type Gateway } from '../src/gateway.ts';
+import { messageClasses } from '../src/http/message-classes.ts';
 import { type Signer } from '../src/git/signer.ts';
 
 export const CLUSTER = 'test';
@@ -137,7 +138,7 @@ export async function runGateway(
   );
   stack.use(supervise('events', (signal) => gateway.feed.follow(signal), { log }));
   await bus.flush();
-  const server = createServer(gateway.app).listen(0, '127.0.0.1');
+  const server = createServer(messageClasses(gateway.app), gateway.app).listen(0, '127.0.0.1');
   await once(server, 'listening');
   stack.defer(async () => {
     stopping.abort();

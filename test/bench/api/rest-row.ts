@@ -32,12 +32,10 @@ export const restRequests: Row = {
     await using bare = await startBare(whoosh, stored.id);
     const reads = {
       gateway: `${gateway}/api/v1/tasks/${stored.id}`,
-      call: `${bare.url}/call/${stored.id}`,
       sql: `${bare.url}/sql/${stored.id}`,
     };
     const writes = {
       gateway: `${gateway}/api/v1/tasks/ingest`,
-      call: `${bare.url}/call`,
       sql: `${bare.url}/sql`,
     };
     const read = await compare(reads, {
@@ -50,35 +48,20 @@ export const restRequests: Row = {
       body: JSON.stringify(task),
       idReplacement: true,
     });
-    const share = (of: Compared, to: 'call' | 'sql') =>
-      Math.round((of.gateway.perSecond / of[to].perSecond) * 100) / 100;
     return {
       lines: [lineOf('REST reads', read, READ_SHARE_MIN), lineOf('REST writes', write, WRITE_SHARE_MIN)],
-      figures: {
-        ...figuresOf('read', read.gateway),
-        read_share: share(read, 'call'),
-        read_share_of_sql: share(read, 'sql'),
-        ...figuresOf('write', write.gateway),
-        write_share: share(write, 'call'),
-        write_share_of_sql: share(write, 'sql'),
-      },
-      baseline: {
-        ...figuresOf('read', read.call),
-        ...figuresOf('write', write.call),
-        ...figuresOf('sql_read', read.sql),
-        ...figuresOf('sql_write', write.sql),
-      },
+      figures: { ...figuresOf('read', read.gateway), ...figuresOf('write', write.gateway) },
+      baseline: { ...figuresOf('read', read.sql), ...figuresOf('write', write.sql) },
       faults: faultsOf({
         'failed reads': read.gateway.failed,
         'failed writes': write.gateway.failed,
-        'failed requests of the baselines':
-          read.sql.failed + write.sql.failed + read.call.failed + write.call.failed,
+        'failed requests of the baseline': read.sql.failed + write.sql.failed,
       }),
     };
   },
 };
 
-type Server = 'gateway' | 'call' | 'sql';
+type Server = 'gateway' | 'sql';
 interface Speed {
   readonly perSecond: number;
   readonly p99Ms: number;
@@ -91,13 +74,13 @@ async function compare(
   urls: Readonly<Record<Server, string>>,
   request: Pick<Parameters<typeof autocannon>[0], 'method' | 'headers' | 'body' | 'idReplacement'>,
 ): Promise<Compared> {
-  const measured: Record<Server, Speed[]> = { gateway: [], call: [], sql: [] };
+  const measured: Record<Server, Speed[]> = { gateway: [], sql: [] };
   // autocannon changes the headers that it gets.
   const load = (url: string, duration: number) =>
     autocannon({ ...request, headers: { ...request.headers }, url, duration, connections: CONNECTIONS });
   if (!IS_SHORT) for (const url of Object.values(urls)) await load(url, 1);
   for (let round = 0; round < ROUNDS; round += 1) {
-    for (const server of ['gateway', 'call', 'sql'] as const) {
+    for (const server of ['gateway', 'sql'] as const) {
       const result = await load(urls[server], ROUND_SECONDS);
       measured[server].push({
         perSecond: result['2xx'] / result.duration,
@@ -117,7 +100,7 @@ async function compare(
     ),
     failed: all.reduce((sum, { failed }) => sum + failed, 0),
   });
-  return { gateway: median(measured.gateway), call: median(measured.call), sql: median(measured.sql) };
+  return { gateway: median(measured.gateway), sql: median(measured.sql) };
 }
 
 function lineOf(what: string, { gateway, sql }: Compared, ratioMin: number): Line {
@@ -145,9 +128,6 @@ async function startBare(whoosh: RunningWhoosh, taskId: string): Promise<AsyncDi
       // As the gateway.
       NODE_ENV: 'production',
       DATABASE_URL: file.database_url ?? '',
-      NATS_URL: file.nats,
-      NATS_PASSWORD: file.nats_passwords['gateway'] ?? '',
-      WHOOSH_CALL_SECRET: await secret('call_secret'),
       WHOOSH_AUTH_JWT_SECRET: await secret('jwt_secret'),
       SERVICE_TOKEN: file.tokens.service,
     },

@@ -66,3 +66,9 @@ function inputOf(team: Team, task: tasks.TaskView, at: Instant): TeamInput | und
 function needsTeam(task: tasks.TaskView): boolean {
   return task.kind === 'work' && tasks.isOpenForWork(task) && task.removed_at === null;
 }
+
+/** A new task has no team that could end. Later attempts begin with `task.opened` too. */
+export function isOtherNewTask({ type, data }: CloudEvent): boolean {
+  const { kind, attempt, revision } = data as tasks.TaskView;
+  return type === tasks.taskOpened.type && attempt === 1 && revision === 1 && kind !== 'work';
+}

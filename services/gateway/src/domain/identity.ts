@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import * as z from 'zod';
 import { gateway, Id, type Principal, seatIdOf } from '@whoosh/contracts';
 import { type Rights } from './rights.ts';
@@ -89,7 +89,7 @@ export function callerOfModelClaims(claims: unknown): KnownCaller | undefined {
 
 /** Returns the digest that the gateway uses to compare, count and name a token. So the token itself is never stored. */
 export function tokenDigest(token: string): Buffer {
-  return createHash('sha256').update(token, 'utf8').digest();
+  return hash('sha256', token, 'buffer');
 }
 
 /**

@@ -1,12 +1,17 @@
 import { type Principal } from '@whoosh/contracts';
 
-export const SERVICE_REQUESTS_PER_SECOND_MAX = 100;
+const SERVICE_REQUESTS_PER_SECOND_MIN = 100;
 export const WEBHOOKS_PER_SECOND_MAX = 100;
 /** Per agent. An agent sends its new spans once a second. */
 export const SPAN_REQUESTS_PER_MINUTE_MAX = 120;
 
 /** All tabs of a browser share one sign-in, so its limit is this many times that of a token. */
 export const SESSION_RATE_FACTOR = 10;
+
+/** A service token may send in a second what another token may send in a minute. A lower setting does not slow services down. */
+export function serviceRequestsPerSecond(perMinute: number): number {
+  return Math.max(SERVICE_REQUESTS_PER_SECOND_MIN, perMinute);
+}
 
 export type RateClass = 'service' | 'token' | 'address';
 

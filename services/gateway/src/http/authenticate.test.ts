@@ -1,5 +1,5 @@
 import { SignJWT, UnsecuredJWT } from 'jose';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Authenticator } from './authenticate.ts';
 
 const NOW = 'a-secret-of-at-least-32-characters!';
@@ -38,6 +38,15 @@ test.each<[string, () => string | undefined | Promise<string>, string]>([
   ['an unknown token', () => 'Bearer token-c', 'unknown'],
 ])('rejects %s (%#)', async (_name, header, why) => {
   expect(await authenticator.identify(await header(), false)).toEqual({ known: false, why });
+});
+
+test('a token that was accepted before expires, and is no model token', async () => {
+  const token = await signed(NOW, who);
+  expect(await authenticator.identifyToken(token)).toMatchObject({ known: true });
+  expect(await authenticator.identifyModel(token)).toEqual({ known: false, why: 'unknown' });
+  vi.useFakeTimers({ toFake: ['Date'], now: (exp + 6) * 1_000 });
+  const later = await authenticator.identifyToken(token).finally(() => vi.useRealTimers());
+  expect(later).toEqual({ known: false, why: 'expired' });
 });
 
 test('accepts service tokens, and join tokens only for the registration', async () => {

@@ -1,4 +1,4 @@
-import { errors, jwtVerify } from 'jose';
+import { errors, type JWTPayload, jwtVerify } from 'jose';
 import { type Request, type RequestHandler } from 'express';
 import { signIn } from '@whoosh/contracts';
 import {
@@ -29,12 +29,16 @@ interface People {
 
 /** The allowed difference between the clocks of two machines. */
 const CLOCK_TOLERANCE_SECONDS = 5;
+/** The gateway forgets all verified tokens at this number. */
+const VERIFIED_MAX = 10_000;
 
 /** Finds the caller that a token belongs to. It rejects no request; `authorize` does that for each route. */
 export class Authenticator {
   readonly #jwtKeys: readonly Uint8Array[];
   readonly #serviceDigests: readonly Buffer[];
   readonly #people: People;
+  /** The claims of tokens with a valid signature, by digest. The keys do not change while the process runs. */
+  readonly #verified = new Map<string, JWTPayload>();
 
   constructor(secrets: AuthSecrets, people: People) {
     this.#people = people;
@@ -82,6 +86,13 @@ export class Authenticator {
   }
 
   async #fromJwt(token: string, digest: Buffer, readClaims: typeof callerOfClaims): Promise<Identity> {
+    const identityOf = (claims: JWTPayload): Identity => {
+      const caller = readClaims(claims);
+      return caller ? { known: true, caller, digest } : { known: false, why: 'unknown' };
+    };
+    const name = digest.toString('base64');
+    const verified = this.#verified.get(name);
+    if (verified !== undefined && isInTime(verified)) return identityOf(verified);
     let isExpired = false;
     for (const key of this.#jwtKeys) {
       try {
@@ -90,8 +101,9 @@ export class Authenticator {
           clockTolerance: CLOCK_TOLERANCE_SECONDS,
           requiredClaims: ['exp'],
         });
-        const caller = readClaims(payload);
-        return caller ? { known: true, caller, digest } : { known: false, why: 'unknown' };
+        if (this.#verified.size >= VERIFIED_MAX) this.#verified.clear();
+        this.#verified.set(name, payload);
+        return identityOf(payload);
       } catch (cause) {
         if (!(cause instanceof errors.JOSEError)) throw cause;
         if (cause instanceof errors.JWTExpired) isExpired = true;
@@ -113,4 +125,10 @@ export class Authenticator {
       next();
     };
   }
+}
+
+/** Stricter than the full check, which decides about a token near its limits. */
+function isInTime({ nbf = 0, exp = 0 }: JWTPayload): boolean {
+  const now = Date.now() / 1_000;
+  return nbf <= now && now < exp;
 }

@@ -1,10 +1,8 @@
 import { type RequestHandler } from 'express';
-import { pinoHttp } from 'pino-http';
 import { principalName } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log, traceHeaders, withRemoteTrace } from '@whoosh/telemetry';
 import { type GatewayMetrics } from '../metrics.ts';
 import { stateOf } from './request-state.ts';
-import { type Request } from 'express';
 
 /** Counts each request and measures its duration, by route. */
 export function countRequests(metrics: GatewayMetrics): RequestHandler {
@@ -24,24 +22,22 @@ export function countRequests(metrics: GatewayMetrics): RequestHandler {
 
 /** Logs one line per request. Leaves out headers and query, because they can contain secrets. */
 export function logRequests(log: Log): RequestHandler {
-  return pinoHttp<Request>({
-    logger: log,
-    genReqId: (request) => stateOf(request).requestId,
-    quietReqLogger: true,
-    customAttributeKeys: { reqId: 'request_id', responseTime: 'ms' },
-    serializers: { req: () => undefined, res: () => undefined, err: () => undefined },
-    customProps: (request, response) => {
+  return (request, response, next) => {
+    const startedAt = performance.now();
+    // The event `close` comes outside of the request's trace.
+    const { traceparent } = traceHeaders();
+    response.once('close', () => {
+      const { statusCode: status } = response;
+      const level = status >= 500 ? 'warn' : 'debug';
+      if (!log.isLevelEnabled(level)) return;
       const { identity, route, requestId } = stateOf(request);
-      return {
-        request_id: requestId,
-        method: request.method,
-        route,
-        status: response.statusCode,
-        caller: identity.known ? principalName(identity.caller) : undefined,
-      };
-    },
-    customLogLevel: (_request, response) => (response.statusCode >= 500 ? 'warn' : 'debug'),
-    customSuccessMessage: () => 'request handled',
-    customErrorMessage: () => 'request failed',
-  });
+      const caller = identity.known ? principalName(identity.caller) : undefined;
+      const ms = Math.round(performance.now() - startedAt);
+      const fields = { request_id: requestId, method: request.method, route, status, caller, ms };
+      withRemoteTrace(traceparent, () =>
+        log[level](fields, status >= 500 ? 'request failed' : 'request handled'),
+      );
+    });
+    next();
+  };
 }

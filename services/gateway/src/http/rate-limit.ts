@@ -5,7 +5,7 @@ import { HttpError } from '../domain/failure.ts';
 import {
   rateClass,
   rateKey,
-  SERVICE_REQUESTS_PER_SECOND_MAX,
+  serviceRequestsPerSecond,
   SESSION_RATE_FACTOR,
   SPAN_REQUESTS_PER_MINUTE_MAX,
 } from '../domain/rate-class.ts';
@@ -23,7 +23,7 @@ export function rateLimits(options: {
   const { onRefused } = options;
   const perMinute = limiter('general', 60_000, options.perMinute, onRefused);
   const people = limiter('general', 60_000, options.perMinute * SESSION_RATE_FACTOR, onRefused);
-  const services = limiter('service', 1_000, SERVICE_REQUESTS_PER_SECOND_MAX, onRefused);
+  const services = limiter('service', 1_000, serviceRequestsPerSecond(options.perMinute), onRefused);
   const webhooks = limiter('webhook', 1_000, options.webhooksPerSecond, onRefused);
   const spans = limiter('spans', 60_000, SPAN_REQUESTS_PER_MINUTE_MAX, onRefused);
   const general: RequestHandler = (request, response, next) => {
@@ -52,8 +52,8 @@ function limiter(kind: string, windowMs: number, limit: number, onRefused: (kind
     limit,
     standardHeaders: 'draft-6',
     legacyHeaders: false,
-    // The setting for trusted proxies decides about X-Forwarded-For. The library must not warn about it.
-    validate: { xForwardedForHeader: false },
+    // The setting for trusted proxies decides about X-Forwarded-For. The library's checks would warn about it.
+    validate: false,
     keyGenerator: (request) => keyOf(request),
     handler: (_request, _response, next) => {
       onRefused(kind);
@@ -64,7 +64,9 @@ function limiter(kind: string, windowMs: number, limit: number, onRefused: (kind
 
 function keyOf(request: Request): string {
   const { identity } = stateOf(request);
-  const address = ipKeyGenerator(request.ip ?? 'unknown');
+  // Only callers without a valid token need it, and express parses the address each time.
+  const isByAddress = rateClass(principalOf(request)) === 'address';
+  const address = isByAddress ? ipKeyGenerator(request.ip ?? 'unknown') : '';
   return identity.known
     ? rateKey(identity.caller.principal, identity.digest, address)
     : rateKey(undefined, undefined, address);

@@ -44,7 +44,26 @@ export function expressPath(path: string): string {
  *
  * Each path answers other methods with 405 right after its own routes. So `GET /tasks/ingest` does not reach `/tasks/{taskID}`.
  */
-export function serveRoutes(routes: readonly Route[], options: RouterOptions): Router {
+export function serveRoutes(routes: readonly Route[], options: RouterOptions): RequestHandler {
+  // A router tries its paths one after another, so each resource has its own.
+  const routers = new Map<string, Router>();
+  for (const [resource, group] of Map.groupBy(routes, ({ path }) => resourceOf(path))) {
+    assert(!resource.includes('{'), `the path ${resource} begins with fixed segments`);
+    routers.set(resource, createRouter(group, options));
+  }
+  return (request, response, next) => {
+    const router = routers.get(resourceOf(request.path));
+    if (router === undefined) next();
+    else void router(request, response, next);
+  };
+}
+
+/** Such as `/api/v1/tasks`. Express ignores the case of paths. */
+function resourceOf(path: string): string {
+  return path.split('/', 4).join('/').toLowerCase();
+}
+
+function createRouter(routes: readonly Route[], options: RouterOptions): Router {
   const router = Router();
   for (const [path, atPath] of byPath(routes)) {
     for (const route of atPath) {

@@ -82,8 +82,22 @@ export class TaskStore {
 
   async get(db: Connection, id: string): Promise<Task> {
     const row = await selectTasks(db).where('id', '=', id).executeTakeFirst();
-    if (row === undefined) throw new CallError('not_found', `There is no task ${id}.`, { details: { id } });
+    if (row === undefined) throw noSuchTask(id);
     return fromRow(row);
+  }
+
+  /** The tasks that exist, each with the text that its current attempt began with. */
+  async withBodies(db: Connection, ids: readonly string[]): Promise<tasks.TaskWithBody[]> {
+    const rows = await selectTasks(db)
+      .select(['work.title as order_title', 'work.body as order_body'])
+      // PostgreSQL keeps the plan for one id, and plans again for each array.
+      .where('id', '=', ids.length === 1 ? (ids[0] ?? '') : sql<string>`any(${ids}::uuid[])`)
+      .execute();
+    return rows.map(({ order_title: title, order_body: body, ...row }) => ({
+      ...taskView(fromRow(row)),
+      body: row.body,
+      ...(title !== null && body !== null && { order: { title, body } }),
+    }));
   }
 
   async findBySource(
@@ -216,6 +230,10 @@ export class TaskStore {
       .execute();
     return rows.flatMap(({ number }) => (number === null ? [] : [number]));
   }
+}
+
+export function noSuchTask(id: string): CallError {
+  return new CallError('not_found', `There is no task ${id}.`, { details: { id } });
 }
 
 /** A statement that has waited for a lock sees joined rows as they were before. So the task is read in a second one. */

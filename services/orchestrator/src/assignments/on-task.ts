@@ -12,12 +12,17 @@ export interface TasksOptions {
   readonly clock: Clock;
 }
 
+export function isUnfinishedTask({ data }: CloudEvent): boolean {
+  const { status, removed_at: removedAt } = data as tasks.TaskView;
+  return status !== 'completed' && status !== 'cancelled' && removedAt === null;
+}
+
 /** Ends the assignments of a task that has ended. Without this, they would wait for an agent for ever. */
 export function onTask({ assignments, writer, types, clock }: TasksOptions): InboxHandler {
   return async (message) => {
-    const { data: task } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
-    const hasEnded = task.status === 'completed' || task.status === 'cancelled' || task.removed_at !== null;
-    if (!hasEnded) return;
+    const event = inboxEvent(message) as CloudEvent<tasks.TaskView>;
+    if (isUnfinishedTask(event)) return;
+    const { data: task } = event;
     const actor = { by: `task ${task.id}`, causationId: message.eventId };
     const reason = `the task is ${task.removed_at === null ? task.status : 'deleted'}`;
     const hasResult = task.status === 'completed';

@@ -2,7 +2,7 @@ import { CONSUMERS } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
 import { type Inbox } from '@whoosh/outbox';
 import { AssignmentBroker, type AssignmentBrokerOptions } from './assignment-broker.ts';
-import { onTask } from './on-task.ts';
+import { isUnfinishedTask, onTask } from './on-task.ts';
 import { serveAssignments, type ServeAssignmentsOptions } from './serve-assignments.ts';
 
 export interface AssignmentsOptions
@@ -16,7 +16,9 @@ export async function startAssignments(
   options: AssignmentsOptions,
   resources: AsyncDisposableStack,
 ): Promise<void> {
-  await options.inbox.consume(CONSUMERS['orchestrator-tasks'], onTask(options));
+  await options.inbox.consume(CONSUMERS['orchestrator-tasks'], onTask(options), {
+    ignores: isUnfinishedTask,
+  });
   if (!options.hasRuntime) return;
   const broker = new AssignmentBroker(options);
   serveAssignments({ ...options, onChanged: () => broker.wake() });

@@ -1,19 +1,21 @@
 import { type tasks as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { batched, type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
-import { taskView, type TaskStore } from '../store.ts';
-import { type WorkStore } from '../work-store.ts';
+import { noSuchTask, type TaskStore } from '../store.ts';
 
 interface Dependencies {
   readonly db: Kysely<DB>;
   readonly tasks: TaskStore;
-  readonly work: WorkStore;
 }
 
-export function getTask({ db, tasks, work }: Dependencies) {
+export function getTask({ db, tasks }: Dependencies) {
+  const read = batched(async (ids: readonly string[]) => {
+    const found = await tasks.withBodies(db, [...new Set(ids)]);
+    return ids.map((id) => found.find((task) => task.id === id));
+  });
   return async ({ id }: { id: string }): Promise<contract.TaskWithBody> => {
-    const task = await tasks.get(db, id);
-    const instructions = await work.instructions(db, { taskId: id, attempt: task.attempt });
-    return { ...taskView(task), body: task.body, ...(instructions && { order: instructions }) };
+    const task = await read(id.toLowerCase());
+    if (task === undefined) throw noSuchTask(id);
+    return task;
   };
 }
