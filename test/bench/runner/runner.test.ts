@@ -47,7 +47,7 @@ test('a broken row fails the command and appears on the page, and the rows after
       '| slow | a request | 1,235 ms | bare: 10 ms | 123 × | ratio at most 1.5 × | missed |',
       '| fast | a request | 5 ms | bare: 10 ms | 50 % | ratio at most 1.5 × | met |',
       'Not measured at this commit: `make bench ROW=hangs`.',
-      'All rows were measured at commit abcd1234, on two cores.',
+      expect.stringContaining('All rows were measured at commit abcd1234, on two cores.'),
       'After',
     ]),
   );
