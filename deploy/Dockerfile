@@ -32,10 +32,21 @@ WORKDIR /opt/whoosh/app
 # A new volume takes the owner of /data. Without the folder, the volume would belong to root.
 RUN install -d -o node -g node /data /opt/whoosh/compiled && ln -s /opt/whoosh/app /app
 
+# The build names the folder of the sources, so it runs where they will be. The compiler comes with vite.
+FROM folders AS programs
+COPY --from=packages /app ./
+COPY --from=page /app/node_modules/rolldown ./node_modules/rolldown
+COPY --from=page /app/node_modules/@rolldown ./node_modules/@rolldown
+COPY . ./
+RUN node packages/devkit/compile-checkout.mjs /opt/whoosh/app/dist
+
 FROM folders AS sources
 COPY --from=packages /app ./
 COPY . ./
 COPY --from=page /app/services/gateway/page-dist ./services/gateway/page-dist
+COPY --from=programs /opt/whoosh/app/dist ./dist
+# Each entry point becomes a link to its compiled form.
+RUN for main in services/*/src/main.ts packages/setup/src/main.ts; do ln -sf "/opt/whoosh/app/dist/${main%.ts}.js" "$main"; done
 
 FROM folders AS compiled
 COPY . ./
@@ -46,7 +57,8 @@ FROM ${CODE} AS app
 USER node
 ENV NODE_ENV=production WHOOSH_ADMIN_HOST=0.0.0.0 WHOOSH_STATE_DIR=/data NODE_COMPILE_CACHE=/opt/whoosh/compiled
 # Stores compiled code in the image, which halves the processor time of a start. The invalid level ends each program after its imports.
-RUN for main in services/*/src/main.ts packages/setup/src/main.ts; do LOG_LEVEL=none timeout 30 node "$main" >/dev/null 2>&1 || true; done
+RUN for main in services/*/src/main.ts packages/setup/src/main.ts; do LOG_LEVEL=none timeout 30 node "$main" >/dev/null 2>&1 || true; done \
+ && node "$(dirname "$(readlink -f services/agent-host/src/main.ts)")/spare.js" </dev/null
 
 FROM app AS service
 ARG PROGRAM ADMIN_PORT

@@ -17,6 +17,8 @@ import { markConstantsPure } from './pure-constants.ts';
 
 /** Native addons of ssh2, which dockerode loads. Without them, ssh2 uses its JavaScript code. */
 const NATIVE_ADDONS = [/\.node$/, 'cpu-features'];
+/** pg loads it only at Cloudflare, and images do not install it. */
+const NOT_FOR_NODE = 'pg-cloudflare';
 const MAY_NAME_A_PATH = /import\.meta|repositoryRoot|\.ts['"`](?<!from '[^']*')/;
 const USES_OWN_FOLDER = /\b__dirname\b|\b__filename\b|\bimport\.meta\.(?:url|dirname|filename|resolve)\b/;
 /** These dependencies name files beside their code, for features that WHOOSH does not use. */
@@ -72,7 +74,7 @@ async function bundleGroup(
     cwd: repositoryRoot,
     input: Object.fromEntries(programs.map((file) => [file.replace(/\.ts$/, ''), `./${file}`])),
     platform: 'node',
-    external: NATIVE_ADDONS,
+    external: [...NATIVE_ADDONS, NOT_FOR_NODE],
     plugins: [paths, dropUnusedConstants, requireBuiltins],
     transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
     onLog(level, log, handle) {
