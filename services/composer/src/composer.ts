@@ -11,7 +11,8 @@ import { type Kysely } from 'kysely';
 import { TeamComposer } from './team-composer.ts';
 import { type ComposerSettings } from './config.ts';
 import { onAgent } from './consumers/agents.ts';
-import { isOtherNewTask, onTask } from './consumers/tasks.ts';
+import { onTask } from './consumers/tasks.ts';
+import { ignoresAgentEvent, ignoresTaskEvent } from './domain/ignored-events.ts';
 import { createTeamType } from './entities.ts';
 import { WaitingTeams } from './jobs/waiting-teams.ts';
 import { analyzeTask } from './handlers/analyze-task.ts';
@@ -138,8 +139,10 @@ function serveCalls({ bus, db }: ComposerOptions, parts: Parts): void {
 async function startConsumers(inbox: Inbox, { bus, db }: ComposerOptions, parts: Parts): Promise<void> {
   await inbox.consume(CONSUMERS['composer-tasks'], onTask({ bus, db, ...parts }), {
     openTasks: 'work',
-    ignores: isOtherNewTask,
+    ignores: ignoresTaskEvent,
   });
   const onAvailable = () => parts.waiting.wake();
-  await inbox.consume(CONSUMERS['composer-agents'], onAgent({ bus, db, onAvailable, ...parts }));
+  await inbox.consume(CONSUMERS['composer-agents'], onAgent({ bus, db, onAvailable, ...parts }), {
+    ignores: ignoresAgentEvent,
+  });
 }

@@ -12,7 +12,8 @@ import { type Kysely } from 'kysely';
 import { BeatSource } from './backbeat/beat-source.ts';
 import { type CouncilSettings } from './config.ts';
 import { onAgent } from './consumers/agents.ts';
-import { isOtherNewTask, onTask } from './consumers/tasks.ts';
+import { onTask } from './consumers/tasks.ts';
+import { ignoresAgentEvent, ignoresTaskEvent } from './domain/ignored-events.ts';
 import { type CouncilBeat } from './domain/local-grid.ts';
 import { createCouncilType } from './entities.ts';
 import { addArtifact } from './handlers/add-artifact.ts';
@@ -167,9 +168,11 @@ async function startConsumers(
 ): Promise<void> {
   await inbox.consume(CONSUMERS['council-tasks'], onTask({ bus, roles, settings, newId, log, ...parts }), {
     openTasks: 'brief',
-    ignores: isOtherNewTask,
+    ignores: ignoresTaskEvent,
   });
-  await inbox.consume(CONSUMERS['council-agents'], onAgent({ settings, ...parts }));
+  await inbox.consume(CONSUMERS['council-agents'], onAgent({ settings, ...parts }), {
+    ignores: ignoresAgentEvent,
+  });
 }
 
 type JobOptions = CouncilOptions & { readonly locks: LockConnection };

@@ -7,7 +7,7 @@ import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { NO_JUDGEMENT } from '../domain/judgement.ts';
 import { reasonToEnd } from '../domain/reason-to-end.ts';
-import { AUTOMATIC, type Team } from '../domain/team.ts';
+import { AUTOMATIC, type Team, isEnded } from '../domain/team.ts';
 import { type TeamInput } from '../domain/team-input.ts';
 import { type TeamType } from '../entities.ts';
 import { type TeamStore } from '../store/teams.ts';
@@ -28,18 +28,22 @@ export function onTask(deps: TaskDependencies): InboxHandler {
   return async (message) => {
     const { data: changed } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
     const { bus, db, store, writer, teamType, composer, clock } = deps;
-    const running = await store.runningOfTask(db, changed.id);
-    const isNew = needsTeam(changed) && !(await store.ofTask(db, changed.id, changed.attempt));
+    const all = await store.allOfTask(db, changed.id);
+    const running = all.filter(({ status }) => !isEnded(status)).map(({ id }) => id);
+    const isNew = needsTeam(changed) && !all.some(({ attempt }) => attempt === changed.attempt);
     if (running.length === 0 && !isNew) return;
 
     // The task may have changed again since the event. A closed or deleted one stays so until its next attempt.
     const causationId = message.eventId;
     const isFinal = !tasks.isOpenForWork(changed) || changed.removed_at !== null;
-    const current = isFinal ? undefined : await bus.call(tasks.getTask, { id: changed.id }, { causationId });
+    // An older result or feedback does no harm, because the next event has the newer one.
+    const onlyReports = needsTeam(changed) && !isNew;
+    const [current, available] = await Promise.all([
+      isFinal || onlyReports ? undefined : bus.call(tasks.getTask, { id: changed.id }, { causationId }),
+      isNew ? composer.available(causationId) : [],
+    ]);
     const composed = current && isNew && needsTeam(current) ? current : undefined;
-    const options = composed
-      ? await composer.optionsFor(composed, await composer.available(causationId))
-      : { available: [] };
+    const options = composed ? await composer.optionsFor(composed, available) : { available: [] };
     const judgement = composed ? await composer.judge(composed, options.available) : NO_JUDGEMENT;
     const inputFor = (team: Team): TeamInput | undefined => inputOf(team, current ?? changed, clock.now());
     await writer.transaction(
@@ -65,10 +69,4 @@ function inputOf(team: Team, task: tasks.TaskView, at: Instant): TeamInput | und
 
 function needsTeam(task: tasks.TaskView): boolean {
   return task.kind === 'work' && tasks.isOpenForWork(task) && task.removed_at === null;
-}
-
-/** A new task has no team that could end. Later attempts begin with `task.opened` too. */
-export function isOtherNewTask({ type, data }: CloudEvent): boolean {
-  const { kind, attempt, revision } = data as tasks.TaskView;
-  return type === tasks.taskOpened.type && attempt === 1 && revision === 1 && kind !== 'work';
 }

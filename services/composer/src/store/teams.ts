@@ -10,8 +10,7 @@ import { assignmentRow, fromRows, json, roleRow, teamRow } from './rows.ts';
 export class TeamStore {
   /** With `lock`, no other transaction can change the team until this one ends. */
   async load(db: Kysely<DB>, id: string, { lock = false } = {}): Promise<Team | undefined> {
-    if (lock) await db.selectFrom('teams').select('id').where('id', '=', id).forUpdate().execute();
-    return (await this.loadAll(db, [id]))[0];
+    return (await this.loadAll(db, [id], { lock }))[0];
   }
 
   /** Reads a team for a view. Throws `not_found` when there is none. */
@@ -22,9 +21,14 @@ export class TeamStore {
   }
 
   /** The teams that exist, in the order of `ids`. */
-  async loadAll(db: Kysely<DB>, ids: readonly string[]): Promise<Team[]> {
+  async loadAll(db: Kysely<DB>, ids: readonly string[], { lock = false } = {}): Promise<Team[]> {
     if (ids.length === 0) return [];
-    const rows = await db.selectFrom('teams').selectAll().where('id', 'in', ids).execute();
+    const rows = await db
+      .selectFrom('teams')
+      .selectAll()
+      .where('id', 'in', ids)
+      .$if(lock, (query) => query.forUpdate())
+      .execute();
     const roles = await db.selectFrom('team_roles').selectAll().where('team_id', 'in', ids).execute();
     const assignments = await db
       .selectFrom('team_assignments')
@@ -131,16 +135,13 @@ export class TeamStore {
     return row && { id: row.id, status: row.status as TeamStatus };
   }
 
-  /** Ids of the task's teams that have not ended, of all attempts. */
-  async runningOfTask(db: Kysely<DB>, taskId: string): Promise<string[]> {
-    const rows = await db
-      .selectFrom('teams')
-      .select('id')
-      .where('task_id', '=', taskId)
-      .where('status', 'not in', ['completed', 'failed', 'cancelled'])
-      .orderBy('id')
-      .execute();
-    return rows.map(({ id }) => id);
+  /** The teams of all attempts of a task. */
+  async allOfTask(
+    db: Kysely<DB>,
+    taskId: string,
+  ): Promise<{ id: string; attempt: number; status: TeamStatus }[]> {
+    const query = db.selectFrom('teams').select(['id', 'attempt', 'status']).where('task_id', '=', taskId);
+    return await query.orderBy('id').$narrowType<{ status: TeamStatus }>().execute();
   }
 
   /** Teams that wait for agents, oldest first, after the given one. */

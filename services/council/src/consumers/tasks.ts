@@ -36,12 +36,6 @@ export function onTask(deps: TaskDependencies): InboxHandler {
   };
 }
 
-/** A new task has no council that could end. Later attempts begin with `task.opened` too. */
-export function isOtherNewTask({ type, data }: CloudEvent): boolean {
-  const { kind, attempt, revision } = data as tasks.TaskView;
-  return type === tasks.taskOpened.type && attempt === 1 && revision === 1 && kind !== 'brief';
-}
-
 /** Forms the council that a Design Brief needs, once, and ends those that its task no longer allows. */
 export async function followTask(
   deps: TaskDependencies,

@@ -77,7 +77,6 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
         () => undefined,
       );
     } else if (noun === 'team' && happened !== 'joined') {
-      // The event that follows `team.joined` in the same transaction has the team's new status.
       const team = event.data as teams.TeamView;
       // `team.changed` has no state of its own; the team's status says what it is.
       const status = TEAM.has(happened) ? happened : team.status;
@@ -115,7 +114,7 @@ async function liveViewOf(
   team: teams.TeamView,
 ): Promise<string | undefined> {
   const member = team.members.find(({ role }) => role === team.round?.role);
-  if (publicUrl === undefined || member?.agent_id == null) return undefined;
+  if (publicUrl === undefined || member?.agent_id == null || team.status === 'composed') return undefined;
   const { agent_id: holder, deployment_id: id } = member;
   const isRunning = !holder.startsWith('profile:');
   if (!isRunning && id === null) return undefined;

@@ -27,6 +27,7 @@ import { getWork } from './calls/get-work.ts';
 import { ingestTask } from './calls/ingest-task.ts';
 import { listTasks } from './calls/list-tasks.ts';
 import { submitResult, submitReview } from './calls/submit-work.ts';
+import { ignoresProgress } from './domain/ignored-events.ts';
 import { taskType } from './entity.ts';
 import { type ProgressDeps, onProgress } from './progress-consumer.ts';
 import { TaskStore } from './store.ts';
@@ -75,5 +76,6 @@ export async function wireTasks(service: Service, needs: Needs): Promise<void> {
   await inbox.consume(
     CONSUMERS['monitor-milestones'],
     onProgress({ ...writing, tasks, work, reconcileNow, comments, councilChanged, publicUrl }),
+    { ignores: ignoresProgress },
   );
 }

@@ -8,7 +8,15 @@ import { endOtherRounds, newAssignment } from '../assignments/assign-seat.ts';
 import { seatEnvironment } from './domain/agent-environment.ts';
 import { type AssignmentRequest } from '../assignments/domain/assignment.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';
-import { councilOwner, councilSeats, type Owner, type Seat, teamOwner, teamSeats } from './domain/seats.ts';
+import {
+  councilOwner,
+  councilSeats,
+  hasRoundDeployment,
+  type Owner,
+  type Seat,
+  teamOwner,
+  teamSeats,
+} from './domain/seats.ts';
 import { changeDeployment } from '../deployments/entity.ts';
 import { type EntityTypes } from '../entities.ts';
 import { type AgentStore } from '../agents/store.ts';
@@ -46,6 +54,10 @@ export function onOwner(options: OwnersOptions): InboxHandler {
     await storeAgents(options, state, { wants, request }, message);
     options.onChanged();
   };
+}
+
+export function ignoresOwnerEvent({ type, data }: CloudEvent): boolean {
+  return type.startsWith('whoosh.team.') && hasRoundDeployment(data as teams.TeamView);
 }
 
 interface OwnerState {

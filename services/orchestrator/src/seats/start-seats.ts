@@ -6,7 +6,7 @@ import { type Kysely } from 'kysely';
 import { getSeat } from './get-seat.ts';
 import { listAgentRepositories } from './list-agent-repositories.ts';
 import { maySearch, type SearchOptions } from './may-search.ts';
-import { onOwner, type OwnersOptions } from './on-owner.ts';
+import { ignoresOwnerEvent, onOwner, type OwnersOptions } from './on-owner.ts';
 import { OwnerStore } from './owner-store.ts';
 import { reportWork } from './report-work.ts';
 import { requestSlot } from './request-slot.ts';
@@ -33,5 +33,7 @@ export async function startSeats(options: SeatsOptions): Promise<void> {
   );
   bus.serve(agents.listAgentRepositories, listAgentRepositories(db));
   bus.serve(agents.requestSlot, requestSlot(options));
-  await inbox.consume(CONSUMERS['orchestrator-owners'], onOwner({ ...options, owners: new OwnerStore(db) }));
+  await inbox.consume(CONSUMERS['orchestrator-owners'], onOwner({ ...options, owners: new OwnerStore(db) }), {
+    ignores: ignoresOwnerEvent,
+  });
 }

@@ -1,6 +1,6 @@
 import { type councils, type teams } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import { councilSeats, runningAgentSeat, teamSeats } from './seats.ts';
+import { councilSeats, hasRoundDeployment, runningAgentSeat, teamSeats } from './seats.ts';
 
 const councilId = '0190f3a0-0000-7000-8000-0123456789ab';
 
@@ -109,3 +109,18 @@ describe('the seats of a team', () => {
     expect(teamSeats({ ...team('waiting'), round: null })).toEqual([]);
   });
 });
+
+test.for([
+  ['working', 'executor', true],
+  ['working', 'reviewer', false],
+  ['in_review', 'executor', false],
+])(
+  'only the executor has a deployment, in a team that is %s with a round of the %s',
+  ([status, role, has]) => {
+    const members = [
+      { role: 'executor', deployment_id: councilId },
+      { role: 'reviewer', deployment_id: null },
+    ];
+    expect(hasRoundDeployment({ status, members, round: { role } } as unknown as teams.TeamView)).toBe(has);
+  },
+);

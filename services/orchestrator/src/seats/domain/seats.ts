@@ -79,6 +79,12 @@ export function teamSeats(view: teams.TeamView): Seat[] {
   return [{ role, slot, agentId: agentIdOf(role, slot, view.id), profileAgentId }];
 }
 
+/** Whether the team only reports on the deployment of its current round. The event that began this round has changed all deployments. */
+export function hasRoundDeployment(view: teams.TeamView): boolean {
+  const role = currentRound(view)?.role;
+  return view.members.some((member) => member.role === role && member.deployment_id !== null);
+}
+
 /** The seat of the current round, when the team has chosen a running agent for it. */
 export interface RunningAgentSeat {
   readonly role: string;
