@@ -16,6 +16,8 @@ export type ForgeEvent = { readonly repositoryId: number } & (
       readonly action: string;
       readonly title: string;
       readonly isMerged: boolean;
+      /** The login of the user who has acted. */
+      readonly sender: string;
     }
   | { readonly type: 'review'; readonly number: number }
   | {

@@ -279,7 +279,7 @@ test("Gitea's deliveries pass the check of their signature and become events", a
       isOnPullRequest: false,
     },
     { type: 'push', ref: 'refs/heads/topic', after: headCommit, commits: 1, pusher: 'bot' },
-    { type: 'pull_request', number, action: 'opened', title: 'Retry', isMerged: false },
+    { type: 'pull_request', number, action: 'opened', title: 'Retry', isMerged: false, sender: 'bot' },
     { type: 'comment', number, isOnPullRequest: true },
     { type: 'review', number },
     { type: 'checks', commit: headCommit },

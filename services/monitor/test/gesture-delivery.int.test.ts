@@ -131,14 +131,15 @@ test('a repository without pull requests, or one that cannot be read at the upgr
   await on.started(await on.issue({ assignees: ['whoosh'] }));
 });
 
-test('each gesture works by webhook alone', async () => {
+/** Stores deliveries as the gateway does. */
+async function receiveWebhooks(isLost = () => false) {
   const secret = 'secret of the test';
-  await using receiver = createServer((request, response) => {
+  const receiver = createServer((request, response) => {
     const header = (name: string) => request.headers[name.toLowerCase()] as string | undefined;
     void buffer(request)
       .then(async (body) => {
         const delivery = giteaWebhooks.verify({ header, body }, [secret]);
-        if ('code' in delivery) return;
+        if ('code' in delivery || isLost()) return;
         const { id, headers } = delivery;
         await environment.bus.publishToStream(
           `${INBOX_PREFIX}.${id}`,
@@ -150,6 +151,39 @@ test('each gesture works by webhook alone', async () => {
   }).listen(0, '127.0.0.1');
   await until(() => receiver.listening);
   const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook`;
+  return {
+    webhook: { url, secret: new Secret(secret) },
+    [Symbol.asyncDispose]: () => receiver[Symbol.asyncDispose](),
+  };
+}
+
+test('the webhook of its own comment causes no reading, and the poll finds gestures whose webhooks are lost', async () => {
+  let isLost = false;
+  await using receiver = await receiveWebhooks(() => isLost);
+  const [quiet, asked] = [await on.issue(), await on.issue()];
+  await start({ pollIntervalMs: 3_600_000, webhook: receiver.webhook });
+  await environment.addRepository();
+  const { proxy, events, gitea, sql } = environment;
+  const readsAfter = async (author: GiteaPerson) => {
+    const reads = () => proxy.count(`GET /repos/${REPO}/issues/${quiet}`);
+    const [before, known] = [reads(), events.length];
+    await on.say(quiet, 'Done.\n\n<!-- whoosh:other:1:team -->', author);
+    await until(() => events.slice(known).some(({ type }) => type === repositories.issueCommented.type));
+    const open = 'select from monitor_inbox where done_at is null union all select from gesture_checks';
+    await until(async () => (await sql.query(open)).rowCount === 0);
+    return reads() - before;
+  };
+  expect(await readsAfter(gitea.as('whoosh'))).toBe(0);
+  expect(await readsAfter(dev)).toBeGreaterThan(0);
+
+  isLost = true;
+  await start({ webhook: receiver.webhook });
+  await on.say(asked, '@whoosh why?');
+  expect((await on.started(asked)).goal).toBe('answer');
+});
+
+test('each gesture works by webhook alone', async () => {
+  await using receiver = await receiveWebhooks();
   const requested = (await on.pull('mine')).number;
   const [line, labelled] = [await on.pullLike('mine', 'line'), await on.pullLike('mine', 'labelled')];
   const [assigned, asked, blocker, blocked] = [
@@ -159,7 +193,7 @@ test('each gesture works by webhook alone', async () => {
     await on.issue(),
   ];
   await on.depend(blocked, blocker);
-  await start({ pollIntervalMs: 3_600_000, webhook: { url, secret: new Secret(secret) } });
+  await start({ pollIntervalMs: 3_600_000, webhook: receiver.webhook });
   await environment.addRepository();
 
   await on.assign(assigned);

@@ -24,6 +24,19 @@ test('a result becomes a pull request, and its merge completes the task', async 
   expect(await on.task()).toMatchObject({ status: 'completed', pull_request: { state: 'merged' } });
 });
 
+test('a team that comes to rest while Gitea opens the pull request costs no second check and no second edit', async () => {
+  const { proxy } = on.environment;
+  const count = (request: string) => proxy.count(request.replace(' ', ` /repos/${REPO}/`));
+  await on.newTask();
+  await on.team({ round: 1, status: 'working' });
+  proxy.setFaults({ path: `/repos/${REPO}/pulls`, method: 'POST', delayMs: 2_000 });
+  await on.submit({ head: await on.commit('a') }, false);
+  await until(() => count('POST pulls') === 1);
+  await on.team({ round: 1 });
+  await untilInGitea(async () => (await on.comments(1)).some((body) => body.includes('is ready')));
+  expect(['GET pulls/2/files', 'PATCH pulls/2', 'GET pulls'].map(count)).toEqual([1, 1, 0]);
+});
+
 test('a pull request goes into the renamed default branch', async () => {
   await on.newTask();
   await on.as('operator', 'PATCH', '/branches/main', { name: 'trunk' });

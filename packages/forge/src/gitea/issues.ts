@@ -125,7 +125,10 @@ export class GiteaIssues implements Issues {
     const path = (fullName: string): string => `/repos/${encodePath(fullName)}/issues/${number}`;
     const known = session.names.get(id) ?? (await this.#scope.get()).fullName;
     const issue = await this.#api.find(path(known), IssueDocument);
-    if (issue?.repository.id === id) return issue;
+    if (issue?.repository.id === id) {
+      this.#scope.confirmName(issue.repository.fullName);
+      return issue;
+    }
     const { fullName, hasIssues } = await this.#scope.reload();
     const request = { method: 'GET', path: path(fullName) };
     if (!hasIssues)

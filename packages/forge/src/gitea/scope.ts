@@ -23,6 +23,7 @@ export class RepositoryScope {
   readonly session: Session;
   readonly id: number;
   #repository: Promise<Repository> | undefined;
+  #confirmedName: string | undefined;
 
   constructor(api: Api, session: Session, id: number) {
     this.api = api;
@@ -38,6 +39,7 @@ export class RepositoryScope {
     this.#repository = this.api.get(`/repositories/${this.id}`, RepositoryDocument).then(
       (repository) => {
         this.session.names.set(repository.id, repository.fullName);
+        this.#confirmedName = undefined;
         return repository;
       },
       (error: unknown) => {
@@ -48,8 +50,13 @@ export class RepositoryScope {
     return this.#repository;
   }
 
+  /** A response has named this repository, so paths need not wait for {@link get}. */
+  confirmName(fullName: string): void {
+    this.#confirmedName = fullName;
+  }
+
   /** The API path of something in the repository. */
   async path(rest: string): Promise<string> {
-    return `/repos/${encodePath((await this.get()).fullName)}/${rest}`;
+    return `/repos/${encodePath(this.#confirmedName ?? (await this.get()).fullName)}/${rest}`;
   }
 }

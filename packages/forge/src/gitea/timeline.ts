@@ -70,10 +70,14 @@ async function readEntries(
   path: string,
 ): Promise<{ entries: Entry[]; serverTime: Instant | undefined }> {
   const entries = new Map<number, Entry>();
-  let serverTime: Instant | undefined;
+  const limited = api.with({ bytesMax: DISCUSSION_BYTES_MAX });
+  const read = (page: number) => limited.send('GET', pagePath(path, page));
+  // A timeline with an entry needs at least two pages.
+  const first = await Promise.all([read(1), read(2)]);
+  const times = first.flatMap((response) => responseTime(response) ?? []);
+  const serverTime = times.length === 0 ? undefined : Math.min(...times);
   for (let page = 1; page <= TIMELINE_PAGES_MAX; page++) {
-    const response = await api.with({ bytesMax: DISCUSSION_BYTES_MAX }).send('GET', pagePath(path, page));
-    if (page === 1) serverTime = responseTime(response);
+    const response = first[page - 1] ?? (await read(page));
     const known = entries.size;
     // Gitea sends null for a reference to a deleted issue, which is no problem.
     const present = parse(Entries, response).filter((entry) => entry !== null);

@@ -59,7 +59,7 @@ export function wireBriefs(service: Service, given: Needs): BriefsSubject {
     stuck: status.showStuck,
   };
   const job = { forge: given.forge, clock, log, lock: lockFor('monitor-kickoffs') };
-  whileWork('briefs', hasDueBriefs, () => reconcileDue(job, reconciler), wake);
+  whileWork('briefs', hasDueBriefs, () => reconcileDue({ ...job, wake }, reconciler), wake);
 
   const hint = async (repositoryId: string, which: 'watched' | 'all'): Promise<void> => {
     if ((await makeRepositoryDue(db, repositoryId, which, clock.now())) > 0) wake.wake();

@@ -4,7 +4,7 @@
  * this marker and does not post it twice.
  */
 import { type DB, type AdvisoryLock } from '@whoosh/db';
-import { type Forge, isUnavailableAfter } from '@whoosh/forge';
+import { type Forge, type ForgeRepository, isUnavailableAfter } from '@whoosh/forge';
 import { inTraceOf, storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -34,12 +34,14 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
   if (!(await lock.tryAcquire())) return 0;
   let posted = 0;
   const failedTasks = new Set<string>();
+  const remotes = new Map<number, ForgeRepository>();
   for (const comment of await comments.unposted(db, clock.now(), COMMENTS_PER_ROUND)) {
     if (failedTasks.has(comment.taskId)) continue;
     if (!(await lock.tryAcquire())) return posted;
     try {
       const task = { db, service: 'monitor', entityId: comment.taskId } as const;
-      const id = await inTraceOf(task, 'post comment', () => post(deps, comment));
+      const remote = remotes.getOrInsertComputed(comment.giteaId, (giteaId) => forge.repository(giteaId));
+      const id = await inTraceOf(task, 'post comment', () => post(deps, remote, comment));
       await comments.posted(db, comment, id);
       if (id === null) continue;
       metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
@@ -63,10 +65,10 @@ export async function postComments(deps: PostCommentsDeps): Promise<number> {
 /** Returns the comment's id in Gitea. Null when it was settled before it was posted. */
 async function post(
   { forge, installation }: PostCommentsDeps,
+  { issues }: ForgeRepository,
   comment: UnpostedComment,
 ): Promise<number | null> {
-  const { giteaId, number, giteaCommentId } = comment;
-  const { issues } = forge.repository(giteaId);
+  const { number, giteaCommentId } = comment;
   const mark = marker(installation, comment.attempt, comment.topic);
   const body = `${comment.body}\n\n${mark}`;
   if (giteaCommentId !== null && (await issues.updateComment(giteaCommentId, body))) return giteaCommentId;

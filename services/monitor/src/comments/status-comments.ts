@@ -9,6 +9,9 @@ import { escape, type StatusComment } from './domain/status-comment.ts';
 import { type PlacedComment } from './domain/work-comment.ts';
 import { type CommentStore } from './store.ts';
 
+/** Most agents start within this time. Then one request posts the later text, and none edits it. */
+const PASSING_WAIT_MS = 1_000;
+
 interface Options {
   readonly db: Kysely<DB>;
   readonly store: CommentStore;
@@ -34,8 +37,12 @@ export class StatusComments {
   ): Promise<void> {
     const { store, clock, isEnabled, postNow } = this.#options;
     if (!isEnabled || comment === undefined) return;
-    await store.want(unit.trx, { taskId, attempt, ...comment, at: clock.now() });
+    const at = clock.now();
+    const wait = comment.isPassing && { notBefore: at + PASSING_WAIT_MS };
+    if (!(await store.want(unit.trx, { taskId, attempt, ...comment, ...wait, at }))) return;
     unit.afterCommit(postNow);
+    // A timer can fire a millisecond early.
+    if (wait) unit.afterCommit(() => void setTimeout(postNow, PASSING_WAIT_MS + 2).unref());
   }
 
   /** The bodies of the stored comments of an attempt, by topic. */

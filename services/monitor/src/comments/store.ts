@@ -63,6 +63,8 @@ export class CommentStore {
       readonly at: Instant;
       /** Gets the comment instead of the task's issue. */
       readonly pullRequest?: number;
+      /** A new comment is not posted before this time, unless its text changes. */
+      readonly notBefore?: Instant;
     },
   ): Promise<boolean> {
     const digest = sha256Hex(comment.body);
@@ -76,6 +78,7 @@ export class CommentStore {
         body: comment.body,
         body_sha256: digest,
         pull_request: comment.pullRequest ?? null,
+        retry_at: comment.notBefore === undefined ? null : new Date(comment.notBefore),
         created_at: at,
         updated_at: at,
       })

@@ -3,13 +3,11 @@ import { type Issue } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../repositories/domain/repository.ts';
-import { isAheadOfClock } from './domain/cursor.ts';
+import { awaitsWebhook, isSettled } from './domain/settling.ts';
 import { type GestureHints } from './gestures/gesture-hints.ts';
 import { releasedIssues } from './triggers/domain/closing-pull-request.ts';
 import { type TriggerCheckStore } from './triggers/trigger-check-store.ts';
 
-/** Gitea's `updated_at` has whole seconds, so a later change in the same second looks the same. */
-const SETTLED_MS = 2_000;
 const SETTLED_MAX = 10_000;
 
 /** A subject that reconciles its own rows with issues or pull requests. */
@@ -57,7 +55,9 @@ export class ChangeHints {
     const news = changes.filter((change) => this.#isNews(repository, change, serverTime));
     await this.changed(
       repository,
-      news.map(({ number }) => number),
+      news
+        .filter(({ updatedAt }) => !awaitsWebhook(repository, updatedAt, serverTime))
+        .map(({ number }) => number),
     );
     await this.gestures.polled(repository, changes, serverTime);
     const error = 'its other pull request was closed, reading it again';
@@ -85,10 +85,7 @@ export class ChangeHints {
     if (updatedAt === null) return true;
     const key = `${id}#${number}`;
     if (this.#settled.get(key) === updatedAt) return false;
-    const isSettled =
-      serverTime !== undefined &&
-      (serverTime - updatedAt >= SETTLED_MS || isAheadOfClock(updatedAt, serverTime));
-    if (isSettled) {
+    if (isSettled(updatedAt, serverTime)) {
       if (this.#settled.size >= SETTLED_MAX) this.#settled.clear();
       this.#settled.set(key, updatedAt);
     }

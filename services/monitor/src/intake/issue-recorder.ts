@@ -1,7 +1,7 @@
 import { type DB } from '@whoosh/db';
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { isDependencyUnavailable } from '@whoosh/failures';
-import { type Forge, type Issue, isUnavailableAfter } from '@whoosh/forge';
+import { type Forge, type ForgeRepository, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type InboxMessage } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -15,11 +15,12 @@ import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
 import { needsNoLabel } from '../tasks/domain/task.ts';
 import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.ts';
 import { type KnownTask, type TaskStore } from '../tasks/store.ts';
+import { awaitsWebhook } from './domain/settling.ts';
 import { toReading, toReadTexts } from './issue-content.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
 import { isBlocked, waitingComment } from './triggers/domain/blockers.ts';
 import { labelComment, warningComment } from './triggers/domain/trigger-text.ts';
-import { asksForWork, isNewTrigger, type Trigger } from './triggers/domain/trigger.ts';
+import { asksForWork, isNewTrigger, isRunning, type Trigger } from './triggers/domain/trigger.ts';
 import { type IssueTextStore } from './triggers/issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
@@ -82,7 +83,14 @@ export class IssueRecorder {
       db,
       contents.map(({ externalId }) => externalId),
     );
-    const { triggers, problems } = await this.#deps.triggerChecker.checkAll(repository, readings, known);
+    // The monitor's own comments change the issue of running work again and again. Only a label that was set again would be news.
+    const mayWait = (content: Content): boolean =>
+      source === 'poll' &&
+      isRunning(known.get(content.externalId), content) &&
+      known.get(content.externalId)?.contentRevision === content.contentRevision &&
+      awaitsWebhook(repository, content.sourceUpdatedAt, this.#deps.forge.time);
+    const due = readings.filter(({ content }) => !mayWait(content));
+    const { triggers, problems } = await this.#deps.triggerChecker.checkAll(repository, due, known);
     // After the check, which compares with the text of the reading before.
     await issueTexts.save(db, repository.id, toReadTexts(issues), { isReadAgain: source === 'poll' });
     problems.push(...(await this.#readPullRequests(repository, contents, known)));
@@ -147,14 +155,15 @@ export class IssueRecorder {
     try {
       // Before the request, so that the reading is newer than the stored task, whatever Gitea's clock says.
       const known = await tasks.known(db, [`${repository.giteaId}#${number}`]);
-      const issue = await forge.repository(repository.giteaId).issues.find(number);
+      const remote = forge.repository(repository.giteaId);
+      const issue = await remote.issues.find(number);
       // Only a gesture gives a pull request a task.
       const isOtherPull = issue !== undefined && issue.pullRequest !== null && known.size === 0;
       const changed = isOtherPull
         ? 0
         : issue === undefined
           ? await this.recordDeleted(repository, [number], 'the issue was deleted in Gitea', source, message)
-          : await this.#recordOne(repository, issue, known, source, message);
+          : await this.#recordOne(repository, { issue, remote }, known, source, message);
       await problems.update(repository.id, [], [number]);
       return changed > 0;
     } catch (error) {
@@ -196,7 +205,7 @@ export class IssueRecorder {
 
   async #recordOne(
     repository: Repository,
-    issue: Issue,
+    { issue, remote }: { readonly issue: Issue; readonly remote: ForgeRepository },
     known: ReadonlyMap<string, KnownTask>,
     source: IntakeSource,
     message: InboxMessage | undefined,
@@ -207,7 +216,7 @@ export class IssueRecorder {
     const { externalId } = content;
     const task = known.get(externalId);
     if (isClosing(task, content)) await this.#deps.readPullRequest(repository.giteaId, task.id);
-    const trigger = await triggerChecker.checkOne(repository, reading, task);
+    const trigger = await triggerChecker.checkOne(repository, reading, task, remote);
     await issueTexts.save(db, repository.id, toReadTexts([issue]));
     const triggers = new Map(trigger === undefined ? [] : [[externalId, trigger]]);
     const formerUpdatedAt = task?.sourceUpdatedAt ?? null;

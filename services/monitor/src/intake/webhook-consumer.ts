@@ -15,8 +15,9 @@ import { isMonitored, type Repository } from '../repositories/domain/repository.
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { type IssueRecorder } from './issue-recorder.ts';
+import { isOwnWrite, type OwnWritesDeps } from './own-writes.ts';
 
-export interface InboxDeps {
+export interface InboxDeps extends OwnWritesDeps {
   readonly db: Kysely<DB>;
   readonly writer: EntityWriter;
   readonly outbox: OutboxWriter;
@@ -46,8 +47,9 @@ export function onDelivery(deps: InboxDeps): InboxHandler {
     if (event === undefined) return deps.log.debug({ event: name, delivery: deliveryId }, 'delivery ignored');
     const repository = await deps.repositories.byGiteaId(deps.db, event.repositoryId);
     if (repository === undefined || !isMonitored(repository)) return;
-    await handle(deps, event, { deliveryId, repository, message });
-    if ('number' in event) await deps.hints.gestures.delivered(repository, event.number);
+    const isOwn = await isOwnWrite(deps, event);
+    await handle(deps, event, { deliveryId, repository, message, isOwn });
+    if ('number' in event && !isOwn) await deps.hints.gestures.delivered(repository, event.number);
   };
 }
 
@@ -55,12 +57,14 @@ interface Delivery {
   readonly deliveryId: string;
   readonly repository: Repository;
   readonly message: InboxMessage;
+  /** The monitor itself has made the change, so it only publishes the event. */
+  readonly isOwn: boolean;
 }
 
 async function handle(
   deps: InboxDeps,
   event: ForgeEvent,
-  { deliveryId, repository, message }: Delivery,
+  { deliveryId, repository, message, isOwn }: Delivery,
 ): Promise<void> {
   const { writer, outbox, recorder, hints } = deps;
   const common = { repository_id: repository.id, full_name: repository.fullName, delivery_id: deliveryId };
@@ -72,7 +76,11 @@ async function handle(
       causationId: deliveryId,
       dedupeKey: deliveryId,
     };
-    await writer.transaction(({ trx }) => outbox.recordEvent(trx, type, plain));
+    const isLastStep = isOwn || event.type === 'push';
+    await writer.transaction(
+      ({ trx }) => outbox.recordEvent(trx, type, plain),
+      isLastStep ? { message } : {},
+    );
   };
   switch (event.type) {
     case 'issue':
@@ -88,6 +96,7 @@ async function handle(
         author,
         body_excerpt: excerpt,
       });
+      if (isOwn) return;
       await hints.changed(repository, [number]);
       // "Comment and close" changes the issue too.
       if (!event.isOnPullRequest) await recorder.recordNumber(repository, number, 'webhook', message);
@@ -104,7 +113,7 @@ async function handle(
       return hints.changed(repository, [event.number]);
     case 'pull_request': {
       const { number, action, isMerged } = event;
-      await hints.changed(repository, [number]);
+      if (!isOwn) await hints.changed(repository, [number]);
       const title = truncateUtf8(event.title, EXCERPT_BYTES_MAX).text;
       return publish(contract.pullRequestChanged, { number, action, title, merged: isMerged });
     }

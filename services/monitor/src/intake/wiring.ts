@@ -110,9 +110,13 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
   const reading = { ...base, repositories, recorder, problems, hints, syncLog };
 
-  await needs.inbox.consume(CONSUMERS['monitor-inbox'], onDelivery({ ...reading, outbox, webhooks }), {
-    entityOf: issueOfDelivery(webhooks),
-  });
+  await needs.inbox.consume(
+    CONSUMERS['monitor-inbox'],
+    onDelivery({ ...reading, outbox, webhooks, account: access.account }),
+    {
+      entityOf: issueOfDelivery(webhooks),
+    },
+  );
 
   const poller = new Poller({ ...reading, lock: lockFor('monitor-poll') });
   every('poll', settings.pollIntervalMs, async () => (await needs.isConnected()) && poller.tick());

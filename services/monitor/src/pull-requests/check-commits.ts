@@ -10,7 +10,8 @@ export async function checkCommits(
   { pulls, branches }: ForgeRepository,
   { number, baseBranch }: PullRequest,
 ): Promise<CheckedDiff> {
-  const diff = checkDiff(await pulls.listFiles(number), await pulls.getDiff(number), tokens(), filesMax);
+  const [files, text] = await Promise.all([pulls.listFiles(number), pulls.getDiff(number)]);
+  const diff = checkDiff(files, text, tokens(), filesMax);
   if (diff.secrets.length > 0) return diff;
   const rule = await branches.getSignatureRule(baseBranch);
   if (rule === 'not_required') return diff;

@@ -1,4 +1,6 @@
 import { type ForgeRepository, type Forge, type PullRequest } from '@whoosh/forge';
+import { isDone } from './domain/evidence.ts';
+import { type AttemptContext } from './publish-results.ts';
 
 /**
  * The branch into which a new pull request goes. A person can rename or delete the planned one while agents work. Then it is the present
@@ -22,4 +24,14 @@ export async function findOwnPull(
     ({ author, headBranch }) => headBranch === branch && own !== undefined && author?.id === own.id,
   );
   return open ?? remote.pulls.findOwn(await presentBranch(remote, baseBranch), branch);
+}
+
+/** Undefined while the attempt has no pull request. */
+export async function findPull(
+  { forge }: { readonly forge: Forge },
+  { due, remote, results }: Omit<AttemptContext, 'task'>,
+): Promise<PullRequest | undefined> {
+  if (due.pullRequest !== null) return remote.pulls.find(due.pullRequest);
+  const hasCommit = results.some(isDone);
+  return hasCommit ? findOwnPull(forge, remote, due) : undefined;
 }

@@ -1,32 +1,48 @@
 /** Opens the one pull request of an attempt. */
-import { isForgeError, type PullRequest } from '@whoosh/forge';
+import { isForgeError, type PullRequest, type User } from '@whoosh/forge';
 import { findStepBase } from '../briefs/finish/branch/step-base.ts';
 import { code } from '../comments/domain/status-comment.ts';
 import { commentOnFailure } from '../comments/status-comments.ts';
 import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
+import { listOpenAsIssues, readClosing } from '../intake/triggers/open-pulls.ts';
 import { findObstacle } from '../repositories/domain/obstacle.ts';
 import { pullRequestText } from './domain/description.ts';
 import { collectEvidence } from './domain/evidence.ts';
 import { confirmed, eitherOf } from './domain/own-text.ts';
-import { presentBranch } from './find-own-pull.ts';
+import { findPull, presentBranch } from './find-own-pull.ts';
 import { type PublishDeps, type PullContext } from './publish-results.ts';
 import { requireWanted } from './require-wanted.ts';
 
 /**
- * It begins as a draft: nobody merges it before its files are checked. Returns undefined while something is in its way.
+ * Returns the pull request, and opens it if there is none. It begins as a draft: nobody merges it before its files are checked. Returns
+ * undefined while something is in its way.
  *
  * @param commit the newest one that an agent has submitted
  */
-export async function openPullRequest(
+export async function ensurePullRequest(
   deps: PublishDeps,
   context: PullContext,
   commit: string,
 ): Promise<PullRequest | undefined> {
   const { due, task, remote, results, team, shown } = context;
   const { branch: head, baseBranch } = task.work;
+  // The title is stored before the request that opens the pull request.
+  const isFirstTry = due.pullRequest === null && shown.value.title === undefined;
+  const known = isFirstTry ? undefined : await findPull(deps, context);
+  if (known !== undefined) return known;
+  const [repository, base, others, own] = await Promise.all([
+    remote.get(),
+    findStepBase(deps.db, task, baseBranch).then((planned) => presentBranch(remote, planned)),
+    readOthers(context, isFirstTry),
+    // An earlier release stores no title, and a restored database has lost it.
+    isFirstTry ? remote.pulls.findOwn(due.baseBranch, head) : undefined,
+  ]);
+  const mayHaveOtherBase = isFirstTry && (base !== due.baseBranch || others.pulls.length > 0);
+  const earlier = mayHaveOtherBase ? await findPull(deps, context) : own;
+  if (earlier !== undefined) return earlier;
   const heading = `**No pull request yet** for the branch ${code(head)}`;
-  const base = await presentBranch(remote, await findStepBase(deps.db, task, baseBranch));
-  const obstacle = findObstacle(await remote.get()) ?? (await findOtherPull(deps, context, base));
+  const obstacle =
+    findObstacle(repository) ?? otherPullText(others, task, base, await deps.forge.getOwnUser());
   if (obstacle !== undefined) {
     await deps.comments.ensure(due, { topic: 'pull_request', body: `${heading}: ${obstacle}` });
     await deps.setStuck(due, `No pull request yet: ${obstacle}`);
@@ -51,29 +67,42 @@ export async function openPullRequest(
     const mayExist = isForgeError(error, 'unreachable', 'server_error', 'conflict');
     const found = mayExist ? await remote.pulls.findOwn(base, head) : undefined;
     if (found !== undefined) return found;
+    if (isFirstTry && isForgeError(error, 'conflict')) return ensurePullRequest(deps, context, commit);
     await commentOnFailure(deps, due, error, { topic: 'pull_request', body: heading });
     throw error;
   }
 }
 
+/** The open pull requests that can be in the way. */
+interface Others {
+  readonly pulls: readonly PullRequest[];
+  /** The pull requests that close the issue according to the server. */
+  readonly closedBy: readonly number[];
+}
+
+/** The first try reads only those that close the issue. Gitea itself rejects a second pull request from the same branch. */
+async function readOthers({ task, remote }: PullContext, isFirstTry: boolean): Promise<Others> {
+  const open = await listOpenAsIssues(remote);
+  if (open.length === 0) return { pulls: [], closedBy: [] };
+  const { closedBy } = await remote.issues.getTimeline(task.number);
+  const pulls = await (isFirstTry
+    ? readClosing(remote, open, task.number, closedBy)
+    : remote.pulls.listOpen());
+  return { pulls, closedBy };
+}
+
 /** Says which pull request of somebody else is in the way. */
-async function findOtherPull(
-  { forge }: PublishDeps,
-  { task, remote }: PullContext,
+function otherPullText(
+  { pulls, closedBy }: Others,
+  task: PullContext['task'],
   base: string,
-): Promise<string | undefined> {
-  const open = await remote.pulls.listOpen();
-  if (open.length === 0) return undefined;
+  ownUser: User | undefined,
+): string | undefined {
   const advice = 'WHOOSH opens its own when you close that one.';
-  const other = closingPullRequest(
-    open,
-    task.number,
-    (await remote.issues.getTimeline(task.number)).closedBy,
-    await forge.getOwnUser(),
-  );
+  const other = closingPullRequest(pulls, task.number, closedBy, ownUser);
   if (other !== undefined) return `#${other.number} already closes this issue. ${advice}`;
   // Gitea allows only one. WHOOSH does not take it over, because its author could change its text or close it.
-  const same = open.find(
+  const same = pulls.find(
     ({ baseBranch, headBranch }) => baseBranch === base && headBranch === task.work.branch,
   );
   return same && `${code(same.author?.login ?? 'somebody')} has opened #${same.number} from it. ${advice}`;

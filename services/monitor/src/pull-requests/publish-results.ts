@@ -18,8 +18,8 @@ import { checkCommits, withdraw } from './check-commits.ts';
 import { withPushedSecrets } from './domain/diff-check.ts';
 import { isDone } from './domain/evidence.ts';
 import { answerList, roundComment } from './domain/pull-request-text.ts';
-import { findOwnPull } from './find-own-pull.ts';
-import { openPullRequest } from './open-pull-request.ts';
+import { findPull } from './find-own-pull.ts';
+import { ensurePullRequest } from './open-pull-request.ts';
 import { publishReviews } from './reviews/publish-reviews.ts';
 import { type ShownRecord } from './shown-record.ts';
 
@@ -55,34 +55,29 @@ export interface PullContext extends AttemptContext {
   readonly shown: ShownRecord;
 }
 
-/**
- * Returns the pull request of the attempt, as it is now. Undefined while no agent has submitted a commit, or something is in the
- * way of the pull request. Throws `AttemptEnded`.
- */
+/** Undefined while no agent has submitted a commit, or something is in the way of the pull request. Throws `AttemptEnded`. */
+export function findOrOpenPull(deps: PublishDeps, context: PullContext): Promise<PullRequest | undefined> {
+  const newest = context.results.findLast(isDone);
+  return newest?.isPublished === false
+    ? ensurePullRequest(deps, context, newest.head)
+    : findPull(deps, context);
+}
+
+/** Returns the pull request as it is afterwards. Throws `AttemptEnded`. */
 export async function publishResults(
   deps: PublishDeps,
   context: PullContext,
-): Promise<PullRequest | undefined> {
+  found: PullRequest,
+): Promise<PullRequest> {
   const newest = context.results.findLast(isDone);
-  let pull = await findPull(deps, context);
-  if (newest?.isPublished === false) pull ??= await openPullRequest(deps, context, newest.head);
+  let pull = found;
   // Results for a closed pull request wait until a person reopens it.
-  if (newest === undefined || pull?.state !== 'open') return pull;
+  if (newest === undefined || pull.state !== 'open') return pull;
   const secrets = await checkNewCommits(deps, context, pull, newest);
   if (secrets.length > 0) pull = await withdraw(deps, context, pull, secrets);
   await publishRounds(deps, context, pull);
   if (pull.state === 'open') await publishReviews(deps, context, pull);
   return pull;
-}
-
-/** Undefined while the attempt has no pull request. */
-export async function findPull(
-  { forge }: Pick<PublishDeps, 'forge'>,
-  { due, remote, results }: Omit<AttemptContext, 'task'>,
-): Promise<PullRequest | undefined> {
-  if (due.pullRequest !== null) return remote.pulls.find(due.pullRequest);
-  const hasCommit = results.some(isDone);
-  return hasCommit ? findOwnPull(forge, remote, due) : undefined;
 }
 
 /**

@@ -25,13 +25,14 @@ import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
 import { type PullState, mergerOf, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
+import { findPull } from './find-own-pull.ts';
 import { type LaterHeadDeps, readLaterHead } from './later-heads/read-later-head.ts';
 import {
   publishResults,
   type AttemptContext,
   type PublishDeps,
   type PullContext,
-  findPull,
+  findOrOpenPull,
 } from './publish-results.ts';
 import { type RequestDeps } from './request-review.ts';
 import { AttemptEnded } from './require-wanted.ts';
@@ -60,39 +61,66 @@ export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Pr
   }
 }
 
-async function reconcile(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
+/** A pull request that this reconciliation has just opened. */
+interface Opened {
+  readonly pull: PullRequest;
+  readonly remote: ForgeRepository;
+}
+
+async function reconcile(deps: ReconcileDeps, due: DueAttempt, opened?: Opened): Promise<Instant | null> {
   // The team comes first: all results that it knows of are then among those that are read below.
   const team = await readTeamState(deps.db, due);
   const task = await deps.tasks.get(deps.db, due.taskId);
   // With a person's own token, their pull request would look like one of WHOOSH.
   if (!due.isCurrent) return due.goal === 'change' ? closeEarlier(deps, due) : null;
+  if (task.attempt !== due.attempt) throw new AttemptEnded('a new attempt has begun');
   if (!hasWork(task)) return null;
   if (opensNoPullRequest(task.work)) return reconcileRequest(deps, due, task);
-  const nextAt = await reconcileCurrent(deps, due, task, team);
+  const nextAt = await reconcileCurrent(deps, due, { task, team, opened });
+  if (typeof nextAt === 'object' && nextAt !== null) {
+    await deps.work.dropHints(deps.db, due);
+    return reconcile(deps, due, nextAt);
+  }
   // Removing an obstacle is no hint.
   if (nextAt === 'blocked') return deps.clock.now() + OPEN_INTERVAL_MS;
   if (task.stuck !== null) await deps.setStuck(due, null);
   return nextAt;
 }
 
+/** Returns a new pull request when the task and its team must be read again. */
 async function reconcileCurrent(
   deps: ReconcileDeps,
   due: DueAttempt,
-  task: AttemptContext['task'],
-  storedTeam: TeamState | undefined,
-): Promise<Instant | null | 'blocked'> {
+  {
+    task,
+    team: storedTeam,
+    opened,
+  }: { task: AttemptContext['task']; team: TeamState | undefined; opened: Opened | undefined },
+): Promise<Instant | null | 'blocked' | Opened> {
   const { db, forge, work } = deps;
   const results = await work.results(db, due);
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
   const team = presentTeamState(storedTeam, task, results);
   const shown = await ShownRecord.read(db, due);
-  const context: PullContext = { due, task, results, team, shown, remote: forge.repository(due.giteaId) };
+  const remote = opened?.remote ?? forge.repository(due.giteaId);
+  const context: PullContext = { due, task, results, team, shown, remote };
   // Before the first result, there is nothing to show.
   if (results.length === 0) {
     if (!hasEnded) await deps.feedbackReader.collect(context, { pull: undefined, team });
     return null;
   }
-  const pull = hasEnded ? await findPull(deps, context) : await publishNewResults(deps, context);
+  const find = () =>
+    hasEnded
+      ? findPull(deps, context)
+      : traced(deps, context, 'find or open pull request', () => findOrOpenPull(deps, context));
+  const found = opened?.pull ?? (await find());
+  // The team has mostly come to rest while Gitea opened the pull request. With its new state, one reading and one edit are enough.
+  if (found && !opened && !hasEnded && due.pullRequest === null && !team.isAtRest)
+    return { pull: found, remote };
+  const pull =
+    found && !hasEnded
+      ? await traced(deps, context, 'publish results', () => publishResults(deps, context, found))
+      : found;
   if (pull?.state === 'open' && !hasEnded) {
     return reconcileOpen(deps, context, await followStepBase(db, context, pull)).catch(
       async (error: unknown) => {
@@ -159,11 +187,15 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
 }
 
 /** The task's trace shows how its pull request was opened and updated, but not each look at it afterwards. */
-function publishNewResults(deps: ReconcileDeps, context: PullContext): Promise<PullRequest | undefined> {
-  const publish = () => publishResults(deps, context);
-  if (context.results.every(({ isPublished }) => isPublished)) return publish();
+function traced<T>(
+  deps: ReconcileDeps,
+  context: PullContext,
+  name: string,
+  step: () => Promise<T>,
+): Promise<T> {
+  if (context.results.every(({ isPublished }) => isPublished)) return step();
   const task = { db: deps.db, service: 'monitor', entityId: context.task.id } as const;
-  return inTraceOf(task, 'publish results', publish);
+  return inTraceOf(task, name, step);
 }
 
 async function readState({ branches }: ForgeRepository, pull: PullRequest): Promise<PullState> {

@@ -109,7 +109,8 @@ async function writeStatuses(
     if (shown.value.statuses?.[status.name] === digest) continue;
     await requireWanted(deps, task);
     // After a lost response, the former status must not count as shown.
-    await shown.save({ statuses: { ...shown.value.statuses, [status.name]: undefined } });
+    if (shown.value.statuses?.[status.name] !== undefined)
+      await shown.save({ statuses: { ...shown.value.statuses, [status.name]: undefined } });
     await remote.statuses.create(evidence.head, status);
     await shown.save({ statuses: { ...shown.value.statuses, [status.name]: digest } });
   }

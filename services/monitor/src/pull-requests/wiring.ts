@@ -90,7 +90,7 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   };
   const job = { forge: needs.forge, clock, log, lock: lockFor('monitor-pull-requests') };
   const wake = new WakeSignal();
-  whileWork('pull requests', hasDueAttempts, () => reconcileDue(job, reconciler), wake);
+  whileWork('pull requests', hasDueAttempts, () => reconcileDue({ ...job, wake }, reconciler), wake);
   const bases = new BaseWatcher({ ...job, db, reconcileNow: () => wake.wake() });
   every('bases of pull requests', needs.pollIntervalMs, () => bases.poll());
   return {

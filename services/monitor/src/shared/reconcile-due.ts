@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
 import { FORGE, type Forge, isUnavailableAfter } from '@whoosh/forge';
+import { type WakeSignal } from '@whoosh/lifecycle';
 import { storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -10,6 +10,8 @@ import { RETRY_DELAY } from './domain/planned-time.ts';
 
 export interface ReconcileDueDeps {
   readonly lock: AdvisoryLock;
+  /** The signal of the job. */
+  readonly wake: WakeSignal;
   readonly forge: Forge;
   readonly clock: Clock;
   readonly log: Log;
@@ -40,8 +42,8 @@ export const TRIES_AGAIN = 'WHOOSH tries again.';
 
 const ROWS_PER_ROUND = 50;
 const CONCURRENT_MAX = 4;
-/** How soon a round notices a row that became due while a slow one is under way. */
-const REFILL_INTERVAL_MS = 100;
+/** How soon a round notices a row that became due without a wake-up, while a slow one is under way. */
+const REFILL_INTERVAL_MS = 500;
 /** An outage counts no failures, so the time decides whether it lasts. */
 const OUTAGE_UNTIL_REPORT_MS = 15_000;
 /** Without them, nothing works. */
@@ -69,12 +71,18 @@ export async function reconcileDue<Due extends DueRow>(
     waiting.push(...added);
     rowsLeft -= added.length;
   };
+  let wasWoken = false;
   while (waiting.length > 0 || running.size > 0) {
     for (const due of waiting.splice(0, CONCURRENT_MAX - running.size)) running.set(due, start(due));
     const hasRoom = running.size < CONCURRENT_MAX && rowsLeft > 0;
-    await Promise.race([...running.values(), ...(hasRoom ? [sleep(REFILL_INTERVAL_MS)] : [])]);
+    const rest = new AbortController();
+    const resting = hasRoom ? [deps.wake.sleep(REFILL_INTERVAL_MS, rest.signal)] : [];
+    await Promise.race([...running.values(), ...resting]).finally(() => rest.abort());
+    if (await resting[0]) wasWoken = true;
     if (hasRoom && running.size > 0) await refill();
   }
+  // The wake-up can be for a row that was under way.
+  if (wasWoken) deps.wake.wake();
 }
 
 /** Returns false when Gitea is unavailable. */

@@ -264,6 +264,14 @@ export class WorkStore {
       .execute();
   }
 
+  /** The attempt stays due, but the hints so far cause no further reconciliation. The caller must read its state again. */
+  async dropHints(db: Connection, due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>): Promise<void> {
+    await this.#at(db, due)
+      .where('due_at', 'is not', null)
+      .set({ due_at: new Date(due.dueAt) })
+      .execute();
+  }
+
   async reconcileFailed(db: Connection, key: AttemptKey, reason: string, retryAt: Instant): Promise<void> {
     await this.#at(db, key)
       .set((set) => ({

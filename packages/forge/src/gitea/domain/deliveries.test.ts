@@ -102,6 +102,12 @@ test('returns unauthenticated for every wrong signature', () => {
 test.each([
   { name: 'a delivery without a repository', event: 'issues', json: '{"number":1}', label: 'issues' },
   { name: 'an issue without a number', event: 'issues', json: '{"repository":{"id":1}}', label: 'issues' },
+  {
+    name: 'a status of WHOOSH',
+    event: 'status',
+    json: '{"repository":{"id":1},"sha":"ab","context":"whoosh/checks"}',
+    label: 'status',
+  },
   { name: 'a body that is no JSON', event: 'push', json: '{', label: 'push' },
   { name: 'an unknown event', event: 'wiki', json: '{"repository":{"id":1}}', label: 'other' },
 ])('$name has no event', ({ event, json, label }) => {

@@ -11,6 +11,7 @@ import {
   type WebhookRequest,
 } from '../../events.ts';
 import { Flag, orElse, Text } from '../documents.ts';
+import { isOwnCheck } from './protections.ts';
 import { isSignedWith } from './signatures.ts';
 
 const DELIVERY = 'X-Gitea-Delivery';
@@ -49,6 +50,8 @@ const Payload = z.object({
   after: Text,
   total_commits: orElse(z.number(), 0),
   pusher: Login,
+  sender: Login,
+  context: Text,
 });
 type Payload = z.infer<typeof Payload>;
 
@@ -112,17 +115,19 @@ function parse({ headers, body }: StoredDelivery): ParsedDelivery {
 }
 
 function toEvent(type: ForgeEvent['type'], payload: Payload): ForgeEvent | undefined {
-  const { action, comment, pull_request: pull, ref, before, after, pusher, sha } = payload;
+  const { action, comment, pull_request: pull, ref, before, after, pusher, sender, sha } = payload;
   const repositoryId = payload.repository.id;
   if (type === 'push')
     return { type, repositoryId, ref, before, after, pusher, commits: payload.total_commits };
-  if (type === 'checks') return sha === '' ? undefined : { type, repositoryId, commit: sha };
+  // No list of checks contains the statuses of WHOOSH, so they are no news.
+  if (type === 'checks')
+    return sha === '' || isOwnCheck(payload.context) ? undefined : { type, repositoryId, commit: sha };
   const number = payload.issue?.number ?? pull?.number ?? payload.number;
   if (typeof number !== 'number') return undefined;
   const common = { repositoryId, number };
   if (type === 'issue' || type === 'review') return { type, ...common };
   if (type === 'pull_request')
-    return pull ? { type, ...common, action, title: pull.title, isMerged: pull.merged } : undefined;
+    return pull ? { type, ...common, action, title: pull.title, isMerged: pull.merged, sender } : undefined;
   if (!comment) return undefined;
   const { id: commentId, user: author, body } = comment;
   return { type, ...common, action, isOnPullRequest: payload.is_pull, commentId, author, body };

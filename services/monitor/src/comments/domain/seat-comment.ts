@@ -33,7 +33,7 @@ export function seatComment(team: teams.TeamView, liveView: string | undefined):
   };
   const [author, reviewer] = [nameOf('executor'), nameOf('reviewer')];
   const name = author ?? reviewer ?? 'An agent';
-  if (status === 'composed') return { topic: 'team', body: `**${name} takes this issue.**` };
+  if (status === 'composed') return { topic: 'team', body: `**${name} takes this issue.**`, isPassing: true };
   const isHealthy = members.some((one) => one.role === round?.role && one.deployment_status === 'healthy');
   if ((round?.number ?? 1) > 1 && !isHealthy) return undefined;
   const parts = [

@@ -38,6 +38,8 @@ export type CommentTopic =
 export interface StatusComment {
   readonly topic: CommentTopic;
   readonly body: string;
+  /** Another text will probably replace this one in a moment, so a new comment waits for it. */
+  readonly isPassing?: true;
 }
 
 /** Longer lists are cut, so that a comment stays readable. */

@@ -7,6 +7,7 @@ import { OPEN_INTERVAL_MS } from '../../shared/domain/planned-time.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type GestureAction, isFinal, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
 import { type TaskStore } from '../../tasks/store.ts';
+import { SETTLED_MS } from '../domain/settling.ts';
 import { toContent, toReadTexts } from '../issue-content.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
 import { isBlocked, waitingText } from '../triggers/domain/blockers.ts';
@@ -27,9 +28,6 @@ export interface GestureCheckDeps extends ScreenDeps, ChangeTaskDeps, AnswerDeps
   readonly tasks: TaskStore;
   readonly recorder: IssueRecorder;
 }
-
-/** Gitea's `updated_at` has whole seconds, so a further change in the same second gives no hint. */
-const SETTLED_MS = 2_000;
 
 export class GestureCheck {
   readonly #deps: GestureCheckDeps;
@@ -270,9 +268,10 @@ export class GestureCheck {
   }
 
   #next(): NextCheck | undefined {
-    const { issue, timeline } = this.#discussion;
+    const { issue, timeline, repository } = this.#discussion;
     const age = Math.abs((timeline.serverTime ?? Number.POSITIVE_INFINITY) - (issue.updatedAt ?? 0));
-    const isSoon = age < SETTLED_MS || this.#waitsFor.has('push');
+    // A further change in the same second gives the poll no hint. With a webhook, the poll plans a last check by itself.
+    const isSoon = (age < SETTLED_MS && repository.webhook !== 'installed') || this.#waitsFor.has('push');
     if (!isSoon && this.#waitsFor.size === 0) return undefined;
     const blockers = this.#blockers.flatMap((each) =>
       each === 'hidden' ? [] : `${each.repositoryId}#${each.number}`,

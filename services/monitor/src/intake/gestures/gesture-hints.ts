@@ -7,6 +7,7 @@ import { type Repository } from '../../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { isAheadOfClock, sinceOf } from '../domain/cursor.ts';
 import { type ScanOperation } from '../domain/scan-schedule.ts';
+import { awaitsWebhook, isSettled } from '../domain/settling.ts';
 import { toReadTexts } from '../issue-content.ts';
 import { type IssueTextStore } from '../triggers/issue-text-store.ts';
 import { type GestureCheckStore } from './check-store.ts';
@@ -34,8 +35,8 @@ export interface GestureHintsDeps {
 /** Plans a check for each issue or pull request whose change can be a gesture. An idle repository costs no request and no query. */
 export class GestureHints {
   readonly #deps: GestureHintsDeps;
-  /** The last change of each issue for which a check was planned. The check itself notices a further change in the same second. */
-  readonly #planned = new Map<string, Instant | null>();
+  /** The last change of each issue for which a check was planned, and whether it had settled by then. */
+  readonly #planned = new Map<string, { readonly updatedAt: Instant | null; readonly isFinal: boolean }>();
   readonly #polledAt = new Map<string, Instant>();
   readonly #beginning = new Map<string, Promise<void>>();
 
@@ -53,7 +54,8 @@ export class GestureHints {
     // The first scan begins a new repository. It also names the problem of one that cannot be read.
     if (isOutdated && syncStatus === 'active')
       await this.#begin(repository).catch((error: unknown) => this.#scanInstead(repository, error));
-    await this.#plan(repository, changes);
+    const due = changes.filter(({ updatedAt }) => !awaitsWebhook(repository, updatedAt, serverTime));
+    await this.#plan(repository, due, serverTime);
     this.#polledAt.set(repository.id, this.#deps.clock.now());
   }
 
@@ -78,8 +80,8 @@ export class GestureHints {
     if (operation === 'sweep' && clock.now() - (this.#polledAt.get(id) ?? 0) < POLLED_MS) return;
     const since = sinceOf(lastIssueSync ?? gesturesSince);
     try {
-      for await (const { issues, pulls } of forge.repository(giteaId).issues.list({ since, withPulls: true }))
-        await this.#plan(repository, [...issues, ...pulls]);
+      for await (const page of forge.repository(giteaId).issues.list({ since, withPulls: true }))
+        await this.#plan(repository, [...page.issues, ...page.pulls], page.serverTime);
     } catch (error) {
       if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
       // The scan reads other pages, which Gitea may return.
@@ -107,18 +109,30 @@ export class GestureHints {
     if (closed.length > 0 && (await checks.wakeBlocked(db, closed, clock.now()))) checkNow();
   }
 
-  async #plan({ id, gesturesSince = 0 }: Repository, changes: readonly Issue[]): Promise<void> {
+  async #plan(
+    { id, webhook, gesturesSince = 0 }: Repository,
+    changes: readonly Issue[],
+    serverTime: Instant | undefined,
+  ): Promise<void> {
     const { db, checks, issueTexts, clock, checkNow } = this.#deps;
+    const isFinal = (updatedAt: Instant | null) => updatedAt === null || isSettled(updatedAt, serverTime);
+    const isPlanned = ({ number, updatedAt }: Issue): boolean => {
+      const planned = this.#planned.get(`${id}#${number}`);
+      // Without a webhook, the check itself notices a further change in the same second.
+      const needsLastCheck = webhook === 'installed' && planned?.isFinal === false && isFinal(updatedAt);
+      return planned?.updatedAt === updatedAt && !needsLastCheck;
+    };
     const news = changes
       .filter((issue) => (issue.updatedAt ?? gesturesSince) >= gesturesSince && mayHaveGestures(issue))
-      .filter(({ number, updatedAt }) => this.#planned.get(`${id}#${number}`) !== updatedAt);
+      .filter((issue) => !isPlanned(issue));
     if (news.length === 0) return;
     const pulls = news.filter(({ pullRequest }) => pullRequest !== null);
     await issueTexts.save(db, id, toReadTexts(pulls), { isReadAgain: true });
     const numbers = news.map(({ number }) => number);
     await checks.add(db, id, numbers, clock.now());
     if (this.#planned.size >= REMEMBERED_MAX) this.#planned.clear();
-    for (const { number, updatedAt } of news) this.#planned.set(`${id}#${number}`, updatedAt);
+    for (const { number, updatedAt } of news)
+      this.#planned.set(`${id}#${number}`, { updatedAt, isFinal: isFinal(updatedAt) });
     checkNow();
   }
 

@@ -1,7 +1,7 @@
 /** Finds what would keep the result of a team, or the plan of a council, from becoming a pull request, before the work has its cost. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
-import { type Forge, type ForgeRepository, isForgeError, type PullRequest, type User } from '@whoosh/forge';
+import { type Forge, type ForgeRepository, isForgeError, type Issue, type User } from '@whoosh/forge';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { code } from '../../comments/domain/status-comment.ts';
 import { sanitizeLine } from '../../comments/domain/sanitize.ts';
@@ -15,6 +15,7 @@ import { branchName } from '../../tasks/domain/work.ts';
 import { checkSigningKey } from './check-signing-key.ts';
 import { closingPullRequest } from './domain/closing-pull-request.ts';
 import { type Trigger } from './domain/trigger.ts';
+import { listOpenAsIssues, readClosing } from './open-pulls.ts';
 
 const PROBLEM_CHARACTERS_MAX = 1_000;
 
@@ -36,21 +37,24 @@ interface Base {
 export interface RepositoryReader {
   readonly remote: ForgeRepository;
   readonly ownUser: () => Promise<User | undefined>;
-  readonly openPulls: () => Promise<PullRequest[]>;
+  readonly openPulls: () => Promise<Issue[]>;
   readonly ensureDefault: () => Promise<void>;
   readonly base: (name: string) => Promise<Base>;
 }
 
 /** Makes each request only once, so use the result for one batch of issues. */
-export function readOnce(deps: ReaderDeps, giteaId: number): RepositoryReader {
-  const remote = deps.forge.repository(giteaId);
+export function readOnce(
+  deps: ReaderDeps,
+  giteaId: number,
+  remote = deps.forge.repository(giteaId),
+): RepositoryReader {
   const bases = new Map<string, Promise<Base>>();
-  let pulls: Promise<PullRequest[]> | undefined;
+  let pulls: Promise<Issue[]> | undefined;
   let ensured: Promise<void> | undefined;
   return {
     remote,
     ownUser: () => deps.forge.getOwnUser(),
-    openPulls: () => (pulls ??= remote.pulls.listOpen()),
+    openPulls: () => (pulls ??= listOpenAsIssues(remote)),
     ensureDefault: () => (ensured ??= ensureDefaultBranch(remote)),
     base: (name) => bases.getOrInsertComputed(name, () => readBase(deps, remote, name)),
   };
@@ -66,6 +70,17 @@ async function readBase(deps: ReaderDeps, { branches }: ForgeRepository, name: s
   const warning = signingWarning(name, key);
   if (typeof file === 'string') return { branchPrefix: deps.branchPrefix, problem: file, warning };
   return { branchPrefix: file.branch_prefix ?? deps.branchPrefix, problem: undefined, warning };
+}
+
+/** Begins the requests of {@link checkRepository}, so that they run beside the check of the trigger. It reports their errors if it needs them. */
+export function prefetch(
+  read: RepositoryReader,
+  { kind, baseBranch }: Pick<Content, 'kind' | 'baseBranch'>,
+): void {
+  void Promise.allSettled([
+    baseBranch !== null && read.base(baseBranch),
+    kind === 'work' && read.openPulls(),
+  ]);
 }
 
 /** Returns the trigger as it starts work, or one that says why nothing starts. An empty repository gets its default branch. */
@@ -84,7 +99,12 @@ export async function checkRepository(
   // A pull request that closes a brief does not replace its plan.
   const other = isBrief
     ? undefined
-    : closingPullRequest(await read.openPulls(), issue, closedBy, await read.ownUser());
+    : closingPullRequest(
+        await readClosing(remote, await read.openPulls(), issue, closedBy),
+        issue,
+        closedBy,
+        await read.ownUser(),
+      );
   if (other !== undefined) return { ...refused, otherPullRequest: other.number };
   const { branchPrefix, problem, warning } = await read.base(baseBranch ?? repository.defaultBranch);
   const branch = isBrief ? kickoffBranch(issue, 1, branchPrefix) : branchName(issue, title, 1, branchPrefix);

@@ -1,6 +1,6 @@
 import { type DB } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
-import { type Timeline, type TimelineEvent } from '@whoosh/forge';
+import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
@@ -13,7 +13,13 @@ import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
 import { findRequester } from '../requested-issues/store.ts';
-import { type ReaderDeps, type RepositoryReader, checkRepository, readOnce } from './check-repository.ts';
+import {
+  type ReaderDeps,
+  type RepositoryReader,
+  checkRepository,
+  prefetch,
+  readOnce,
+} from './check-repository.ts';
 import { waitingText } from './domain/blockers.ts';
 import { type KnownText } from './domain/issue-text.ts';
 import {
@@ -124,6 +130,7 @@ export class TriggerChecker {
     repository: Repository,
     reading: IssueReading,
     known: KnownTask | undefined,
+    remote: ForgeRepository,
   ): Promise<Trigger | undefined> {
     const { db, triggerChecks, clock } = this.#deps;
     const { content } = reading;
@@ -131,7 +138,7 @@ export class TriggerChecker {
     try {
       const isAsking = needsTriggerCheck(known, content);
       const trigger = isAsking
-        ? await this.#check(repository, reading, known, readOnce(this.#deps, repository.giteaId))
+        ? await this.#check(repository, reading, known, readOnce(this.#deps, repository.giteaId, remote))
         : undefined;
       await triggerChecks.remove(db, repository.id, number);
       return trigger;
@@ -158,7 +165,11 @@ export class TriggerChecker {
       (sourceUpdatedAt < last.at || isAheadOfClock(sourceUpdatedAt, last.at));
     // Work that starts needs a present check of its user's rights.
     if (isUnchanged && (isRunning(task, content) || last.trigger?.refused)) return last.trigger;
-    const timeline = await read.remote.issues.getTimeline(number ?? 0);
+    const pending = read.remote.issues.getTimeline(number ?? 0);
+    // An issue that waits is checked again and again, mostly with the same result.
+    const isNewWish = task?.kind !== content.kind && task?.contentRevision !== content.contentRevision;
+    if (isNewWish) prefetch(read, content);
+    const timeline = await pending;
     const { events, newestEntry, serverTime } = timeline;
     const remember = (trigger: Trigger | undefined): void => {
       if (serverTime !== undefined)
