@@ -37,6 +37,7 @@ import { opportunitiesJob } from './jobs/opportunities.ts';
 import { planRequestsJob } from './jobs/plan-requests.ts';
 import { RegistrationCheck } from './jobs/registration-check.ts';
 import { roundsJob } from './jobs/rounds.ts';
+import { RunningCouncils } from './jobs/running-councils.ts';
 import { CouncilMetrics } from './metrics.ts';
 import { type Role } from './roles.ts';
 import { CouncilStore } from './store/councils.ts';
@@ -79,7 +80,12 @@ export async function startCouncil(options: CouncilOptions): Promise<CouncilServ
   });
   resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
   const inbox = resources.use(new Inbox({ service: 'council', db, bus, log, registry }));
-  const parts = createParts(options, () => relay.wake());
+  const replicas = resources.use(bus.shareWakeUps('councils', () => parts.running.changed()));
+  const parts: Parts = createParts(options, () => {
+    relay.wake();
+    parts.running.changed();
+    replicas.wakeOthers();
+  });
 
   serveCalls(options, parts);
   await startConsumers(inbox, options, parts);
@@ -120,13 +126,15 @@ function createParts(
   const clock = systemClock;
   const metrics = new CouncilMetrics(registry);
   const store = new CouncilStore();
+  const queries = new CouncilQueries(db);
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service: 'council', clock, hlc, newId });
   return {
     clock,
     metrics,
     store,
-    queries: new CouncilQueries(db),
+    queries,
+    running: new RunningCouncils(queries),
     writer: new EntityWriter({ service: 'council', db, outbox, onCommit }),
     councilType: createCouncilType({ store, metrics }),
     beats: new BeatSource({
@@ -196,7 +204,7 @@ function startJobs(resources: AsyncDisposableStack, options: JobOptions, parts: 
   const onDownbeat = async (beat: CouncilBeat): Promise<void> => {
     // The bar after the last council ends its offers.
     const needsBar = hadCouncils;
-    hadCouncils = (await parts.queries.countRunning()).length > 0;
+    hadCouncils = (await parts.running.count()).length > 0;
     if (!hadCouncils && !needsBar) return;
     await advanceRounds(beat);
     await offerSeats();

@@ -7,6 +7,7 @@ import { type CouncilMetrics } from '../metrics.ts';
 import { type CouncilQueries } from '../store/queries.ts';
 import { applyInput, type ApplyDependencies } from './apply-input.ts';
 import { type RegistrationCheck } from './registration-check.ts';
+import { type RunningCouncils } from './running-councils.ts';
 
 const COUNCILS_MAX = 100;
 const INTERRUPTED = 'agents could not claim seats, because the service council was interrupted';
@@ -14,6 +15,7 @@ const INTERRUPTED = 'agents could not claim seats, because the service council w
 interface DeadlineDependencies extends ApplyDependencies {
   readonly queries: CouncilQueries;
   readonly registration: RegistrationCheck;
+  readonly running: RunningCouncils;
   readonly beats: BeatSource;
   readonly clock: Clock;
   readonly metrics: CouncilMetrics;
@@ -28,7 +30,7 @@ export function deadlineJob(deps: DeadlineDependencies) {
   let checkedAt: Instant | undefined;
   return async (signal: AbortSignal): Promise<void> => {
     while (!signal.aborted) {
-      const running = await deps.queries.countRunning();
+      const running = await deps.running.count();
       deps.metrics.setRunning(running);
       // One time for both steps: a deadline that passes between them is judged by the next check.
       const at = deps.clock.now();

@@ -24,7 +24,7 @@ const INACTIVE_MS = 30_000;
 const LOG_INTERVAL_MS = 60_000;
 
 /**
- * Sends the StatusClaims of WHOOSH itself: in each beat one per operation, or `idle`. All replicas follow the events, so another one can
+ * Sends the StatusClaims of WHOOSH itself: in each beat one per operation, or `idle` once per bar. All replicas follow the events, so another one can
  * continue at any time.
  */
 export class OwnClaims {
@@ -33,6 +33,8 @@ export class OwnClaims {
   readonly #throttle = new LogThrottle<'failed'>(LOG_INTERVAL_MS);
   readonly #startedAt: number;
   #sequence = 0;
+  /** The first beat of the bar in which the last claim said `idle`. */
+  #idleBar: number | undefined;
 
   constructor(options: OwnClaimsOptions) {
     this.#options = options;
@@ -44,8 +46,8 @@ export class OwnClaims {
     const { self } = this.#options;
     const leave = [
       self.onDownbeat(() => this.#operations.onDownbeat()),
-      self.onBeat(async ({ replayed }) => {
-        if (replayed !== true) await this.#report();
+      self.onBeat(async ({ replayed, windowFrom }) => {
+        if (replayed !== true) await this.#report(windowFrom);
       }),
     ];
     try {
@@ -86,11 +88,13 @@ export class OwnClaims {
     if (!signal.aborted) throw new Error('the consumer of WHOOSH_EVENTS ended');
   }
 
-  async #report(): Promise<void> {
+  async #report(bar: number): Promise<void> {
     const { self, hasLock, log } = this.#options;
     const operations = this.#operations.next();
-    if (!(await hasLock())) return;
-    const claims = operations.length === 0 ? [{ state: 'idle' } as const] : operations.map(toClaim);
+    const isIdle = operations.length === 0;
+    if ((isIdle && this.#idleBar === bar) || !(await hasLock())) return;
+    this.#idleBar = isIdle ? bar : undefined;
+    const claims = isIdle ? [{ state: 'idle' } as const] : operations.map(toClaim);
     const results = await Promise.allSettled(claims.map((claim) => self.emitStatusClaim(claim)));
     const failed = results.find((result) => result.status === 'rejected');
     const suppressed = failed && this.#throttle.pass('failed', performance.now());

@@ -162,7 +162,7 @@ export class BeatConnections {
       return;
     }
     wire.connection = connection;
-    wire.roundTrip = new RoundTrip(connection);
+    wire.roundTrip = new RoundTrip(connection, this.#options.pingMs);
     connection.subscribe(subject, {
       callback: (failure, message) => {
         if (failure === null) this.#received(wire, message);

@@ -17,9 +17,10 @@ export class RoundTrip implements Disposable {
   readonly #timer: NodeJS.Timeout;
   #isAsking = false;
 
-  constructor(echo: Echo) {
+  /** @param pingMs a connection that pings rarely is measured as rarely */
+  constructor(echo: Echo, pingMs = 0) {
     this.#echo = echo;
-    this.#timer = setInterval(() => void this.measure(), EVERY_MS);
+    this.#timer = setInterval(() => void this.measure(), Math.max(EVERY_MS, pingMs));
     void this.measure();
   }
 
