@@ -12,6 +12,7 @@ export type EventReading =
   | { readonly kind: 'invalid'; readonly reason: string };
 
 const REASON_LENGTH_MAX = 500;
+const decoder = new TextDecoder('utf-8', { fatal: true });
 const Typed = z.object({ type: z.string() });
 const schemas = new WeakMap<EventContract, z.ZodType<CloudEvent>>();
 
@@ -22,7 +23,7 @@ export function readEvent(
 ): EventReading {
   let value: unknown;
   try {
-    value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+    value = JSON.parse(decoder.decode(bytes));
   } catch {
     return { kind: 'unreadable', reason: 'the body is not JSON' };
   }

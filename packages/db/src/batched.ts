@@ -1,5 +1,4 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { outsideTrace } from '@whoosh/telemetry';
+import { outsideTrace, traceHeaders, withRemoteTrace } from '@whoosh/telemetry';
 
 const BATCH_MAX = 50;
 /** A batch can wait for a lock or a broken connection. The next one starts beside it after this time. */
@@ -7,7 +6,7 @@ const PATIENCE_MS = 50;
 
 interface Waiting<Item, Result> extends PromiseWithResolvers<Result> {
   readonly item: Item;
-  readonly inContext: ReturnType<typeof AsyncLocalStorage.snapshot>;
+  readonly traceparent?: string;
 }
 
 /**
@@ -26,7 +25,7 @@ export function batched<Item, Result>(
     const [only] = batch.length === 1 ? batch : [];
     try {
       // The statements of several calls belong to none of their traces.
-      const results = await (only ? only.inContext(work) : outsideTrace(work));
+      const results = await outsideTrace(() => withRemoteTrace(only?.traceparent, work));
       for (const [at, { resolve }] of batch.entries()) resolve(results[at] as Result);
     } catch (error) {
       for (const { reject } of batch) reject(error);
@@ -45,7 +44,7 @@ export function batched<Item, Result>(
   };
 
   return (item) => {
-    const call = { item, inContext: AsyncLocalStorage.snapshot(), ...Promise.withResolvers<Result>() };
+    const call = { item, ...traceHeaders(), ...Promise.withResolvers<Result>() };
     waiting.push(call);
     // Calls that arrive in one packet share the first batch.
     if (!isRunning) queueMicrotask(() => void drain());

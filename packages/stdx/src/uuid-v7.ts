@@ -38,6 +38,6 @@ export function uuidFromHash(hashHex: string): string {
 }
 
 function uuidText(bytes: Uint8Array): string {
-  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const hex = bytes.reduce((text, byte) => text + (byte < 16 ? '0' : '') + byte.toString(16), '');
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
 }

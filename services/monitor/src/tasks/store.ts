@@ -18,6 +18,7 @@ import {
 } from './attempt-store.ts';
 import { taskState } from './domain/task-state.ts';
 import { isWithoutLabel, type Task } from './domain/task.ts';
+import { insertTaskRows } from './insert-rows.ts';
 import { hasState, matchesSearch } from './search.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
@@ -127,13 +128,7 @@ export class TaskStore {
 
   /** Returns the ids of the tasks that no other writer has stored. */
   async insertAll(trx: Transaction<DB>, tasks: readonly Task[]): Promise<ReadonlySet<string>> {
-    const inserted = await trx
-      .insertInto('tasks')
-      .values(tasks.map(toRow))
-      .onConflict((conflict) => conflict.columns(['source_type', 'external_id']).doNothing())
-      .returning('id')
-      .execute();
-    const ids = new Set(inserted.map(({ id }) => id));
+    const ids = await insertTaskRows(trx, tasks.map(toRow));
     const attempts = tasks.flatMap((task) => (ids.has(task.id) ? (attemptRow(task) ?? []) : []));
     if (attempts.length > 0) await trx.insertInto('task_attempts').values(attempts).execute();
     for (const task of tasks) if (ids.has(task.id)) await followTask(trx, undefined, task);
