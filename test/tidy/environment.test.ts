@@ -6,7 +6,7 @@ import { VARIABLE_NAMES } from '@whoosh/config';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const NAME =
-  /\b(?:WHOOSH|BACKBEAT)_[A-Z0-9_]*[A-Z0-9]\b|\bNATS_(?:URL|USER|CREDENTIALS|PASSWORD(?:_PREVIOUS)?)\b|\bLOG_LEVEL\b|\bENVIRONMENT\b/g;
+  /\b(?:WHOOSH|BACKBEAT)_[A-Z0-9_]*[A-Z0-9]\b|\bNATS_(?:URL|USER|CREDENTIALS|PING_INTERVAL|PASSWORD(?:_PREVIOUS)?)\b|\bLOG_LEVEL\b|\bENVIRONMENT\b/g;
 const read = (name: string) => readFileSync(join(ROOT, name), 'utf8');
 
 /** Keys of an environment schema: names at the beginning of a line, followed by a colon. */

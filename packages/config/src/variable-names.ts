@@ -99,7 +99,7 @@ export const VARIABLE_NAMES: readonly string[] = [
 /** The variables that commands read, and no service: `whoosh`, the make targets, and tests. */
 export const COMMAND_VARIABLE_NAMES: readonly string[] = [
   ...names('WHOOSH_', 'URL TOKEN HOME TEST_LOG HOOK_URL'),
-  ...names('DEV_', 'DIRECTORY SAMPLE PULSES AGENTS NATS_SERVERS'),
+  ...names('DEV_', 'DIRECTORY SAMPLE PULSES AGENTS NATS_SERVERS ONE_PROCESS'),
   ...names('STACK_', 'HOST PORT PORT_MODE ENDPOINT_MODE SAMPLE STEP_TIMEOUT'),
   ...names('', 'DEMO_DEADLINE_SECONDS OBSERVABILITY DISCOVERY_METHOD DOCKER_HOST'),
 ];
