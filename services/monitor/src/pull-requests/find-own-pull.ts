@@ -7,7 +7,8 @@ import { type AttemptContext } from './publish-results.ts';
  * default branch.
  */
 export async function presentBranch(remote: ForgeRepository, planned: string): Promise<string> {
-  return (await remote.branches.exists(planned)) ? planned : (await remote.get()).defaultBranch;
+  const { defaultBranch } = await remote.get();
+  return planned === defaultBranch || (await remote.branches.exists(planned)) ? planned : defaultBranch;
 }
 
 /**

@@ -82,9 +82,11 @@ interface Others {
 
 /** The first try reads only those that close the issue. Gitea itself rejects a second pull request from the same branch. */
 async function readOthers({ task, remote }: PullContext, isFirstTry: boolean): Promise<Others> {
-  const open = await listOpenAsIssues(remote);
+  const timeline = remote.issues.getTimeline(task.number);
+  // An unreadable timeline matters only beside an open pull request.
+  const [open] = await Promise.all([listOpenAsIssues(remote), timeline.catch(() => undefined)]);
   if (open.length === 0) return { pulls: [], closedBy: [] };
-  const { closedBy } = await remote.issues.getTimeline(task.number);
+  const { closedBy } = await timeline;
   const pulls = await (isFirstTry
     ? readClosing(remote, open, task.number, closedBy)
     : remote.pulls.listOpen());
