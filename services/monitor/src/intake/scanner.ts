@@ -1,7 +1,7 @@
 import { type AdvisoryLock } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Repository } from '../repositories/domain/repository.ts';
-import { dueScan, type ScanOperation } from './domain/scan-schedule.ts';
+import { dueScan, type ScanOperation, sweepPauseMs } from './domain/scan-schedule.ts';
 import { scanRepository, type ScanDeps } from './scan-repository.ts';
 
 export interface ScannerOptions extends ScanDeps {
@@ -9,6 +9,8 @@ export interface ScannerOptions extends ScanDeps {
   readonly sweepIntervalMs: number;
   /** Reads all repositories once after the start. */
   readonly fullRescan: boolean;
+  /** Called when a scan has ended, so that the next one starts at once. */
+  readonly scanNow: () => void;
 }
 
 /** Sweeps read much and find little, so they never take the places of first scans and of requested ones. */
@@ -24,6 +26,8 @@ export class Scanner {
   readonly #rescanned = new Set<string>();
   #recoveredAt: Instant;
   #wasGiteaOk = true;
+  /** In monotonic milliseconds. */
+  #sweepAfter = 0;
 
   constructor(options: ScannerOptions) {
     this.#options = options;
@@ -39,9 +43,13 @@ export class Scanner {
     if (isOk && !this.#wasGiteaOk) this.#recoveredAt = now;
     this.#wasGiteaOk = isOk;
     const schedule = { now, sweepIntervalMs, recoveredAt: this.#recoveredAt };
-    for (const repository of await repositories.monitored(db)) {
+    const candidates = fullRescan
+      ? (await repositories.monitored(db)).toSorted((a, b) => (a.lastSweepAt ?? 0) - (b.lastSweepAt ?? 0))
+      : await repositories.scanCandidates(db, now, sweepIntervalMs);
+    for (const repository of candidates) {
       const isRescan = fullRescan && !this.#rescanned.has(repository.id);
-      const operation = dueScan(repository, schedule) ?? (isRescan ? 'manual' : undefined);
+      const due = dueScan(repository, schedule);
+      const operation = isRescan && (due ?? 'sweep') === 'sweep' ? 'manual' : due;
       if (operation !== undefined) this.#start(repository, operation);
     }
   }
@@ -55,11 +63,16 @@ export class Scanner {
     const kind = operation === 'sweep' ? 'sweep' : 'scan';
     const running = [...this.#running.values()].filter((each) => each.kind === kind).length;
     if (this.#running.has(repository.id) || running >= LIMITS[kind] || this.#options.stopping.aborted) return;
+    if (kind === 'sweep') {
+      if (performance.now() < this.#sweepAfter) return;
+      this.#sweepAfter = performance.now() + sweepPauseMs(repository, this.#options.sweepIntervalMs);
+    }
     const ended = scanRepository(this.#options, repository, operation)
+      .finally(() => this.#running.delete(repository.id))
+      .then(() => (kind === 'scan' ? this.#options.scanNow() : undefined))
       .catch((error: unknown) =>
         this.#options.log.warn({ err: error, repository: repository.fullName }, 'scan result not stored'),
-      )
-      .finally(() => this.#running.delete(repository.id));
+      );
     this.#rescanned.add(repository.id);
     this.#running.set(repository.id, { kind, ended });
   }

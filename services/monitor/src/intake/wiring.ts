@@ -124,8 +124,9 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const prepare = (repository: Repository) =>
     prepareRepository({ ...base, webhook: settings.webhook }, repository);
   const scanning = { ...reading, tasks, issueTexts, stopping, prepare };
-  const scanner = new Scanner({ ...settings, ...scanning, lock: lockFor('monitor-scans') });
   const scanSignal = new WakeSignal();
+  const scanNow = (): void => scanSignal.wake();
+  const scanner = new Scanner({ ...settings, ...scanning, scanNow, lock: lockFor('monitor-scans') });
   onStop(() => scanner.ended());
   every('scans', SCHEDULE_INTERVAL_MS, () => scanner.startDue(), scanSignal);
 
@@ -148,7 +149,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     problems,
     recordIssue: async (id, number) =>
       void (await recorder.recordNumber(await repositories.get(db, id), number, 'poll')),
-    scanNow: () => scanSignal.wake(),
+    scanNow,
     beginGestures: (repository) => hints.gestures.added(repository),
     endTasks: (repository, reason) => endTasks(scanning, repository, reason),
   };

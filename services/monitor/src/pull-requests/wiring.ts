@@ -7,6 +7,7 @@ import { FeedbackReader } from '../feedback/feedback-reader.ts';
 import { type ChangeListener } from '../intake/change-hints.ts';
 import { type WriteAccess } from '../intake/triggers/write-access.ts';
 import { type MergeQueue } from '../merge-queue/merge-queue.ts';
+import { withRecheckBudget } from '../shared/recheck-budget.ts';
 import { type Reconciler, reconcileDue } from '../shared/reconcile-due.ts';
 import { type Service } from '../shared/service.ts';
 import { type TaskType, taskType } from '../tasks/entity.ts';
@@ -76,7 +77,7 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   };
   const reconciler: Reconciler<DueAttempt> = {
     due: (now, limit) => work.due(db, now, limit),
-    reconcile: (due) => reconcileAttempt(deps, due),
+    reconcile: withRecheckBudget((due) => reconcileAttempt(deps, due), clock),
     reconciled: (due, nextAt) => work.reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => work.reconcileFailed(db, due, reason, retryAt),
     async stuck(due, reason) {

@@ -55,6 +55,14 @@ export async function ensureWebhook(deps: WebhookDeps, repository: Repository): 
   }
 }
 
+/** Whether the settings have changed since the webhook was created. The answer needs no request. */
+export function hasOutdatedSecret({ webhook }: WebhookDeps, repository: Repository): boolean {
+  if (webhook === undefined) return repository.webhook !== 'off';
+  return (
+    repository.webhook !== 'refused' && repository.webhookSecretSha256 !== sha256Hex(webhook.secret.reveal())
+  );
+}
+
 /** Deletes our webhook. When Gitea does not allow it, stores the reason and does not try again. */
 export async function removeWebhook(deps: WebhookDeps, repository: Repository): Promise<void> {
   const { giteaId, webhookId, fullName } = repository;

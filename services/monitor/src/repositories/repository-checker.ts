@@ -1,15 +1,9 @@
 import { type DB, type AdvisoryLock } from '@whoosh/db';
-import { ForgeError, isForgeError } from '@whoosh/forge';
+import { ForgeError, type ForgeRepository, isForgeError, type Label } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
 import { findObstacle } from './domain/obstacle.ts';
-import {
-  hasSameNames,
-  isReadable,
-  REPOSITORY_MISSING,
-  type Repository,
-  toGiteaRepository,
-} from './domain/repository.ts';
-import { ensureWebhook, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
+import { hasSameNames, REPOSITORY_MISSING, type Repository, toGiteaRepository } from './domain/repository.ts';
+import { ensureWebhook, hasOutdatedSecret, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
 import { prepareLabels } from './prepare-repository.ts';
 import { type RepositoryStore } from './store.ts';
 
@@ -23,8 +17,17 @@ export interface RepositoryCheckerOptions extends WebhookDeps {
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
 }
 
-/** With four small requests each, this keeps the load on Gitea low for any number of repositories. */
+/** With two small requests each, this keeps the load on Gitea the same for any number of repositories. */
 const CHECKS_PER_TICK = 2;
+/** The poll stands in for a missing webhook. So with more repositories than this, only some checks include it. */
+const WEBHOOKS_PER_INTERVAL = 5;
+const CHECKS_PER_WEBHOOK_MAX = 10;
+
+interface Check {
+  /** In monotonic milliseconds. */
+  readonly at: number;
+  readonly count: number;
+}
 
 /**
  * Finds and repairs what no poll shows: a missing or changed webhook, a renamed label, a renamed or deleted repository, another default
@@ -32,8 +35,9 @@ const CHECKS_PER_TICK = 2;
  */
 export class RepositoryChecker {
   readonly #options: RepositoryCheckerOptions;
-  /** In monotonic milliseconds. */
-  readonly #checkedAt = new Map<string, number>();
+  readonly #checks = new Map<string, Check>();
+  /** The labels of organizations, by owner. Their repositories share one reading. */
+  readonly #inherited = new Map<string, { readonly at: number; readonly labels: readonly Label[] }>();
   /** The labels at the last check, by repository. Renaming a label does not change the `updated_at` of its issues. */
   readonly #labels = new Map<string, string>();
 
@@ -48,18 +52,20 @@ export class RepositoryChecker {
       await this.#guard(repository, () => this.#cleanUp(repository));
     }
     const now = performance.now();
-    const ageOf = ({ id }: Repository): number => now - (this.#checkedAt.get(id) ?? -intervalMs);
-    const due = (await repositories.monitored(db))
-      .filter(isReadable)
-      .filter((repository) => ageOf(repository) >= intervalMs)
-      .toSorted((a, b) => ageOf(b) - ageOf(a));
-    for (const repository of due.slice(0, CHECKS_PER_TICK)) {
-      this.#checkedAt.set(repository.id, now);
-      await this.#guard(repository, () => this.#check(repository));
+    const ageOf = (id: string): number => now - (this.#checks.get(id)?.at ?? -intervalMs);
+    const ids = await repositories.readableIds(db);
+    const due = ids.filter((id) => ageOf(id) >= intervalMs).toSorted((a, b) => ageOf(b) - ageOf(a));
+    const checksPerWebhook = Math.min(Math.ceil(ids.length / WEBHOOKS_PER_INTERVAL), CHECKS_PER_WEBHOOK_MAX);
+    for (const id of due.slice(0, CHECKS_PER_TICK)) {
+      // Each repository begins with another count, so that the webhooks are spread over the rounds.
+      const count = (this.#checks.get(id)?.count ?? this.#checks.size) + 1;
+      this.#checks.set(id, { at: now, count });
+      const repository = await repositories.get(db, id);
+      await this.#guard(repository, () => this.#check(repository, count % checksPerWebhook === 0));
     }
   }
 
-  async #check(repository: Repository): Promise<void> {
+  async #check(repository: Repository, withWebhook: boolean): Promise<void> {
     const { forge, repositories, db, clock } = this.#options;
     const { id, giteaId } = repository;
     const remote = forge.repository(giteaId);
@@ -68,13 +74,22 @@ export class RepositoryChecker {
     if (!hasSameNames(repository, toGiteaRepository(present)))
       await repositories.requestScan(db, id, clock.now());
     await this.#storeObstacle(repository, findObstacle(present) ?? null);
-    await ensureWebhook(this.#options, repository);
+    if (withWebhook || hasOutdatedSecret(this.#options, repository))
+      await ensureWebhook(this.#options, repository);
     if (repository.problems.labels !== undefined) await prepareLabels(this.#options, repository);
-    const all = [...(await remote.labels.list()), ...(await remote.labels.listInherited())];
+    const all = [...(await remote.labels.list()), ...(await this.#listInherited(remote, present.owner))];
     const labels = JSON.stringify(all.map(({ id: labelId, name }) => [labelId, name]));
     const former = this.#labels.get(id);
     this.#labels.set(id, labels);
     if (former !== undefined && former !== labels) await repositories.requestScan(db, id, clock.now());
+  }
+
+  async #listInherited({ labels }: ForgeRepository, owner: string): Promise<readonly Label[]> {
+    const [known, at] = [this.#inherited.get(owner), performance.now()];
+    if (known !== undefined && at - known.at < this.#options.intervalMs / 2) return known.labels;
+    const read = await labels.listInherited();
+    this.#inherited.set(owner, { at, labels: read });
+    return read;
   }
 
   /** Stores why no task can start, so that the page and `whoosh doctor` say it before somebody sets a label. */

@@ -7,6 +7,9 @@ import { isMonitored, type Repository, type Scan } from './domain/repository.ts'
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
+/** The rule of `isReadable`. */
+const IS_READABLE = sql<boolean>`sync_status in ('active', 'initial_scan')`;
+
 /** The monitored repositories. The monitor is the only writer of `repositories`. */
 export class RepositoryStore {
   async lock(trx: Transaction<DB>, id: string): Promise<Repository | undefined> {
@@ -67,14 +70,28 @@ export class RepositoryStore {
 
   /** Every monitored repository, oldest first. */
   async monitored(db: Connection): Promise<Repository[]> {
-    const rows = await db
-      .selectFrom('repositories')
+    return (await selectMonitored(db).selectAll().orderBy('id').execute()).map(fromRow);
+  }
+
+  async readableIds(db: Connection): Promise<string[]> {
+    const rows = await selectMonitored(db).select('id').where(IS_READABLE).orderBy('id').execute();
+    return rows.map(({ id }) => id);
+  }
+
+  /** The repositories that may need a scan now, but only the one whose sweep is most overdue. `dueScan` decides. */
+  async scanCandidates(db: Connection, now: Instant, sweepIntervalMs: number): Promise<Repository[]> {
+    const isSwept = sql<boolean>`last_sweep_at > ${date(now - sweepIntervalMs)} and last_sweep_at <= ${date(now)}`;
+    const overdue = selectMonitored(db)
+      .select('id')
+      .where(sql<boolean>`${IS_READABLE} and (${isSwept}) is not true`)
+      .orderBy(sql`last_sweep_at nulls first`)
+      .limit(1);
+    const rows = await selectMonitored(db)
       .selectAll()
-      // For the index.
-      .where('removed_at', 'is', null)
+      .where(sql<boolean>`(not ${IS_READABLE} or scan_requested_at is not null or id = ${overdue})`)
       .orderBy('id')
       .execute();
-    return rows.map(fromRow).filter(isMonitored);
+    return rows.map(fromRow);
   }
 
   /** Removed repositories that still have a webhook or open tasks. */
@@ -225,6 +242,13 @@ export class RepositoryStore {
       .where('id', '=', id)
       .execute();
   }
+}
+
+/** The rule of `isMonitored`. */
+function selectMonitored(db: Connection) {
+  return db
+    .selectFrom('repositories')
+    .where(sql<boolean>`removed_at is null and monitor_issues and sync_status <> 'disabled'`);
 }
 
 const iso = (at: Instant | null) => (at === null ? null : new Date(at).toISOString());

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { NO_SCAN, type Repository } from '../../repositories/domain/repository.ts';
-import { dueScan } from './scan-schedule.ts';
+import { dueScan, sweepPauseMs } from './scan-schedule.ts';
 
 const NOW = 1_000_000;
 const SCHEDULE = { now: NOW, sweepIntervalMs: 60_000, recoveredAt: 500_000 };
@@ -39,4 +39,12 @@ test.each([
   { name: 'never a disabled one', patch: { syncStatus: 'disabled', lastSweepAt: 0 }, due: undefined },
 ] as const)('scans $name', ({ patch, due }) => {
   expect(dueScan(repository(patch), SCHEDULE)).toBe(due);
+});
+
+test.each([
+  { issuesRead: 0, pauseMs: 6_000 },
+  { issuesRead: 1_500, pauseMs: 36_000 },
+  { issuesRead: 1_000_000, pauseMs: 3_600_000 },
+])('after the sweep of $issuesRead issues, the next one waits $pauseMs ms', ({ issuesRead, pauseMs }) => {
+  expect(sweepPauseMs({ scan: { ...NO_SCAN, issuesRead } }, 3_600_000)).toBeCloseTo(pauseMs);
 });

@@ -6,6 +6,17 @@ export type ScanOperation = 'initial_scan' | 'sweep' | 'manual';
 /** Of a repository that cannot be read. */
 export const SCAN_RETRY: Backoff = { baseMs: 5_000, maxMs: 300_000 };
 
+/** All sweeps together make about this many requests in one interval. With more repositories, a round takes longer. */
+const SWEEP_REQUESTS_MAX = 3_600;
+/** A sweep reads the repository, its labels and one list per label. Each further page has up to 50 issues. */
+const SWEEP = { requestsMin: 6, issuesPerRequest: 50 };
+
+/** How long no other sweep begins after that of this repository. Its last scan tells how many requests it takes. */
+export function sweepPauseMs({ scan }: Pick<Repository, 'scan'>, sweepIntervalMs: number): number {
+  const requests = SWEEP.requestsMin + Math.floor(scan.issuesRead / SWEEP.issuesPerRequest);
+  return sweepIntervalMs * Math.min(1, requests / SWEEP_REQUESTS_MAX);
+}
+
 interface ScheduleOptions {
   readonly now: Instant;
   readonly sweepIntervalMs: number;
