@@ -19,6 +19,15 @@ export const EMPTY_TRACK_RECORD: TrackRecord = { load: 0, completed: 0, failed: 
 /** Small numbers keep their order, so that agents take turns even if each has a seat once a month. */
 const SIGNIFICANT_DIGITS = 6;
 
+/** A record covers the newest seats of an agent, so that a composition costs the same after any number of tasks. */
+const SEATS_MAX = 500;
+
+interface SeatSums extends Omit<TrackRecord, 'recent_seats'> {
+  readonly agent_id: string;
+  readonly role: string;
+  readonly recent: number;
+}
+
 interface TrackRecordFilter {
   readonly agentIds: readonly string[];
   readonly at: Instant;
@@ -32,27 +41,29 @@ export async function trackRecords(
   { agentIds, at, withoutTeam }: TrackRecordFilter,
 ): Promise<ReadonlyMap<string, TrackRecord>> {
   if (agentIds.length === 0) return new Map();
-  const count = (statuses: string, role = sql`'executor'`) =>
-    sql<number>`count(*) filter (where teams.status in (${sql.raw(statuses)}) and team_roles.role = ${role})::int`;
-  const ageMs = sql`extract(epoch from ${new Date(at)}::timestamptz - team_assignments.assigned_at) * 1000`;
+  const ids = [...new Set(agentIds)];
+  const ageMs = sql`extract(epoch from ${new Date(at)}::timestamptz - assigned_at) * 1000`;
   const halfLives = sql`least(${HALF_LIVES_MAX}, greatest(0, ${ageMs}) / ${SEAT_HALF_LIFE_MS})`;
-  const rows = await db
-    .selectFrom('team_assignments')
-    .innerJoin('teams', 'teams.id', 'team_assignments.team_id')
-    .innerJoin('team_roles', 'team_roles.id', 'team_assignments.team_role_id')
-    .select([
-      'team_assignments.agent_id',
-      'team_roles.role',
-      count(`'composed', 'deployed', 'working'`, sql`teams.round ->> 'role'`).as('load'),
-      count(`'completed'`).as('completed'),
-      count(`'failed'`).as('failed'),
-      sql<number>`sum(power(0.5::float8, (${halfLives})::float8))`.as('recent'),
-    ])
-    .where('team_assignments.agent_id', 'in', agentIds)
-    .where('teams.id', '!=', withoutTeam)
-    .groupBy(['team_assignments.agent_id', 'team_roles.role'])
-    .orderBy('team_roles.role')
-    .execute();
+  // A team that still works can be older than the newest seats, so the load has its own part.
+  const { rows } = await sql<SeatSums>`
+    select agent_id, role, count(*) filter (where is_load)::int as load,
+      count(*) filter (where status = 'completed' and role = 'executor')::int as completed,
+      count(*) filter (where status = 'failed' and role = 'executor')::int as failed,
+      coalesce(sum(power(0.5::float8, (${halfLives})::float8)) filter (where not is_load), 0) as recent
+    from (
+      select agent_id, assigned_at, false as is_load, (select role from team_roles where id = team_role_id),
+        (select status from teams where id = team_id)
+      from unnest(${ids}::text[]) as agents (name) cross join lateral (
+        select * from team_assignments where agent_id = name and team_id <> ${withoutTeam}
+        order by assigned_at desc limit ${sql.lit(SEATS_MAX)}
+      ) newest
+      union all
+      select agent_id, null, true, role, teams.status from teams
+      join team_roles on team_roles.team_id = teams.id and role = round ->> 'role'
+      join team_assignments seat on seat.team_id = teams.id and seat.team_role_id = team_roles.id
+      where teams.status in ('composed', 'deployed', 'working')
+        and teams.id <> ${withoutTeam} and agent_id = any(${ids}::text[])
+    ) seats group by agent_id, role order by role`.execute(db);
   const records = new Map<string, TrackRecord>();
   for (const { agent_id: id, role, load, completed, failed, recent } of rows) {
     const before = records.get(id) ?? EMPTY_TRACK_RECORD;

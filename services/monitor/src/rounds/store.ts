@@ -1,7 +1,7 @@
 import { claimedWork, type tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull } from 'kysely';
+import { type Kysely, type NotNull, sql } from 'kysely';
 import { type EndedRound, type RoundKind, ROUNDS_MAX } from './domain/estimate.ts';
 import { type OpenRound } from './domain/overlaps.ts';
 
@@ -99,7 +99,8 @@ export class RoundStore {
       )
       .select(['task.id', 'task.number', 'work.title', 'work.request', 'begun.agent_id', 'begun.began_at'])
       .where('own.id', '=', taskId)
-      .where('task.status', 'not in', ['completed', 'cancelled'])
+      // The condition of the index `idx_tasks_not_ended_of_repository`.
+      .where(sql<boolean>`task.status not in ('completed', 'cancelled')`)
       .where('task.number', 'is not', null)
       .where('begun.kind', '=', 'change')
       .where((where) =>

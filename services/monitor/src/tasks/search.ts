@@ -28,13 +28,28 @@ const STATE = sql`case
   when tasks.queued is not null or tasks.provider_wait is not null then 'waiting'
   else 'working' end`;
 
+/** The condition of the index `idx_tasks_unfinished`. It holds for each unfinished task, and for few others. */
+export const MAY_BE_UNFINISHED = sql<boolean>`(tasks.kind = 'brief' or tasks.brief is not null
+  or (tasks.kind <> 'other' and tasks.status not in ('completed', 'cancelled'))
+  or ((tasks.not_started is not null or tasks.stuck is not null)
+    and (tasks.issue_state = 'open' or tasks.status not in ('completed', 'cancelled'))))`;
+/** The condition of the index `idx_tasks_not_completed`. */
+const MAY_NOT_BE_DONE = sql<boolean>`(tasks.status <> 'completed' or tasks.kind = 'brief' or tasks.brief is not null)`;
+
+/** Most tasks are done. With these conditions, PostgreSQL finds the others without reading them. */
+const CANDIDATES: Readonly<Record<tasks.TaskState, RawBuilder<boolean>>> = {
+  working: MAY_BE_UNFINISHED,
+  in_review: MAY_BE_UNFINISHED,
+  needs_you: MAY_BE_UNFINISHED,
+  // The condition of the index `idx_tasks_not_ended`.
+  waiting: sql`tasks.status not in ('completed', 'cancelled')`,
+  failed: MAY_NOT_BE_DONE,
+  stopped: MAY_NOT_BE_DONE,
+  done: sql`true`,
+};
+
 export function hasState(state: tasks.TaskState): RawBuilder<boolean> {
-  // Most tasks are completed. This condition needs no join, so PostgreSQL skips them early.
-  const narrowed =
-    state === 'done'
-      ? sql`true`
-      : sql`(tasks.status <> 'completed' or tasks.kind = 'brief' or tasks.brief is not null)`;
-  return sql<boolean>`(${narrowed} and ${STATE} = ${state})`;
+  return sql<boolean>`(${CANDIDATES[state]} and ${STATE} = ${state})`;
 }
 
 export function matchesSearch(query: string): RawBuilder<boolean> {
@@ -47,12 +62,17 @@ function matches(term: SearchTerm): RawBuilder<unknown> {
     return contains(sql`concat_ws(' ', tasks.title, tasks.repository, ${people})`, term.text);
   if (term.kind !== 'number') return contains(sql`concat_ws(' ', '', ${people}, '')`, ` ${term.text} `);
   const { number, repository, text } = term;
-  const inTitle = text === undefined ? sql`false` : contains(sql`tasks.title`, text);
+  const hasNumber =
+    text === undefined
+      ? sql`tasks.id in (select id from tasks where number = ${number} union all
+          select task_id from task_attempts where pull_request = ${number})
+        and (tasks.number = ${number} or work.pull_request = ${number})`
+      : sql`tasks.number = ${number} or work.pull_request = ${number} or ${contains(sql`tasks.title`, text)}`;
   const isThere =
     repository === undefined
       ? sql`true`
       : sql`lower(${repository}) in (lower(tasks.repository), lower(split_part(tasks.repository, '/', 2)))`;
-  return sql`((tasks.number = ${number} or work.pull_request = ${number} or ${inTitle}) and ${isThere})`;
+  return sql`((${hasNumber}) and ${isThere})`;
 }
 
 /**

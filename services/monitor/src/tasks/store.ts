@@ -19,7 +19,7 @@ import {
 import { taskState } from './domain/task-state.ts';
 import { isWithoutLabel, type Task } from './domain/task.ts';
 import { insertTaskRows } from './insert-rows.ts';
-import { hasState, matchesSearch } from './search.ts';
+import { hasState, matchesSearch, MAY_BE_UNFINISHED } from './search.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -161,6 +161,7 @@ export class TaskStore {
     if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
     if (filter.state !== undefined) query = query.where(hasState(filter.state));
     if (filter.q !== undefined) query = query.where(matchesSearch(filter.q));
+    if (filter.unfinished === true) query = query.where(MAY_BE_UNFINISHED);
     if (filter.unfinished !== undefined) query = query.where(IS_UNFINISHED, '=', filter.unfinished);
     const { items, nextCursor } = await readPage(query, filter);
     return { items: items.map(fromRow), nextCursor };

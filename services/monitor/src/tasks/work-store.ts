@@ -297,8 +297,11 @@ export class WorkStore {
   ): Promise<readonly string[]> {
     if (numbers.length === 0) return [];
     const rows = await currentOf(db, repositoryId)
-      .where((where) =>
-        where.or([where('task_attempts.pull_request', 'in', numbers), where('tasks.number', 'in', numbers)]),
+      // An `or` over both tables would read all tasks of the repository.
+      .where(
+        sql<boolean>`(task_attempts.task_id, task_attempts.attempt) in (
+          select id, attempt from tasks where repository_id = ${repositoryId} and number = any(${[...numbers]}::int[])
+          union select task_id, attempt from task_attempts where pull_request = any(${[...numbers]}::int[]))`,
       )
       .set({ due_at: new Date(now) })
       .returning('task_attempts.task_id')
@@ -310,7 +313,7 @@ export class WorkStore {
   async pullRequestsDue(db: Connection, repositoryId: string, base: string, now: Instant): Promise<void> {
     await currentOf(db, repositoryId)
       .where('task_attempts.base_branch', '=', base)
-      .where('task_attempts.pull_request_state', '=', 'open')
+      .where('task_attempts.pull_request_state', '=', sql.lit('open'))
       .where('task_attempts.failures', '=', 0)
       .set({ due_at: new Date(now) })
       .execute();

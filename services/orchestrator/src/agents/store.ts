@@ -163,7 +163,7 @@ export class AgentStore {
       set last_seen = least(last_seen, ${at}), updated_at = least(updated_at, ${at}),
         last_claim = case when (last_claim ->> 'at')::timestamptz > ${at}
           then jsonb_set(last_claim, '{at}', to_jsonb(${toText(now)}::text)) else last_claim end
-      where last_seen > ${latest} or updated_at > ${latest}
+      where (removed_at is null and last_seen > ${latest}) or updated_at > ${latest}
     `.execute(this.#db);
   }
 

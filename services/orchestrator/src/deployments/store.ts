@@ -147,8 +147,8 @@ function selectPoolAgents(db: Kysely<Database>) {
     .selectFrom('deployments')
     .leftJoin('agents', 'agents.deployment_id', 'deployments.id')
     .select(['deployments.id', 'deployments.role', 'deployments.status', 'retry_at', 'activity'])
-    .where('owner_kind', '=', 'pool')
-    .where('desired', '=', 'present')
+    .where('owner_kind', '=', sql.lit('pool'))
+    .where('desired', '=', sql.lit('present'))
     .orderBy('deployments.id');
 }
 

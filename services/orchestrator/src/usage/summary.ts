@@ -10,6 +10,7 @@ import { visibleBudgets } from './visible-budgets.ts';
 type Filter = RequestOf<typeof usage.usageSummary>;
 type Summary = ReplyOf<typeof usage.usageSummary>;
 
+const DAY_MS = 24 * 3_600_000;
 const DAY = sql<string>`to_char(reserved_at at time zone 'UTC', 'YYYY-MM-DD')`;
 
 const ENDPOINT = sql<string>`coalesce(endpoint, provider)`;
@@ -41,7 +42,7 @@ export async function readSummary(
     // The calls of a council under an earlier release name no brief.
     .$if(briefId !== undefined, (query) => query.where(sql<boolean>`${briefId} in (brief_id, task_id)`))
     .$if(repository !== undefined, (query) => query.where('repository', '=', repository ?? ''))
-    .$if(day !== undefined, (query) => query.where(DAY, '=', day ?? ''))
+    .$if(day !== undefined, (query) => query.where(isOnDay(day ?? '')))
     .select([
       sql<string>`count(*)`.as('calls'),
       sql<string>`coalesce(sum(cost), 0)`.as('cost'),
@@ -83,6 +84,13 @@ export async function readSummary(
     })),
     ...budgets,
   };
+}
+
+/** A range, so that the index serves it. */
+function isOnDay(day: string): RawBuilder<boolean> {
+  const start = Date.parse(day);
+  if (Number.isNaN(start)) return sql`false`;
+  return sql`(reserved_at >= ${new Date(start)} and reserved_at < ${new Date(start + DAY_MS)} and ${DAY} = ${day})`;
 }
 
 type Row = Readonly<

@@ -2,8 +2,11 @@
 import { type DB } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull } from 'kysely';
+import { type Kysely, type NotNull, sql } from 'kysely';
 import { type AttemptKey } from '../../tasks/work-store.ts';
+
+/** The condition of the index `idx_task_attempts_open`. */
+const IS_OPEN = sql<boolean>`pull_request_state in ('draft', 'open')`;
 
 export interface WatchedBase {
   readonly repositoryId: string;
@@ -54,7 +57,7 @@ export async function listWatchedBases(db: Kysely<DB>): Promise<WatchedBase[]> {
     .select(['repository.id', 'repository.gitea_id', 'work.base_branch'])
     .distinct()
     .where('work.due_at', 'is not', null)
-    .where('work.pull_request_state', 'in', ['draft', 'open'])
+    .where(IS_OPEN)
     .where('work.seen_base', 'is not', null)
     .where('repository.removed_at', 'is', null)
     .$narrowType<{ base_branch: NotNull }>()
@@ -80,7 +83,7 @@ export async function baseMoved(
     .whereRef('tasks.attempt', '=', 'task_attempts.attempt')
     .where('tasks.repository_id', '=', repositoryId)
     .where('task_attempts.base_branch', '=', branch)
-    .where('task_attempts.pull_request_state', 'in', ['draft', 'open'])
+    .where(IS_OPEN)
     .where('task_attempts.seen_base', '<>', tip)
     .set({ due_at: new Date(now) })
     .executeTakeFirstOrThrow();
