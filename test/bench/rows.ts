@@ -20,6 +20,7 @@ import { taskToTeam, webhookToCouncil } from './intake/council-row.ts';
 import { initialScan } from './intake/first-scan-row.ts';
 import { inboxThroughput } from './intake/inbox-row.ts';
 import { type Row } from './row.ts';
+import { tenTimesTheSize } from './size/size-row.ts';
 import { largeRepository } from './tasks/large-repository-row.ts';
 import { processorTime } from './tasks/processor-time-row.ts';
 import { projectGraph } from './tasks/project-row.ts';
@@ -46,6 +47,7 @@ export const ROWS: readonly Row[] = [
   pageLoad,
 
   // A large installation
+  tenTimesTheSize,
 
   // Start and idle
   coldStart,
@@ -76,7 +78,7 @@ export const ROWS: readonly Row[] = [
 export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
-  [coldStart, labelToPullRequest, largeRepository, processorTime, idleCost],
+  [coldStart, labelToPullRequest, largeRepository, tenTimesTheSize, processorTime, idleCost],
   [projectGraph, inboxThroughput, install],
   [soak],
   // These share no system, but each process needs seconds to load the rows.

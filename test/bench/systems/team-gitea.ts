@@ -6,6 +6,7 @@ import { GiteaPerson } from '@whoosh/testkit';
 export interface TeamGitea extends AsyncDisposable {
   readonly url: string;
   readonly pid: number;
+  readonly repositoriesDirectory: string;
   readonly botToken: string;
   readonly developerToken: string;
 }
@@ -33,6 +34,7 @@ export async function startTeamGitea(): Promise<TeamGitea> {
   return {
     url,
     pid: server.process.pid,
+    repositoriesDirectory: server.repositoriesDirectory,
     botToken,
     developerToken,
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

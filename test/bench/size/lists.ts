@@ -1,0 +1,39 @@
+/** The lists of the REST API that the page and the client read. None may read more rows when more work is finished. */
+export function listPaths({
+  repositoryId,
+  taskId,
+  teamId,
+}: Readonly<Record<'repositoryId' | 'taskId' | 'teamId', string>>): string[] {
+  return [
+    'tasks',
+    'tasks?unfinished=true',
+    'tasks?state=working',
+    'tasks?state=in_review',
+    'tasks?state=needs_you',
+    'tasks?state=waiting',
+    'tasks?state=failed',
+    'tasks?state=done',
+    'tasks?status=open',
+    'tasks?kind=brief',
+    'tasks?number=7',
+    'tasks?q=%237',
+    `tasks?repository_id=${repositoryId}`,
+    'teams',
+    'teams?status=working',
+    `teams?task_id=${taskId}`,
+    'councils',
+    'briefs',
+    'deployments',
+    'deployments?status=healthy',
+    `deployments?owner_id=${teamId}`,
+    'agents',
+    'agents?status=online',
+    'assignments',
+    'repositories',
+    `usage?task_id=${taskId}`,
+  ].map((path) => `/api/v1/${path}`);
+}
+
+/** Selects the ids for {@link listPaths}. */
+export const LISTED_IDS = `
+  select repository_id as "repositoryId", id as "taskId", assigned_team_id as "teamId" from tasks order by id limit 1`;
