@@ -98,11 +98,13 @@ export function openDatabase(
 /**
  * Sets the server's time limits after connecting. PgBouncer rejects them as start parameters. Behind a pooler they are not set at all,
  * because its connections belong to other clients too. The process id that a pooler reports is not the server's. Returns whether they are set.
+ * It also turns JIT off, because compiling a query over a large table takes longer than running it.
  */
 async function limitServerTime(client: pg.ClientBase): Promise<boolean> {
   const { processID } = client as { processID?: number };
   const { rows } = await client.query(
-    `select set_config('statement_timeout', $2, false), set_config('idle_in_transaction_session_timeout', $3, false)
+    `select set_config('statement_timeout', $2, false), set_config('idle_in_transaction_session_timeout', $3, false),
+       set_config('jit', 'off', false)
      where pg_backend_pid() = $1`,
     [processID, String(STATEMENT_TIMEOUT_MS), String(IDLE_IN_TRANSACTION_TIMEOUT_MS)],
   );

@@ -18,10 +18,10 @@ export interface IssueReading {
  */
 export async function* listIssues(
   { forge, eagerFilter }: { forge: Forge; eagerFilter: boolean },
-  { giteaId, chorusLabelsOnly }: Repository,
+  repository: Repository,
 ): AsyncGenerator<IssuePage> {
-  const remote = forge.repository(giteaId);
-  if (!eagerFilter || !chorusLabelsOnly) {
+  const remote = forge.repository(repository.giteaId);
+  if (listsAllIssues(eagerFilter, repository)) {
     yield* remote.issues.list();
     return;
   }
@@ -36,6 +36,10 @@ export async function* listIssues(
   const shared = await remote.labels.listInherited();
   const names = new Set([...labels, ...shared].map(({ name }) => name).filter(isChorusLabel));
   for (const label of names) yield* remote.issues.list({ label });
+}
+
+export function listsAllIssues(eagerFilter: boolean, { chorusLabelsOnly }: Repository): boolean {
+  return !eagerFilter || !chorusLabelsOnly;
 }
 
 export function toReading(issue: Issue, repository: Parameters<typeof toContent>[1]): IssueReading {

@@ -12,7 +12,7 @@ import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
-import { listIssues, toReadTexts } from './issue-content.ts';
+import { listIssues, listsAllIssues, toReadTexts } from './issue-content.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { readAhead } from './read-ahead.ts';
@@ -158,14 +158,16 @@ async function readIssues(
 }
 
 /**
- * Reads the texts of all open issues once, because the scan may have read only those with a label. A person without write access may have
+ * Reads the texts of all open issues once, when the scan has read only those with a label. A person without write access may have
  * written them, and a label counts only for a text from before it.
  */
 async function rememberTexts(
-  { db, forge, issueTexts, clock, stopping }: ScanDeps,
-  { id, giteaId }: Repository,
+  { db, forge, issueTexts, clock, stopping, eagerFilter }: ScanDeps,
+  repository: Repository,
 ): Promise<void> {
+  const { id, giteaId } = repository;
   if (await issueTexts.isComplete(db, id)) return;
+  if (listsAllIssues(eagerFilter, repository)) return issueTexts.completed(db, id, clock.now());
   for await (const { issues } of forge.repository(giteaId).issues.list({ onlyOpen: true })) {
     stopping.throwIfAborted();
     await issueTexts.save(db, id, toReadTexts(issues));
