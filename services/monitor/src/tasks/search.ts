@@ -49,7 +49,8 @@ const CANDIDATES: Readonly<Record<tasks.TaskState, RawBuilder<boolean>>> = {
 };
 
 export function hasState(state: tasks.TaskState): RawBuilder<boolean> {
-  return sql<boolean>`(${CANDIDATES[state]} and ${STATE} = ${state})`;
+  // PostgreSQL expects few matches of a bare `=`. It would then sort all tasks instead of stopping after one page.
+  return sql<boolean>`(${CANDIDATES[state]} and coalesce(${STATE} = ${state}, false))`;
 }
 
 export function matchesSearch(query: string): RawBuilder<boolean> {
