@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { GiteaPerson, until } from '@whoosh/testkit';
 import { STANDARD_LABELS } from '../../../services/monitor/src/repositories/domain/labels.ts';
 import { type WhooshClients } from '../../main-workflow/running-whoosh.ts';
+import { scaled } from '../row.ts';
 import { type TeamGitea } from '../systems/team-gitea.ts';
 import {
   BRANCH,
@@ -17,7 +18,7 @@ import {
 const OWNER = 'acme';
 const TEMPLATE = 'template';
 const AT_ONCE = 3;
-const WAIT = { timeoutMs: 600_000, everyMs: 500 };
+const WAIT = { timeoutMs: scaled(400_000, 45_000), everyMs: 500 };
 
 export interface Size {
   readonly repositories: number;

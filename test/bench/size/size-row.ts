@@ -104,7 +104,7 @@ async function openPage({ file }: StartedCommand): Promise<number> {
 
 /** Each agent writes a file and changes nothing, so it leaves no further pull request. */
 function startAgents({ directory, gitea, database }: StartedCommand): Promise<number> {
-  const wait = { timeoutMs: 120_000, everyMs: 100 };
+  const wait = { timeoutMs: 45_000, everyMs: 100 };
   return medianOf(SAMPLES.label, async () => {
     const started = join(directory, `started-${performance.now()}`);
     const body = `\`\`\`sh\ntouch '${started}'\n\`\`\``;
