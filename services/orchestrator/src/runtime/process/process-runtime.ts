@@ -35,6 +35,8 @@ const VISIBLE_WITHIN_MS = 2_000;
 const UNRESPONSIVE_MAX_MS = 30_000;
 /** An agent ends its child processes within 3 s. */
 const STOP_WITHIN_MS = 6_000;
+/** Node reports the end of an own child. So its answer counts for this long, also while other agents cause many passes. */
+const ANSWER_VALID_MS = 2_000;
 const EXIT_REPORTED_MS = 500;
 const POLL_INTERVAL_MS = 50;
 const CLEAN_INTERVAL_MS = 60_000;
@@ -55,6 +57,7 @@ export class ProcessRuntime implements AgentRuntime {
   /** Agents whose lease is written and whose process does not run yet. */
   readonly #starting = new Set<string>();
   readonly #unresponsiveSince = new Map<string, number>();
+  readonly #answeredAtMs = new WeakMap<ChildProcess, number>();
   readonly #changes = new EventEmitter();
   #cleanedAtMs = performance.now();
 
@@ -204,8 +207,11 @@ export class ProcessRuntime implements AgentRuntime {
       const isLate = Date.now() - Date.parse(file.started_at) > START_WITHIN_MS;
       return isLate ? ended('it did not start') : { state: 'starting' };
     }
+    const answeredAtMs = (child && this.#answeredAtMs.get(child)) ?? -Infinity;
+    if (performance.now() - answeredAtMs < ANSWER_VALID_MS) return { state: 'running' };
     const { result } = await probeAgent(file.admin_url, file.nonce);
     if (result !== 'timeout') this.#unresponsiveSince.delete(ref);
+    if (result === 'agent' && child !== undefined) this.#answeredAtMs.set(child, performance.now());
     if (result === 'agent') return { state: 'running' };
     if (result === 'gone') {
       // Node reports the end of a process a moment after its port has closed, and then with the reason.
