@@ -84,6 +84,16 @@ export class UnitOfWork {
     const before = await type.lock(this.trx, key);
     const input = before && decide(before);
     if (before === undefined || input === undefined) return before;
+    return await this.apply(type, before, input, actor);
+  }
+
+  /** Gives a further input to an entity without reading it again. `before` is what its last change in this transaction has returned. */
+  async apply<S extends Entity, Input, Key>(
+    type: EntityType<S, Input, Key>,
+    before: S,
+    input: Input,
+    actor: Actor,
+  ): Promise<S> {
     const result = type.step(before, input);
     if ('rejected' in result) throw result.rejected;
     if (result.state !== before) await type.update(this.trx, before, result.state);

@@ -33,6 +33,9 @@ const POLL_MS = 30_000;
 const MARK_AFTER_MS = 100;
 /** The stream must store this many events within the timeout of one. */
 const IN_FLIGHT_MAX = 25;
+/** After this many rows at once, the relay lets the next ones collect. Every consumer then gets them in fewer packets. */
+const BURST_ROWS = 8;
+const BURST_PAUSE_MS = 30;
 const RETRY = { baseMs: 100, maxMs: 5_000 };
 
 interface Row {
@@ -86,8 +89,7 @@ export class OutboxRelay {
     for (let failures = 0; !signal.aborted;) {
       try {
         if (!(await this.#holds(lock))) await pause(LOCK_EVERY_MS, signal);
-        else if (!(await this.#publishBatch()))
-          await this.#wakeSignal.sleep(this.#unmarked.length > 0 ? MARK_AFTER_MS : POLL_MS, signal);
+        else if (!(await this.#publishBatch())) await this.#rest(signal);
         failures = 0;
       } catch (error) {
         failures += 1;
@@ -100,6 +102,12 @@ export class OutboxRelay {
     // Rows that stay unmarked are published again, and the stream ignores them.
     if (this.#unmarked.length > 0) await this.#markAndRead(0).catch(() => undefined);
     await Promise.all(others);
+  }
+
+  async #rest(signal: AbortSignal): Promise<void> {
+    const published = this.#unmarked.length;
+    if (published >= BURST_ROWS) await pause(BURST_PAUSE_MS, signal);
+    await this.#wakeSignal.sleep(published > 0 ? MARK_AFTER_MS : POLL_MS, signal);
   }
 
   async #holds(lock: AdvisoryLock): Promise<boolean> {

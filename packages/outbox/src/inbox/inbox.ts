@@ -10,6 +10,7 @@ import {
 } from '@whoosh/contracts';
 import { type DB, untilAvailable } from '@whoosh/db';
 import { isDependencyUnavailable } from '@whoosh/failures';
+import { pause } from '@whoosh/lifecycle';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
 import { type OutboxService } from '../tables.ts';
@@ -66,6 +67,8 @@ const CONCURRENCY_DEFAULT = 8;
 const RENEW_EVERY_MS = 1_500;
 /** Finds the entities of a crashed replica, and those whose wake-up was lost. */
 const LOOK_EVERY_MS = 5_000;
+/** Between two looks, so that an idle service needs only one connection. */
+const RECONCILE_OFFSET_MS = 2_500;
 const RECONCILE_EVERY_MS = 15_000;
 const EXPIRE_EVERY_MS = 600_000;
 const DEGRADED_AFTER_MS = 60_000;
@@ -105,7 +108,10 @@ export class Inbox implements AsyncDisposable {
     this.#timers = [
       this.#every(RENEW_EVERY_MS, 'inbox leases not renewed', () => this.#renewLeases()),
       this.#every(LOOK_EVERY_MS, 'inbox not checked', () => this.#look()),
-      this.#every(RECONCILE_EVERY_MS, 'inbox not reconciled', () => this.reconcile()),
+      this.#every(RECONCILE_EVERY_MS, 'inbox not reconciled', async () => {
+        await pause(RECONCILE_OFFSET_MS, this.#stop.signal);
+        if (!this.#stop.signal.aborted) await this.reconcile();
+      }),
       this.#every(EXPIRE_EVERY_MS, 'deferred messages not expired', () => this.expireDeferred()),
     ];
     void this.#watchConnection();
@@ -155,8 +161,8 @@ export class Inbox implements AsyncDisposable {
   /** For the health report of the service. Never rejects: without a database, all consumers are paused. */
   async health(): Promise<InboxHealth> {
     const paused = [...this.#consumers].flatMap(([consumer, { workers }]) => {
-      const { pause } = workers;
-      return pause === undefined ? [] : [{ consumer, ...pause, since: pause.since.toISOString() }];
+      const { pause: state } = workers;
+      return state === undefined ? [] : [{ consumer, ...state, since: state.since.toISOString() }];
     });
     const full = [...this.#consumers].flatMap(([consumer, { reader }]) => (reader.isFull ? [consumer] : []));
     try {

@@ -3,6 +3,7 @@ import { type EntityWriter } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type CouncilSettings } from '../config.ts';
+import { type Council } from '../domain/council.ts';
 import { type CouncilInput } from '../domain/input.ts';
 import { type CouncilType } from '../entities.ts';
 import { type CouncilQueries } from '../store/queries.ts';
@@ -95,9 +96,13 @@ async function applyAll(
   const sorted = changes.toSorted((a, b) => (a.councilId < b.councilId ? -1 : 1));
   await writer.transaction(
     async (unit) => {
+      let last: Council | undefined;
       for (const { councilId, input } of sorted) {
         const actor = { by: input.by, causationId: message.eventId };
-        await unit.change(councilType, councilId, () => input, actor);
+        last =
+          last?.id === councilId
+            ? await unit.apply(councilType, last, input, actor)
+            : await unit.change(councilType, councilId, () => input, actor);
       }
     },
     { message },

@@ -1,7 +1,7 @@
 import { CallError } from '@whoosh/contracts';
 import { type DB, readSnapshot } from '@whoosh/db';
 import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
-import { type Kysely, type Transaction } from 'kysely';
+import { type Kysely, sql, type Transaction } from 'kysely';
 import {
   type Answer,
   type ArtifactKind,
@@ -137,42 +137,65 @@ export class CouncilStore {
   }
 }
 
+/** A young council has no rows in most tables, and each query costs more than this test. */
+const FILLED_TABLES = sql<(string | null)[]>`array[
+  (select 'artifacts' from council_artifacts where council_id = councils.id limit 1),
+  (select 'answers' from council_answers where council_id = councils.id limit 1),
+  (select 'rounds' from council_rounds where council_id = councils.id limit 1)
+]`.as('filled');
+
 async function readRows(db: Kysely<DB>, ids: readonly string[]) {
+  const councils = await db
+    .selectFrom('councils')
+    .selectAll()
+    .select(FILLED_TABLES)
+    .where('id', 'in', ids)
+    .execute();
+  const has = (table: string) => councils.some(({ filled }) => filled.includes(table));
   return {
-    councils: await db.selectFrom('councils').selectAll().where('id', 'in', ids).execute(),
+    councils,
     seats: await db
       .selectFrom('council_agents')
       .selectAll()
       .where('council_id', 'in', ids)
       .orderBy('position')
       .execute(),
-    artifacts: await db
-      .selectFrom('council_artifacts')
-      .select(['council_id', ...ARTIFACT_COLUMNS])
-      .where('council_id', 'in', ids)
-      .orderBy('created_at')
-      .orderBy('id')
-      .execute(),
-    votes: await db
-      .selectFrom('council_votes')
-      .selectAll()
-      .where('council_id', 'in', ids)
-      .orderBy('cast_at')
-      .orderBy('id')
-      .execute(),
-    answers: await db
-      .selectFrom('council_answers')
-      .selectAll()
-      .where('council_id', 'in', ids)
-      .orderBy('answered_at')
-      .orderBy('id')
-      .execute(),
-    rounds: await db
-      .selectFrom('council_rounds')
-      .selectAll()
-      .where('council_id', 'in', ids)
-      .orderBy('number')
-      .execute(),
+    artifacts: !has('artifacts')
+      ? []
+      : await db
+          .selectFrom('council_artifacts')
+          .select(['council_id', ...ARTIFACT_COLUMNS])
+          .where('council_id', 'in', ids)
+          .orderBy('created_at')
+          .orderBy('id')
+          .execute(),
+    // Each vote is for an artifact.
+    votes: !has('artifacts')
+      ? []
+      : await db
+          .selectFrom('council_votes')
+          .selectAll()
+          .where('council_id', 'in', ids)
+          .orderBy('cast_at')
+          .orderBy('id')
+          .execute(),
+    answers: !has('answers')
+      ? []
+      : await db
+          .selectFrom('council_answers')
+          .selectAll()
+          .where('council_id', 'in', ids)
+          .orderBy('answered_at')
+          .orderBy('id')
+          .execute(),
+    rounds: !has('rounds')
+      ? []
+      : await db
+          .selectFrom('council_rounds')
+          .selectAll()
+          .where('council_id', 'in', ids)
+          .orderBy('number')
+          .execute(),
   };
 }
 

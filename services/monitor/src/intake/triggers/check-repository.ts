@@ -79,6 +79,8 @@ export function prefetch(
 ): void {
   void Promise.allSettled([
     baseBranch !== null && read.base(baseBranch),
+    // One request has the rules of all branches.
+    baseBranch !== null && read.remote.branches.findBlockingRule(baseBranch),
     kind === 'work' && read.openPulls(),
   ]);
 }
