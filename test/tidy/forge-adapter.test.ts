@@ -11,7 +11,7 @@ const TEST = /(^|\/)test\/|\.test\.ts$/;
 
 function isViolation(file: string, text: string): boolean {
   if (TEST.test(file) || /^packages\/forge\/src\/(gitea|memory)\//.test(file)) return false;
-  if (/['"]@whoosh\/forge\/memory['"]/.test(text)) return true;
+  if (/['"](@whoosh\/forge\/memory|@octokit\/[^'"]+)['"]/.test(text)) return true;
   if (file.startsWith('packages/forge/')) return /['"]\.\/(gitea|memory)\//.test(text);
   return /['"]@whoosh\/forge\/gitea['"]/.test(text) && !WIRING.test(file);
 }
@@ -26,6 +26,7 @@ test.each([
   ['services/monitor/src/tasks/cancel.ts', '@whoosh/forge/gitea', true],
   ['services/monitor/src/gateway.ts', '@whoosh/forge/gitea', true],
   ['services/monitor/src/main.ts', '@whoosh/forge/memory', true],
+  ['services/monitor/src/main.ts', '@octokit/core', true],
   ['packages/forge/src/index.ts', './gitea/index.ts', true],
   ['services/monitor/src/monitor.ts', '@whoosh/forge/gitea', false],
   ['services/monitor/src/connection/wiring.ts', '@whoosh/forge/gitea', false],

@@ -28,8 +28,7 @@ export function networkProblem(error: unknown, baseUrl: string): NetworkProblem 
       isRetryable: false,
     };
   }
-  // `node:https` names the reason only in the message.
-  if (/wrong.version.number|packet.length.too.long/i.test(`${code} ${message}`)) {
+  if (code === 'ERR_SSL_WRONG_VERSION_NUMBER' || code === 'ERR_SSL_PACKET_LENGTH_TOO_LONG') {
     return {
       reason: `${baseUrl} does not use https. Set WHOOSH_GITEA_BASE_URL to an http:// address.`,
       isRetryable: false,
@@ -38,7 +37,7 @@ export function networkProblem(error: unknown, baseUrl: string): NetworkProblem 
   return { reason: code === '' ? message : `${code} at ${baseUrl}`, isRetryable: true };
 }
 
-/** `fetch` wraps the error that names the cause. */
+/** `fetch` and Octokit wrap the error that names the cause. */
 function innermost(error: unknown): { code: string; message: string } {
   let found = { code: '', message: 'no response' };
   for (let current = error; current instanceof Error; current = current.cause) {

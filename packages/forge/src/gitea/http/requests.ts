@@ -1,16 +1,18 @@
 /**
- * HTTP requests to Gitea. Repeats after 429, 5xx and network errors, but a POST only after a 429: without a response, Gitea may have
- * created the object.
+ * HTTP requests to Gitea. Uses `@octokit/core` with our own retries: its plugins repeat 404s and POSTs, ignore Retry-After and follow
+ * links that Gitea builds from another address. Repeats after 429, 5xx and network errors, but a POST only after a 429: without a
+ * response, Gitea may have created the object.
  */
+import { Octokit } from '@octokit/core';
 import { setTimeout as delay } from 'node:timers/promises';
 import { assertNoTransaction, Semaphore } from '@whoosh/lifecycle';
-import { type Instant } from '@whoosh/stdx';
+import { cleanText, type Instant } from '@whoosh/stdx';
 import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/telemetry';
 import { ForgeError } from '../../errors.ts';
 import { type Connection } from '../../forge.ts';
 import { giteaAddress } from '../domain/address.ts';
 import { giteaError } from './errors.ts';
-import { type BodyReader, exchange, type HttpResponse } from './exchange.ts';
+import { type BodyReader, limitedFetch } from './limited-fetch.ts';
 import { networkProblem } from './network-problem.ts';
 import { redirectedPath } from './redirect.ts';
 import { ServerState } from './server-state.ts';
@@ -52,14 +54,13 @@ interface SingleRequest {
   readonly method: string;
   readonly path: string;
   readonly body: unknown;
-  readonly signals: readonly AbortSignal[];
+  readonly stop: AbortSignal;
   readonly timeoutMs: number;
   readonly bytesMax: number;
   readonly read: BodyReader | undefined;
 }
 
-/** Opening a pull request takes Gitea up to seconds. Four of them at once must leave room for other requests. */
-const CONCURRENT_REQUESTS_MAX = 8;
+const CONCURRENT_REQUESTS_MAX = 4;
 const REQUEST_TIMEOUT_MS = 15_000;
 /** Longest pause between two attempts, also when Retry-After asks for more. */
 const PAUSE_MS_MAX = 30_000;
@@ -72,22 +73,8 @@ const COMMON_PATHS: ReadonlySet<string> = new Set(['/version', '/user']);
 const NOT_CONNECTED =
   'WHOOSH has no connection. An administrator can connect Gitea on the page, under System → Settings, or with `whoosh gitea connect`';
 
-/** A response with a status of 400 or more. */
-class Rejection extends Error {
-  override readonly name = 'Rejection';
-  readonly #response: HttpResponse;
-
-  constructor(response: HttpResponse) {
-    super(`status ${response.status}`);
-    this.#response = response;
-  }
-
-  get response(): HttpResponse {
-    return this.#response;
-  }
-}
-
 export class GiteaRequests {
+  readonly #octokit: Octokit;
   readonly #options: GiteaOptions;
   readonly #semaphore = new Semaphore(CONCURRENT_REQUESTS_MAX);
   readonly #state = new ServerState();
@@ -95,6 +82,8 @@ export class GiteaRequests {
 
   constructor(options: GiteaOptions) {
     this.#options = options;
+    const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
+    this.#octokit = new Octokit({ log });
   }
 
   get connection(): Connection | undefined {
@@ -143,14 +132,13 @@ export class GiteaRequests {
       signal,
       bytesMax = RESPONSE_BYTES_MAX,
     } = limits;
-    const signals = [signal, this.#options.stopping].filter((each) => each !== undefined);
-    const isStopped = (): boolean => signals.some(({ aborted }) => aborted);
+    const stop = AbortSignal.any([signal, this.#options.stopping].filter((each) => each !== undefined));
     const firstSentAt = performance.now();
     for (let attempt = 0; ; attempt++) {
       try {
         // Only while a request is under way: one that waits for its next attempt must not delay the others.
         const response = await this.#semaphore.run(() =>
-          this.#sendOnce({ method, path, body, signals, timeoutMs, bytesMax, read: limits.read }),
+          this.#sendOnce({ method, path, body, stop, timeoutMs, bytesMax, read: limits.read }),
         );
         const receivedAt = performance.now();
         this.#state.succeeded(receivedAt);
@@ -161,12 +149,11 @@ export class GiteaRequests {
         const { error, isRetryable } = this.#explain(cause, method, path);
         const status = error.details?.['status'];
         this.#options.requests?.inc({ status: typeof status === 'number' ? String(status) : 'network' });
-        if (!isStopped()) this.#state.failed(error, { now: performance.now(), firstSentAt, attempt });
+        if (!stop.aborted) this.#state.failed(error, { now: performance.now(), firstSentAt, attempt });
         // A POST that got 429 was certainly not carried out.
         const mayRepeat = isRetryable && (method !== 'POST' || error.kind === 'rate_limited');
-        if (!mayRepeat || attempt >= retriesMax || isStopped()) throw error;
+        if (!mayRepeat || attempt >= retriesMax || stop.aborted) throw error;
         const pauseMs = error.failure.retryAfterMs ?? this.#options.retryDelayMs * 2 ** attempt;
-        const stop = AbortSignal.any(signals);
         await delay(Math.min(pauseMs, PAUSE_MS_MAX), undefined, { signal: stop }).catch(() => undefined);
         if (stop.aborted) throw error;
       }
@@ -174,7 +161,7 @@ export class GiteaRequests {
   }
 
   async #sendOnce(request: SingleRequest, redirects = 0): Promise<GiteaResponse> {
-    const { method, path } = request;
+    const { method, path, body, stop, timeoutMs, bytesMax } = request;
     const { debugUrls, log } = this.#options;
     if (this.connection === undefined)
       throw giteaError({ method, path, status: undefined, reason: NOT_CONNECTED });
@@ -182,35 +169,50 @@ export class GiteaRequests {
     const baseUrl = giteaAddress(this.connection.baseUrl);
     if (debugUrls) log.info({ method, url: `${baseUrl}/api/v1${path}` }, 'gitea request');
     const startedAt = performance.now();
-    const { status, headers, data } = await exchange({
-      ...request,
-      url: `${baseUrl}/api/v1${path}`,
+    const timeout = AbortSignal.timeout(timeoutMs);
+    // Octokit would call a form JSON.
+    const form = body instanceof FormData ? new Response(body) : undefined;
+    const data = form === undefined ? body : await form.bytes();
+    // The token goes with each request and not into the client: a redirect to another host must not carry it.
+    const response = await this.#octokit.request(`${method} ${path}`, {
+      ...(data === undefined ? {} : { data }),
+      baseUrl: `${baseUrl}/api/v1`,
       headers: {
+        ...(form && Object.fromEntries(form.headers)),
         accept: 'application/json',
         authorization: `token ${token.reveal()}`,
-        'user-agent': 'whoosh',
       },
-      // A write that has begun is finished, so that its result is known.
-      signals: method === 'GET' ? request.signals : [],
+      request: {
+        redirect: 'manual',
+        // A write that has begun is finished, so that its result is known.
+        signal: method === 'GET' ? AbortSignal.any([stop, timeout]) : timeout,
+        parseSuccessResponseBody: true,
+        fetch: limitedFetch(bytesMax, request.read),
+      },
     });
-    if (status >= 400) throw new Rejection({ status, headers, data });
     this.#options.seconds?.observe((performance.now() - startedAt) / 1_000);
-    this.#options.requests?.inc({ status: String(status) });
-    if (status < 300) return { method, path, status, data, headers };
+    this.#options.requests?.inc({ status: String(response.status) });
+    const headers = response.headers as Record<string, string | undefined>;
+    if (response.status < 300 || response.status >= 400)
+      return { method, path, status: response.status, data: cleanText(response.data as unknown), headers };
     const target = redirectedPath(baseUrl, path, headers['location'] ?? '');
     if ('path' in target && redirects < REDIRECTS_MAX)
       return this.#sendOnce({ ...request, path: target.path }, redirects + 1);
     const reason = 'path' in target ? 'too many redirects' : target.reason;
-    throw giteaError({ method, path, status, reason });
+    throw giteaError({ method, path, status: response.status, reason });
   }
 
   #explain(cause: unknown, method: string, path: string): { error: ForgeError; isRetryable: boolean } {
     if (cause instanceof ForgeError) return { error: cause, isRetryable: false };
-    if (!(cause instanceof Rejection)) {
+    const { status, response } = cause as {
+      status?: number;
+      response?: { data?: unknown; headers?: Record<string, string | undefined> };
+    };
+    // Octokit reports a network error as status 500 without a response.
+    if (response === undefined) {
       const { reason, isRetryable } = networkProblem(cause, this.connection?.baseUrl ?? '');
       return { error: giteaError({ method, path, status: undefined, reason, cause }), isRetryable };
     }
-    const { status, headers, data } = cause.response;
     if (status === 404 && COMMON_PATHS.has(path)) {
       const reason = 'another server responded with 404. Check that Gitea runs, and its address';
       return {
@@ -218,15 +220,15 @@ export class GiteaRequests {
         isRetryable: false,
       };
     }
-    const message = (data as { message?: unknown } | null)?.message;
+    const message = (response.data as { message?: unknown } | undefined)?.message;
     const reason =
       typeof message === 'string' && message !== ''
-        ? message.slice(0, REASON_CHARACTERS_MAX)
+        ? cleanText(message).slice(0, REASON_CHARACTERS_MAX)
         : 'no reason given';
-    const retryAfter = Number(headers['retry-after'] ?? Number.NaN);
+    const retryAfter = Number(response.headers?.['retry-after'] ?? Number.NaN);
     const retryAfterMs = Number.isFinite(retryAfter) ? retryAfter * 1_000 : undefined;
     const error = giteaError({ method, path, status, reason, retryAfterMs, cause });
-    return { error, isRetryable: status === 429 || status >= 500 };
+    return { error, isRetryable: status === undefined || status === 429 || status >= 500 };
   }
 }
 
