@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { assert } from '@whoosh/stdx';
 import { browserPath, until } from '@whoosh/testkit';
 import { chromium } from 'playwright-core';
 import { addRepository, REPOSITORY } from '../../main-workflow/main-workflow.ts';
@@ -123,6 +124,7 @@ async function countIdleRequests({ file, database }: StartedCommand): Promise<nu
   const count = async (): Promise<number> => {
     const metrics = await (await fetch(`${file.admin['monitor']}/metrics`)).text();
     const counters = [...metrics.matchAll(/^whoosh_gitea_requests_total\{.*\} (\d+)/gm)];
+    assert(counters.length > 0, 'the monitor counts its requests');
     return counters.reduce((sum, [, value]) => sum + Number(value), 0);
   };
   // The repositories look as if they had been added at any time of the last hour, so that their sweeps are due one after another.
