@@ -1,3 +1,4 @@
+import { isDependencyUnavailable } from '@whoosh/failures';
 import { pause, type WakeSignal } from '@whoosh/lifecycle';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
@@ -47,11 +48,15 @@ export class WorkWatch {
   async look(): Promise<void> {
     const { db, clock, log } = this.#options;
     const jobs = [...this.#jobs];
+    if (jobs.length === 0) return;
     const conditions = jobs.map(([, hasWork]) => hasWork(clock.now()));
     const answers = await sql<{ work: boolean[] }>`select array[${sql.join(conditions)}]::boolean[] as work`
       .execute(db)
       .then(({ rows }) => rows[0]?.work)
-      .catch((cause: unknown) => void log.debug({ err: cause }, 'work of the jobs not read'));
+      .catch((cause: unknown) => {
+        // The jobs still work, so nothing else would show a condition that is invalid.
+        log[isDependencyUnavailable(cause) ? 'debug' : 'warn']({ err: cause }, 'work of the jobs not read');
+      });
     jobs.forEach(([job], index) => job.observe(answers?.[index] ?? true));
   }
 }

@@ -1,6 +1,8 @@
-import { type AdvisoryLock } from '@whoosh/db';
+import { type AdvisoryLock, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
+import { sql } from 'kysely';
 import { type Repository } from '../repositories/domain/repository.ts';
+import { hasScanCandidates } from '../repositories/store.ts';
 import { dueScan, type ScanOperation, sweepPauseMs } from './domain/scan-schedule.ts';
 import { scanRepository, type ScanDeps } from './scan-repository.ts';
 
@@ -33,6 +35,12 @@ export class Scanner {
     this.#options = options;
     this.#recoveredAt = options.clock.now();
   }
+
+  /** The job also runs during an outage of Gitea, so that it notices the end. */
+  readonly hasWork: HasWork = (now) => {
+    const { forge, fullRescan, sweepIntervalMs } = this.#options;
+    return sql`${fullRescan || forge.state !== 'ok'}::boolean or ${hasScanCandidates(now, sweepIntervalMs)}`;
+  };
 
   /** Starts the scans that are due and have a free place. Does not wait for their end. */
   async startDue(): Promise<void> {

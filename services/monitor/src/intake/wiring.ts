@@ -9,7 +9,7 @@ import { prepareRepository } from '../repositories/prepare-repository.ts';
 import { RepositoryStore } from '../repositories/store.ts';
 import { SyncLogStore } from '../repositories/sync-log-store.ts';
 import { SyncLog } from '../repositories/sync-log.ts';
-import { SCHEDULE_INTERVAL_MS, type Service } from '../shared/service.ts';
+import { type Service } from '../shared/service.ts';
 import { taskType } from '../tasks/entity.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { ChangeHints, type ChangeListener } from './change-hints.ts';
@@ -128,7 +128,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const scanNow = (): void => scanSignal.wake();
   const scanner = new Scanner({ ...settings, ...scanning, scanNow, lock: lockFor('monitor-scans') });
   onStop(() => scanner.ended());
-  every('scans', SCHEDULE_INTERVAL_MS, () => scanner.startDue(), scanSignal);
+  whileWork('scans', scanner.hasWork, () => scanner.startDue(), scanSignal);
 
   whileWork('trigger checks', hasDueTriggerChecks, () => retryTriggerChecks({ ...reading, triggerChecks }));
   const { branchPrefix, commenting: isCommenting } = settings;

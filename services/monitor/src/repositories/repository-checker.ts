@@ -1,11 +1,12 @@
-import { type DB, type AdvisoryLock } from '@whoosh/db';
+import { type DB, type AdvisoryLock, type HasWork } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, isForgeError, type Label } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
+import { type Kysely, sql } from 'kysely';
+import { SCHEDULE_INTERVAL_MS } from '../shared/service.ts';
 import { findObstacle } from './domain/obstacle.ts';
 import { hasSameNames, REPOSITORY_MISSING, type Repository, toGiteaRepository } from './domain/repository.ts';
 import { ensureWebhook, hasOutdatedSecret, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
 import { prepareLabels } from './prepare-repository.ts';
-import { type RepositoryStore } from './store.ts';
+import { hasRepositoryChanges, type RepositoryStore } from './store.ts';
 
 export interface RepositoryCheckerOptions extends WebhookDeps {
   readonly db: Kysely<DB>;
@@ -40,10 +41,19 @@ export class RepositoryChecker {
   readonly #inherited = new Map<string, { readonly at: number; readonly labels: readonly Label[] }>();
   /** The labels at the last check, by repository. Renaming a label does not change the `updated_at` of its issues. */
   readonly #labels = new Map<string, string>();
+  /** The readable repositories of the last tick. */
+  #ids: readonly string[] = [];
 
   constructor(options: RepositoryCheckerOptions) {
     this.#options = options;
   }
+
+  /** A check counts a little before it is due, so that the job is awake in time. */
+  readonly hasWork: HasWork = () => {
+    const dueBefore = performance.now() + SCHEDULE_INTERVAL_MS - this.#options.intervalMs;
+    const isDue = this.#ids.some((id) => (this.#checks.get(id)?.at ?? dueBefore) <= dueBefore);
+    return sql`${isDue}::boolean or ${hasRepositoryChanges(this.#ids.length)}`;
+  };
 
   async tick(): Promise<void> {
     const { lock, repositories, db, intervalMs, forge } = this.#options;
@@ -54,6 +64,7 @@ export class RepositoryChecker {
     const now = performance.now();
     const ageOf = (id: string): number => now - (this.#checks.get(id)?.at ?? -intervalMs);
     const ids = await repositories.readableIds(db);
+    this.#ids = ids;
     const due = ids.filter((id) => ageOf(id) >= intervalMs).toSorted((a, b) => ageOf(b) - ageOf(a));
     const checksPerWebhook = Math.min(Math.ceil(ids.length / WEBHOOKS_PER_INTERVAL), CHECKS_PER_WEBHOOK_MAX);
     for (const id of due.slice(0, CHECKS_PER_TICK)) {

@@ -1,4 +1,11 @@
-import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import {
+  type Insertable,
+  type Kysely,
+  type RawBuilder,
+  type Selectable,
+  sql,
+  type Transaction,
+} from 'kysely';
 import { CallError, type Page, type repositories } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/entities';
 import { type DB, isInRepositories, type Repositories } from '@whoosh/db';
@@ -7,6 +14,10 @@ import { isMonitored, type Repository, type Scan } from './domain/repository.ts'
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
+/** The rule of `isMonitored`. */
+const IS_MONITORED = sql<boolean>`removed_at is null and monitor_issues and sync_status <> 'disabled'`;
+const IS_REMOVED_WITH_WORK = sql<boolean>`removed_at is not null and (webhook_id is not null
+  or exists (select from tasks where tasks.repository_id = repositories.id and tasks.issue_state = 'open'))`;
 /** The rule of `isReadable`. */
 const IS_READABLE = sql<boolean>`sync_status in ('active', 'initial_scan')`;
 
@@ -80,10 +91,9 @@ export class RepositoryStore {
 
   /** The repositories that may need a scan now, but only the one whose sweep is most overdue. `dueScan` decides. */
   async scanCandidates(db: Connection, now: Instant, sweepIntervalMs: number): Promise<Repository[]> {
-    const isSwept = sql<boolean>`last_sweep_at > ${date(now - sweepIntervalMs)} and last_sweep_at <= ${date(now)}`;
     const overdue = selectMonitored(db)
       .select('id')
-      .where(sql<boolean>`${IS_READABLE} and (${isSwept}) is not true`)
+      .where(sql<boolean>`${IS_READABLE} and (${isSwept(now, sweepIntervalMs)}) is not true`)
       .orderBy(sql`last_sweep_at nulls first`)
       .limit(1);
     const rows = await selectMonitored(db)
@@ -99,19 +109,7 @@ export class RepositoryStore {
     const rows = await db
       .selectFrom('repositories')
       .selectAll()
-      .where('removed_at', 'is not', null)
-      .where((where) =>
-        where.or([
-          where('webhook_id', 'is not', null),
-          where.exists(
-            where
-              .selectFrom('tasks')
-              .select('tasks.id')
-              .whereRef('tasks.repository_id', '=', 'repositories.id')
-              .where('tasks.issue_state', '=', 'open'),
-          ),
-        ]),
-      )
+      .where(IS_REMOVED_WITH_WORK)
       .limit(limit)
       .execute();
     return rows.map(fromRow);
@@ -244,11 +242,24 @@ export class RepositoryStore {
   }
 }
 
-/** The rule of `isMonitored`. */
 function selectMonitored(db: Connection) {
-  return db
-    .selectFrom('repositories')
-    .where(sql<boolean>`removed_at is null and monitor_issues and sync_status <> 'disabled'`);
+  return db.selectFrom('repositories').where(IS_MONITORED);
+}
+
+function isSwept(now: Instant, sweepIntervalMs: number): RawBuilder<boolean> {
+  return sql`last_sweep_at > ${date(now - sweepIntervalMs)} and last_sweep_at <= ${date(now)}`;
+}
+
+/** Whether `scanCandidates` finds a repository. */
+export function hasScanCandidates(now: Instant, sweepIntervalMs: number): RawBuilder<boolean> {
+  return sql`exists (select from repositories where ${IS_MONITORED}
+    and (not ${IS_READABLE} or scan_requested_at is not null or (${isSwept(now, sweepIntervalMs)}) is not true))`;
+}
+
+/** Whether `removedWithWork` finds a repository, or `readableIds` has another length. */
+export function hasRepositoryChanges(readable: number): RawBuilder<boolean> {
+  return sql`exists (select from repositories where ${IS_REMOVED_WITH_WORK})
+    or (select count(*) from repositories where ${IS_MONITORED} and ${IS_READABLE}) <> ${readable}`;
 }
 
 const iso = (at: Instant | null) => (at === null ? null : new Date(at).toISOString());

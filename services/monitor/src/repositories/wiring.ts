@@ -31,7 +31,7 @@ const LOGS_KEPT_MS = 30 * 24 * 3_600_000;
 const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
 export function wireRepositories(service: Service, needs: Needs): void {
-  const { bus, db, writer, clock, newId, log, lockFor, every } = service;
+  const { bus, db, writer, clock, newId, log, lockFor, every, whileWork } = service;
   const { forge, scanNow, beginGestures, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
   const repositories = new RepositoryStore();
   const logs = new SyncLogStore();
@@ -53,7 +53,13 @@ export function wireRepositories(service: Service, needs: Needs): void {
   // The first scan creates the webhook too, so both jobs run in the same replica.
   const lock = lockFor('monitor-scans');
   const checker = new RepositoryChecker({ ...stored, forge, log, webhook, lock, intervalMs, endTasks });
-  every('repository checks', Math.min(SCHEDULE_INTERVAL_MS, intervalMs), () => checker.tick());
+  whileWork(
+    'repository checks',
+    checker.hasWork,
+    () => checker.tick(),
+    undefined,
+    Math.min(SCHEDULE_INTERVAL_MS, intervalMs),
+  );
   every('sync log', TRIM_INTERVAL_MS, () =>
     logs.trim(db, { before: clock.now() - LOGS_KEPT_MS, keptPerRepository: LOGS_KEPT_PER_REPOSITORY }),
   );
