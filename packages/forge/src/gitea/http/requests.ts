@@ -60,7 +60,8 @@ interface SingleRequest {
   readonly read: BodyReader | undefined;
 }
 
-const CONCURRENT_REQUESTS_MAX = 4;
+/** Opening a pull request takes Gitea up to seconds. Four of them at once must leave room for other requests. */
+const CONCURRENT_REQUESTS_MAX = 8;
 const REQUEST_TIMEOUT_MS = 15_000;
 /** Longest pause between two attempts, also when Retry-After asks for more. */
 const PAUSE_MS_MAX = 30_000;
