@@ -2,6 +2,8 @@ import { collectDefaultMetrics, Registry } from 'prom-client';
 
 /** Each sample of the event loop's delay wakes the process. The library's default takes 100 per second. */
 const DELAY_SAMPLED_EVERY_MS = 1_000;
+/** Without a sample, the minimum is larger than this, and the mean is no number. */
+const NO_SAMPLE_SECONDS = 1e9;
 const DELAY_STATISTIC = /^nodejs_eventloop_lag_(min|max|mean|p\d+)_seconds$/;
 
 /** Several services can share a process, and its collectors. */
@@ -25,7 +27,8 @@ function collectProcessMetrics(): Registry {
     const read = metric.get.bind(metric);
     metric.get = async () => {
       const { values, ...rest } = await read();
-      const delay = (seconds: number) => Math.max(0, seconds - DELAY_SAMPLED_EVERY_MS / 1_000) || 0;
+      const delay = (seconds: number) =>
+        seconds < NO_SAMPLE_SECONDS ? Math.max(0, seconds - DELAY_SAMPLED_EVERY_MS / 1_000) : 0;
       return { ...rest, values: values.map((sample) => ({ ...sample, value: delay(sample.value) })) };
     };
   }
