@@ -36,11 +36,6 @@ export function startUp(options: CommandOptions): Promise<StartedCommand> {
   return startCommand(repositoryRoot, [LAUNCHER, 'up', '--no-input', '--no-sign-in'], options);
 }
 
-/** `make run-dev` of this checkout. */
-export function startRunDev(options: CommandOptions): Promise<StartedCommand> {
-  return startCommand(repositoryRoot, [LAUNCHER, '--checkout', 'up'], options);
-}
-
 /** Runs Node with these arguments in an installed checkout, with the variables that its Makefile sets. */
 export async function startCommand(
   checkout: string,
