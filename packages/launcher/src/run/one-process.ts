@@ -25,8 +25,8 @@ export function inOneProcess(stages: readonly (readonly ProcessSpec[])[], direct
     name: plan.name,
     services: services.map(({ name }) => name),
     file: join(repositoryRoot, 'packages', 'launcher', 'src', 'run', 'services-main.ts'),
-    // By default, V8 keeps up to 100 MB for new objects.
-    nodeArgs: ['--max-semi-space-size=8'],
+    // V8 would keep up to 100 MB for new objects after work, and later so little that it collects each second.
+    nodeArgs: ['--min-semi-space-size=4', '--max-semi-space-size=8'],
     cwd: repositoryRoot,
     // Agents descend from this process, so its environment has only what the orchestrator may know.
     env: services.find(({ startsAgents }) => startsAgents)?.env ?? {},

@@ -1,5 +1,5 @@
 import { sql, type Kysely, type Transaction } from 'kysely';
-import { type DB } from '@whoosh/db';
+import { type DB, type HasWork } from '@whoosh/db';
 import { sha256Hex, type Instant } from '@whoosh/stdx';
 import { reconcileWaitMs, isRowDue } from '../shared/due-rows.ts';
 import { NO_LONGER_QUEUED } from './domain/seat-comment.ts';
@@ -196,3 +196,6 @@ export class CommentStore {
       .where('milestone', '=', comment.topic);
   }
 }
+
+export const hasUnpostedComments: HasWork = () =>
+  sql`exists (select from issue_comments where posted_sha256 is distinct from body_sha256)`;

@@ -7,6 +7,8 @@ import { TimeGaps } from '../time/time-gaps.ts';
 export interface OutageWatchOptions {
   readonly bus: Pick<Bus, 'connection' | 'isConnected'>;
   readonly clock: Clock;
+  /** Without agents, a gateway that has answered is not asked again. */
+  readonly hasAgents: () => boolean;
   /** The wall clock minus the monotonic clock. */
   readonly clockOffsetMs: () => number;
 }
@@ -40,7 +42,7 @@ export class OutageWatch {
 
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      this.#hasGateway = await this.#pingGateway();
+      if (!this.#hasGateway || this.#options.hasAgents()) this.#hasGateway = await this.#pingGateway();
       this.observe();
       await pause(PING_INTERVAL_MS, signal);
     }

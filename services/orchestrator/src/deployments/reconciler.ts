@@ -1,7 +1,7 @@
 import { profileAgentId } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
 import { councils } from '@whoosh/contracts';
-import { type WatchedJob, type WorkWatch } from '@whoosh/db';
+import { type WatchedJob } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs, type Clock } from '@whoosh/stdx';
@@ -25,7 +25,7 @@ import { type EntityTypes } from '../entities.ts';
 import { type ReconcilerMetrics } from './metrics.ts';
 import { type AgentRuntime, isTemporary } from '../runtime/agent-runtime.ts';
 import { type AgentStore } from '../agents/store.ts';
-import { type DeploymentStore, hasUnfinishedDeployments } from './store.ts';
+import { type DeploymentStore } from './store.ts';
 import { type OutageWatch } from './outage-watch.ts';
 import { findRepositoryImage } from './repository-image.ts';
 
@@ -46,7 +46,7 @@ export interface ReconcilerOptions extends Profiles {
   readonly metrics: ReconcilerMetrics;
   /** Whether this process holds the lock of the job. Asked before each step. */
   readonly hasLock: () => Promise<boolean>;
-  readonly workWatch: WorkWatch;
+  readonly watched: WatchedJob;
   readonly beatMs: () => number | undefined;
   readonly outages: Pick<OutageWatch, 'observe'>;
 }
@@ -71,14 +71,12 @@ export class Reconciler {
   readonly #busy = new Map<string, Promise<void>>();
   /** Failed steps of a deployment since the last successful one. */
   readonly #failures = new Map<string, number>();
-  readonly #watched: WatchedJob;
   #isStarting = false;
   /** Of the last pass, if it failed. */
   #loggedFailure: string | undefined;
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    this.#watched = options.workWatch.add(hasUnfinishedDeployments);
     this.#agentsMax = new Map([...options.profiles].map(([id, profile]) => [id, profile.agents_max]));
   }
 
@@ -337,7 +335,11 @@ export class Reconciler {
     if (failedPasses === 0) {
       // While an agent starts, more often: its first claim counts only after the agent was seen running.
       const { startingPollMs } = this.#options.runtime;
-      await this.#watched.sleep(this.#wakeSignal, this.#isStarting ? startingPollMs : RESYNC_MS, signal);
+      await this.#options.watched.sleep(
+        this.#wakeSignal,
+        this.#isStarting ? startingPollMs : RESYNC_MS,
+        signal,
+      );
       return;
     }
     const ms = backoffMs(FAILURE_BACKOFF, failedPasses, Math.random());

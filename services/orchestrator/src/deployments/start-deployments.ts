@@ -1,6 +1,7 @@
 import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
 import { deployments } from '@whoosh/contracts';
+import { type WorkWatch } from '@whoosh/db';
 import { supervise } from '@whoosh/lifecycle';
 import { type Registry } from '@whoosh/telemetry';
 import { type AgentRuntime } from '../runtime/agent-runtime.ts';
@@ -9,15 +10,17 @@ import { listDeployments } from './list-deployments.ts';
 import { ReconcilerMetrics } from './metrics.ts';
 import { OutageWatch } from './outage-watch.ts';
 import { Reconciler, type ReconcilerOptions } from './reconciler.ts';
+import { hasUnfinishedDeployments } from './store.ts';
 
 export interface DeploymentsOptions extends Omit<
   ReconcilerOptions,
-  'runtime' | 'profiles' | 'councilProfile' | 'metrics' | 'outages'
+  'runtime' | 'profiles' | 'councilProfile' | 'metrics' | 'outages' | 'watched'
 > {
   readonly bus: Bus;
   readonly runtime: AgentRuntime | undefined;
   readonly profiles: readonly AgentProfile[];
   readonly clockOffsetMs: () => number;
+  readonly workWatch: WorkWatch;
   readonly registry: Registry;
 }
 
@@ -32,13 +35,15 @@ export function startDeployments(
   const metrics = new ReconcilerMetrics(options.registry);
   if (runtime === undefined) return undefined;
 
-  const outages = new OutageWatch(options);
+  const watched = options.workWatch.add(hasUnfinishedDeployments);
+  const outages = new OutageWatch({ ...options, hasAgents: () => watched.hasWork });
   resources.use(supervise('outages', (signal) => outages.run(signal), { log }));
   const reconciler = new Reconciler({
     ...options,
     runtime,
     metrics,
     outages,
+    watched,
     profiles: new Map(profiles.map((profile) => [profileAgentId(profile), profile])),
     councilProfile: profiles[0],
   });
