@@ -67,7 +67,7 @@ export const databaseEnv = {
   WHOOSH_DATABASE_MAX_OPEN_CONNS: integer(25, { min: 1, max: 500 }),
   WHOOSH_DATABASE_MAX_IDLE_CONNS: integer(5, { min: 0, max: 500 }),
   WHOOSH_DATABASE_MAX_CONN_LIFETIME: duration('1h'),
-  WHOOSH_DATABASE_MAX_CONN_IDLE_TIME: duration('30s'),
+  WHOOSH_DATABASE_MAX_CONN_IDLE_TIME: duration('30m'),
   WHOOSH_DATABASE_LOG_LEVEL: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'none']).default('none'),
   /** How long the tables keep published events, ids of handled messages, and histories; see `tableRetention`. */
   WHOOSH_DATABASE_KEEP_EVENTS: duration('7d'),

@@ -219,6 +219,7 @@ function commonValues(settings: DevSettings, { nats, databaseUrl }: Addresses): 
     ...(databaseUrl === undefined ? {} : { WHOOSH_DATABASE_URL: databaseUrl }),
     WHOOSH_DATABASE_AUTO_MIGRATE: 'false',
     WHOOSH_DATABASE_MAX_OPEN_CONNS: '10',
+    WHOOSH_DATABASE_MAX_CONN_IDLE_TIME: '30s',
     WHOOSH_BACKBEAT_CLUSTER_ID: settings.cluster,
     BACKBEAT_BAR_LENGTH: String(settings.barLength),
     WHOOSH_OPENTELEMETRY_ENABLED: 'false',
