@@ -30,11 +30,12 @@ export async function measureCosts({ tasks, atOnce, idleSeconds, env }: CostOpti
     ...env,
   });
   await addRepository(counted.whoosh);
+  await delay(SETTLE_MS);
+  const idle = await during(counted, () => delay(idleSeconds * 1_000));
   // The first task fills the caches.
   await runTasks(counted, ['first'], 1);
   const names = Array.from({ length: tasks }, (_, index) => `total-${index}`);
   const work = await during(counted, () => runTasks(counted, names, atOnce));
-  const idle = await during(counted, () => delay(idleSeconds * 1_000));
   const perIdleSecond = combine(idle.counts, idle.counts, (count) => count / idle.seconds);
   return {
     perTask: combine(work.counts, perIdleSecond, (count, rate) => (count - rate * work.seconds) / tasks),
