@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { natsServerBinary, repositoryRoot, unprivilegedUser } from '@whoosh/devkit';
+import { WITHOUT_DOCKER } from '@whoosh/testkit';
 
 const execute = promisify(execFile);
 const COMMAND_TIMEOUT_MS = 480_000;
@@ -39,6 +40,7 @@ export async function createUserAccount(): Promise<UserAccount> {
     (await execute('npm', ['config', 'get', name], { cwd: home })).stdout.trim();
   const env = {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => NETWORK_VARIABLES.test(name))),
+    ...WITHOUT_DOCKER,
     HOME: home,
     PATH: [join(home, 'bin'), ...systemPath].join(delimiter),
     npm_config_registry: await npmSetting('registry'),

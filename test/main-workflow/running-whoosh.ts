@@ -13,7 +13,7 @@ import {
   removeServerData,
   startDevRun,
 } from '@whoosh/devkit';
-import { type GiteaProxy, startGiteaProxy } from '@whoosh/testkit';
+import { type GiteaProxy, startGiteaProxy, WITHOUT_DOCKER } from '@whoosh/testkit';
 import { Gitea } from './gitea.ts';
 import { Rest } from './rest.ts';
 
@@ -86,6 +86,7 @@ export async function startWhoosh({
   await prepare?.(directory);
   const settings = readDevSettings({
     ...process.env,
+    ...WITHOUT_DOCKER,
     DEV_DIRECTORY: directory,
     WHOOSH_SERVER_LISTEN_ADDR: `127.0.0.1:${await freePort()}`,
     // Tests ask for the state of tasks several times per second.

@@ -13,7 +13,7 @@ export { authorizeInGitea, GITEA_PASSWORD, type GiteaAccount, signInWithGitea } 
 export { startGiteaProxy } from './gitea/proxy.ts';
 export type { GiteaFault, GiteaProxy, Interceptor, ProxiedRequest, ProxiedResponse } from './gitea/proxy.ts';
 export { compiledProgram } from '@whoosh/devkit';
-export { INHERITED_VARIABLES } from './inherited-variables.ts';
+export { INHERITED_VARIABLES, WITHOUT_DOCKER } from './inherited-variables.ts';
 export { OtlpReceiver, type Span } from './otlp-receiver.ts';
 export * from './provider/index.ts';
 export { quietLog } from './quiet-log.ts';

@@ -54,8 +54,10 @@ function hasRatioAim({ aim }: Line): boolean {
 
 function judgeAim(aim: Aim, { figure, unit }: Line, ratio: number): { words: string; isMet: boolean } {
   if ('words' in aim) return aim;
-  if ('ratioMax' in aim) return { words: `ratio at most ${times(aim.ratioMax)}`, isMet: ratio <= aim.ratioMax };
-  if ('ratioMin' in aim) return { words: `ratio at least ${times(aim.ratioMin)}`, isMet: ratio >= aim.ratioMin };
+  if ('ratioMax' in aim)
+    return { words: `ratio at most ${times(aim.ratioMax)}`, isMet: ratio <= aim.ratioMax };
+  if ('ratioMin' in aim)
+    return { words: `ratio at least ${times(aim.ratioMin)}`, isMet: ratio >= aim.ratioMin };
   if ('min' in aim) return { words: `at least ${amount(aim.min, unit)}`, isMet: figure >= aim.min };
   return { words: aim.max === 0 ? 'none' : `at most ${amount(aim.max, unit)}`, isMet: figure <= aim.max };
 }

@@ -13,7 +13,7 @@ import {
   ISSUE,
   storeFinishedTasks,
   storeRepositories,
-} from './generated-work.ts';
+} from '@whoosh/testkit/size';
 
 const OWNER = 'acme';
 const TEMPLATE = 'template';

@@ -1,9 +1,7 @@
+import { type FinishedIds } from '@whoosh/testkit/size';
+
 /** The lists of the REST API that the page and the client read. None may read more rows when more work is finished. */
-export function listPaths({
-  repositoryId,
-  taskId,
-  teamId,
-}: Readonly<Record<'repositoryId' | 'taskId' | 'teamId', string>>): string[] {
+export function listPaths({ repositoryId, taskId, teamId }: FinishedIds): string[] {
   return [
     'tasks',
     'tasks?unfinished=true',
@@ -33,7 +31,3 @@ export function listPaths({
     `usage?task_id=${taskId}`,
   ].map((path) => `/api/v1/${path}`);
 }
-
-/** Selects the ids for {@link listPaths}. */
-export const LISTED_IDS = `
-  select repository_id as "repositoryId", id as "taskId", assigned_team_id as "teamId" from tasks order by id limit 1`;

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { assert } from '@whoosh/stdx';
 import { browserPath, until } from '@whoosh/testkit';
+import { type FinishedIds, ISSUE, SELECT_FINISHED_IDS } from '@whoosh/testkit/size';
 import { chromium } from 'playwright-core';
 import { addRepository, REPOSITORY } from '../../main-workflow/main-workflow.ts';
 import { IS_SHORT, type Line, median, type Row, SCALE, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
-import { ISSUE } from './generated-work.ts';
 import { GrowingInstallation, type Size } from './growing-installation.ts';
-import { LISTED_IDS, listPaths } from './lists.ts';
+import { listPaths } from './lists.ts';
 
 const LARGE: Size = { repositories: scaled(500, 2), pulls: scaled(200, 2), tasks: scaled(100_000, 100) };
 const TENTH: Size = { repositories: scaled(50), pulls: scaled(20), tasks: scaled(10_000, 10) };
@@ -81,7 +81,7 @@ async function medianOf(count: number, sample: () => Promise<number>): Promise<n
 
 /** With 20 items, each list is as long at both sizes. */
 async function readLists({ database, rest }: StartedCommand): Promise<number> {
-  const { rows } = await database.query<Parameters<typeof listPaths>[0]>(LISTED_IDS);
+  const { rows } = await database.query<FinishedIds>(SELECT_FINISHED_IDS);
   const paths = rows.flatMap(listPaths);
   let sum = 0;
   for (const path of paths) {

@@ -3,6 +3,7 @@ import { chmod, mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { type DevFile, freePort, natsServerBinary, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
+import { WITHOUT_DOCKER } from '@whoosh/testkit';
 import pg from 'pg';
 import { Gitea } from '../../main-workflow/gitea.ts';
 import { Rest } from '../../main-workflow/rest.ts';
@@ -98,6 +99,7 @@ async function environment(
   const inherited = Object.entries(process.env).filter(([name]) => !/^(?:WHOOSH|DEV|BACKBEAT)_/.test(name));
   return {
     ...Object.fromEntries(inherited),
+    ...WITHOUT_DOCKER,
     PATH: [join(checkout, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
     NODE_COMPILE_CACHE: join(checkout, '.whoosh', 'cache', 'compiled-modules'),
     NATS_SERVER_BIN: await natsServerBinary(),
