@@ -7,7 +7,7 @@ type Budgets = Record<(typeof KINDS)[number], number>;
 
 /** About a third above the usual counts, because a poll or a repeated check can fall into a task. */
 const PER_TASK: Budgets = {
-  statements: 900,
+  statements: 850,
   commits: 220,
   events: 38,
   calls: 55,
@@ -16,8 +16,8 @@ const PER_TASK: Budgets = {
 };
 /** With one repository and no open work. A job that runs once in the short measurement weighs ten times. */
 const PER_IDLE_MINUTE: Budgets = {
-  statements: 1_400,
-  commits: 250,
+  statements: 1_200,
+  commits: 150,
   events: 0,
   calls: 30,
   giteaRequests: 120,

@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { briefs, tasks } from '@whoosh/contracts';
 import { GiteaPerson, until } from '@whoosh/testkit';
-import { STANDARD_LABELS } from '../../../services/monitor/src/repositories/domain/labels.ts';
 import { type WhooshClients } from '../../main-workflow/running-whoosh.ts';
 import { scaled } from '../row.ts';
 import { type TeamGitea } from '../systems/team-gitea.ts';
@@ -17,6 +17,19 @@ import {
 
 const OWNER = 'acme';
 const TEMPLATE = 'template';
+/** The monitor creates each of these labels in a repository that lacks it. */
+const LABELS = [
+  'bug',
+  'duplicate',
+  'enhancement',
+  'help wanted',
+  'invalid',
+  'question',
+  'wontfix',
+  tasks.WORK_LABEL,
+  tasks.BRIEF_LABEL,
+  briefs.PROJECT_BRANCH_LABEL,
+].map((name) => ({ name, color: '#cccccc' }));
 const AT_ONCE = 3;
 const WAIT = { timeoutMs: scaled(400_000, 45_000), everyMs: 500 };
 
@@ -90,7 +103,7 @@ export class GrowingInstallation {
   /** With labels of the organization, no repository needs its own. */
   async #createTemplate(): Promise<{ head: string; label: number }> {
     const ids = new Map<string, number>();
-    for (const label of STANDARD_LABELS)
+    for (const label of LABELS)
       ids.set(
         label.name,
         (await this.#admin.send<{ id: number }>('POST', `/orgs/${OWNER}/labels`, label)).id,
