@@ -80,10 +80,11 @@ export class LockConnection implements AsyncDisposable {
   async #lock(client: pg.Client, key: string, name: string): Promise<void> {
     const isFirst = this.#held.size === 0;
     if (isFirst) await client.query('begin isolation level read committed');
+    // A statement with parameters would keep its snapshot until the next one.
     const { rows } = await this.#ask(
       client,
-      `select set_config('idle_in_transaction_session_timeout', $1, true), pg_try_advisory_xact_lock($2) as acquired`,
-      [String(this.#silenceMaxMs), key],
+      `select set_config('idle_in_transaction_session_timeout', '${this.#silenceMaxMs}', true),
+        pg_try_advisory_xact_lock('${BigInt(key)}'::bigint) as acquired`,
     );
     // The connection can have ended right after its answer.
     if (client !== this.#client) return;
@@ -95,10 +96,10 @@ export class LockConnection implements AsyncDisposable {
   }
 
   /** The locks live as long as their transaction. An answer proves that both exist. */
-  async #ask(client: pg.Client, text: string, values?: string[]) {
+  async #ask(client: pg.Client, text: string) {
     const sentAtMs = performance.now();
     this.#heartbeat?.refresh();
-    const result = await client.query<{ acquired?: boolean }>(text, values);
+    const result = await client.query<{ acquired?: boolean }>(text);
     this.#confirmedAtMs = sentAtMs;
     return result;
   }
