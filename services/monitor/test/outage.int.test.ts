@@ -31,6 +31,7 @@ test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, wai
   const parts = await wireSubjects(opened.options, {
     ...openService(opened.options, resources, new AbortController().signal),
     every: (name, _intervalMs, round) => void jobs.set(name, round),
+    whileWork: (name, _hasWork, round) => void jobs.set(name, round),
   });
   const run = jobs.get(job)!;
   await sql.query(
