@@ -9,6 +9,9 @@ const workflow = (name: string, jobs: object) => ({
   [`.gitea/workflows/${name}.yaml`]: JSON.stringify({ name, on: ['push'], jobs }),
 });
 
+/** After tests with Actions, a shared server has left later pushes unprocessed for half a minute. */
+const OWN_SERVER = { hasOwnServer: true };
+
 /** A private repository in which the bot may only write. */
 async function openPrivate({ gitea, as }: GiteaWorld) {
   const { id } = await gitea.createRepository(REPO, { private: true });
@@ -38,7 +41,7 @@ async function logsOf(
 }
 
 test('a bot finds the log of each failed job although the ids of tasks and jobs have drifted apart', async () => {
-  await using world = await openGiteaWorld();
+  await using world = await openGiteaWorld([], OWN_SERVER);
   const { gitea, proxy } = world;
   const { id, bot, commit } = await openPrivate(world);
   // No runner takes these jobs, and each workflow is a run.
@@ -89,7 +92,7 @@ test('a bot finds the log of each failed job although the ids of tasks and jobs 
 });
 
 test('a running job does not wait, a re-run has its own log, and a newer push cancels a job', async () => {
-  await using world = await openGiteaWorld();
+  await using world = await openGiteaWorld([], OWN_SERVER);
   const { gitea } = world;
   const { bot, commit } = await openPrivate(world);
   const runner = await registerRunner({ url: gitea.url, owner: gitea.admin }, REPO);
