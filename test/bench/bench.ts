@@ -96,6 +96,13 @@ async function measureShort(rows: readonly Row[]): Promise<void> {
     for (const group of groups) await measure(group);
   };
   await Promise.all(Array.from({ length: SHORT_GROUPS_AT_ONCE }, work));
+  // As with test files, a row that has failed beside others runs once more, alone.
+  const names = failed.splice(0);
+  for (const row of rows.filter(({ name }) => names.includes(name))) {
+    await measure([row]);
+    if (!failed.includes(row.name) && !stopping.signal.aborted)
+      console.error(`FLAKY: ${row.name} passed only in its second run.`);
+  }
 }
 
 function measure(rows: readonly Row[]): Promise<void> {
