@@ -14,9 +14,12 @@ const START_TIMEOUT_MS = 60_000;
 const OUTPUT_KEPT_BYTES = 4_000;
 /** What Docker creates beside its own folder. */
 const LINKS = ['docker0', 'docker_gwbridge'];
+const LEFT_OVER = `If an earlier run was killed, unmount and delete ${join(tmpdir(), 'whoosh-swarm-*')}.`;
 
 export interface Engine extends AsyncDisposable {
   readonly host: string;
+  /** The end of what dockerd has printed. */
+  readonly output: () => string;
 }
 
 /** No Docker Engine can run on this machine. */
@@ -38,14 +41,19 @@ export async function startEngine(docker: string): Promise<Engine> {
     for (const link of LINKS) await run('ip', ['link', 'delete', link]).catch(() => undefined);
     await firewall.restore();
   });
-  const { host } = started.use(await startDockerd(docker));
+  const { host, output } = started.use(await startDockerd(docker));
+  const env = { ...process.env, DOCKER_HOST: host };
   // With only the first address, Docker would also listen on all others.
   const addresses = ['--advertise-addr', '127.0.0.1', '--listen-addr', '127.0.0.1:2377'];
-  await dockerCommand(docker, ['swarm', 'init', ...addresses], {
-    env: { ...process.env, DOCKER_HOST: host },
+  await dockerCommand(docker, ['swarm', 'init', ...addresses], { env });
+  // Docker creates this network a moment later, and never while the VXLAN of a killed engine still exists.
+  await until(async () => await dockerCommand(docker, ['network', 'inspect', 'docker_gwbridge'], { env }), {
+    timeoutMs: START_TIMEOUT_MS,
+    everyMs: 200,
+    describe: () => `the networks of the swarm. ${LEFT_OVER}\n${output()}`,
   });
   const resources = started.move();
-  return { host, [Symbol.asyncDispose]: async () => await resources.disposeAsync() };
+  return { host, output, [Symbol.asyncDispose]: async () => await resources.disposeAsync() };
 }
 
 /** Why no Docker Engine can start here. `others` are programs that the caller needs too, each with its Debian package. */
@@ -88,7 +96,7 @@ export async function startDockerd(docker: string, args: readonly string[] = [])
   });
   await Promise.race([untilAnswers(docker, host, () => output), hasEnded]);
   const resources = started.move();
-  return { host, [Symbol.asyncDispose]: async () => await resources.disposeAsync() };
+  return { host, output: () => output, [Symbol.asyncDispose]: async () => await resources.disposeAsync() };
 }
 
 /** Waits for the engine at `host`. */
