@@ -46,6 +46,8 @@ const VOLATILE = new Set([
   'closed_at_beat',
   'removed_at',
   'gestures_since',
+  // The insights read the end of a pull request some time after it.
+  'outcome_seen',
   // The number of changes depends on the order of events. The histories below show that each change happened once.
   'revision',
   // A killed orchestrator may count another try of a deployment, and observes a process under another reference.

@@ -40,6 +40,7 @@ export interface DevSettings {
 
 const databaseNames = ['WHOOSH_DATABASE_URL', 'WHOOSH_DATABASE_URL_FILE', 'WHOOSH_DATABASE_HOST'];
 const numberMax = 1_000;
+export const DEFAULTS = { pulses: 3, isOneProcess: false, tempoBpm: 120 };
 
 /** Lists all invalid settings at once, by name. */
 export class DevSettingsError extends Error {
@@ -48,7 +49,7 @@ export class DevSettingsError extends Error {
 
 export function readDevSettings(
   env: Env,
-  defaults: Pick<DevSettings, 'pulses' | 'isOneProcess'> = { pulses: 3, isOneProcess: false },
+  defaults: Pick<DevSettings, keyof typeof DEFAULTS> = DEFAULTS,
 ): DevSettings {
   const problems: string[] = [];
   const whole = (name: string, otherwise: number, max = numberMax): number => {
@@ -81,7 +82,7 @@ export function readDevSettings(
     isOneProcess: isOneProcess === true,
     // Simulated agents would hide the user's own.
     agents: whole('DEV_AGENTS', hasSample ? 8 : 0),
-    tempoBpm: whole('BACKBEAT_TEMPO_BPM', 120),
+    tempoBpm: whole('BACKBEAT_TEMPO_BPM', defaults.tempoBpm),
     barLength: whole('BACKBEAT_BAR_LENGTH', 4, 10_000),
     cluster: nonEmpty(env['BACKBEAT_CLUSTER']) ?? nonEmpty(env['WHOOSH_BACKBEAT_CLUSTER_ID']) ?? 'whoosh-dev',
     external: {

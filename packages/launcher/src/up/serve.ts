@@ -8,12 +8,15 @@ import { AlreadyRunning } from '../processes/supervisor.ts';
 import { stopSignals } from '../processes/stop-signals.ts';
 import { type PrintLine } from '../progress.ts';
 import { type DevFile } from '../run/dev-file.ts';
-import { type DevSettings, readDevSettings } from '../run/dev-settings.ts';
+import { DEFAULTS, type DevSettings, readDevSettings } from '../run/dev-settings.ts';
 import { messageOf } from '../run/print-error.ts';
 import { type DevRun, startDevRun } from '../run/start-dev-run.ts';
 import { followSample } from '../sample/follow-sample.ts';
 import { type Started } from './domain/decisions.ts';
 import { startedFile } from './started.ts';
+
+/** Beats are the largest cost of an idle WHOOSH, and real agents do not need the tempo of the sample. */
+const TEAM_TEMPO_BPM = 30;
 
 export interface ServeOptions {
   readonly settings: DevSettings;
@@ -27,8 +30,13 @@ export interface ServeOptions {
 
 /** `make run-dev` is for developers, who stop single services and watch an election. `make demo` shares its data, and so its pulses. */
 export function settingsOf({ isCheckout, isSample }: Home, isDemo = false): DevSettings {
-  const defaults = { pulses: isCheckout ? 3 : 1, isOneProcess: isDemo || !isCheckout };
-  return { ...readDevSettings(process.env, defaults), isForTeam: !isCheckout && !isSample };
+  const isForTeam = !isCheckout && !isSample;
+  const defaults = {
+    pulses: isCheckout ? DEFAULTS.pulses : 1,
+    isOneProcess: isDemo || !isCheckout,
+    tempoBpm: isForTeam ? TEAM_TEMPO_BPM : DEFAULTS.tempoBpm,
+  };
+  return { ...readDevSettings(process.env, defaults), isForTeam };
 }
 
 export async function serve({ settings, started, print, onReady, lastLine }: ServeOptions): Promise<void> {
