@@ -82,6 +82,13 @@ async function twoConnectionsEach(pulses: readonly ServiceProcess[]): Promise<vo
   );
 }
 
+/** Outages that follow each other at once can together outlast the 15 s for which the SDK repeats a claim. */
+async function caughtUp(fleet: ServiceProcess): Promise<void> {
+  const hasNoBacklog = async () =>
+    ((await fleet.metrics()).get('agent_sim_claims_waiting') ?? Number.NaN) < AGENTS / 2;
+  await until(hasNoBacklog, { timeoutMs: TIMEOUT_MS, everyMs: 50, describe: 'the waiting claims' });
+}
+
 interface Stage {
   readonly trio: BrokerTrio;
   readonly pulses: readonly ServiceProcess[];
@@ -195,6 +202,7 @@ export const brokerLoss: Row = {
       for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
         const victim = trio.servers[trials.length % 3] as TestNats;
         trials.push(await lose(stage, victim, signal));
+        await caughtUp(fleet);
       }
     }
     const last = arrivals.at(-1)?.index ?? 0;
