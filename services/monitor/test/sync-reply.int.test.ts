@@ -11,7 +11,7 @@ test('the reply to a sync counts what its own scan has read and changed', async 
   // Polls find nothing, so only a scan reads the new issues.
   const noPolls = { path: '/repos/issues/search', body: '[]' };
   proxy.setFaults(noPolls);
-  await using _monitor = await environment.startMonitor();
+  await using _monitor = await environment.startMonitor({ checkIntervalMs: 50 });
   const id = await environment.addRepository();
   const scanEnded = () =>
     until(async () => (await bus.call(repositories.getRepository, { id })).scan === null);
