@@ -1,7 +1,8 @@
 /** Branches and their files, which WHOOSH changes without a clone. */
+import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { decodeFile } from '@whoosh/stdx';
-import { ForgeError } from '../errors.ts';
+import { ForgeError, isForgeError } from '../errors.ts';
 import { type Branches } from '../forge.ts';
 import { type Checks, type Commit, type MissingChecks, type SignatureRule, type User } from '../model.ts';
 import { encodePath } from './domain/address.ts';
@@ -23,11 +24,15 @@ import { type RepositoryScope } from './scope.ts';
 const FILE_BYTES_MAX = 8 * 1_048_576;
 /** Each folder costs a request. */
 const FOLDERS_MAX = 500;
+const SHA256_DIGITS = 64;
 /** For the path of a file, Gitea returns an object. */
 const FolderDocument = z.union([
   z.array(z.object({ path: z.string(), type: z.string() })),
   z.object({}).transform(() => []),
 ]);
+const RefDocument = z.object({ ref: z.string(), object: z.object({ sha: z.string() }) });
+/** For a single match, Gitea can return an object. */
+const RefsDocument = z.union([z.array(RefDocument), RefDocument.transform((ref) => [ref])]);
 
 export class GiteaBranches implements Branches {
   readonly #scope: RepositoryScope;
@@ -54,14 +59,22 @@ export class GiteaBranches implements Branches {
     // Gitea would accept the commit, and make the new branch the default one.
     if ((await this.#scope.get()).isEmpty && (await this.#scope.reload()).isEmpty)
       throw new ForgeError('not_found', `The repository is empty, so it has no branch ${from}.`);
-    await this.#commit({ branch: from, new_branch: name }, commit);
+    try {
+      await this.#commit({ branch: from, new_branch: name }, commit);
+    } catch (cause) {
+      if (!isForgeError(cause, 'server_error') || (await this.#register(name)) === undefined) throw cause;
+      throw new ForgeError('conflict', `An interrupted request has created the branch ${name}. Try again.`, {
+        cause,
+      });
+    }
   }
 
   async createAt(name: string, commit: string): Promise<void> {
-    await this.#api.send('POST', await this.#scope.path('branches'), {
-      new_branch_name: name,
-      old_ref_name: commit,
-    });
+    try {
+      await this.#createAt(name, commit);
+    } catch (error) {
+      if (!isForgeError(error, 'conflict') || (await this.#register(name)) !== commit) throw error;
+    }
   }
 
   async commit(name: string, commit: Commit): Promise<void> {
@@ -72,7 +85,13 @@ export class GiteaBranches implements Branches {
     const { isEmpty, defaultBranch } = await this.#scope.reload();
     // Gitea still calls a repository empty for a moment after its first push.
     if (!isEmpty || (await this.exists(defaultBranch))) return false;
-    await this.#commit({ branch: defaultBranch }, commit);
+    try {
+      await this.#commit({ branch: defaultBranch }, commit);
+    } catch (error) {
+      const tip = isForgeError(error, 'rejected') ? await this.#findRef(defaultBranch) : undefined;
+      if (tip === undefined) throw error;
+      await this.#commitAgain(defaultBranch, tip, commit);
+    }
     await this.#scope.reload();
     return true;
   }
@@ -134,6 +153,48 @@ export class GiteaBranches implements Branches {
   async #readProtections(): Promise<Protection[]> {
     const path = await this.#scope.path('branch_protections');
     return (this.#protections ??= this.#api.listUnpaged(path, ProtectionDocument).catch(emptyWhenHidden));
+  }
+
+  async #createAt(name: string, commit: string): Promise<void> {
+    await this.#api.send('POST', await this.#scope.path('branches'), {
+      new_branch_name: name,
+      old_ref_name: commit,
+    });
+  }
+
+  /**
+   * When a client disconnects, Gitea kills its own push. The new branch can then be in git, and not in Gitea's database: it is not found,
+   * takes no commit, and its name is taken. This creates such a branch again at its tip, and returns the tip.
+   */
+  async #register(name: string): Promise<string | undefined> {
+    const tip = await this.#findRef(name);
+    if (tip === undefined || (await this.exists(name))) return undefined;
+    await this.delete(name);
+    await this.#createAt(name, tip);
+    return tip;
+  }
+
+  /**
+   * After an interrupted first commit, Gitea calls the repository empty until the next one, and shows no file. It rejects this commit unless
+   * the files have the same content already.
+   */
+  async #commitAgain(branch: string, tip: string, { message, files }: Commit): Promise<void> {
+    const changes = files.map(({ path, content }) => {
+      const bytes = Buffer.from(content);
+      const hash = createHash(tip.length === SHA256_DIGITS ? 'sha256' : 'sha1');
+      const sha = hash.update(`blob ${bytes.length}\0`).update(bytes).digest('hex');
+      return { path, content: bytes.toString('base64'), operation: 'update', sha };
+    });
+    await this.#api.send('POST', await this.#scope.path('contents'), { branch, message, files: changes });
+  }
+
+  /** The tip of the branch in git. Gitea lists all references that begin with the name. */
+  async #findRef(name: string): Promise<string | undefined> {
+    const refs = await this.#api.find(
+      await this.#scope.path(`git/refs/heads/${encodePath(name)}`),
+      RefsDocument,
+    );
+    return refs?.find(({ ref }) => ref === `refs/heads/${name}`)?.object.sha;
   }
 
   async #findEntry<T>(path: string, ref: string, schema: z.ZodType<T>): Promise<T | undefined> {
