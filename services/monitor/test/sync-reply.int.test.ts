@@ -8,9 +8,13 @@ test('the reply to a sync counts what its own scan has read and changed', async 
   const { admin, bus, proxy } = environment;
   await admin.createLabel(REPO, 'bzzz-task');
   await admin.createIssue(REPO, { title: 'known', labels: ['bzzz-task'] });
-  // Polls find nothing, so only a scan reads the new issues.
+  // The lists of recent changes find nothing, so only a scan reads the new issues.
   const noPolls = { path: '/repos/issues/search', body: '[]' };
   proxy.setFaults(noPolls);
+  proxy.intercept(async ({ path, query }, forward) => {
+    const response = await forward();
+    return path.endsWith('/issues') && query.has('since') ? { ...response, body: [] } : response;
+  });
   await using _monitor = await environment.startMonitor({ checkIntervalMs: 50 });
   const id = await environment.addRepository();
   const scanEnded = () =>

@@ -51,10 +51,12 @@ export class Scanner {
     if (isOk && !this.#wasGiteaOk) this.#recoveredAt = now;
     this.#wasGiteaOk = isOk;
     const schedule = { now, sweepIntervalMs, recoveredAt: this.#recoveredAt };
+    // A scan that ends during this read can still look due in its result.
+    const busy = new Set(this.#running.keys());
     const candidates = fullRescan
       ? (await repositories.monitored(db)).toSorted((a, b) => (a.lastSweepAt ?? 0) - (b.lastSweepAt ?? 0))
       : await repositories.scanCandidates(db, now, sweepIntervalMs);
-    for (const repository of candidates) {
+    for (const repository of candidates.filter(({ id }) => !busy.has(id))) {
       const isRescan = fullRescan && !this.#rescanned.has(repository.id);
       const due = dueScan(repository, schedule);
       const operation = isRescan && (due ?? 'sweep') === 'sweep' ? 'manual' : due;
