@@ -4,7 +4,7 @@ import { ClusterSimulation } from './cluster-simulation.ts';
 /** `SIMULATION_SEEDS=n` runs n seeds, from 0 on. */
 const SEEDS = Number(process.env['SIMULATION_SEEDS'] ?? 250);
 /** Seeds that once found a bug. */
-const FOUND_ONCE = [3_927];
+const FOUND_ONCE = [3_927, 364_179];
 const MUTANT_SEEDS_MAX = 400;
 
 test('no index is sent twice after any failure, and the beat returns', { timeout: 600_000 }, () => {

@@ -314,11 +314,14 @@ class PublisherRun {
 
   /** The entry changed the grid's time. Change this node's distance to it at the same moment. */
   #applyCorrection(): void {
-    const { correction, term } = this.#leads;
-    const { anchor } = this.#schedule.segment;
+    const { correction, term, offsetMs } = this.#leads;
     if (correction === undefined) return;
-    if (anchor.index !== correction.anchor.index || anchor.at !== correction.anchor.at) return;
-    this.#lead({ term, offsetMs: correction.offsetMs });
+    const { index, at } = correction.anchor;
+    // A tempo change that is applied together with it can move the beat a little, so the nearer time decides.
+    const isApplied =
+      Math.abs(gridTimeOf(this.#schedule, index) - at) < Math.abs(correction.offsetMs - offsetMs) / 2;
+    if (isApplied) this.#lead({ term, offsetMs: correction.offsetMs });
+    else if (index < nextFreeIndex(this.#schedule)) this.#lead({ term, offsetMs });
   }
 
   /**
