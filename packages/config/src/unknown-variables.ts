@@ -7,7 +7,6 @@ const LONG_PREFIXES = ['WHOOSH', 'BACKBEAT'] as const;
 const FILE_SUFFIX = '_FILE';
 /** A name without our prefix can belong to another program. So it must be this long, and very near to one of ours. */
 const FOREIGN_LENGTH_MIN = 8;
-const FOREIGN_EDITS_MAX = 1;
 const PREFIX_EDITS_MAX = 2;
 
 export interface UnknownVariable {
@@ -48,10 +47,13 @@ function nearForeign(name: string, known: ReadonlySet<string>, isWritten: boolea
   const completed = ['', 'WHOOSH_', 'BACKBEAT_'].map((own) => own + name).find((one) => known.has(one));
   if (isWritten && name.includes('_') && completed !== undefined) return completed;
   if (name.length < FOREIGN_LENGTH_MIN) return undefined;
-  return [...known].find(
-    (one) =>
-      Math.abs(one.length - name.length) <= FOREIGN_EDITS_MAX && editDistance(name, one) <= FOREIGN_EDITS_MAX,
-  );
+  return [...known].find((one) => isOneEditAway(name, one));
+}
+
+/** Each agent compares its variables with all names. One edit keeps an end of a long name, which is quick to check. */
+function isOneEditAway(name: string, other: string): boolean {
+  if (name[0] !== other[0] && name.at(-1) !== other.at(-1)) return false;
+  return Math.abs(name.length - other.length) <= 1 && editDistance(name, other) <= 1;
 }
 
 /**
