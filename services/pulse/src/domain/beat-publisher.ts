@@ -321,7 +321,9 @@ class PublisherRun {
     const isApplied =
       Math.abs(gridTimeOf(this.#schedule, index) - at) < Math.abs(correction.offsetMs - offsetMs) / 2;
     if (isApplied) this.#lead({ term, offsetMs: correction.offsetMs });
-    else if (index < nextFreeIndex(this.#schedule)) this.#lead({ term, offsetMs });
+    // It can no longer be applied, and later tempo changes must not pass for it.
+    else if (index < nextFreeIndex(this.#schedule) && this.#facts.nowMs >= correction.retryAtMs)
+      this.#lead({ term, offsetMs });
   }
 
   /**
