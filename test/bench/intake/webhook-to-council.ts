@@ -1,11 +1,14 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { BRIEF } from '../../main-workflow/gitea.ts';
 import { REPOSITORY } from '../../main-workflow/main-workflow.ts';
 import { type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 
 const WAIT_MS_MAX = 20_000;
+/** Without a pause, the queries would take a whole core from what they measure. The pause counts as WHOOSH's time. */
+const PAUSE_MS = 3;
 
 /** Resolves with the milliseconds until the query finds a row. */
 export async function appears(whoosh: RunningWhoosh, sql: string, value: unknown): Promise<number> {
@@ -13,6 +16,7 @@ export async function appears(whoosh: RunningWhoosh, sql: string, value: unknown
   while (performance.now() - started < WAIT_MS_MAX) {
     const { rowCount } = await whoosh.database.query(sql, [value]);
     if ((rowCount ?? 0) > 0) return performance.now() - started;
+    await delay(PAUSE_MS);
   }
   throw new Error(`not stored within ${WAIT_MS_MAX} ms: ${sql}`);
 }
