@@ -156,8 +156,10 @@ const ON_THE_WAY = new Set([
  * tables show that every deployment reached its end.
  */
 const CUT_SHORT = new Set(['deployment.failed']);
-/** Optional seats may be taken before or after the council begins. */
-const ANY_ORDER_EVENTS = new Set(['council.role_claimed']);
+/** A quick agent can end its work before a restarted orchestrator has seen it healthy. Only a repetition shows. */
+const AT_MOST_ONCE = 'healthy running>healthy ×1';
+/** The state before these changes varies. Optional seats may be taken before or after the council begins. */
+const ANY_ORDER_EVENTS = new Set(['council.role_claimed', 'deployment.draining']);
 
 export async function snapshot(whoosh: RunningWhoosh): Promise<Snapshot> {
   const names = new Names();
@@ -218,7 +220,10 @@ async function lives(whoosh: RunningWhoosh, names: Names): Promise<Record<string
   return Object.fromEntries(
     [...counts]
       .toSorted()
-      .map(([life, of]) => [life, [...of].map(([change, count]) => `${change} ×${count}`).toSorted()]),
+      .map(([life, of]) => {
+        const changes = [...of].map(([change, count]) => `${change} ×${count}`);
+        return [life, changes.filter((change) => change !== AT_MOST_ONCE).toSorted()];
+      }),
   );
 }
 
