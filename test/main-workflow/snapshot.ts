@@ -218,12 +218,10 @@ async function lives(whoosh: RunningWhoosh, names: Names): Promise<Record<string
     counts.set(life, of);
   }
   return Object.fromEntries(
-    [...counts]
-      .toSorted()
-      .map(([life, of]) => {
-        const changes = [...of].map(([change, count]) => `${change} ×${count}`);
-        return [life, changes.filter((change) => change !== AT_MOST_ONCE).toSorted()];
-      }),
+    [...counts].toSorted().map(([life, of]) => {
+      const changes = [...of].map(([change, count]) => `${change} ×${count}`);
+      return [life, changes.filter((change) => change !== AT_MOST_ONCE).toSorted()];
+    }),
   );
 }
 

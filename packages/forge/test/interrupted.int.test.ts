@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { commitOf } from './conformance.ts';
 import { openGiteaWorld } from './gitea-world.ts';
 
-async function openRepository(options) {
+async function openRepository(options: { isEmpty?: boolean } = {}) {
   const world = await openGiteaWorld();
   const id = await world.createRepository('dev/shop', options);
   return {
@@ -13,10 +13,13 @@ async function openRepository(options) {
     /** Gitea handles a push in a queue, which also marks the repository as not empty. */
     pushHandled: () =>
       until(async () => {
-        const feed = await world.gitea.admin.send('GET', '/repos/dev/shop/activities/feeds');
+        const feed = await world.gitea.admin.send<{ op_type: string }[]>(
+          'GET',
+          '/repos/dev/shop/activities/feeds',
+        );
         return feed.some(({ op_type: type }) => type === 'commit_repo');
       }),
-    forget(branch, { isEmpty = false } = {}) {
+    forget(branch: string, { isEmpty = false } = {}) {
       using database = new DatabaseSync(world.gitea.databaseFile, { timeout: 20_000 });
       database.prepare('delete from branch where repo_id = ? and name = ?').run(id, branch);
       database.prepare('update repository set is_empty = ? where id = ?').run(Number(isEmpty), id);
@@ -44,7 +47,7 @@ test('the next attempt finds a branch whose first commit was interrupted', async
 test('an interrupted branch at a commit is completed, and one at another commit keeps its tip', async () => {
   await using repository = await openRepository();
   const { branches } = repository.open();
-  const start = await branches.findCommit('main');
+  const start = (await branches.findCommit('main')) ?? '';
   await branches.createAt('project', start);
   repository.forget('project');
   await branches.createAt('project', start);
@@ -60,7 +63,7 @@ test('an interrupted branch at a commit is completed, and one at another commit 
 
 test('an interrupted first commit is completed, and does not replace another file', async () => {
   await using repository = await openRepository({ isEmpty: true });
-  const first = (content) => ({ message: 'Initial commit', files: [{ path: 'README.md', content }] });
+  const first = (content: string) => ({ message: 'Initial commit', files: [{ path: 'README.md', content }] });
   await repository.open().branches.ensureDefault(first('# shop\n'));
   await repository.pushHandled();
   repository.forget('main', { isEmpty: true });
