@@ -187,13 +187,13 @@ function read(folder: string, path: string): Promise<string | undefined> {
   return readFile(join(folder, path), 'utf8').catch(() => undefined);
 }
 
-function answersTo({ points }: Assignment): object[] {
+function answersTo({ points, file }: Assignment): object[] {
   return points.map(({ number, hasFile }) => ({
     feedback: number,
     answer: hasFile ? 'fixed' : 'declined',
     text: hasFile
-      ? 'The file has this content now.'
-      : 'The built-in agent can only write the content of a code block.',
+      ? `\`${file?.path}\` has the content of the first code block now. The built-in agent writes no further file in a round.`
+      : 'The built-in agent can only write the content of a code block, into one file per round.',
   }));
 }
 

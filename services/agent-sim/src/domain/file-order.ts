@@ -15,7 +15,7 @@ export interface Assignment {
   readonly file: FileOrder | undefined;
   /** The number of the point that has this file. Undefined when the order has it. */
   readonly fromPoint: number | undefined;
-  /** The numbers of the points to answer, and whether each has a file. */
+  /** The numbers of the points to answer, and whether each asks for the file that is written. */
   readonly points: readonly { readonly number: number; readonly hasFile: boolean }[];
 }
 
@@ -47,7 +47,12 @@ export function readPrompt(prompt: string): Assignment {
     // After a point without a file, the file of the order would undo the work of earlier rounds.
     file: newest?.file ?? (hasOnlyFailed || points.length === 0 ? first : undefined),
     fromPoint: newest?.number,
-    points: hasOnlyFailed ? [] : points.map(({ number, file }) => ({ number, hasFile: file !== undefined })),
+    points: hasOnlyFailed
+      ? []
+      : points.map(({ number, file }) => ({
+          number,
+          hasFile: file !== undefined && file.path === newest?.file?.path,
+        })),
   };
 }
 
