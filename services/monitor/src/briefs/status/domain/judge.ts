@@ -40,8 +40,9 @@ const NO_ISSUES: Need = {
 
 export function judge(facts: BriefFacts, { task, attempt, isAccepted }: Situation): Judgement {
   const { planning, build } = facts;
-  const progress = build && progressText(build.steps.steps, build.finish.criteria);
-  if (build?.finish.state === 'verified' || (isAccepted && mayBeAccepted(facts, task, attempt)))
+  const endsAccepted = isAccepted && mayBeAccepted(facts, task, attempt);
+  const progress = build && progressText(build.steps.steps, build.finish.criteria, endsAccepted);
+  if (build?.finish.state === 'verified' || endsAccepted)
     return { stage: 'done', text: progress ?? '', needs: [], attention: 'ended' };
   const end = findEnd(task, attempt);
   if (end !== undefined && !goesOnAfterEnd(build)) {

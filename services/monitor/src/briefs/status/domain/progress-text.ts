@@ -4,6 +4,7 @@ import { type briefs } from '@whoosh/contracts';
 export function progressText(
   steps: readonly briefs.StepView[],
   criteria: readonly briefs.CriterionView[],
+  isAccepted: boolean,
 ): string {
   const counted = steps.filter(({ kind, status }) => kind !== 'trial' && status !== 'dropped');
   const { length: all } = counted;
@@ -14,7 +15,7 @@ export function progressText(
     ...some(count(counted, 'skipped'), 'skipped'),
     ...some(count(counted, 'failed'), 'without a result'),
     ...(criteria.length === 0 ? [] : [criteriaText(criteria)]),
-    ...some(forPerson, 'for a person to judge'),
+    ...some(forPerson, isAccepted ? 'accepted by a person' : 'for a person to judge'),
   ];
   return parts.join(', ');
 }
