@@ -157,7 +157,7 @@ function linesOf(
   const what = 'plain client';
   return [
     {
-      what: 'beats lost with a NATS server',
+      what: 'beats lost when a NATS server fails',
       figure: lostBeats,
       baseline: { what, figure: plain.beats_lost },
       aim: { max: 0 },
