@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { repositories, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
@@ -64,6 +65,24 @@ test('after a person has closed the pull request, one answer says how the work c
   await on.as('dev', 'PATCH', `/pulls/${pull.number}`, { state: 'open' });
   await until(async () => (await on.task()).feedback === 2, { describe: 'both comments count' });
   expect(await answers()).toHaveLength(1);
+});
+
+test('after the merge, only a new mention gets an answer', async () => {
+  const { number } = await on.newPullRequest();
+  const mention = (body: string) =>
+    on.as<{ id: number }>('dev', 'POST', `/issues/${number}/comments`, { body });
+  await mention('@whoosh document it');
+  await until(async () => (await on.task()).feedback === 1, { describe: 'the feedback' });
+  await on.submit({ round: 2, feedback: 1, head: await on.commit('documented') });
+  await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready again' });
+  await on.environment.dev.merge(REPO, number);
+  await until(async () => (await on.task()).status === 'completed', { describe: 'the completed task' });
+  // Gitea's times have whole seconds, and the poll looks for a later one.
+  await delay(1_000);
+  const { id } = await mention('@whoosh one more thing');
+  const refusals = async () => (await on.comments(number)).filter((body) => body.includes('no new tasks'));
+  await untilInGitea(async () => (await refusals()).length > 0, { describe: 'the answer' });
+  expect(await refusals()).toEqual([expect.stringContaining(`gesture_${id}`)]);
 });
 
 test('a failed status of the newest commit is feedback twice, then a comment asks for a person', async () => {

@@ -38,7 +38,7 @@ export interface Discussion extends GestureFacts {
   readonly ownPull: 'followed' | 'left' | undefined;
 }
 
-/** `quiet`: a pull request of WHOOSH without a sign of a gesture. Its reconciliation reads the mentions. */
+/** `quiet`: an open pull request of WHOOSH without a sign of a gesture. Its reconciliation reads the mentions. */
 export async function readDiscussion(
   deps: DiscussionDeps,
   repository: Repository,
@@ -49,8 +49,8 @@ export async function readDiscussion(
   const remote = forge.repository(repository.giteaId);
   const stored = await gestures.findOwnPull(db, key);
   if (stored === 'followed' && deps.reviewer === undefined) {
-    const { assignees = [], labels = [] } = (await remote.issues.find(number)) ?? {};
-    if (assignees.length === 0 && !labels.some(isChorusLabel)) return 'quiet';
+    const { assignees = [], labels = [], state } = (await remote.issues.find(number)) ?? {};
+    if (state !== 'closed' && assignees.length === 0 && !labels.some(isChorusLabel)) return 'quiet';
   }
   // The timeline comes first, so that the text is not older than any gesture.
   const timeline = await remote.issues.getTimeline(number).catch((error: unknown) => {

@@ -59,7 +59,9 @@ export class GestureScreen {
     const isMention = gesture.kind === 'mention';
     const isPlanned =
       task?.kind === 'brief' && (await this.#deps.gestures.findPartOfBrief(this.#deps.db, key)) === 'issue';
-    if (isMention && known !== undefined && (await this.#isHeardByBrief(gesture))) return 'ignored';
+    if (isMention && known !== undefined && (await this.#isHeard(gesture, 'brief'))) return 'ignored';
+    // While WHOOSH follows its pull request, the mentions there are not stored as gestures.
+    if (isMention && ownPull === 'left' && (await this.#isHeard(gesture, 'attempt'))) return 'ignored';
     if (isMention && (ownPull === 'followed' || isPlanned))
       return (await this.#waitsForBrief(gesture)) ? 'for_brief' : 'ignored';
     const refusal = await this.refusalOf(gesture.user);
@@ -117,11 +119,11 @@ export class GestureScreen {
     const { key, own } = this.#discussion;
     if (gesture.entry === TEXT_ENTRY || gesture.user === own?.login) return false;
     if ((await gestures.findPartOfBrief(db, key)) === undefined) return false;
-    return !(await this.#isHeardByBrief(gesture));
+    return !(await this.#isHeard(gesture, 'brief'));
   }
 
-  #isHeardByBrief({ remarks }: Gesture): Promise<boolean> {
-    return this.#deps.gestures.isHeard(this.#deps.db, this.#discussion.key.repositoryId, remarks);
+  #isHeard({ remarks }: Gesture, by: 'brief' | 'attempt'): Promise<boolean> {
+    return this.#deps.gestures.isHeard(this.#deps.db, this.#discussion.key.repositoryId, remarks, by);
   }
 
   /** Gitea has no time for an edit of the text, so only two different readings show one. */

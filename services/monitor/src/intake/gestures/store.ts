@@ -149,19 +149,22 @@ export class GestureStore {
     return row && (row.number === number ? 'issue' : 'pull');
   }
 
-  /** Whether the reconciliation of a brief has judged one of these remarks. */
+  /** Whether a reconciliation has judged one of these remarks: that of a brief, or that of any attempt. */
   async isHeard(
     db: Connection,
     repositoryId: string,
     remarks: readonly { readonly kind: string; readonly sourceId: number | string }[],
+    by: 'brief' | 'attempt',
   ): Promise<boolean> {
     const names = remarks.map(({ kind, sourceId }) => `${kind}:${sourceId}`);
     const row = await db
       .selectFrom('task_remarks as remark')
-      .innerJoin('briefs as brief', (join) =>
-        join.onRef('brief.task_id', '=', 'remark.task_id').onRef('brief.attempt', '=', 'remark.attempt'),
+      .$if(by === 'brief', (query) =>
+        query.innerJoin('briefs as brief', (join) =>
+          join.onRef('brief.task_id', '=', 'remark.task_id').onRef('brief.attempt', '=', 'remark.attempt'),
+        ),
       )
-      .innerJoin('tasks as task', 'task.id', 'brief.task_id')
+      .innerJoin('tasks as task', 'task.id', 'remark.task_id')
       .select('task.id')
       .where('task.repository_id', '=', repositoryId)
       .where(sql<boolean>`remark.kind || ':' || remark.gitea_id = any(${names}::text[])`)
