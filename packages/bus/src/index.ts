@@ -21,4 +21,5 @@ export {
   type PublishRejection,
   PublishRejected,
 } from './publish-to-stream.ts';
+export { readConsumer, type ReadConsumerOptions } from './read-consumer.ts';
 export { type SharedWakeUps } from './shared-wake-ups.ts';

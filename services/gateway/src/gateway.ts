@@ -184,7 +184,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
     nowMs: () => Date.now(),
     monotonicMs: () => performance.now(),
   });
-  const feed = new EventFeed(bus.js, bus.jsm);
+  const feed = new EventFeed(bus);
   const limits = rateLimits({
     perMinute: config.requestsPerMinute,
     webhooksPerSecond: config.webhooksPerSecond,

@@ -87,7 +87,7 @@ describe('GET /api/v1/events', () => {
     const sequences = [];
     for (const name of ['a', 'b', 'c']) sequences.push(await publish(name, late));
     // Another gateway on the same NATS server, which has not received these events live.
-    const fresh = new EventFeed(late.other.js, late.other.jsm);
+    const fresh = new EventFeed(late.other);
     await using _following = supervise('fresh', (signal) => fresh.follow(signal), { log: quietLog() });
     await until(() => fresh.isOpen);
     const replayed: number[] = [];
@@ -106,7 +106,7 @@ describe('GET /api/v1/events', () => {
 
   test('stops reading at any moment when the signal aborts', async () => {
     const stop = new AbortController();
-    const following = new EventFeed(run.other.js, run.other.jsm).follow(stop.signal);
+    const following = new EventFeed(run.other).follow(stop.signal);
     stop.abort();
     await following;
   });
@@ -275,7 +275,7 @@ describe('GET /api/v1/events?beats=1', () => {
 
 test('the feed continues with the new stream when NATS has lost its store', async () => {
   await using on = await runGateway();
-  const feed = new EventFeed(on.other.js, on.other.jsm);
+  const feed = new EventFeed(on.other);
   await using _ = supervise('events', (signal) => feed.follow(signal), { log: quietLog() });
   await until(() => feed.isOpen);
   const types: string[] = [];

@@ -1,5 +1,5 @@
 import { AckPolicy, type JsMsg } from '@nats-io/jetstream';
-import { type Bus } from '@whoosh/bus';
+import { type Bus, readConsumer } from '@whoosh/bus';
 import { backbeat, reportsConsumer, STREAMS } from '@whoosh/contracts';
 import { pause } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
@@ -12,6 +12,7 @@ import { type ReportStore } from './store/reports.ts';
 
 const STREAM = STREAMS.BACKBEAT_REPORTS.name;
 const ACK_WAIT_MS = 30_000;
+const BATCH_MAX = 100;
 const RETRY: Backoff = { baseMs: 200, maxMs: 10_000 };
 /** Invalid data and broken constraints (PostgreSQL, appendix A). A retry cannot fix them. */
 const ROW_AT_FAULT = /^2[23]...$/;
@@ -32,6 +33,15 @@ export interface ProjectionOptions {
  * deletes some old rows with each report.
  */
 export async function runProjection(options: ProjectionOptions, signal: AbortSignal): Promise<void> {
+  const sweep = new Sweep(options);
+  while (!signal.aborted) await projectUntilReconnect(options, sweep, signal);
+}
+
+async function projectUntilReconnect(
+  options: ProjectionOptions,
+  sweep: Sweep,
+  signal: AbortSignal,
+): Promise<void> {
   const { bus, clusterId } = options;
   const name = reportsConsumer(clusterId);
   await bus.jsm.consumers.add(STREAM, {
@@ -41,19 +51,12 @@ export async function runProjection(options: ProjectionOptions, signal: AbortSig
     ack_wait: ACK_WAIT_MS * 1_000_000,
     max_deliver: -1,
   });
-  const messages = await (await bus.js.consumers.get(STREAM, name)).consume({ max_messages: 100 });
-  const stop = (): void => messages.stop();
-  signal.addEventListener('abort', stop, { once: true });
-  const sweep = new Sweep(options);
-  try {
-    for await (const message of messages) {
-      await project(message, options, signal);
-      if (signal.aborted) break;
-      await sweep.step();
-    }
-  } finally {
-    signal.removeEventListener('abort', stop);
-    await messages.close();
+  const consumer = await bus.js.consumers.get(STREAM, name);
+  const reading = { connection: bus.connection, batchMax: BATCH_MAX, signal };
+  for await (const message of readConsumer(consumer, reading)) {
+    await project(message, options, signal);
+    if (signal.aborted) break;
+    await sweep.step();
   }
 }
 

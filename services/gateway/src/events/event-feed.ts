@@ -1,4 +1,5 @@
-import { DeliverPolicy, type JetStreamClient, type JetStreamManager, type JsMsg } from '@nats-io/jetstream';
+import { DeliverPolicy, type JsMsg } from '@nats-io/jetstream';
+import { type Bus, readConsumer } from '@whoosh/bus';
 import { STREAMS } from '@whoosh/contracts';
 import { EventRing, type StoredFrame } from '../domain/event-ring.ts';
 
@@ -19,14 +20,12 @@ type Listener = (frame: StoredFrame) => void;
  * gets the missed events from memory, and older ones from the stream.
  */
 export class EventFeed {
-  readonly #js: JetStreamClient;
-  readonly #jsm: JetStreamManager;
+  readonly #bus: Bus;
   readonly #listeners = new Set<Listener>();
   #ring: EventRing | undefined;
 
-  constructor(js: JetStreamClient, jsm: JetStreamManager) {
-    this.#js = js;
-    this.#jsm = jsm;
+  constructor(bus: Bus) {
+    this.#bus = bus;
   }
 
   /** Whether the feed reads the stream. */
@@ -36,7 +35,11 @@ export class EventFeed {
 
   /** Reads the stream until `signal` aborts. After an error, the caller starts it again, and it continues where it stopped. */
   async follow(signal: AbortSignal): Promise<void> {
-    const { state } = await this.#jsm.streams.info(STREAM);
+    while (!signal.aborted) await this.#followUntilReconnect(signal);
+  }
+
+  async #followUntilReconnect(signal: AbortSignal): Promise<void> {
+    const { state } = await this.#bus.jsm.streams.info(STREAM);
     // A new stream starts at sequence 1 again. Then the events in memory belong to the old stream.
     if (this.#ring === undefined || this.#ring.newest > state.last_seq) {
       this.#ring = new EventRing({
@@ -46,26 +49,26 @@ export class EventFeed {
       });
     }
     const consumer = await this.#consumer(this.#ring.newest + 1);
-    const messages = await consumer.consume({ max_messages: BATCH_MAX });
-    const stop = () => void messages.close();
-    signal.addEventListener('abort', stop, { once: true });
-    // The signal can abort before the listener was added.
-    if (signal.aborted) stop();
+    const lost = new AbortController();
     // The consumer would wait silently for the next sequence of a stream that NATS has lost.
     const check = setInterval(() => {
       const newest = this.#ring?.newest ?? 0;
       this.bounds().then(
-        ({ last }) => last < newest && stop(),
+        ({ last }) => last < newest && lost.abort(),
         () => undefined,
       );
     }, STREAM_CHECK_MS);
+    const messages = readConsumer(consumer, {
+      connection: this.#bus.connection,
+      batchMax: BATCH_MAX,
+      signal: AbortSignal.any([signal, lost.signal]),
+    });
     try {
       for await (const message of messages) this.#onMessage(message);
     } finally {
       clearInterval(check);
-      signal.removeEventListener('abort', stop);
     }
-    if (!signal.aborted) throw new Error('the consumer of WHOOSH_EVENTS ended');
+    if (lost.signal.aborted) throw new Error(`NATS has lost events of ${STREAM}`);
   }
 
   #onMessage(message: JsMsg): void {
@@ -100,7 +103,7 @@ export class EventFeed {
 
   /** The first and last sequence in the stream. */
   async bounds(): Promise<{ first: number; last: number }> {
-    const { state } = await this.#jsm.streams.info(STREAM);
+    const { state } = await this.#bus.jsm.streams.info(STREAM);
     return { first: state.first_seq, last: state.last_seq };
   }
 
@@ -130,7 +133,7 @@ export class EventFeed {
   }
 
   async #consumer(fromSequence: number) {
-    return this.#js.consumers.get(STREAM, {
+    return this.#bus.js.consumers.get(STREAM, {
       filter_subjects: EVENT_SUBJECTS,
       deliver_policy: DeliverPolicy.StartSequence,
       opt_start_seq: fromSequence,

@@ -1,5 +1,5 @@
 import { DeliverPolicy } from '@nats-io/jetstream';
-import { type Bus } from '@whoosh/bus';
+import { type Bus, readConsumer } from '@whoosh/bus';
 import { AgentId, STREAMS, transcripts } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
 import { type FrameSource } from '../http/serve-events.ts';
@@ -15,7 +15,11 @@ const BATCH_MAX = 100;
  *
  * @param follow the query parameter. With `false`, the stream ends after the stored parts
  */
-export function transcriptOf({ js, jsm }: Bus, agentId: string, follow: unknown = 'true'): FrameSource {
+export function transcriptOf(
+  { connection, js, jsm }: Bus,
+  agentId: string,
+  follow: unknown = 'true',
+): FrameSource {
   if (follow !== 'true' && follow !== 'false')
     throw new HttpError('invalid_argument', 'The query parameter follow must be true or false.');
   if (!AgentId.safeParse(agentId).success) {
@@ -39,7 +43,8 @@ export function transcriptOf({ js, jsm }: Bus, agentId: string, follow: unknown 
         complete();
         return () => undefined;
       }
-      const messages = await consumer.consume({ max_messages: BATCH_MAX });
+      const left = new AbortController();
+      const messages = readConsumer(consumer, { connection, batchMax: BATCH_MAX, signal: left.signal });
       const send = async () => {
         for await (const message of messages) {
           if (signal.aborted) return;
@@ -50,7 +55,7 @@ export function transcriptOf({ js, jsm }: Bus, agentId: string, follow: unknown 
       };
       // The client reconnects and continues after the last part.
       void send().then(end, end);
-      return () => void messages.close();
+      return () => left.abort();
     },
   };
 }

@@ -1,13 +1,13 @@
 import { DeliverPolicy } from '@nats-io/jetstream';
 import { type Agent } from '@whoosh/backbeat-sdk';
-import { type Bus } from '@whoosh/bus';
+import { type Bus, readConsumer } from '@whoosh/bus';
 import { backbeat, readEvent, STREAMS } from '@whoosh/contracts';
 import { type Clock, LogThrottle, truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Operation, toOperation, OwnOperations } from './domain/own-operations.ts';
 
 export interface OwnClaimsOptions {
-  readonly bus: Pick<Bus, 'js'>;
+  readonly bus: Pick<Bus, 'connection' | 'js'>;
   /** WHOOSH as an agent. */
   readonly self: Agent;
   /** One replica at a time sends the claims. */
@@ -51,7 +51,7 @@ export class OwnClaims {
       }),
     ];
     try {
-      await this.#followEvents(signal);
+      while (!signal.aborted) await this.#followEvents(signal);
     } finally {
       for (const unsubscribe of leave) unsubscribe();
     }
@@ -65,27 +65,18 @@ export class OwnClaims {
             deliver_policy: DeliverPolicy.StartTime,
             opt_start_time: new Date(this.#startedAt - PAST_MS).toISOString(),
           };
-    const consumer = await this.#options.bus.js.consumers.get(STREAMS.WHOOSH_EVENTS.name, {
+    const { connection, js } = this.#options.bus;
+    const consumer = await js.consumers.get(STREAMS.WHOOSH_EVENTS.name, {
       filter_subjects: 'whoosh.v1.event.>',
       inactive_threshold: INACTIVE_MS,
       ...from,
     });
-    const messages = await consumer.consume({ max_messages: BATCH_MAX });
-    const stop = () => void messages.close();
-    signal.addEventListener('abort', stop, { once: true });
-    if (signal.aborted) stop();
-    try {
-      for await (const message of messages) {
-        this.#sequence = message.seq;
-        const read = readEvent(message.data);
-        const operation = read.kind === 'event' ? toOperation(read.event) : undefined;
-        if (operation)
-          this.#operations.apply(operation, { isPast: message.time.getTime() < this.#startedAt });
-      }
-    } finally {
-      signal.removeEventListener('abort', stop);
+    for await (const message of readConsumer(consumer, { connection, batchMax: BATCH_MAX, signal })) {
+      this.#sequence = message.seq;
+      const read = readEvent(message.data);
+      const operation = read.kind === 'event' ? toOperation(read.event) : undefined;
+      if (operation) this.#operations.apply(operation, { isPast: message.time.getTime() < this.#startedAt });
     }
-    if (!signal.aborted) throw new Error('the consumer of WHOOSH_EVENTS ended');
   }
 
   async #report(bar: number): Promise<void> {
