@@ -1,6 +1,6 @@
 /** One trace leads from the signed webhook of an issue to its merged pull request, although a service is killed on the way. */
 import { test } from 'vitest';
-import { OtlpReceiver } from '@whoosh/testkit';
+import { OtlpReceiver, until } from '@whoosh/testkit';
 import {
   addRepository,
   fleetOnline,
@@ -18,15 +18,27 @@ import { expectTaskTrace, tracingSettings } from '../main-workflow/task-trace.ts
  */
 const LOST_AROUND_KILL_MS = 5_000;
 
+/** Whether the monitor has sent the spans in which it opened the task. */
+function areSent({ spans }: OtlpReceiver): boolean {
+  const opened = spans.find(({ name }) => name === 'create whoosh.task.opened.v1');
+  return spans.some(({ traceId, name }) => traceId === opened?.traceId && name === 'process monitor-inbox');
+}
+
 test('a task has one trace from its webhook to the merge, also when the monitor is killed', async () => {
   await using collector = await OtlpReceiver.start();
   await using whoosh = await startWhoosh({ env: tracingSettings(collector.url) });
   await addRepository(whoosh);
   await fleetOnline(whoosh);
+  // The monitor must have sent its first spans before it is killed. The agent waits, so that the next monitor publishes its result.
+  whoosh.signal('orchestrator', 'SIGSTOP');
   const task = await openTask(whoosh);
-  await teamBecomes(whoosh, task, ['deployed', 'working', 'in_review'], 90_000);
+  await until(() => areSent(collector), {
+    timeoutMs: 30_000,
+    describe: 'the monitor has sent the spans of the webhook',
+  });
   whoosh.kill('monitor');
   const killedAtMs = Date.now();
+  whoosh.signal('orchestrator', 'SIGCONT');
   const { pull_request: pull } = await pullRequestReady(whoosh, task);
   await merge(whoosh, pull.number);
   await teamBecomes(whoosh, task, ['completed'], 60_000);
