@@ -114,9 +114,13 @@ export class DeploymentStore {
     const { numInsertedOrUpdatedRows } = await trx
       .insertInto('deployments')
       .values(toRow(deployment))
-      .onConflict((conflict) => conflict.constraint('deployments_seat_key').doNothing())
+      // Two inserts of one seat also have the same agent id. If only the seat's key were named, the later one could fail on the other key.
+      .onConflict((conflict) => conflict.doNothing())
       .executeTakeFirst();
-    return numInsertedOrUpdatedRows === 1n;
+    if (numInsertedOrUpdatedRows === 1n) return true;
+    const seats = await this.seatsOf(deployment, trx);
+    if (seats.some(({ role, slot }) => role === deployment.role && slot === deployment.slot)) return false;
+    throw new Error(`another seat has the agent id ${deployment.agentId}`);
   }
 
   async update(trx: Transaction<Database>, deployment: Deployment): Promise<void> {
