@@ -15,6 +15,7 @@ import { giteaError } from './errors.ts';
 import { type BodyReader, limitedFetch } from './limited-fetch.ts';
 import { networkProblem } from './network-problem.ts';
 import { redirectedPath } from './redirect.ts';
+import { readBody } from './response-body.ts';
 import { ServerState } from './server-state.ts';
 
 export interface GiteaOptions {
@@ -187,15 +188,17 @@ export class GiteaRequests {
         redirect: 'manual',
         // A write that has begun is finished, so that its result is known.
         signal: method === 'GET' ? AbortSignal.any([stop, timeout]) : timeout,
-        parseSuccessResponseBody: true,
+        parseSuccessResponseBody: false,
         fetch: limitedFetch(bytesMax, request.read),
       },
     });
     this.#options.seconds?.observe((performance.now() - startedAt) / 1_000);
     this.#options.requests?.inc({ status: String(response.status) });
     const headers = response.headers as Record<string, string | undefined>;
-    if (response.status < 300 || response.status >= 400)
-      return { method, path, status: response.status, data: cleanText(response.data as unknown), headers };
+    if (response.status < 300 || response.status >= 400) {
+      const content = await readBody(response.data as ReadableStream | '' | null, headers['content-type']);
+      return { method, path, status: response.status, data: content, headers };
+    }
     const target = redirectedPath(baseUrl, path, headers['location'] ?? '');
     if ('path' in target && redirects < REDIRECTS_MAX)
       return this.#sendOnce({ ...request, path: target.path }, redirects + 1);
