@@ -205,7 +205,7 @@ function question(): object {
   return {
     outcome: 'question',
     summary:
-      'Which file should I write? Name its path, and put its content into a code block. The built-in agent can do nothing else.',
+      'Which file should I write? Name its path in backticks, and put its content into a code block. The built-in agent can do nothing else.',
   };
 }
 

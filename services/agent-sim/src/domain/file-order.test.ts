@@ -14,6 +14,9 @@ describe('the file that a text names', () => {
       `Write \`a.md\`\n${BLOCK}`.replaceAll('\n', '\r\n'),
       'a.md',
     ],
+    ['any script in backticks', `Write \`docs/注文-🎉.md\`\n${BLOCK}`, 'docs/注文-🎉.md'],
+    ['a whole word with umlauts', `Write docs/größe.md\n${BLOCK}`, 'docs/größe.md'],
+    ['a path in a sentence without spaces', `请创建hello.md文件\n${BLOCK}`, 'hello.md'],
     ['a file without an ending', `Write \`Makefile\`\n${BLOCK}`, 'Makefile'],
   ])('finds %s', (_, text, path) => {
     expect(fileOrderIn(text)).toEqual({ path, content: '# Hello\n\nWorld\n' });
@@ -79,14 +82,10 @@ describe('a prompt', () => {
 test.each([
   { isNew: true, fromPoint: undefined, title: 'Add a.md', source: 'in the issue.' },
   { isNew: false, fromPoint: undefined, title: 'Update a.md', source: 'in the issue.' },
-  {
-    isNew: false,
-    fromPoint: 2,
-    title: 'Update a.md for point 2 of the feedback',
-    source: 'in point 2 of the feedback.',
-  },
+  { isNew: true, fromPoint: 2, title: 'Add a.md', source: 'in point 2 of the feedback.' },
+  { isNew: false, fromPoint: 2, title: undefined, source: 'in point 2 of the feedback.' },
 ])('says "$title" and where the content was', ({ title, source, ...written }) => {
-  expect(writtenFile('a.md', written)).toMatchObject({ title, summary: expect.stringContaining(source) });
+  expect(writtenFile('a.md', written)).toEqual({ title, summary: expect.stringContaining(source) });
 });
 
 test.each([

@@ -5,6 +5,13 @@ export interface FileOrder {
 }
 
 const PATH_CHARACTERS_MAX = 200;
+/** Only letters with case: a script such as Chinese puts no space between a sentence and its path. */
+const WORD = String.raw`\w\p{Cased}\p{M}`;
+/** In backticks, or as a word of the text. */
+const PATHS = new RegExp(
+  String.raw`\x60([^\x60\s]+)\x60|(?<![${WORD}/])((?:[${WORD}.-]+/)*[${WORD}-]+\.[a-z]\w{0,9})\b`,
+  'gu',
+);
 
 /** What a prompt of the agent host asks for. */
 export interface Assignment {
@@ -78,29 +85,28 @@ export function fileOrderIn(source: string, knownPath?: string): FileOrder | und
   const block = /^(`{3,})[^\n`]*\n([\s\S]*?)^\1\s*$/m.exec(text);
   const prose = block === null ? text : text.replace(block[0], '');
   const path =
-    [...prose.matchAll(/`([^`\s]+)`|(?<![\w/])((?:[\w.-]+\/)*[\w-]+\.[a-z]\w{0,9})\b/g)]
-      .map(([, quoted, plain]) => quoted ?? plain ?? '')
-      .find(isFilePath) ?? knownPath;
+    [...prose.matchAll(PATHS)].map(([, quoted, plain]) => quoted ?? plain ?? '').find(isFilePath) ??
+    knownPath;
   return block === null || path === undefined ? undefined : { path, content: block[2] ?? '' };
 }
 
 /** A relative path inside the folder, and outside git's own. */
 function isFilePath(path: string): boolean {
-  const isPlain = /^[\w@.-][\w@./-]*$/.test(path) && path.length <= PATH_CHARACTERS_MAX;
+  const isPlain = /^[\w@./\P{ASCII}-]+$/u.test(path) && path.length <= PATH_CHARACTERS_MAX;
   const parts = path.split('/');
   const hasName = /\.\w+$|^(?:Makefile|Dockerfile|LICENSE)$/.test(parts.at(-1) ?? '');
   return isPlain && hasName && !parts.some((part) => ['', '.', '..', '.git'].includes(part));
 }
 
-/** What the built-in agent says about a file that it has written. The title becomes that of the commit. */
+/** What the built-in agent says about a file that it has written. A title replaces that of the pull request, so a correction has none. */
 export function writtenFile(
   path: string,
   { isNew, fromPoint }: { readonly isNew: boolean; readonly fromPoint: number | undefined },
-): { readonly title: string; readonly summary: string } {
+): { readonly title?: string; readonly summary: string } {
   const source = fromPoint === undefined ? 'the issue' : `point ${fromPoint} of the feedback`;
-  const title = `${isNew ? 'Add' : 'Update'} ${path}${fromPoint === undefined ? '' : ` for point ${fromPoint} of the feedback`}`;
+  const title = `${isNew ? 'Add' : 'Update'} ${path}`;
   const summary = `\`${path}\` has the content of the code block in ${source}. The built-in agent wrote it and did not run it.`;
-  return { title, summary };
+  return isNew || fromPoint === undefined ? { title, summary } : { summary };
 }
 
 /**
