@@ -2,6 +2,7 @@
 import type { taskDetails, tasks } from '@whoosh/contracts';
 import { unixMs } from '../unix-ms.ts';
 import { withoutMarkup } from './plain-text.ts';
+import { proofText } from './proof-text.ts';
 import { fields } from './table.ts';
 import { holdOf, nameOf, queuedText } from './task-state.ts';
 import { clock, count, day, duration, indent, words } from './words.ts';
@@ -72,7 +73,7 @@ function evidenceFields({ head, checks, proof, review, notices }: taskDetails.Ta
       checks &&
         `${checks.verdict === 'none' ? 'the repository has none' : checks.verdict}${each ? ` (${each})` : ''}${older(checks)}`,
     ],
-    ['proof', proof && words(proof.verdict) + older(proof)],
+    ['proof', proof && proofText(proof) + older(proof)],
     ['review', review && `${words(review.outcome)} by ${review.agent}${older(review)}`],
     ...notices.map((notice) => ['notice', withoutMarkup(notice)] as const),
   ] as const;
