@@ -51,7 +51,7 @@ export async function findConnection(options: ConnectionOptions, place: Place): 
   if (found === undefined) {
     throw new CliError(
       EXIT.usage,
-      'The address of WHOOSH is unknown. Start WHOOSH on this machine with `whoosh up`, or run `whoosh login ADDRESS` or `whoosh connect ADDRESS`.',
+      'The address of WHOOSH is unknown. Start WHOOSH on this machine with `whoosh up` (the demo with `whoosh up --sample`), or run `whoosh login ADDRESS` or `whoosh connect ADDRESS`.',
     );
   }
   return { ...found, token: token ?? found.token };

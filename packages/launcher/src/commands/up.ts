@@ -59,7 +59,9 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   if (file === undefined) throw new Error(`WHOOSH has stopped. See ${commandLine('logs')}.`);
   const isAdded = await finishStart(home, file, draft, print);
   if (home.isSample)
-    print('The demo opens a brief and a task now. `whoosh logs --sample --follow whoosh` shows them.');
+    print(
+      'Each start of the demo opens a new brief and a new task. `whoosh logs --sample --follow whoosh` shows them.',
+    );
   print(`WHOOSH runs in the background until ${commandLine('down')}, or until this machine restarts.`);
   requireAdded(isAdded);
 }
