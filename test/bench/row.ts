@@ -13,7 +13,7 @@ export const SUBJECTS = {
   beat: 'The beat',
   raft: 'Raft',
   claims: 'StatusClaims and BarReports',
-  soak: 'Constant work',
+  soak: 'Soak test: an hour of constant work',
 } as const;
 
 /** A limit of the figure or of its ratio to the baseline. Any other aim brings its words and its verdict. */

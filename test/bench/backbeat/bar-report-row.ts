@@ -46,7 +46,7 @@ function fault(what: string, audit: Audit): string | undefined {
 export const barReports: Row = {
   name: 'B8',
   subject: 'claims',
-  method: `${withCommas(AGENTS)} agents at ${TEMPO_BPM} BPM, with late, doubled and invalid claims, for ${WINDOWS} windows. Then reverb is killed ${KILLS} times. Each window must have one report, equal to a recomputation from the stream.`,
+  method: `${withCommas(AGENTS)} agents at ${TEMPO_BPM} BPM, with late, doubled and invalid claims, for ${WINDOWS} windows, of which the first ${WARM_UP_WINDOWS} are not timed. Then reverb is killed ${KILLS} times. Each window must have one report, equal to a recomputation from the stream.`,
   async measure() {
     const { delays, closingMs, audit } = await delaysAtTenThousand();
     const one = await killReverb(Math.ceil(KILLS / 2), 1, SEED + 1);

@@ -175,7 +175,7 @@ function linesOf(
 export const brokerLoss: Row = {
   name: 'B6',
   subject: 'beat',
-  method: `One of three NATS servers is killed ${TRIALS_EACH} times and frozen as often, at ${BPM} BPM. ${AGENTS} agents claim on every beat, and no StatusClaim may be lost. The baseline is one connection with default options.`,
+  method: `One of three NATS servers is killed ${TRIALS_EACH} times and frozen as often, at ${BPM} BPM. ${AGENTS} agents claim on every beat, and no StatusClaim may be lost. A beat that arrives late is not lost. The baseline is one connection with default options.`,
   async measure() {
     await using trio = await BrokerTrio.start();
     const nats = trio.urls.join(',');

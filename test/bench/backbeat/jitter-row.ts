@@ -22,7 +22,7 @@ const TIMES_FLOOR_MAX = 1.5;
 
 type Condition = 'idle' | 'gc' | 'load';
 const CONDITIONS: readonly Condition[] = ['idle', 'gc', 'load'];
-const WORDS = { idle: 'idle', gc: 'beside garbage', load: 'beside load' } as const;
+const WORDS = { idle: 'idle', gc: 'during garbage collection', load: 'on busy cores' } as const;
 
 interface Timed {
   readonly condition: Condition;
