@@ -90,7 +90,7 @@ export class Faults {
     for (const cable of cables) await host.pull(cable);
     await delay(lengthMs);
     for (const cable of cables) await host.plug(cable);
-    this.#excuse(fromMs);
+    this.#excuse(fromMs, cables.includes('nats') ? { withoutNats: victim.name } : {});
     return victim.name;
   }
 
@@ -136,8 +136,8 @@ export class Faults {
     return `${through.name} ${tempo_bpm} BPM: ${status}`;
   }
 
-  #excuse(fromMs: number): void {
-    this.excuses.push({ fromMs, toMs: performance.now() + EXCUSE_AFTER_MS });
+  #excuse(fromMs: number, more: Pick<Excuse, 'withoutNats'> = {}): void {
+    this.excuses.push({ fromMs, toMs: performance.now() + EXCUSE_AFTER_MS, ...more });
   }
 
   /** From the newest frames, as anybody can tell who hears them. */

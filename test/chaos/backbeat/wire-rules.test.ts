@@ -135,3 +135,15 @@ describe('frames out of a cable that was pulled', () => {
     expect(judged(4, { term: 1 })).toMatch(/names 4 missed, 2 are/);
   });
 });
+
+test('only a new leader that had no NATS connection may name one missed beat too few', () => {
+  const judge = (next: { index: number; node: string }, withoutNats: string, toMs = 9_000) =>
+    judgeWire([at(0), at(1), soundFrame({ ...next, term: 2 })], CLUSTER, [
+      { fromMs: 0, toMs, withoutNats },
+    ]).violations.join();
+  expect(judge({ index: 3, node: 'n2' }, 'n2')).toBe('');
+  expect(judge({ index: 4, node: 'n2' }, 'n2')).toMatch(/names 0 missed, 2 are/);
+  expect(judge({ index: 3, node: 'n2' }, 'n3')).toMatch(/names 0 missed, 1 are/);
+  expect(judge({ index: 3, node: 'n1' }, 'n1')).toMatch(/names 0 missed, 1 are/);
+  expect(judge({ index: 3, node: 'n2' }, 'n2', 500)).toMatch(/names 0 missed, 1 are/);
+});

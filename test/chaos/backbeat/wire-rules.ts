@@ -36,6 +36,8 @@ export interface HeardFrame {
 export interface Excuse {
   readonly fromMs: number;
   readonly toMs: number;
+  /** The pulse that was cut off from NATS, or had not connected again. */
+  readonly withoutNats?: string;
 }
 
 export interface Accepted {
@@ -80,8 +82,9 @@ export function judgeWire(
   const firsts = new Map<string, Accepted & { readonly text: string }>();
   const accepted: Accepted[] = [];
   const lastOfSender = new Map<string, number>();
-  const isExcused = (atMs: number): boolean =>
-    excuses.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs);
+  const excusesAt = (atMs: number): Excuse[] =>
+    excuses.filter(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs);
+  const isExcused = (atMs: number): boolean => excusesAt(atMs).length > 0;
   const counts = { copies: 0, stale: 0 };
 
   for (const { text, messageId, arrivedAtMs } of heard.toSorted((a, b) => a.arrivedAtMs - b.arrivedAtMs)) {
@@ -124,7 +127,7 @@ export function judgeWire(
   }
   for (const complaint of [
     ...inOrder([...firsts.values()]),
-    ...continuous(accepted, late, isExcused),
+    ...continuous(accepted, late, excusesAt),
     ...onGrid(accepted, clockStepsMs),
     ...scored(accepted),
   ])
@@ -174,27 +177,33 @@ function* inOrder(firsts: readonly Accepted[]): Generator<string> {
 
 /**
  * Missing beats are named, and beats are not sent in a burst. A new leader names the beats that it has not received
- * until then. Frames of the previous leader can arrive later, from a cable that was cut.
+ * until then. Frames of the previous leader can arrive later, from a cable that was cut. A new leader that had no NATS
+ * connection cannot know whether the last reserved beat was sent, and counts it as sent.
  */
 function* continuous(
   accepted: readonly Accepted[],
   late: ReadonlySet<Accepted>,
-  isExcused: (atMs: number) => boolean,
+  excusesAt: (atMs: number) => readonly Excuse[],
 ): Generator<string> {
   for (const [at, { frame, arrivedAtMs }] of accepted.entries()) {
     const before = accepted[at - 1];
     if (before === undefined) continue;
     const gap = frame.beat_index - before.frame.beat_index - 1;
-    const { missed_beats: missed } = frame.metadata;
-    if (missed < gap || missed > gap + lateBefore(accepted, at, late)) {
-      yield `beat ${frame.beat_index} of ${frame.metadata.node} names ${missed} missed, ${gap} are`;
+    const { missed_beats: missed, node } = frame.metadata;
+    const mayNotKnow =
+      node !== before.frame.metadata.node &&
+      excusesAt(before.arrivedAtMs).some(({ withoutNats }) => withoutNats === node);
+    const known = mayNotKnow ? gap - 1 : gap;
+    if (missed < known || missed > gap + lateBefore(accepted, at, late)) {
+      yield `beat ${frame.beat_index} of ${node} names ${missed} missed, ${gap} are`;
     }
     const isDegraded = frame.metadata.cluster_health === 'degraded';
-    if (gap > 0 && !isDegraded) yield `beat ${frame.beat_index} follows a gap and is not degraded`;
+    if (Math.max(known, missed) > 0 && !isDegraded)
+      yield `beat ${frame.beat_index} follows a gap and is not degraded`;
     const lengthMs = frame.metadata.at - before.frame.metadata.at;
     const lateMs = arrivedAtMs - before.arrivedAtMs - lengthMs;
     const isBunched = lateMs < -(LATE_BEATS_MAX * beatMs(before.frame) + SLACK_MS);
-    if (isBunched && !isExcused(arrivedAtMs)) {
+    if (isBunched && excusesAt(arrivedAtMs).length === 0) {
       yield `beats ${before.frame.beat_index} and ${frame.beat_index} are bunched: ${Math.round(lengthMs + lateMs)} ms apart`;
     }
   }
