@@ -5,6 +5,7 @@ import { AGENTS } from '../intake/agents-row.ts';
 import { startQuietWhoosh } from '../systems/quiet-whoosh.ts';
 import { distribution, percentile, type Row, scaled, withCommas } from '../row.ts';
 import { FLEET_SETTINGS, startFleet } from '../systems/start-fleet.ts';
+import { untilVisible } from './until-visible.ts';
 
 const SAMPLES = scaled(20);
 const TITLE = 'Measure the page';
@@ -55,8 +56,10 @@ async function openPages(whoosh: RunningWhoosh, browser: Browser, times: number)
     });
     const started = performance.now();
     await page.goto(whoosh.run.file().page_url, { waitUntil: 'commit' });
-    await page.locator('nav a[href="#/tasks"]').click();
-    await page.getByText(TITLE).first().waitFor();
+    const link = page.locator('nav a[href="#/tasks"]');
+    await untilVisible(link);
+    await link.click();
+    await untilVisible(page.getByText(TITLE));
     samples.push(performance.now() - started);
     if (failed.length > 0) throw new Error(`Requests of the page failed: ${failed.join(', ')}`);
   }

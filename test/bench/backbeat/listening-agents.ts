@@ -14,11 +14,17 @@ import { wallAheadMs } from './wall-clock.ts';
 
 /** Time for compilation and for the first estimate of the grid. */
 const WARM_UP_MS = 3_000;
+const CLOCK_READINGS = 10;
 
 const [url = '', cluster = '', connections = '1', agents = '1', seconds = '0', bareSubject = ''] =
   process.argv.slice(2);
-/** Cheaper than reading the shared clock ten thousand times per beat. */
-const startedAtMs = monotonicMs() - performance.now();
+/**
+ * Cheaper than reading the shared clock ten thousand times per beat. A pause between the two readings makes their difference too small,
+ * and the first use of `performance` loads a module.
+ */
+const startedAtMs = Math.max(
+  ...Array.from({ length: CLOCK_READINGS }, () => monotonicMs() - performance.now()),
+);
 const nowMs = (): number => startedAtMs + performance.now();
 const aheadMs = wallAheadMs();
 const delivery = new Counts();

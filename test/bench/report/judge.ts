@@ -28,7 +28,7 @@ export function judge(line: Line): JudgedLine {
   };
 }
 
-/** The row's own faults, and each figure that it has not measured. */
+/** The row's own faults, and each figure that it has not measured or that cannot be true. */
 export function findFaults({ lines, figures, baseline, faults = [] }: Measured): string[] {
   const values = [
     ...lines.flatMap((line): [string, number][] => [
@@ -45,7 +45,13 @@ export function findFaults({ lines, figures, baseline, faults = [] }: Measured):
     ...faults,
     ...(lines.length === 0 ? ['no figure at all'] : []),
     ...missing.map(([name]) => `no figure for ${name}`),
+    ...lines.filter(hasNegativePart).map(({ what }) => `a negative figure for ${what}`),
   ];
+}
+
+/** The ratio of two negative times could meet an aim. */
+function hasNegativePart(line: Line): boolean {
+  return hasRatioAim(line) && Math.min(line.figure, line.baseline?.figure ?? 0) < 0;
 }
 
 function hasRatioAim({ aim }: Line): boolean {

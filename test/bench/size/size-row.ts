@@ -6,6 +6,7 @@ import { browserPath, until } from '@whoosh/testkit';
 import { type FinishedIds, ISSUE, SELECT_FINISHED_IDS } from '@whoosh/testkit/size';
 import { chromium } from 'playwright-core';
 import { addRepository, REPOSITORY } from '../../main-workflow/main-workflow.ts';
+import { untilVisible } from '../api/until-visible.ts';
 import { IS_SHORT, type Line, median, type Row, SCALE, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
@@ -98,7 +99,7 @@ async function openPage({ file }: StartedCommand): Promise<number> {
     const page = await context.newPage();
     return await timeOf(async () => {
       await page.goto(file.page_url, { waitUntil: 'commit' });
-      await page.locator('.inbox-row', { hasText: ISSUE.title }).first().waitFor();
+      await untilVisible(page.locator('.inbox-row', { hasText: ISSUE.title }));
     });
   });
 }
