@@ -25,6 +25,7 @@ describe('the file that a text names', () => {
   test.each([
     ['without a code block', 'Create `docs/hello.md`.'],
     ['without a path', `Please write this:\n${BLOCK}`],
+    ['when only the end of a path is readable', `Write docs/注文-1.md\n${BLOCK}`],
     ['outside the folder', `Write \`../hello.md\`\n${BLOCK}`],
     ['with an absolute path', `Write \`/etc/hello.md\`\n${BLOCK}`],
     ['in the folder of git', `Write \`.git/hooks/x.sh\`\n${BLOCK}`],

@@ -7,9 +7,9 @@ export interface FileOrder {
 const PATH_CHARACTERS_MAX = 200;
 /** Only letters with case: a script such as Chinese puts no space between a sentence and its path. */
 const WORD = String.raw`\w\p{Cased}\p{M}`;
-/** In backticks, or as a word of the text. */
+/** In backticks, or as a word of the text. The end of a longer path does not count. */
 const PATHS = new RegExp(
-  String.raw`\x60([^\x60\s]+)\x60|(?<![${WORD}/])((?:[${WORD}.-]+/)*[${WORD}-]+\.[a-z]\w{0,9})\b`,
+  String.raw`\x60([^\x60\s]+)\x60|(?<![${WORD}]|/\S{0,${PATH_CHARACTERS_MAX}})((?:[${WORD}.-]+/)*[${WORD}-]+\.[a-z]\w{0,9})\b`,
   'gu',
 );
 
