@@ -20,6 +20,8 @@ import { assert, expect, test } from 'vitest';
 
 const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 const CLUSTER = 'fleet-test';
+/** The first beat of the third bar. */
+const LAST_BEAT = 8;
 
 function startFleetProcess(natsUrl: string, cluster: string, ...flags: string[]): ChildProcess {
   return spawn(process.execPath, [MAIN, '--cluster', cluster, '--nats', natsUrl, ...flags], {
@@ -125,14 +127,15 @@ test('two fleets with the same seed and beats send the same bytes', { timeout: 2
   const claims = (await runTwoFleets(120)) ?? (await runTwoFleets(40)) ?? (await runTwoFleets(12));
   assert(claims !== undefined, 'the fleets have held claims back at every tempo');
   const [first, second] = claims;
-  for (let beat = 0; beat < 5; beat += 1) {
+  // The fleets stop at different moments of the third bar. Its late claims have the index of the beat before it.
+  for (let beat = 0; beat < LAST_BEAT - 1; beat += 1) {
     const said = first.get(beat) ?? '';
     expect(said.split('\n').length).toBeGreaterThan(250);
     expect(second.get(beat)).toBe(said);
   }
 });
 
-/** The claims of each fleet in six beats. Undefined when a fleet has held any back. */
+/** The claims of each fleet by their beat. Undefined when a fleet has held any back. */
 async function runTwoFleets(tempoBpm: number) {
   await using nats = await startNats();
   await using bus = await connectBus({
@@ -160,11 +163,12 @@ async function runTwoFleets(tempoBpm: number) {
       pulse.start();
     }
     await until(
-      async () => (await claimsOf(bus, 'fleet-a')).has(5) && (await claimsOf(bus, 'fleet-b')).has(5),
+      async () =>
+        (await claimsOf(bus, 'fleet-a')).has(LAST_BEAT) && (await claimsOf(bus, 'fleet-b')).has(LAST_BEAT),
       {
-        timeoutMs: 60_000,
+        timeoutMs: 90_000,
         everyMs: 200,
-        describe: 'six beats of claims',
+        describe: 'two bars of claims',
       },
     );
   } finally {
