@@ -5,7 +5,7 @@ import { createHome, findHome, type Home, type HomeOptions, loadSettings } from 
 import { printOnStdout as print } from '../progress.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';
 import { failOnStdout } from '../run/print-error.ts';
-import { setupProblems } from '../run/setup-problems.ts';
+import { ownAgents, setupProblems } from '../run/setup-problems.ts';
 import { stopRun } from '../run/stop-run.ts';
 import { runDemo } from '../sample/run-demo.ts';
 import { withoutSampleIfNoGitea } from '../sample/sample-fallback.ts';
@@ -58,7 +58,7 @@ export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   const file = await readRunningDevFile(home.directory);
   if (file === undefined) throw new Error(`WHOOSH has stopped. See ${commandLine('logs')}.`);
   const isAdded = await finishStart(home, file, draft, print);
-  if (home.isSample)
+  if (home.isSample && (await ownAgents(settings.env)).length === 0)
     print(
       'Each start of the demo opens a new brief and a new task. `whoosh logs --sample --follow whoosh` shows them.',
     );
