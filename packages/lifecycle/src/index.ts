@@ -15,6 +15,7 @@ export { runService } from './run-service.ts';
 export { type HostedService, runServices, type ServiceStage } from './run-services.ts';
 export { Semaphore } from './semaphore.ts';
 export { type ServiceContext, type ServiceSpec } from './service.ts';
+export { settleAll } from './settle-all.ts';
 export { supervise, type SuperviseOptions } from './supervise.ts';
 export { systemClock } from './system-clock.ts';
 export { assertNoTransaction, guardTransaction } from './transaction-guard.ts';

@@ -1,5 +1,6 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { work } from '@whoosh/contracts';
+import { settleAll } from '@whoosh/lifecycle';
 import { Publisher } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
 import { type Approach, chooseApproach, isTrial, mayPush, TRIAL_APPROACH } from '../domain/goal.ts';
@@ -71,7 +72,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     willPush && isOwnBranch && left === undefined ? checkPush(round, head) : Promise.resolve(undefined);
   const settled = Promise.allSettled([trial]);
   resources.defer(async () => void (await settled));
-  const [, missing, files] = await allSettled([
+  const [, missing, files] = await settleAll([
     hasCommands(read.plan) ? trial : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
@@ -209,14 +210,6 @@ async function openWorkspace(
   const workspace = await environment.open({ checkout: folder.checkout, home: folder.home, isResumed });
   await branch.ignoreChangesSince(before);
   return { workspace, branch };
-}
-
-/** As `Promise.all`, but nothing still runs when it rejects. */
-async function allSettled<const Values extends readonly unknown[]>(
-  values: Values,
-): Promise<{ -readonly [Key in keyof Values]: Awaited<Values[Key]> }> {
-  await Promise.allSettled(values);
-  return await Promise.all(values);
 }
 
 /** After a restore of the database, a round can come again with another commit. A reviewer must not go on with the earlier one. */

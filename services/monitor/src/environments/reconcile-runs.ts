@@ -1,6 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { type deployments, environments } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
+import { settleAll } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
@@ -27,7 +28,7 @@ const NO_ORCHESTRATOR = 'The orchestrator does not answer, or its version is too
 /** Keeps an agent host for each open run, ends the runs that can give no result, and removes the hosts of ended runs. */
 export async function reconcileRuns(deps: ReconcileRunsDeps): Promise<void> {
   const unreleased = await deps.runs.unreleased(deps.db, RUNS_PER_ROUND);
-  await Promise.all(unreleased.map((run) => reconcileRun(deps, run)));
+  await settleAll(unreleased.map((run) => reconcileRun(deps, run)));
 }
 
 async function reconcileRun(deps: ReconcileRunsDeps, run: RunWithoutReport): Promise<void> {

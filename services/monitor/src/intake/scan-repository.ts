@@ -1,4 +1,5 @@
 import { isForgeError, isUnavailableAfter } from '@whoosh/forge';
+import { settleAll } from '@whoosh/lifecycle';
 import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
 import { isChorusLabel } from '../repositories/domain/labels.ts';
 import {
@@ -153,7 +154,7 @@ async function readIssues(
       if (await readOne(deps, repository, number, operation)) changed += 1;
     }
   };
-  await Promise.all(Array.from({ length: SINGLE_READS_AT_ONCE }, readNext));
+  await settleAll(Array.from({ length: SINGLE_READS_AT_ONCE }, readNext));
   return { seen: seen.size, chorus, changed, serverTime };
 }
 

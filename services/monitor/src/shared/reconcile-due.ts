@@ -72,14 +72,20 @@ export async function reconcileDue<Due extends DueRow>(
     rowsLeft -= added.length;
   };
   let wasWoken = false;
-  while (waiting.length > 0 || running.size > 0) {
-    for (const due of waiting.splice(0, CONCURRENT_MAX - running.size)) running.set(due, start(due));
-    const hasRoom = running.size < CONCURRENT_MAX && rowsLeft > 0;
-    const rest = new AbortController();
-    const resting = hasRoom ? [deps.wake.sleep(REFILL_INTERVAL_MS, rest.signal)] : [];
-    await Promise.race([...running.values(), ...resting]).finally(() => rest.abort());
-    if (await resting[0]) wasWoken = true;
-    if (hasRoom && running.size > 0) await refill();
+  try {
+    while (waiting.length > 0 || running.size > 0) {
+      for (const due of waiting.splice(0, CONCURRENT_MAX - running.size)) running.set(due, start(due));
+      const hasRoom = running.size < CONCURRENT_MAX && rowsLeft > 0;
+      const rest = new AbortController();
+      const resting = hasRoom ? [deps.wake.sleep(REFILL_INTERVAL_MS, rest.signal)] : [];
+      await Promise.race([...running.values(), ...resting]).finally(() => rest.abort());
+      if (await resting[0]) wasWoken = true;
+      if (hasRoom && running.size > 0) await refill();
+      if (waiting.length > 0 && !(await deps.lock.tryAcquire())) rowsLeft = waiting.length = 0;
+    }
+  } finally {
+    // After a failure, the next round would start these rows again. Gitea opens two pull requests when both requests arrive at once.
+    await Promise.allSettled(running.values());
   }
   // The wake-up can be for a row that was under way.
   if (wasWoken) deps.wake.wake();

@@ -1,5 +1,6 @@
 /** Gives each step its issue, and each issue its task. The task tells what people do with the issue, so waiting steps cost no request. */
 import { type Issue, type Milestone } from '@whoosh/forge';
+import { settleAll } from '@whoosh/lifecycle';
 import { canonicalJson } from '@whoosh/stdx';
 import { toContent } from '../../intake/issue-content.ts';
 import { findOwnIssues } from '../../intake/triggers/find-own-issues.ts';
@@ -13,7 +14,7 @@ export async function createIssues(run: StepRun): Promise<void> {
   const { deps, context, project } = run;
   const missing = run.steps.filter(({ issue, isDropped }) => issue === null && !isDropped);
   if (missing.length === 0) return;
-  const [milestone, known] = await Promise.all([
+  const [milestone, known] = await settleAll([
     ensureMilestone(run),
     findOwnIssues(deps.forge, context.due.giteaId, {
       since: project.merged.at,

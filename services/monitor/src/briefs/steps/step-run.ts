@@ -2,6 +2,7 @@
 import { isDependencyUnavailable } from '@whoosh/failures';
 import { ForgeError, isForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
+import { settleAll } from '@whoosh/lifecycle';
 import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
 import { isLasting } from '../../shared/domain/blocked.ts';
 import { RETRY_DELAY } from '../../shared/domain/planned-time.ts';
@@ -71,9 +72,8 @@ export class StepRun {
     const attempt = async (step: Step): Promise<void> => {
       await act(step).catch((error: unknown) => this.#fail(step, error));
     };
-    if (!atOnce) for (const step of sound) await attempt(step);
-    for (const result of atOnce ? await Promise.allSettled(sound.map(attempt)) : [])
-      if (result.status === 'rejected') throw result.reason;
+    if (atOnce) await settleAll(sound.map(attempt));
+    else for (const step of sound) await attempt(step);
     await this.read();
   }
 

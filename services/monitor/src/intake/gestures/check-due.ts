@@ -2,6 +2,7 @@ import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
 import { FORGE, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
+import { settleAll } from '@whoosh/lifecycle';
 import { backoffCeilingMs } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { isMonitored } from '../../repositories/domain/repository.ts';
@@ -40,8 +41,7 @@ export async function checkDue(deps: CheckDueDeps): Promise<void> {
       if (!(await checkOne(deps, due))) waiting.length = 0;
   };
   // The next round must not begin while a check of this one still runs.
-  for (const result of await Promise.allSettled(Array.from({ length: CONCURRENT_MAX }, next)))
-    if (result.status === 'rejected') throw result.reason;
+  await settleAll(Array.from({ length: CONCURRENT_MAX }, next));
 }
 
 /** Returns false when Gitea is unavailable. */
