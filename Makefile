@@ -10,7 +10,7 @@ WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
 MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-agents check dev ci build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-agents check dev ci build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -42,14 +42,17 @@ test: ## Types, lint, format, layers; unit and tidy tests, the quick integration
 test-unit: ## The unit tests alone, without any server
 	$(DEVKIT)/check.ts unit
 
-test-slow: export TEST_SUITE = slow
+test-slow test-details: export TEST_SUITE = slow
 test-slow: ## The other integration and end-to-end tests: details of Gitea, long work of agents, backups
 	$(DEVKIT)/check.ts integration e2e
+
+test-details: ## The integration tests of test-slow alone
+	$(DEVKIT)/check.ts integration
 
 test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
 	$(DEVKIT)/check.ts agents
 
-test-swarm: ## The main workflow and updates on a real Docker Swarm, with agents as containers (TESTS=main-workflow)
+test-swarm: ## The main workflow and updates on a real Docker Swarm, with agents as containers (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
 	$(NODE) test/swarm/run.ts
 
 test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (CHROMIUM_BIN=)

@@ -65,8 +65,10 @@ export default defineConfig({
       {
         test: {
           name: 'swarm',
-          include: ['services/*/test/**/*.swarm.test.ts', 'test/swarm/**/*.swarm.test.ts'],
-          exclude,
+          ...suiteFiles('.swarm.test.ts', [
+            'services/*/test/**/*.swarm.test.ts',
+            'test/swarm/**/*.swarm.test.ts',
+          ]),
           globalSetup: ['packages/testkit/src/global-setup.ts'],
           testTimeout: 180_000,
           hookTimeout: 180_000,

@@ -1,4 +1,4 @@
-/** The integration and end-to-end tests that `make test` leaves out. `make test-slow` and `make chaos` run them. */
+/** The tests that `TEST_SUITE=quick` leaves out. `make test-slow`, `make test-swarm` and `make chaos` run them. */
 
 const integration = (folder: string, names: readonly string[]) =>
   names.map((name) => `${folder}/${name}.int.test.ts`);
@@ -98,6 +98,7 @@ export const SLOW_TESTS: readonly string[] = [
   ...LONG_WORK_OF_AGENTS,
   ...INSTALLATION_AND_BACKUP,
   ...END_TO_END,
+  'test/swarm/updates.swarm.test.ts',
 ];
 
 /** The files of a project of vitest. Without a suite, it has all of them. */
