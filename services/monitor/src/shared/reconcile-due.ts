@@ -84,7 +84,7 @@ export async function reconcileDue<Due extends DueRow>(
       if (waiting.length > 0 && !(await deps.lock.tryAcquire())) rowsLeft = waiting.length = 0;
     }
   } finally {
-    // After a failure, the next round would start these rows again. Gitea opens two pull requests when both requests arrive at once.
+    // After a failure, the next round would start these rows again. Gitea can open two pull requests when both requests arrive at once.
     await Promise.allSettled(running.values());
   }
   // The wake-up can be for a row that was under way.
