@@ -1,11 +1,13 @@
 /** The monitor's process is killed at each step of the merge queue. */
 import { join } from 'node:path';
-import { type ProxiedRequest, type ServiceProcess, startServiceProcess } from '@whoosh/testkit';
+import { type ProxiedRequest, type ServiceProcess, startServiceProcess, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { openIntakeEnvironment, REPO } from './running-monitor.ts';
 import { RunningQueue } from './running-queue.ts';
 
 const MAIN = join(import.meta.dirname, '../src/main.ts');
+/** For one restart and the step after it. */
+const STEP_TIMEOUT_MS = 60_000;
 
 /** In the order in which the first pull request meets them. */
 const KILLS: readonly (readonly [step: string, request: RegExp, when: 'before' | 'after'])[] = [
@@ -74,6 +76,14 @@ test(
       for (const pull of pulls) await queue.approve(pull);
     });
 
+    for (const [index, [step, , when]] of KILLS.entries()) {
+      await until(() => killed.length > index, { timeoutMs: STEP_TIMEOUT_MS }).catch(
+        async (cause: unknown) => {
+          const entries = JSON.stringify(await queue.entries().catch(String));
+          throw new Error(`The kill "${when} ${step}" was not reached. The queue: ${entries}`, { cause });
+        },
+      );
+    }
     for (const pull of pulls) {
       const said = await queue.untilSaid(pull, ': merged.');
       expect([said.length, await queue.feedback(pull)]).toEqual([1, []]);
