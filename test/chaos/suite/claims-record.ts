@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { jetstreamManager } from '@nats-io/jetstream';
+import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream';
 import { type NatsConnection } from '@nats-io/transport-node';
 import { STREAMS } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
@@ -12,6 +12,9 @@ const CLAIMS = STREAMS.BACKBEAT_CLAIMS.name;
 const STARTED_TIMEOUT_MS = 300_000;
 const COMPLETE_TIMEOUT_MS = 60_000;
 const READ_EVERY_MS = 50;
+const READS_AT_ONCE = 50;
+/** Reverb goes on deleting while one server is suspended, so the record soon asks the next one. */
+const REQUEST_TIMEOUT_MS = 1_000;
 const USER = 'operator';
 
 /**
@@ -19,15 +22,16 @@ const USER = 'operator';
  * the loss of a server, it can continue later than reverb deletes.
  */
 export class ClaimsRecord implements AsyncDisposable {
-  readonly #nats: NatsConnection;
+  /** One for each server. */
+  readonly #connections: readonly NatsConnection[];
   readonly #messages: Message[] = [];
   #missing = 0;
   #next = 1;
   readonly #stopping = new AbortController();
   readonly #reading: Promise<void>;
 
-  private constructor(nats: NatsConnection) {
-    this.#nats = nats;
+  private constructor(connections: readonly NatsConnection[]) {
+    this.#connections = connections;
     this.#reading = this.#readAll();
   }
 
@@ -43,58 +47,67 @@ export class ClaimsRecord implements AsyncDisposable {
       const ports = await readFile(join(directory, server, 'ports', file), 'utf8');
       return (JSON.parse(ports) as { nats: [string] }).nats[0];
     };
-    const connect = async () => {
-      const nats = (await Promise.all(servers.map(addressOf))).join(',');
+    const connect = async (server: string): Promise<NatsConnection> => {
+      const nats = await addressOf(server);
       const password = (await readFile(join(directory, 'secrets', `nats_${USER}`), 'utf8')).trim();
       return await connectAs(USER, { nats, nats_passwords: { [USER]: password } });
     };
+    const patience = { timeoutMs: STARTED_TIMEOUT_MS, everyMs: 200, describe: 'the NATS servers' };
     return new ClaimsRecord(
-      await until(connect, { timeoutMs: STARTED_TIMEOUT_MS, everyMs: 200, describe: 'the NATS servers' }),
+      await Promise.all(servers.map((server) => until(() => connect(server), patience))),
     );
   }
 
   /** All messages until now, and how many were deleted before they were read. */
   async read(): Promise<{ readonly messages: readonly Message[]; readonly missing: number }> {
-    const last = await this.#lastSequence();
-    await until(() => this.#next > last, {
-      timeoutMs: COMPLETE_TIMEOUT_MS,
-      describe: 'the record of the claims',
-    });
+    const patience = { timeoutMs: COMPLETE_TIMEOUT_MS, describe: 'the record of the claims' };
+    const last = await until(() => Promise.any(this.#connections.map(lastSequence)), patience);
+    await until(() => this.#next > last, patience);
     return { messages: this.#messages, missing: this.#missing };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping.abort();
     await this.#reading;
-    await this.#nats.close();
+    await Promise.all(this.#connections.map((nats) => nats.close()));
   }
 
   async #readAll(): Promise<void> {
-    const { signal } = this.#stopping;
-    while (!signal.aborted) {
-      // Without a leader of the stream, the next attempt continues at the same message.
-      await this.#readNew().catch(() => undefined);
-      await wait(READ_EVERY_MS, undefined, { signal }).catch(() => undefined);
+    while (!this.#stopping.signal.aborted) {
+      // After a failure, the next server continues at the same message.
+      for (const nats of this.#connections) await this.#follow(nats).catch(() => undefined);
     }
   }
 
-  async #readNew(): Promise<void> {
-    const jsm = await jetstreamManager(this.#nats, { checkAPI: false });
-    const last = await this.#lastSequence();
-    for (; this.#next <= last && !this.#stopping.signal.aborted; this.#next += 1) {
-      const message = await jsm.streams.getMessage(CLAIMS, { seq: this.#next });
-      if (message === null) {
-        this.#missing += 1;
-        continue;
+  /** Ends only with a failure or the stop. */
+  async #follow(nats: NatsConnection): Promise<never> {
+    const { streams } = await manage(nats);
+    for (;;) {
+      await wait(READ_EVERY_MS, undefined, { signal: this.#stopping.signal });
+      const length = Math.min(READS_AT_ONCE, (await lastSequence(nats)) + 1 - this.#next);
+      const reads = Array.from({ length }, (_, at) => streams.getMessage(CLAIMS, { seq: this.#next + at }));
+      for (const message of await Promise.all(reads)) {
+        if (message === null) this.#missing += 1;
+        else {
+          const { subject, time } = message;
+          this.#messages.push({
+            sequence: this.#next,
+            storedAtMs: time.getTime(),
+            subject,
+            text: message.string(),
+          });
+        }
+        this.#next += 1;
       }
-      const storedAtMs = Math.floor(message.time.getTime());
-      const { subject } = message;
-      this.#messages.push({ sequence: this.#next, storedAtMs, subject, text: message.string() });
     }
   }
+}
 
-  async #lastSequence(): Promise<number> {
-    const jsm = await jetstreamManager(this.#nats, { checkAPI: false });
-    return (await jsm.streams.info(CLAIMS)).state.last_seq;
-  }
+function manage(nats: NatsConnection): Promise<JetStreamManager> {
+  return jetstreamManager(nats, { checkAPI: false, timeout: REQUEST_TIMEOUT_MS });
+}
+
+async function lastSequence(nats: NatsConnection): Promise<number> {
+  const { streams } = await manage(nats);
+  return (await streams.info(CLAIMS)).state.last_seq;
 }
