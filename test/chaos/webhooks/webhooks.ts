@@ -3,7 +3,7 @@
  * Afterwards each task must equal its issue, and each accepted delivery about a comment must have one event.
  */
 import { Random } from '@whoosh/stdx';
-import { until } from '@whoosh/testkit';
+import { GiteaRefusal, until } from '@whoosh/testkit';
 import { REPOSITORY } from '../../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { storedMessages } from '../suite/collect-record.ts';
@@ -84,7 +84,12 @@ async function changeIssues(
       const change = random.chance(0.2)
         ? { state: random.pick(['open', 'closed']) }
         : { title: `Issue ${number}, change ${random.int(0, 1_000_000)}` };
-      await gitea.edit(REPOSITORY, number, change);
+      await gitea.edit(REPOSITORY, number, change).catch(async (error: unknown) => {
+        // Gitea itself can fail one of several changes that arrive at once.
+        if (!(error instanceof GiteaRefusal) || error.status !== 500) throw error;
+        console.log(`     Gitea failed ${JSON.stringify(change)} of #${number}, which is sent again`);
+        await gitea.edit(REPOSITORY, number, change);
+      });
     }
   }
 }
