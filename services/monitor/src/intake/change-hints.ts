@@ -52,7 +52,7 @@ export class ChangeHints {
     serverTime: Instant | undefined,
   ): Promise<void> {
     const { db, triggerChecks, clock } = this.#deps;
-    const news = changes.filter((change) => this.#isNews(repository, change, serverTime));
+    const news = changes.filter((change) => this.#isNews(repository, change));
     await this.changed(
       repository,
       news
@@ -63,6 +63,8 @@ export class ChangeHints {
     const error = 'its other pull request was closed, reading it again';
     const released = releasedIssues(news).map((number) => ({ number, error }));
     await triggerChecks.add(db, repository.id, released, clock.now());
+    // This comes last, so that the next poll repeats the hints after a failure.
+    for (const change of news) this.#remember(repository, change, serverTime);
   }
 
   async changed({ id }: Pick<Repository, 'id'>, numbers: readonly number[]): Promise<void> {
@@ -81,14 +83,13 @@ export class ChangeHints {
     for (const listener of this.#deps.listeners) await listener.pushed?.(id, ref, sha);
   }
 
-  #isNews({ id }: Repository, { number, updatedAt }: Issue, serverTime: Instant | undefined): boolean {
-    if (updatedAt === null) return true;
-    const key = `${id}#${number}`;
-    if (this.#settled.get(key) === updatedAt) return false;
-    if (isSettled(updatedAt, serverTime)) {
-      if (this.#settled.size >= SETTLED_MAX) this.#settled.clear();
-      this.#settled.set(key, updatedAt);
-    }
-    return true;
+  #isNews({ id }: Repository, { number, updatedAt }: Issue): boolean {
+    return this.#settled.get(`${id}#${number}`) !== updatedAt;
+  }
+
+  #remember({ id }: Repository, { number, updatedAt }: Issue, serverTime: Instant | undefined): void {
+    if (updatedAt === null || !isSettled(updatedAt, serverTime)) return;
+    if (this.#settled.size >= SETTLED_MAX) this.#settled.clear();
+    this.#settled.set(`${id}#${number}`, updatedAt);
   }
 }

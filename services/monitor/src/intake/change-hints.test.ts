@@ -1,0 +1,27 @@
+import { type Issue } from '@whoosh/forge';
+import { expect, test, vi } from 'vitest';
+import { type Repository } from '../repositories/domain/repository.ts';
+import { ChangeHints, type ChangeHintsDeps } from './change-hints.ts';
+import { SETTLED_MS } from './domain/settling.ts';
+
+test.each(['changed', 'add'] as const)(
+  'a change counts until it is stored, when `%s` fails',
+  async (name) => {
+    const stores = { changed: vi.fn(), add: vi.fn() };
+    stores[name].mockRejectedValueOnce(new Error('The database is down.'));
+    const hints = new ChangeHints({
+      listeners: [stores],
+      triggerChecks: stores,
+      gestures: { polled: vi.fn() },
+      clock: { now: () => SETTLED_MS },
+    } as unknown as ChangeHintsDeps);
+    const change = { number: 7, updatedAt: 0, state: 'open', pullRequest: null } as Issue;
+    const poll = () => hints.polled({ id: 'shop' } as Repository, [change], SETTLED_MS);
+
+    await expect(poll()).rejects.toThrow('The database is down.');
+    await poll();
+    expect(stores.changed).toHaveBeenLastCalledWith('shop', [7]);
+    await poll();
+    expect(stores.changed).toHaveBeenLastCalledWith('shop', []);
+  },
+);
