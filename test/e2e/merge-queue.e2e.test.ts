@@ -5,9 +5,12 @@ import { promisify } from 'node:util';
 import { type mergeQueue, type repositories } from '@whoosh/contracts';
 import { repositoryRoot } from '@whoosh/devkit';
 import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+
+// Beside another test on two slow cores, the work takes four minutes. A queue that stands still fails in a wait, which prints its entries.
+vi.setConfig({ testTimeout: 480_000 });
 
 const WAIT = { timeoutMs: 200_000, everyMs: 500 };
 const FILES = {
