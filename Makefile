@@ -46,7 +46,7 @@ test-slow test-details: export TEST_SUITE = slow
 test-slow: ## The other integration and end-to-end tests: details of Gitea, long work of agents, backups
 	$(DEVKIT)/check.ts integration e2e
 
-test-details: ## The integration tests of test-slow alone
+test-details: ## The integration tests of test-slow alone (TESTS=services/monitor for some)
 	$(DEVKIT)/check.ts integration
 
 test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
