@@ -64,6 +64,19 @@ test('restarts a crashed process', async () => {
   await recovered;
 });
 
+test('does not take its own kill for a crash', async () => {
+  await using directory = await temporaryDirectory();
+  const lines: string[] = [];
+  await using supervisor = await supervise(directory.path, lines);
+  const [killed, later] = [await freePort(), await freePort()];
+  await supervisor.start({ name: 'web', file: program, args: [String(killed)], ready: serves(killed) });
+  supervisor.kill();
+  // This start takes longer than the pause before a restart.
+  await supervisor.start({ name: 'later', file: program, args: [String(later)], ready: serves(later) });
+  expect(lines.join('\n')).not.toContain('ended by itself');
+  await expect(ask(killed)).rejects.toThrow('fetch failed');
+});
+
 test('reports the last output of a process that keeps crashing, and does not restart it', async () => {
   await using directory = await temporaryDirectory();
   const lines: string[] = [];

@@ -103,7 +103,9 @@ export class SupervisedProcess {
     if (!polite) this.#print(`  ! ${this.spec.name} did not end within ${graceMs / 1_000} s and was killed`);
   }
 
+  /** The process is not started again. */
   kill(): void {
+    this.#stopping.abort();
     this.#process?.signal('SIGKILL');
   }
 

@@ -28,7 +28,7 @@ export async function startInBackground(start: BackgroundStart, print: PrintLine
     detached: true,
     stdio: [...stdio],
   });
-  const stop = (): void => void child.kill('SIGTERM');
+  const stop = (name: NodeJS.Signals): void => void child.kill(name);
   process.on('SIGINT', stop).on('SIGTERM', stop);
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const hear = ({ line, error, isReady }: Report): void => {
