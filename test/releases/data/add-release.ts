@@ -1,14 +1,16 @@
-/** `node add-release.ts COMMIT FOLDER` stores the data folder that `make demo` of a release has left as `fixtures/COMMIT.tar.gz`. */
+/** `node add-release.ts COMMIT FOLDER` stores the data folder that `fill-installation.ts` of a release has left as `fixtures/COMMIT.tar.gz`. */
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { localPostgresClient, startEmbeddedPostgres } from '@whoosh/devkit';
 import { FIXTURES } from './unpack-fixture.ts';
 
 /** The database is stored as a dump. The other files are logs and caches, or each start writes them again. */
 const LEFT_OUT =
-  /^(postgres|cache|logs|agents|admin|prometheus.*|nats\/(ports|nats-server\.conf)|gitea\/(.*\/)?(app\.ini|log|hooks))$/;
+  /^(postgres|cache|logs|agents|work|admin|prometheus.*|nats\/(ports|nats-server\.conf)|gitea\/(.*\/)?(app\.ini|log|hooks))$/;
 /** Only psql or a newer server would understand these lines. */
 const NOT_PORTABLE = /^(\\(un)?restrict |SET transaction_timeout ).*\n/gm;
 
@@ -18,6 +20,12 @@ const folder = resolve(given);
 const copy = await mkdtemp(join(tmpdir(), 'whoosh-release-'));
 try {
   await cp(folder, copy, { recursive: true, filter: (path) => !LEFT_OUT.test(relative(folder, path)) });
+  // Gitea stores the path of its program, and writes it again at its next start.
+  const gitea = join(copy, 'gitea', 'gitea.db');
+  if (existsSync(gitea)) {
+    using database = new DatabaseSync(gitea);
+    database.exec("delete from app_state where id = 'runtime-state'; vacuum");
+  }
   const password = (await readFile(join(folder, 'secrets', 'database_password'), 'utf8')).trim();
   await using postgres = await startEmbeddedPostgres({
     dataDir: join(folder, 'postgres'),

@@ -1,7 +1,8 @@
-/** Starts a dev run on the data that `make demo` has left at each release. */
+/** Starts a dev run on the data that each release has left. */
 import { readdirSync } from 'node:fs';
 import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type tasks } from '@whoosh/contracts';
 import { startEmbeddedPostgres } from '@whoosh/devkit';
 import { until } from '@whoosh/testkit';
 import pg from 'pg';
@@ -90,18 +91,34 @@ async function areEventsHandled({ run }: RunningWhoosh): Promise<boolean> {
   return consumers.length > 0 && consumers.every((one) => one.num_pending + one.num_ack_pending === 0);
 }
 
-/** Work that the demo left unfinished goes on, so its status can change. It must not be given up. */
+/** Unfinished work goes on, so its status can change. It must not be given up. */
 const continued = <Row extends Entity>(row: Row) =>
-  row.status === 'completed' ? row : { ...row, status: expect.not.stringMatching(/^cancelled$/) as unknown };
+  ['completed', 'cancelled'].includes(row.status)
+    ? row
+    : { ...row, status: expect.not.stringMatching(/^cancelled$/) as unknown };
+
+/** `fill-installation.ts` names the state of a task in its title. Only the one that was in work has changed it. */
+async function expectStoredStates({ rest }: RunningWhoosh): Promise<void> {
+  const readWrong = async () => {
+    const { items } = await rest.get<{ items: tasks.TaskView[] }>('/api/v1/tasks');
+    const stored = items.filter(({ title }) => title.startsWith('Stored as '));
+    const wrong = stored.filter(
+      ({ title, state }) => title.replace('working', 'in_review') !== `Stored as ${state}`,
+    );
+    return wrong.map(({ title, state }) => `${title}: ${state}`);
+  };
+  await expect.poll(readWrong, { timeout: WAIT.timeoutMs, interval: WAIT.everyMs }).toEqual([]);
+}
 
 test('there is an archive for each release', () => {
-  expect(RELEASES).toEqual(expect.arrayContaining(['36ee9ab', '9d4e5a18', '2d83196c']));
+  expect(RELEASES).toEqual(expect.arrayContaining(['36ee9ab', '9d4e5a18', '2d83196c', '36e944f0']));
 });
 
 test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', async (release) => {
   let before!: Stored;
   let oldFiles = {};
   await using whoosh = await startWhoosh({
+    inOneProcess: true,
     async prepare(directory) {
       before = await restore(release, directory);
       oldFiles = await hashOldSample(directory);
@@ -156,4 +173,5 @@ test.each(RELEASES)('the data of %s opens whole, and nothing is done twice', asy
   expect(repeated).toEqual([]);
   expect(await list('dead-letters')).toEqual([]);
   expect(await hashOldSample(whoosh.directory)).toEqual(oldFiles);
+  await expectStoredStates(whoosh);
 });
