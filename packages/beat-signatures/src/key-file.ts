@@ -45,7 +45,8 @@ export function readTrustedKeys(text: string): ReadonlyMap<string, TrustedKey> {
 }
 
 function keyOf([name = '', owner = '', encoded = '', until, ...rest]: readonly string[]):
-  TrustedKey | string {
+  | TrustedKey
+  | string {
   if (!KEY_NAME.test(name)) return 'the name must be 1 to 128 printable characters';
   if (!OWNER.test(owner)) return 'the owner must be an agent id, a prefix and *, @pulse or @rotation';
   const key = publicKeyOf(encoded);

@@ -16,7 +16,7 @@ export async function schemaSource(databaseUrl: string): Promise<string> {
   const file = `${SCHEMA_FILE}.${randomBytes(4).toString('hex')}.new.ts`;
   try {
     await run(bin('kysely-codegen'), ['--dialect', 'postgres', '--url', databaseUrl, '--out-file', file]);
-    await run(bin('prettier'), ['--write', file], { cwd: ROOT });
+    await run(bin('oxfmt'), [file], { cwd: ROOT });
     return await readFile(file, 'utf8');
   } finally {
     await rm(file, { force: true });

@@ -39,7 +39,8 @@ export interface HlcCounters {
 }
 
 export type CheckedUpdate =
-  { readonly ok: true; readonly timestamp: Timestamp } | { readonly ok: false; readonly aheadMs: number };
+  | { readonly ok: true; readonly timestamp: Timestamp }
+  | { readonly ok: false; readonly aheadMs: number };
 
 /**
  * A hybrid logical clock: Kulkarni, Demirbas, Madeppa, Avva, Leone, "Logical Physical Clocks and

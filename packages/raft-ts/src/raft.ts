@@ -24,7 +24,12 @@ import { tick } from './tick.ts';
  * `too_large`, `empty`: never possible.
  */
 export type ProposeRefusal =
-  'no_leader' | 'not_leader' | 'transferring' | 'overloaded' | 'too_large' | 'empty';
+  | 'no_leader'
+  | 'not_leader'
+  | 'transferring'
+  | 'overloaded'
+  | 'too_large'
+  | 'empty';
 
 /** An accepted proposal is committed if and only if an entry with this index *and* term is applied. */
 export type ProposeResult =

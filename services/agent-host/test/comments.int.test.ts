@@ -37,17 +37,14 @@ async function playWithComment(steps: readonly Step[]) {
   };
 }
 
-test.concurrent(
-  'a comment is steered into the running turn, and its answer needs no further turn',
-  async () => {
-    const says = { ...answering(1), summary: 'It greets. Point 1 is done.' };
-    const { result, prompts, steered } = await playWithComment([{ files, steering: 'accepted', says }]);
-    expect(steered).toContain(WISH.body);
-    expect(prompts).toHaveLength(1);
-    expect(result).toMatchObject({ outcome: 'done', feedback: 1, answers: [{ feedback: 1 }] });
-    expect(result.summary).toBe('It greets. Point 1 (“Also mention the pelican.”) is done.');
-  },
-);
+test.concurrent('a comment is steered into the running turn, and its answer needs no further turn', async () => {
+  const says = { ...answering(1), summary: 'It greets. Point 1 is done.' };
+  const { result, prompts, steered } = await playWithComment([{ files, steering: 'accepted', says }]);
+  expect(steered).toContain(WISH.body);
+  expect(prompts).toHaveLength(1);
+  expect(result).toMatchObject({ outcome: 'done', feedback: 1, answers: [{ feedback: 1 }] });
+  expect(result.summary).toBe('It greets. Point 1 (“Also mention the pelican.”) is done.');
+});
 
 test.concurrent.each([
   ['has refused it', 'refused'],

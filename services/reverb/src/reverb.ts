@@ -32,7 +32,8 @@ export interface ReverbOptions {
   readonly registry: Registry;
   /** The database for reports. Without it, only the stream has them, for seven days. */
   readonly store?:
-    { readonly reports: ReportStore; readonly prepare: (signal: AbortSignal) => Promise<void> } | undefined;
+    | { readonly reports: ReportStore; readonly prepare: (signal: AbortSignal) => Promise<void> }
+    | undefined;
   /** The trusted keys, and whether every claim must be signed. Without keys, signatures are ignored. */
   readonly signatures?: SignatureSettings | undefined;
   /** The same for stored frames. The listener has its own setting. */

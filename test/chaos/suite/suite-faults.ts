@@ -141,8 +141,9 @@ export class SuiteFaults {
   }
 
   #end(name: string, signal: NodeJS.Signals): void {
-    this.#endedPid = this.#whoosh.run.supervisor.processes.find(({ spec }) => spec.name === name)?.identity
-      ?.pid;
+    this.#endedPid = this.#whoosh.run.supervisor.processes.find(
+      ({ spec }) => spec.name === name,
+    )?.identity?.pid;
     this.#whoosh.signal(name, signal);
   }
 

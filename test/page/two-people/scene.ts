@@ -13,7 +13,15 @@ export const PASSWORD = 'a password of the test';
 export const PUBLIC_TITLE = TASK.title;
 
 export type EntityName =
-  'repository' | 'task' | 'brief' | 'council' | 'artifact' | 'team' | 'deployment' | 'agent' | 'run';
+  | 'repository'
+  | 'task'
+  | 'brief'
+  | 'council'
+  | 'artifact'
+  | 'team'
+  | 'deployment'
+  | 'agent'
+  | 'run';
 export type Ids = Readonly<Record<EntityName, string>>;
 
 export interface RepositoryIds {

@@ -38,7 +38,8 @@ export interface MessageSender {
 
 /** What a verifier must check: whether this signature was made with this key, listed or with a voucher. */
 export type SignatureQuestion = { readonly signature: Uint8Array } & (
-  { readonly keyIndex: number } | { readonly vouched: VouchedKey }
+  | { readonly keyIndex: number }
+  | { readonly vouched: VouchedKey }
 );
 
 /** `unsigned` and `signature` are reasons to reject the message. `none` needs no verification. */

@@ -17,7 +17,8 @@ const QUESTION = {
 } as const;
 
 type Moment =
-  { readonly task?: Partial<tasks.TaskView>; readonly brief?: Partial<briefs.BriefView> } | 'outage';
+  | { readonly task?: Partial<tasks.TaskView>; readonly brief?: Partial<briefs.BriefView> }
+  | 'outage';
 
 const PLANNING: Moment = { brief: { text: 'the authors write' } };
 const IN_REVIEW: Moment = {

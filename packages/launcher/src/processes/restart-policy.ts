@@ -19,7 +19,8 @@ export const restartPolicy: RestartPolicy = {
 };
 
 export type Restart =
-  { readonly again: true; readonly delayMs: number; readonly attempt: number } | { readonly again: false };
+  | { readonly again: true; readonly delayMs: number; readonly attempt: number }
+  | { readonly again: false };
 
 export interface Ended {
   /** Restarts since the process last ran stably. */

@@ -44,7 +44,8 @@ export interface BriefProgress {
   readonly number: number;
   readonly taskId: string | undefined;
   readonly council:
-    { readonly id: string; readonly status: string; readonly seats: readonly Seat[] } | undefined;
+    | { readonly id: string; readonly status: string; readonly seats: readonly Seat[] }
+    | undefined;
   /** Deployed agents of the council by id, with the last known status of their deployment. */
   readonly agents: Readonly<Record<string, string>>;
   /** The newest revision received of each entity. The stream can repeat older ones, which are ignored. */

@@ -9,7 +9,8 @@ const OF_ONE: ReadonlySet<ProposeRefusal> = new Set(['empty', 'too_large', 'over
 
 /** The position of the proposal in the log, or why it was rejected. */
 export type Placed =
-  Extract<ProposeResult, { ok: true }> | { readonly ok: false; readonly reason: ProposalFailure };
+  | Extract<ProposeResult, { ok: true }>
+  | { readonly ok: false; readonly reason: ProposalFailure };
 
 interface QueuedProposal {
   readonly data: Uint8Array;

@@ -6,7 +6,7 @@ import { machineVariables } from '@whoosh/agent-profiles';
 import { type Variables } from '../domain/environment/variables.ts';
 import { imageVariables } from './image.ts';
 
-/** `make` puts this folder before the operator's PATH. It has the Node, tsc and prettier of WHOOSH. */
+/** `make` puts this folder before the operator's PATH. It has the Node, tsc and vitest of WHOOSH. */
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../../node_modules/.bin');
 const JAVA_TRUST_STORES = ['/etc/ssl/certs/java/cacerts', '/etc/pki/java/cacerts'];
 

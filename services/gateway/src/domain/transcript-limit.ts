@@ -19,7 +19,8 @@ export interface TranscriptUse {
 }
 
 export type TranscriptDecision =
-  { readonly action: 'store' | 'store_notice'; readonly bytes: number } | { readonly action: 'reject' };
+  | { readonly action: 'store' | 'store_notice'; readonly bytes: number }
+  | { readonly action: 'reject' };
 
 /**
  * Decides about a new part.

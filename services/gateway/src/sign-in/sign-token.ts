@@ -2,7 +2,8 @@ import { SignJWT } from 'jose';
 import { limitClaims, type RepositoryLimit } from '../domain/identity.ts';
 
 type Content = { readonly user: string; readonly expiresAtMs: number } & (
-  { readonly role: string } | { readonly limit: RepositoryLimit }
+  | { readonly role: string }
+  | { readonly limit: RepositoryLimit }
 );
 
 export function signToken(content: Content, secret: string): Promise<string> {

@@ -91,7 +91,8 @@ export type DriverReply =
 
 /** Commands to the beat driver. */
 export type DriverCommand =
-  { readonly type: 'ask'; readonly id: number; readonly request: DriverRequest } | { readonly type: 'stop' };
+  | { readonly type: 'ask'; readonly id: number; readonly request: DriverRequest }
+  | { readonly type: 'stop' };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 

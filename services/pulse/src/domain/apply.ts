@@ -19,7 +19,14 @@ import { isOneStep, slowestBpm, towards } from './tempo.ts';
  * `init`.
  */
 export type Refusal =
-  'no_schedule' | 'schedule_exists' | 'taken' | 'late' | 'off_downbeat' | 'too_far' | 'too_long' | 'busy';
+  | 'no_schedule'
+  | 'schedule_exists'
+  | 'taken'
+  | 'late'
+  | 'off_downbeat'
+  | 'too_far'
+  | 'too_long'
+  | 'busy';
 
 export interface Applied {
   readonly schedule: BeatSchedule | undefined;

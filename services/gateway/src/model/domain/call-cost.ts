@@ -59,7 +59,8 @@ export interface EndedCall {
   readonly size: RequestSize;
   /** Undefined when none has begun. */
   readonly answer:
-    Pick<AnswerReader, 'hasError' | 'hasOutput' | 'outputBytes' | 'usage' | 'isUsageFinal'> | undefined;
+    | Pick<AnswerReader, 'hasError' | 'hasOutput' | 'outputBytes' | 'usage' | 'isUsageFinal'>
+    | undefined;
   /** Set when the agent or the gateway has ended the call: how long the provider had it. */
   readonly cutAfterMs: number | undefined;
 }

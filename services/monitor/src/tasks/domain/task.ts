@@ -149,7 +149,14 @@ export type WorkInput = { readonly attempt: number; readonly by: string; readonl
 
 export type CouncilHappened = 'forming' | 'active' | 'completed' | 'failed' | 'cancelled';
 export type TeamHappened =
-  'waiting' | 'composed' | 'deployed' | 'working' | 'in_review' | 'completed' | 'failed' | 'cancelled';
+  | 'waiting'
+  | 'composed'
+  | 'deployed'
+  | 'working'
+  | 'in_review'
+  | 'completed'
+  | 'failed'
+  | 'cancelled';
 
 export interface TaskStep {
   readonly task: Task;

@@ -72,7 +72,13 @@ export type AssignmentInput =
   | ({ readonly type: 'reported'; readonly outcome: 'done' | 'failed'; readonly summary: string } & Report);
 
 export type AssignmentEvent =
-  'requested' | 'offered' | 'accepted' | 'revoked' | 'completed' | 'failed' | 'cancelled';
+  | 'requested'
+  | 'offered'
+  | 'accepted'
+  | 'revoked'
+  | 'completed'
+  | 'failed'
+  | 'cancelled';
 
 /** One change with the assignment as it was after it. */
 export interface AssignmentTransition {

@@ -7,7 +7,13 @@ import { type Instant, isDue } from '@whoosh/stdx';
 import { ATTEMPTS_MAX, RETRY_MS_MAX } from '../../time/domain/limits.ts';
 
 export type DeploymentStatus =
-  'wanted' | 'creating' | 'running' | 'healthy' | 'draining' | 'removed' | 'failed';
+  | 'wanted'
+  | 'creating'
+  | 'running'
+  | 'healthy'
+  | 'draining'
+  | 'removed'
+  | 'failed';
 
 export interface Deployment {
   readonly id: string;

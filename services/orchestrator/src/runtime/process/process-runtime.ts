@@ -242,7 +242,8 @@ export class ProcessRuntime implements AgentRuntime {
 }
 
 type Found =
-  { readonly state: 'starting' | 'running' } | { readonly state: 'ended'; readonly reason: string };
+  | { readonly state: 'starting' | 'running' }
+  | { readonly state: 'ended'; readonly reason: string };
 
 function ended(reason: string): Found {
   return { state: 'ended', reason };

@@ -58,7 +58,14 @@ export type ScalingInput =
   | { readonly type: 'cancelled'; readonly at: Instant; readonly by: string };
 
 export type ScalingEvent =
-  'started' | 'wave_started' | 'wave_passed' | 'held' | 'resumed' | 'completed' | 'failed' | 'cancelled';
+  | 'started'
+  | 'wave_started'
+  | 'wave_passed'
+  | 'held'
+  | 'resumed'
+  | 'completed'
+  | 'failed'
+  | 'cancelled';
 
 /** One change with the operation as it was after it. */
 export interface ScalingTransition {

@@ -7,7 +7,15 @@ import { dependenciesOf, type StepTask, type StepWork, type StoredStep } from '.
 
 /** What a step waits for. `person`: one must look at it, and no change of the plan would help. */
 export type Next =
-  'nothing' | 'dependencies' | 'start' | 'agents' | 'merge' | 'answer' | 'amendment' | 'budget' | 'person';
+  | 'nothing'
+  | 'dependencies'
+  | 'start'
+  | 'agents'
+  | 'merge'
+  | 'answer'
+  | 'amendment'
+  | 'budget'
+  | 'person';
 
 export interface Progress {
   readonly status: project.StepStatus;

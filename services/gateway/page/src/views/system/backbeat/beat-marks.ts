@@ -9,7 +9,8 @@ export interface BeatSeen {
     readonly phase: string;
     readonly tempo_bpm: number;
     readonly metadata?:
-      { readonly bar_length?: number | undefined; readonly cluster_health?: string | undefined } | undefined;
+      | { readonly bar_length?: number | undefined; readonly cluster_health?: string | undefined }
+      | undefined;
   };
 }
 

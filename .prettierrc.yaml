@@ -1,3 +1,0 @@
-printWidth: 110
-singleQuote: true
-trailingComma: all
