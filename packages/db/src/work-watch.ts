@@ -1,5 +1,5 @@
 import { isDependencyUnavailable } from '@whoosh/failures';
-import { pause, type WakeSignal } from '@whoosh/lifecycle';
+import { systemTimers, type Timers, WakeSignal } from '@whoosh/lifecycle';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Expression, type Kysely, sql, type SqlBool } from 'kysely';
@@ -15,6 +15,7 @@ export type HasWork = (now: Instant) => Expression<SqlBool>;
 export interface WorkWatchOptions {
   readonly db: Kysely<DB>;
   readonly clock: Clock;
+  readonly timers?: Timers;
   readonly log: Log;
 }
 
@@ -31,14 +32,16 @@ export class WorkWatch {
   }
 
   add(hasWork: HasWork): WatchedJob {
-    const job = new WatchedJob();
+    const job = new WatchedJob(this.#options.timers);
     this.#jobs.set(job, hasWork);
     return job;
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    const { timers = systemTimers } = this.#options;
+    const wake = new WakeSignal();
     for (;;) {
-      await pause(LOOK_INTERVAL_MS, signal);
+      await timers.sleep(wake, LOOK_INTERVAL_MS, signal);
       if (signal.aborted) return;
       await this.look();
     }
@@ -62,10 +65,15 @@ export class WorkWatch {
 }
 
 export class WatchedJob {
+  readonly #timers: Timers;
   #hasWork = true;
   #hadWork = true;
   /** Set while the job sleeps beyond its interval. */
   #idle: WakeSignal | undefined;
+
+  constructor(timers: Timers = systemTimers) {
+    this.#timers = timers;
+  }
 
   /** The result of the last look. */
   get hasWork(): boolean {
@@ -81,11 +89,11 @@ export class WatchedJob {
   async sleep(wake: WakeSignal, intervalMs: number, signal: AbortSignal): Promise<void> {
     // The last pass can have begun before the work ended, so one more follows it.
     const needsPass = this.#hadWork;
-    const wasWoken = await wake.sleep(intervalMs, signal);
+    const wasWoken = await this.#timers.sleep(wake, intervalMs, signal);
     this.#hadWork = wasWoken || this.#hasWork;
     if (needsPass || this.#hadWork) return;
     this.#idle = wake;
-    this.#hadWork = await wake.sleep(Math.max(0, FALLBACK_MS - intervalMs), signal);
+    this.#hadWork = await this.#timers.sleep(wake, Math.max(0, FALLBACK_MS - intervalMs), signal);
     this.#idle = undefined;
   }
 }

@@ -18,5 +18,6 @@ export { type ServiceContext, type ServiceSpec } from './service.ts';
 export { settleAll } from './settle-all.ts';
 export { supervise, type SuperviseOptions } from './supervise.ts';
 export { systemClock } from './system-clock.ts';
+export { systemTimers, type Timers } from './timers.ts';
 export { assertNoTransaction, guardTransaction } from './transaction-guard.ts';
 export { WakeSignal } from './wake-signal.ts';

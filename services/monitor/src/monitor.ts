@@ -6,8 +6,9 @@ import { AdvisoryLock, type DB, LockConnection, WorkWatch } from '@whoosh/db';
 import { EntityWriter, listHistory } from '@whoosh/entities';
 import { FORGE, type Forge } from '@whoosh/forge';
 import { giteaWebhooks } from '@whoosh/forge/gitea';
-import { newId, supervise, systemClock, WakeSignal } from '@whoosh/lifecycle';
+import { newId, supervise, systemClock, systemTimers, type Timers, WakeSignal } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
+import { type Clock } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
@@ -47,6 +48,11 @@ export interface MonitorOptions {
   readonly registry: Registry;
   /** Replaces the Gitea of the settings, for example by the in-memory forge of a test. */
   readonly forge?: Forge;
+  /** Replaces the second user of the settings in the same way. */
+  readonly reviewer?: Forge;
+  /** Both are those of the system, unless a test passes its own. */
+  readonly clock?: Clock;
+  readonly timers?: Timers;
 }
 
 export interface Monitor extends AsyncDisposable {
@@ -72,17 +78,17 @@ interface OpenService extends Service {
 }
 
 export function openService(
-  { bus, db, databaseUrl, settings, instance, log, registry }: MonitorOptions,
+  { bus, db, databaseUrl, settings, instance, log, registry, ...options }: MonitorOptions,
   resources: AsyncDisposableStack,
   stopping: AbortSignal,
 ): OpenService {
-  const clock = systemClock;
+  const { clock = systemClock, timers = systemTimers } = options;
   const { retention } = settings;
   const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'monitor', log }));
   const relay = new OutboxRelay({ service: 'monitor', db, locks, bus, log, registry, retention });
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service: 'monitor', clock, hlc, newId });
-  const watch = new WorkWatch({ db, clock, log });
+  const watch = new WorkWatch({ db, clock, timers, log });
   resources.use(supervise('work of the jobs', (signal) => watch.run(signal), { log }));
   const repeat = (
     name: string,
@@ -102,6 +108,7 @@ export function openService(
     db,
     log,
     clock,
+    timers,
     newId,
     stopping,
     outbox,
@@ -111,7 +118,7 @@ export function openService(
     metrics: new MonitorMetrics(registry),
     lockFor: (name) => new AdvisoryLock({ connection: locks, name }),
     every(name, intervalMs, job, wake = new WakeSignal()) {
-      repeat(name, job, (signal) => wake.sleep(intervalMs, signal));
+      repeat(name, job, (signal) => timers.sleep(wake, intervalMs, signal));
     },
     whileWork(name, hasWork, job, wake = new WakeSignal(), intervalMs = SCHEDULE_INTERVAL_MS) {
       const watched = watch.add(hasWork);
@@ -122,7 +129,7 @@ export function openService(
 }
 
 export async function wireSubjects(
-  { settings, installation, registry, forge: given }: MonitorOptions,
+  { settings, installation, registry, ...given }: MonitorOptions,
   service: OpenService,
 ): Promise<Pick<Monitor, 'health'> & { readonly forge: Forge }> {
   const { bus, db, log, clock, outbox, relay, resources } = service;

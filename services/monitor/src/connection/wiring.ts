@@ -20,11 +20,11 @@ export interface ConnectionSubject {
   readonly isConnected: () => Promise<boolean>;
 }
 
-/** @param given replaces the forge of the settings and of the page */
+/** A forge that is given replaces that of the settings and of the page. */
 export async function wireConnection(
   { bus, db, clock, log, metrics, stopping }: Service,
   { gitea, webhook, triggers }: Pick<MonitorSettings, 'gitea' | 'webhook' | 'triggers'>,
-  given: Forge | undefined,
+  { forge: given, reviewer }: { readonly forge?: Forge; readonly reviewer?: Forge },
 ): Promise<ConnectionSubject> {
   const { access: fromEnvironment, secretKeys, reviewerToken, ...limits } = gitea;
   const connection = new GiteaConnection({ db, log, fromEnvironment, secretKeys });
@@ -58,7 +58,9 @@ export async function wireConnection(
   return {
     connection,
     forge: given ?? openGitea({ ...options, connection }),
-    reviewer: reviewerToken && openGitea({ ...options, connection: withToken(connection, reviewerToken) }),
+    reviewer:
+      reviewer ??
+      (reviewerToken && openGitea({ ...options, connection: withToken(connection, reviewerToken) })),
     tokens: () =>
       [connection.current?.token, reviewerToken, webhook?.secret].flatMap((secret) => secret?.reveal() ?? []),
     async isConnected() {

@@ -1,6 +1,7 @@
 import { type AdvisoryLock } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/failures';
 import { ForgeError, type Issue, type IssuePage } from '@whoosh/forge';
+import { type Timers } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';
 import { isReadable, type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
@@ -15,6 +16,7 @@ export interface PollerOptions extends Pick<
   'db' | 'forge' | 'problems' | 'clock' | 'metrics' | 'log'
 > {
   readonly lock: AdvisoryLock;
+  readonly timers: Timers;
   readonly recorder: IssueRecorder;
   readonly repositories: RepositoryStore;
   readonly syncLog: SyncLog;
@@ -54,7 +56,7 @@ export class Poller {
       metrics.giteaUp.set(Number.NaN);
       return;
     }
-    if (performance.now() < this.#notBefore) return;
+    if (this.#options.timers.monotonicMs() < this.#notBefore) return;
     const readable = (await this.#options.repositories.monitored(db)).filter(isReadable);
     const startedAt = performance.now();
     try {
@@ -63,7 +65,7 @@ export class Poller {
       else await forge.getServer();
     } catch (error) {
       if (!(error instanceof ForgeError)) throw error;
-      this.#notBefore = performance.now() + (error.failure.retryAfterMs ?? 0);
+      this.#notBefore = this.#options.timers.monotonicMs() + (error.failure.retryAfterMs ?? 0);
       log.warn({ err: error }, 'gitea not polled, trying again');
     }
     metrics.giteaUp.set(forge.state === 'ok' ? 1 : 0);
@@ -76,7 +78,8 @@ export class Poller {
     // A repository that was not polled for a while continues from its last scan.
     for (const id of this.#cursors.keys()) if (!polled.has(id)) this.#cursors.delete(id);
     const { together, since, behind } = planPoll(repositories, this.#cursors, now);
-    const pages = performance.now() < this.#searchAfter ? undefined : await this.#search(since);
+    const pages =
+      this.#options.timers.monotonicMs() < this.#searchAfter ? undefined : await this.#search(since);
     if (pages === undefined) {
       for (const repository of together) await this.#readList(repository, since);
     } else {
@@ -116,7 +119,7 @@ export class Poller {
       this.#searchFailures += 1;
       if (needsProbe === true && this.#searchFailures < SEARCH_FAILURES_MAX) throw error;
       log.warn({ err: error, wait_ms: SEARCH_PAUSE_MS }, 'search rejected, reading each repository');
-      this.#searchAfter = performance.now() + SEARCH_PAUSE_MS;
+      this.#searchAfter = this.#options.timers.monotonicMs() + SEARCH_PAUSE_MS;
       return undefined;
     }
   }
@@ -176,8 +179,8 @@ export class Poller {
   }
 
   async #saveCursors(now: Instant): Promise<void> {
-    if (performance.now() - this.#cursorsSavedAt < CURSOR_SAVE_MS) return;
-    this.#cursorsSavedAt = performance.now();
+    if (this.#options.timers.monotonicMs() - this.#cursorsSavedAt < CURSOR_SAVE_MS) return;
+    this.#cursorsSavedAt = this.#options.timers.monotonicMs();
     const { repositories, db } = this.#options;
     const byCursor = Map.groupBy(this.#cursors, ([, cursor]) => cursor);
     for (const [cursor, entries] of byCursor) {

@@ -1,4 +1,5 @@
 import { type AdvisoryLock, type HasWork } from '@whoosh/db';
+import { type Timers } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type Repository } from '../repositories/domain/repository.ts';
@@ -8,6 +9,7 @@ import { scanRepository, type ScanDeps } from './scan-repository.ts';
 
 export interface ScannerOptions extends ScanDeps {
   readonly lock: AdvisoryLock;
+  readonly timers: Timers;
   readonly sweepIntervalMs: number;
   /** Reads all repositories once after the start. */
   readonly fullRescan: boolean;
@@ -74,8 +76,9 @@ export class Scanner {
     const running = [...this.#running.values()].filter((each) => each.kind === kind).length;
     if (this.#running.has(repository.id) || running >= LIMITS[kind] || this.#options.stopping.aborted) return;
     if (kind === 'sweep') {
-      if (performance.now() < this.#sweepAfter) return;
-      this.#sweepAfter = performance.now() + sweepPauseMs(repository, this.#options.sweepIntervalMs);
+      if (this.#options.timers.monotonicMs() < this.#sweepAfter) return;
+      this.#sweepAfter =
+        this.#options.timers.monotonicMs() + sweepPauseMs(repository, this.#options.sweepIntervalMs);
     }
     const ended = scanRepository(this.#options, repository, operation)
       .finally(() => this.#running.delete(repository.id))

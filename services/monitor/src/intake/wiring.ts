@@ -108,7 +108,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     gestures: new GestureHints(checking),
   });
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
-  const reading = { ...base, repositories, recorder, problems, hints, syncLog };
+  const reading = { ...base, repositories, recorder, problems, hints, syncLog, timers: service.timers };
 
   await needs.inbox.consume(
     CONSUMERS['monitor-inbox'],

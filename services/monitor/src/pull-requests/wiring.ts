@@ -77,7 +77,11 @@ export function wirePullRequests(service: Service, needs: Needs): PullRequestsSu
   };
   const reconciler: Reconciler<DueAttempt> = {
     due: (now, limit) => work.due(db, now, limit),
-    reconcile: withRecheckBudget((due) => reconcileAttempt(deps, due), clock),
+    reconcile: withRecheckBudget(
+      (due) => reconcileAttempt(deps, due),
+      clock,
+      () => service.timers.monotonicMs(),
+    ),
     reconciled: (due, nextAt) => work.reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => work.reconcileFailed(db, due, reason, retryAt),
     async stuck(due, reason) {

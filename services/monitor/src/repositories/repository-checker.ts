@@ -1,5 +1,6 @@
 import { type DB, type AdvisoryLock, type HasWork } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, isForgeError, type Label } from '@whoosh/forge';
+import { type Timers } from '@whoosh/lifecycle';
 import { type Kysely, sql } from 'kysely';
 import { SCHEDULE_INTERVAL_MS } from '../shared/service.ts';
 import { findObstacle } from './domain/obstacle.ts';
@@ -11,6 +12,7 @@ import { hasRepositoryChanges, type RepositoryStore } from './store.ts';
 export interface RepositoryCheckerOptions extends WebhookDeps {
   readonly db: Kysely<DB>;
   readonly lock: AdvisoryLock;
+  readonly timers: Timers;
   readonly repositories: RepositoryStore;
   /** Each repository is checked once in this time, or less often when there are many. */
   readonly intervalMs: number;
@@ -50,7 +52,7 @@ export class RepositoryChecker {
 
   /** A check counts a little before it is due, so that the job is awake in time. */
   readonly hasWork: HasWork = () => {
-    const dueBefore = performance.now() + SCHEDULE_INTERVAL_MS - this.#options.intervalMs;
+    const dueBefore = this.#options.timers.monotonicMs() + SCHEDULE_INTERVAL_MS - this.#options.intervalMs;
     const isDue = this.#ids.some((id) => (this.#checks.get(id)?.at ?? dueBefore) <= dueBefore);
     return sql`${isDue}::boolean or ${hasRepositoryChanges(this.#ids.length)}`;
   };
@@ -61,7 +63,7 @@ export class RepositoryChecker {
     for (const repository of await repositories.removedWithWork(db, CHECKS_PER_TICK)) {
       await this.#guard(repository, () => this.#cleanUp(repository));
     }
-    const now = performance.now();
+    const now = this.#options.timers.monotonicMs();
     const ageOf = (id: string): number => now - (this.#checks.get(id)?.at ?? -intervalMs);
     const ids = await repositories.readableIds(db);
     this.#ids = ids;
@@ -96,7 +98,7 @@ export class RepositoryChecker {
   }
 
   async #listInherited({ labels }: ForgeRepository, owner: string): Promise<readonly Label[]> {
-    const [known, at] = [this.#inherited.get(owner), performance.now()];
+    const [known, at] = [this.#inherited.get(owner), this.#options.timers.monotonicMs()];
     if (known !== undefined && at - known.at < this.#options.intervalMs / 2) return known.labels;
     const read = await labels.listInherited();
     this.#inherited.set(owner, { at, labels: read });

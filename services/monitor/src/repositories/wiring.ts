@@ -31,7 +31,7 @@ const LOGS_KEPT_MS = 30 * 24 * 3_600_000;
 const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
 export function wireRepositories(service: Service, needs: Needs): void {
-  const { bus, db, writer, clock, newId, log, lockFor, every, whileWork } = service;
+  const { bus, db, writer, clock, timers, newId, log, lockFor, every, whileWork } = service;
   const { forge, scanNow, beginGestures, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
   const repositories = new RepositoryStore();
   const logs = new SyncLogStore();
@@ -52,7 +52,16 @@ export function wireRepositories(service: Service, needs: Needs): void {
 
   // The first scan creates the webhook too, so both jobs run in the same replica.
   const lock = lockFor('monitor-scans');
-  const checker = new RepositoryChecker({ ...stored, forge, log, webhook, lock, intervalMs, endTasks });
+  const checker = new RepositoryChecker({
+    ...stored,
+    forge,
+    log,
+    webhook,
+    lock,
+    timers,
+    intervalMs,
+    endTasks,
+  });
   whileWork(
     'repository checks',
     checker.hasWork,

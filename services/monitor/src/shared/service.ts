@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { type AdvisoryLock, type DB, type HasWork } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/entities';
-import { type WakeSignal } from '@whoosh/lifecycle';
+import { type Timers, type WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
@@ -17,6 +17,7 @@ export interface Service {
   readonly db: Kysely<DB>;
   readonly writer: EntityWriter;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly newId: () => string;
   readonly log: Log;
   readonly metrics: MonitorMetrics;
