@@ -7,7 +7,7 @@ import { ROOT, trackedFiles } from './repository.ts';
 /** The first start checks the address and the token before any service runs. */
 const WIRING =
   /^services\/([^/]+)\/src\/(main|\1|(.+\/)?wiring)\.ts$|^packages\/launcher\/src\/up\/questions\/gitea\.ts$/;
-const TEST = /(^|\/)test\/|\.test\.ts$/;
+const TEST = /(^|\/)test\/|\.test\.ts$|^packages\/testkit\//;
 
 function isViolation(file: string, text: string): boolean {
   if (TEST.test(file) || /^packages\/forge\/src\/(gitea|memory)\//.test(file)) return false;

@@ -29,10 +29,10 @@ export function openAdapter(connection: { readonly current: Connection | undefin
 /** The adapter reaches a real Gitea through a proxy, which plays another version when it has a profile. */
 export async function openGiteaWorld(
   profile: readonly Interceptor[] = [],
-  { hasOwnServer = false } = {},
+  { hasOwnServer = false, isQuick = true } = {},
 ): Promise<GiteaWorld> {
   await using resources = new AsyncDisposableStack();
-  const gitea = resources.use(await openTestGitea(hasOwnServer ? {} : undefined));
+  const gitea = resources.use(await openTestGitea(hasOwnServer ? {} : undefined, { isQuick }));
   const proxy = resources.use(await startGiteaProxy(gitea.url));
   for (const difference of profile) proxy.intercept(difference);
   const connections = new Map<string, Connection>();

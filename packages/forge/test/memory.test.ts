@@ -3,6 +3,7 @@ import { isUnavailableAfter } from '../src/index.ts';
 import { MemoryForge } from '../src/memory/index.ts';
 import { issueOf, numbersIn, testConformance } from './conformance.ts';
 import { testMerging } from './merging-conformance.ts';
+import { testPeople } from './people-conformance.ts';
 import { testPlanning } from './planning-conformance.ts';
 
 const openWorld = () => {
@@ -12,6 +13,7 @@ const openWorld = () => {
 testConformance(openWorld);
 testMerging(openWorld);
 testPlanning(openWorld);
+testPeople(false);
 
 test('times follow the manual clock in whole seconds, and `since` includes its own second', async () => {
   let now = 10_900;

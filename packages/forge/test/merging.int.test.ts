@@ -1,4 +1,7 @@
+import { describe } from 'vitest';
 import { openGiteaWorld } from './gitea-world.ts';
 import { testMerging } from './merging-conformance.ts';
 
-testMerging(openGiteaWorld);
+describe('with the quick git hooks and tokens of testkit', () => testMerging(openGiteaWorld));
+describe("with Gitea's own git hooks and personal tokens", () =>
+  testMerging(() => openGiteaWorld([], { hasOwnServer: true, isQuick: false })));

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import pg from 'pg';
 import { inject } from 'vitest';
+import { timed } from './time-use.ts';
 
 export interface TestDatabase extends AsyncDisposable {
   readonly url: string;
@@ -15,16 +16,15 @@ export interface TestDatabase extends AsyncDisposable {
 export async function cloneDatabase({ empty = false }: { empty?: boolean } = {}): Promise<TestDatabase> {
   const adminUrl = inject('postgresUrl');
   const name = `test_${randomBytes(6).toString('hex')}`;
-  await asAdmin(
-    adminUrl,
-    `create database ${name} template ${empty ? 'template0' : inject('postgresTemplate')}`,
-  );
+  const template = empty ? 'template0' : inject('postgresTemplate');
+  await timed('database', () => asAdmin(adminUrl, `create database ${name} template ${template}`));
   const url = new URL(adminUrl);
   url.pathname = name;
   return {
     name,
     url: url.href,
-    [Symbol.asyncDispose]: () => asAdmin(adminUrl, `drop database if exists ${name} with (force)`),
+    [Symbol.asyncDispose]: () =>
+      timed('database', () => asAdmin(adminUrl, `drop database if exists ${name} with (force)`)),
   };
 }
 

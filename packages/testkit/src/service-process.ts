@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledProgram } from '@whoosh/devkit';
 import { INHERITED_VARIABLES } from './inherited-variables.ts';
+import { timed } from './time-use.ts';
 import { until } from './until.ts';
 
 const READY_TIMEOUT_MS = 60_000;
@@ -54,7 +55,7 @@ export async function startServiceProcess(
   const gone = exited.then(([code, signal]) => {
     throw new Error(`${main} ended before it was ready: ${signal ?? code}`);
   });
-  const adminUrl = await Promise.race([ready(), gone]);
+  const adminUrl = await timed('service process', () => Promise.race([ready(), gone]));
   const owned = resources.move();
   return { child, adminUrl, exited, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }

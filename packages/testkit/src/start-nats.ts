@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startNatsServer, type NatsServer } from '@whoosh/devkit';
+import { timed } from './time-use.ts';
 
 export interface TestNats extends AsyncDisposable {
   readonly url: string;
@@ -29,7 +30,7 @@ export async function startNats(options: TestNatsOptions = {}): Promise<TestNats
   const directory = await mkdtemp(join(tmpdir(), 'whoosh-nats-'));
   let server: NatsServer;
   try {
-    server = await startNatsServer({ directory, ...options });
+    server = await timed('NATS', () => startNatsServer({ directory, ...options }));
   } catch (cause) {
     await rm(directory, { recursive: true, force: true });
     throw cause;

@@ -1,4 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { skipIdleTime } from './test-clock.ts';
+import { timed } from './time-use.ts';
+
+const EVERY_MS = 10;
+/** Asking takes processor time from the work, so a long wait asks less often. A benchmark times its waits, and keeps its pace. */
+const PAUSE_PER_WAITED_MS = process.env['VITEST'] === undefined ? 0 : 0.1;
+const GROWN_PAUSE_MS_MAX = 200;
 
 export interface UntilOptions {
   readonly timeoutMs?: number;
@@ -9,13 +16,20 @@ export interface UntilOptions {
 
 /**
  * Waits until the predicate returns a truthy value, and returns this value. An exception of the predicate
- * counts as "not yet". The last exception is the cause of the timeout error.
+ * counts as "not yet". The last exception is the cause of the timeout error. Meanwhile, a `TestClock` skips idle time.
  */
-export async function until<T>(
+export function until<T>(
   predicate: () => T | Promise<T>,
-  { timeoutMs = 30_000, everyMs = 10, describe = 'the condition' }: UntilOptions = {},
+  options: UntilOptions = {},
 ): Promise<Exclude<T, undefined | null | false>> {
-  const deadlineMs = performance.now() + timeoutMs;
+  return timed('waiting', () => ask(predicate, options));
+}
+
+async function ask<T>(
+  predicate: () => T | Promise<T>,
+  { timeoutMs = 30_000, everyMs = EVERY_MS, describe = 'the condition' }: UntilOptions,
+): Promise<Exclude<T, undefined | null | false>> {
+  const startedMs = performance.now();
   let cause: unknown;
   for (;;) {
     try {
@@ -27,10 +41,12 @@ export async function until<T>(
     } catch (error) {
       cause = error;
     }
-    if (performance.now() >= deadlineMs) {
+    const waitedMs = performance.now() - startedMs;
+    if (waitedMs >= timeoutMs) {
       const what = typeof describe === 'function' ? describe() : describe;
       throw new Error(`Waited ${timeoutMs} ms without success for ${what}`, { cause });
     }
-    await delay(everyMs);
+    const grownMs = Math.min(waitedMs * PAUSE_PER_WAITED_MS, GROWN_PAUSE_MS_MAX);
+    await delay(skipIdleTime() ? EVERY_MS : Math.max(everyMs, grownMs));
   }
 }

@@ -5,7 +5,7 @@ import { repositoryRoot } from '@whoosh/launcher/paths';
 import { bundlePrograms } from './bundle-programs.ts';
 
 const PROGRAMS = [
-  'packages/{db,setup}/src/main.ts',
+  'packages/{cli,db,setup}/src/main.ts',
   'packages/launcher/src/run/services-main.ts',
   'services/*/src/main.ts',
 ];

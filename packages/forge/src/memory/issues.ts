@@ -1,9 +1,17 @@
 import { type Issues, type Labels } from '../forge.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
-import { type Issue, type IssueFilter, type IssuePage, type Timeline } from '../model.ts';
+import {
+  type Activity,
+  type Issue,
+  type IssueFilter,
+  type IssuePage,
+  type Label,
+  type Timeline,
+} from '../model.ts';
 import { memoryBlockers } from './planning.ts';
 import {
   type Context,
+  record,
   refuse,
   remote,
   type StoredIssue,
@@ -34,6 +42,8 @@ export function addIssue(
   const stored: StoredIssue = {
     issue: { ...empty, ...given, state: 'open' },
     events: [],
+    activity: [],
+    newestEntry: 0,
     closer: null,
     comments: [],
   };
@@ -64,27 +74,33 @@ function issueView(
   { facts: { id, fullName } }: StoredRepository,
   { issue, pull, comments }: StoredIssue,
 ): Issue {
-  const pullRequest = pull ? { isMerged: false, closes: closedIssues(issue.title, issue.body) } : null;
+  const pullRequest = pull
+    ? { isMerged: pull.merged !== undefined, closes: closedIssues(issue.title, issue.body) }
+    : null;
   return { ...issue, repository: { id, fullName }, pullRequest, commentCount: comments.length };
 }
 
 function timelineView(repository: StoredRepository, number: number, serverTime: number): Timeline {
-  const { events, comments, closer, dependencies } = storedIssue(repository, number);
+  const { events, activity, comments, pull, closer, dependencies, newestEntry } = storedIssue(
+    repository,
+    number,
+  );
   const closing = repository.issues.filter((each) =>
     issueView(repository, each).pullRequest?.closes.includes(number),
   );
+  const said = comments.map(({ id: entry, createdAt: at, author: user, body, updatedAt }): Activity => {
+    return { type: 'comment', entry, at, user, body, updatedAt };
+  });
+  const reviews = pull?.reviews.map(
+    ({ id: reviewId, entry, submittedAt: at, author: user, body }): Activity => {
+      return { type: 'review', entry, at, user, reviewId, body, updatedAt: at };
+    },
+  );
   return {
     events,
-    activity: comments.map(({ id: entry, createdAt: at, author: user, body }) => ({
-      type: 'comment',
-      entry,
-      at,
-      user,
-      body,
-      updatedAt: at,
-    })),
+    activity: [...activity, ...said, ...(reviews ?? [])].toSorted((a, b) => a.entry - b.entry),
     hasDependencies: dependencies !== undefined,
-    newestEntry: Math.max(events.at(-1)?.entry ?? 0, comments.at(-1)?.id ?? 0),
+    newestEntry,
     closedBy: closing.map(({ issue }) => issue.number),
     closer,
     serverTime,
@@ -95,10 +111,50 @@ function findComment({ issues }: StoredRepository, id: number) {
   return issues.flatMap(({ comments }) => comments).find((each) => each.id === id);
 }
 
-function edit(context: Context, number: number, change: Partial<Issue>): StoredIssue {
-  const stored = storedIssue(context.open('write'), number);
-  Object.assign(stored.issue, change, { updatedAt: context.now() });
-  return stored;
+/** Reviews and their comments on lines take reactions too. */
+function commentIds({ comments, pull }: StoredIssue): number[] {
+  const reviews = pull?.reviews ?? [];
+  const all = [...comments, ...reviews.flatMap((review) => review.comments)];
+  return [...all.map(({ id }) => id), ...reviews.map(({ entry }) => entry)];
+}
+
+/** Its author may change it too. */
+export function openForChange(context: Context, number: number): StoredIssue {
+  const isAuthor = storedIssue(context.open(), number).issue.author?.id === context.user.id;
+  return storedIssue(context.open(isAuthor ? 'comment' : 'write'), number);
+}
+
+/** Returns false when it stays open, because an open issue blocks it. */
+export function setState(context: Context, stored: StoredIssue, state: Issue['state']): boolean {
+  const { issue, events } = stored;
+  if (issue.state === state) return true;
+  if (state === 'closed' && memoryBlockers(context).listBlockers(issue.number).length > 0) return false;
+  const entry = { ...record(context, stored), user: context.user.login };
+  issue.state = state;
+  if (state === 'open') events.push({ ...entry, type: 'reopened' });
+  else stored.closer = entry.user;
+  return true;
+}
+
+export function edit(context: Context, stored: StoredIssue, change: Partial<Issue>): void {
+  const { state, ...texts } = change;
+  if (texts.title !== undefined && texts.title !== stored.issue.title) record(context, stored);
+  Object.assign(stored.issue, texts, { updatedAt: context.now() });
+  if (state !== undefined) setState(context, stored, state);
+}
+
+/** Returns the labels that the issue has afterwards. */
+export function changeLabel(context: Context, number: number, name: string, isSet: boolean): string[] {
+  const repository = context.open('write');
+  const stored = storedIssue(repository, number);
+  const { issue, events } = stored;
+  const label = repository.labels.values().find((each) => each.name === name);
+  if (label !== undefined && issue.labels.includes(name) !== isSet) {
+    issue.labels = isSet ? [...issue.labels, name] : issue.labels.filter((each) => each !== name);
+    const entry = { ...record(context, stored), user: context.user.login };
+    events.push({ ...entry, type: isSet ? 'label_set' : 'label_removed', labelId: label.id, label: name });
+  }
+  return [...issue.labels];
 }
 
 export function memoryIssues(context: Context): Issues {
@@ -115,46 +171,17 @@ export function memoryIssues(context: Context): Issues {
       const { number, url } = addIssue(context, wanted).issue;
       return { number, url: url ?? '' };
     },
-    update: (number, change) => void edit(context, number, change),
-    close(number) {
-      if (blockers.listBlockers(number).length > 0) return false;
-      edit(context, number, { state: 'closed' }).closer = context.user.login;
-      return true;
-    },
+    update: (number, change) => edit(context, openForChange(context, number), change),
+    close: (number) => setState(context, openForChange(context, number), 'closed'),
     ...blockers,
-    addLabel(number, name) {
-      const repository = context.open('write');
-      const { issue, events } = storedIssue(repository, number);
-      const label = repository.labels.values().find((each) => each.name === name);
-      if (label !== undefined && !issue.labels.includes(name)) {
-        const at = context.now();
-        Object.assign(issue, { labels: [...issue.labels, name], updatedAt: at });
-        events.push({
-          type: 'label_set',
-          entry: context.nextId(),
-          at,
-          user: user.login,
-          labelId: label.id,
-          label: name,
-        });
-      }
-      return [...issue.labels];
-    },
+    addLabel: (number, name) => changeLabel(context, number, name, true),
     getTimeline: (number) => timelineView(context.open(), number, context.now()),
     listComments: (number) => storedIssue(context.open(), number).comments,
     listAttachments: (id) => [...(findComment(context.open(), id)?.attachments ?? [])],
     createComment(number, body) {
-      const { issue, comments } = storedIssue(context.open('comment'), number);
-      const id = context.nextId();
-      issue.updatedAt = context.now();
-      comments.push({
-        id,
-        author: user,
-        body,
-        createdAt: context.now(),
-        updatedAt: context.now(),
-        attachments: [],
-      });
+      const stored = storedIssue(context.open('comment'), number);
+      const { entry: id, at } = record(context, stored);
+      stored.comments.push({ id, author: user, body, createdAt: at, updatedAt: at, attachments: [] });
       return id;
     },
     attachToComment(id, { name, content }) {
@@ -173,11 +200,15 @@ export function memoryIssues(context: Context): Issues {
       comment.updatedAt = context.now();
       return true;
     },
-    react(target) {
-      const { issues, facts } = context.open();
-      if (facts.isArchived) return false;
-      if ('issue' in target) return issues[target.issue - 1] !== undefined;
-      return issues.some(({ comments }) => comments.some(({ id }) => id === target.comment));
+    react(target, emoji) {
+      const { issues, facts, reactions } = context.open();
+      const exists =
+        'issue' in target
+          ? target.issue <= issues.length
+          : issues.flatMap(commentIds).includes(target.comment);
+      if (facts.isArchived || !exists) return false;
+      reactions.getOrInsert(JSON.stringify(target), new Set()).add(emoji);
+      return true;
     },
   });
   return {
@@ -196,6 +227,19 @@ export function memoryLabels(context: Context): Labels {
       const id = context.nextId();
       context.open('write').labels.set(id, { id, name });
     },
-    delete: (id) => void context.open('write').labels.delete(id),
+    delete(id) {
+      const repository = context.open('write');
+      const label = repository.labels.get(id);
+      repository.labels.delete(id);
+      if (label !== undefined) for (const stored of repository.issues) forget(stored, label);
+    },
   });
+}
+
+/** The issue does not count as changed. */
+function forget(stored: StoredIssue, { id, name }: Label): void {
+  const isOther = (event: StoredIssue['events'][number]) => !('labelId' in event) || event.labelId !== id;
+  if (stored.events.every(isOther)) return;
+  stored.events = stored.events.filter(isOther);
+  stored.issue.labels = stored.issue.labels.filter((each) => each !== name);
 }

@@ -2,19 +2,25 @@ import { type Clock, type Instant } from '@whoosh/stdx';
 import { type ForgeErrorKind } from '../errors.ts';
 import { type Forge, type ForgeRepository, type Statuses, type Webhooks, type Writers } from '../forge.ts';
 import { type Repository, type User } from '../model.ts';
-import { memoryCi, memoryConflicts } from './ci.ts';
-import { commit, memoryBranches, memoryPulls } from './code.ts';
-import { memoryDiffs } from './diffs.ts';
+import { memoryBranches } from './branches.ts';
+import { memoryCi } from './ci.ts';
+import { memoryConflicts, memoryDiffs } from './diffs.ts';
+import { addCommit } from './history.ts';
 import { issuePage, memoryIssues, memoryLabels } from './issues.ts';
 import { memoryMerging } from './merging.ts';
+import { otherActions, type OtherActions } from './other-actions.ts';
 import { memoryMilestones } from './planning.ts';
+import { memoryPulls } from './pulls.ts';
 import { type Context, refuse, remote, type StoredRepository } from './state.ts';
 
-type Facts = Partial<Pick<Repository, 'fullName' | 'isArchived' | 'hasIssues' | 'hasPullRequests'>>;
+type Facts = Partial<
+  Pick<Repository, 'fullName' | 'defaultBranch' | 'isArchived' | 'hasIssues' | 'hasPullRequests'>
+>;
 
 /**
  * A forge for tests that need speed or a manual clock. People act through {@link as}; the other methods do what the interface does not
- * offer. All repositories are public. It has no organizations, merges, submodules, assignments, signatures, comments on lines, attachments of issues or deliveries.
+ * offer. All repositories are public. It has no organizations, forks, renames, submodules, signatures, CI of its own or deliveries, and it merges
+ * only with merge commits.
  */
 export class MemoryForge {
   /** While it is set, every call fails with this kind. */
@@ -31,20 +37,24 @@ export class MemoryForge {
   /** The owner administers it. Unless it is empty, `main` has a README. Returns the id. */
   createRepository(fullName: string, { isEmpty = false } = {}): number {
     const id = ++this.#lastId;
+    const owner = fullName.replace(/\/.*/, '');
     const features = { isMirror: false, isArchived: false, hasIssues: true, hasPullRequests: true };
     const repository: StoredRepository = {
       facts: { id, fullName, description: '', defaultBranch: 'main', ...features },
-      roles: new Map([[fullName.replace(/\/.*/, ''), 'admin']]),
+      roles: new Map([[owner, 'admin']]),
       issues: [],
       labels: new Map(),
       milestones: new Map(),
       webhooks: new Map(),
+      commits: new Map(),
       branches: new Map(),
-      checks: new Map(),
-      protections: [],
+      pushedAt: this.#now(),
+      statuses: new Map(),
+      reactions: new Map(),
+      protections: new Map(),
     };
     if (!isEmpty)
-      commit(repository, 'main', { message: 'Begin', files: [{ path: 'README.md', content: '' }] });
+      repository.branches.set('main', addCommit(repository, owner, [], new Map([['README.md', '']])));
     this.#repositories.set(id, repository);
     return id;
   }
@@ -60,21 +70,25 @@ export class MemoryForge {
   }
 
   setCheck(id: number, hash: string, name: string, state: string): void {
-    this.#stored(id).checks.getOrInsert(hash, new Map()).set(name, state);
+    const status = { id: ++this.#lastId, context: name, status: state, description: '', target_url: '' };
+    this.#stored(id)
+      .statuses.getOrInsert(hash, [])
+      .push({ ...status, updated_at: this.#now() });
   }
 
+  /** Replaces a rule of the same name. */
   protect(
     id: number,
     rule: string,
     settings: { canPush: boolean; requiredChecks: readonly string[]; needsSignatures?: boolean },
   ): void {
-    this.#stored(id).protections.push({ rule, ...settings, users: undefined, hasTeams: false });
+    this.#stored(id).protections.set(rule, { rule, ...settings, users: undefined, hasTeams: false });
   }
 
   /** The forge as this user sees it. The first call creates the user. */
   as(login: string): Forge {
-    const user = this.#users.getOrInsertComputed(login, () => ({ id: ++this.#lastId, login }));
-    const now = (): Instant => Math.floor(this.#clock.now() / 1_000) * 1_000;
+    const user = this.#user(login);
+    const now = (): Instant => this.#now();
     const state = (): string => this.failure ?? 'ok';
     const all = (): StoredRepository[] => this.#answer([...this.#repositories.values()]);
     const forge: Forge = {
@@ -87,14 +101,9 @@ export class MemoryForge {
       within: () => forge,
       isSystemUser: () => false,
       isTokenOnlyUser: () => Promise.try(() => this.#answer(true)),
-      repository: (id) =>
-        openRepository({
-          user,
-          now,
-          nextId: () => ++this.#lastId,
-          open: (need) => this.#open(id, user, need),
-        }),
-      listPushedRepositories: () => Promise.try(() => all().map(({ facts }) => facts.id)),
+      repository: (id) => openRepository(this.#context(user, id)),
+      listPushedRepositories: (since) =>
+        Promise.try(() => all().flatMap(({ facts, pushedAt }) => (pushedAt >= since ? facts.id : []))),
       async *searchIssues(since) {
         yield issuePage(all(), { since, withPulls: true }, now());
       },
@@ -125,6 +134,29 @@ export class MemoryForge {
       }),
     };
     return forge;
+  }
+
+  /** What a user can do and see in a repository beyond the interface of a forge. */
+  otherActions(login: string, id: number): OtherActions {
+    return otherActions(this.#context(this.#user(login), id));
+  }
+
+  #user(login: string): User {
+    return this.#users.getOrInsertComputed(login, () => ({ id: ++this.#lastId, login }));
+  }
+
+  #now(): Instant {
+    return Math.floor(this.#clock.now() / 1_000) * 1_000;
+  }
+
+  #context(user: User, id: number): Context {
+    return {
+      user,
+      now: () => this.#now(),
+      nextId: () => ++this.#lastId,
+      userNamed: (login) => this.#users.get(login),
+      open: (need) => this.#open(id, user, need),
+    };
   }
 
   #answer<T>(value: T): T {
@@ -186,8 +218,13 @@ function openRepository(context: Context): ForgeRepository {
     branches: memoryBranches(context),
     merging: memoryMerging(context),
     statuses: remote<Statuses>({
-      create: (hash, { name, state }) =>
-        void context.open('write').checks.getOrInsert(hash, new Map()).set(name, state),
+      create(hash, { name, state, description, url }) {
+        const status = { id: context.nextId(), context: name, status: state, description, target_url: url };
+        context
+          .open('write')
+          .statuses.getOrInsert(hash, [])
+          .push({ ...status, updated_at: context.now() });
+      },
     }),
     webhooks: remote<Webhooks>({
       list: () => [...context.open('admin').webhooks.values()],

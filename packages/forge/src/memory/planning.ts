@@ -1,6 +1,6 @@
 import { type Milestones } from '../forge.ts';
 import { type Blocker } from '../model.ts';
-import { type Context, refuse, remote, storedIssue } from './state.ts';
+import { type Context, record, refuse, remote, storedIssue } from './state.ts';
 
 export function memoryBlockers(context: Context) {
   return {
@@ -15,10 +15,14 @@ export function memoryBlockers(context: Context) {
       const [blocked, blocking] = [issues[number - 1], issues[blocker - 1]];
       if (blocked === undefined || blocking === undefined) return;
       if (blocking.dependencies?.has(number)) refuse('server_error', 'The issues would block each other.');
+      if (blocked.dependencies?.has(blocker)) return;
       (blocked.dependencies ??= new Set()).add(blocker);
+      for (const stored of [blocked, blocking]) record(context, stored);
     },
     removeBlocker(number: number, blocker: number): void {
-      context.open('write').issues[number - 1]?.dependencies?.delete(blocker);
+      const repository = context.open('write');
+      if (repository.issues[number - 1]?.dependencies?.delete(blocker) !== true) return;
+      for (const each of [number, blocker]) record(context, storedIssue(repository, each));
     },
   };
 }

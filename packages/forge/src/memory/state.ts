@@ -6,9 +6,13 @@ import type * as model from '../model.ts';
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 export interface StoredIssue {
+  /** The title of a draft has its prefix. */
   issue: Mutable<model.Issue>;
   events: model.TimelineEvent[];
+  /** Without comments and reviews. */
+  activity: model.Activity[];
   comments: Mutable<model.Comment>[];
+  newestEntry: number;
   /** The login of the user who has closed it last. */
   closer: string | null;
   /** The issues that it depends on. Missing while it has never had one. */
@@ -18,16 +22,30 @@ export interface StoredIssue {
     base: string;
     baseChangedAt?: number;
     readonly head: string;
-    isDraft: boolean;
-    merged?: { readonly commit: string; readonly by: model.User };
-    reviews: (Mutable<model.Review> & { readonly comments: readonly model.LineComment[] })[];
+    /** It stays when the branch is deleted. */
+    headCommit: StoredCommit;
+    merged?: { readonly commit: string; readonly by: model.User; readonly into: StoredCommit };
+    /** The logins whose review is requested. */
+    readonly requests: Set<string>;
+    reviews: (Mutable<Omit<model.Review, 'isStale'>> & { readonly comments: readonly model.LineComment[] })[];
   };
 }
 
-export interface StoredBranch {
-  readonly commit: string;
+export type StoredPull = StoredIssue & Required<Pick<StoredIssue, 'pull'>>;
+
+export interface StoredCommit extends model.CommitNode {
   readonly files: ReadonlyMap<string, string>;
-  readonly history: readonly (model.CommitNode & Pick<StoredBranch, 'files'>)[];
+  /** An e-mail address. */
+  readonly author: string;
+}
+
+export interface StoredStatus {
+  readonly id: number;
+  readonly context: string;
+  readonly status: string;
+  readonly description: string;
+  readonly target_url: string;
+  readonly updated_at: Instant;
 }
 
 export interface StoredRepository {
@@ -38,10 +56,15 @@ export interface StoredRepository {
   readonly labels: Map<number, model.Label>;
   readonly milestones: Map<number, model.Milestone>;
   readonly webhooks: Map<number, model.Webhook>;
-  readonly branches: Map<string, StoredBranch>;
-  /** By commit and name. */
-  readonly checks: Map<string, Map<string, string>>;
-  readonly protections: (Protection & { readonly requiredChecks: readonly string[] })[];
+  /** The oldest first. */
+  readonly commits: Map<string, StoredCommit>;
+  readonly branches: Map<string, StoredCommit>;
+  pushedAt: Instant;
+  /** By commit, the oldest first. */
+  readonly statuses: Map<string, StoredStatus[]>;
+  /** By the JSON of their target. */
+  readonly reactions: Map<string, Set<model.Emoji>>;
+  readonly protections: Map<string, Protection & { readonly requiredChecks: readonly string[] }>;
 }
 
 /** One user at one repository. */
@@ -49,6 +72,7 @@ export interface Context {
   readonly user: model.User;
   now(): Instant;
   nextId(): number;
+  userNamed(login: string): model.User | undefined;
   /** Throws unless the user has this role. An archived repository refuses `comment` and `write`. */
   open(need?: 'comment' | 'write' | 'admin'): StoredRepository;
 }
@@ -59,6 +83,22 @@ export function refuse(kind: ForgeErrorKind, message: string): never {
 
 export function storedIssue({ issues }: StoredRepository, number: number): StoredIssue {
   return issues[number - 1] ?? refuse('not_found', `#${number} does not exist.`);
+}
+
+export function storedPull(repository: StoredRepository, number: number): StoredPull {
+  const stored = storedIssue(repository, number);
+  return isPull(stored) ? stored : refuse('not_found', `#${number} is no pull request.`);
+}
+
+export function isPull(stored: StoredIssue): stored is StoredPull {
+  return stored.pull !== undefined;
+}
+
+/** Begins an entry of the timeline. Each one makes the issue count as changed. */
+export function record({ user, ...context }: Context, stored: StoredIssue) {
+  stored.newestEntry = context.nextId();
+  stored.issue.updatedAt = context.now();
+  return { entry: stored.newestEntry, at: stored.issue.updatedAt, user };
 }
 
 type Synchronous<Methods> = {

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type GiteaSettings } from '@whoosh/devkit';
+import { timed } from '../time-use.ts';
 import { GiteaPerson, GiteaRefusal } from './person.ts';
+import { quickToken } from './quick-token.ts';
 import { adoptRepository, returnServer, startServer, takeServer } from './shared-server.ts';
 import { GITEA_PASSWORD as PASSWORD } from './sign-in.ts';
 
@@ -13,7 +15,7 @@ export interface TestGitea extends AsyncDisposable {
   /** Acts with the permissions of this user. */
   as(login: string): GiteaPerson;
   createUser(login: string): Promise<GiteaPerson>;
-  /** Returns the text of a new token. Its default scope is `all`. */
+  /** Returns the text of a new token. Its default scope is `all`. It is a `quickToken`, unless the server is not quick. */
   createToken(login: string, scopes?: readonly string[]): Promise<string>;
   /** `operator` owns it. */
   createOrganization(name: string): Promise<void>;
@@ -33,15 +35,20 @@ export interface TestGitea extends AsyncDisposable {
  * begin at 1. Needs the global setup of this package.
  *
  * @param settings sections of app.ini. With them, the test starts a server of its own
+ * @param isQuick false gives that server Gitea's own git hooks, and personal tokens
  */
-export async function openTestGitea(settings?: GiteaSettings): Promise<TestGitea> {
-  const shared = await (settings === undefined ? takeServer() : startServer(settings));
+export async function openTestGitea(settings?: GiteaSettings, { isQuick = true } = {}): Promise<TestGitea> {
+  const shared = await timed('Gitea', () =>
+    settings === undefined ? takeServer() : startServer(settings, isQuick),
+  );
   const { server, signedIn } = shared;
   const { url } = server;
-  const createToken = async (login: string, scopes: readonly string[] = ['all']) => {
+  const createPersonalToken = async (login: string, scopes: readonly string[] = ['all']) => {
     const token = { name: randomUUID(), scopes };
     return (await signedIn.send<{ sha1: string }>('POST', `/users/${login}/tokens`, token)).sha1;
   };
+  const createToken = async (login: string, scopes: readonly string[] = ['all']) =>
+    isQuick ? quickToken(server, login, scopes) : createPersonalToken(login, scopes);
   const authorization = `token ${await createToken(server.admin.login)}`;
   const admin = new GiteaPerson(url, { authorization });
   const as = (login: string) => new GiteaPerson(url, { authorization, sudo: login });

@@ -26,6 +26,7 @@ export interface GiteaIssue extends GiteaComment {
 
 export interface GiteaPull extends GiteaIssue {
   readonly draft: boolean;
+  readonly merged: boolean;
   readonly head: { readonly ref: string; readonly sha: string };
   readonly base: { readonly ref: string };
 }
@@ -37,6 +38,7 @@ export interface NewIssue {
   readonly ref?: string;
   /** Names of labels that the repository has. */
   readonly labels?: readonly string[];
+  readonly assignees?: readonly string[];
 }
 
 export interface NewCommit {
@@ -45,6 +47,14 @@ export interface NewCommit {
   readonly message?: string;
   /** The new content by path. */
   readonly files: Readonly<Record<string, string>>;
+}
+
+export interface NewReview {
+  readonly event: 'APPROVED' | 'REQUEST_CHANGES' | 'COMMENT';
+  readonly body?: string;
+  /** The default is the head. */
+  readonly commit_id?: string;
+  readonly comments?: readonly { path: string; new_position: number; body: string }[];
 }
 
 export class GiteaRefusal extends Error {
@@ -113,6 +123,11 @@ export class GiteaPerson {
     return this.send('POST', `/repos/${repository}/labels`, { name, color: '#cccccc' });
   }
 
+  async deleteLabel(repository: string, name: string): Promise<void> {
+    const [id] = await this.labelIds(repository, [name]);
+    await this.send('DELETE', `/repos/${repository}/labels/${id}`);
+  }
+
   /** Throws for an unknown name, which Gitea would ignore. */
   async labelIds(repository: string, names: readonly string[]): Promise<number[]> {
     const labels = names.length === 0 ? [] : await this.list<GiteaLabel>(`/repos/${repository}/labels`);
@@ -134,6 +149,10 @@ export class GiteaPerson {
     return issues.toSorted((a, b) => a.number - b.number);
   }
 
+  issue(repository: string, number: number): Promise<GiteaIssue> {
+    return this.send('GET', `/repos/${repository}/issues/${number}`);
+  }
+
   editIssue(repository: string, number: number, change: object): Promise<GiteaIssue> {
     return this.send('PATCH', `/repos/${repository}/issues/${number}`, change);
   }
@@ -148,12 +167,34 @@ export class GiteaPerson {
     await this.send('DELETE', `/repos/${repository}/issues/${number}/labels/${id}`);
   }
 
+  /** Adds or removes a dependency on another issue of the repository. */
+  async setBlocker(repository: string, number: number, blocker: number, isSet = true): Promise<void> {
+    const [owner, repo] = repository.split('/');
+    const path = `/repos/${repository}/issues/${number}/dependencies`;
+    await this.send(isSet ? 'POST' : 'DELETE', path, { owner, repo, index: blocker });
+  }
+
+  /** The open issues that it depends on, in the order of their numbers. */
+  async blockers(repository: string, number: number): Promise<number[]> {
+    const all = await this.send<GiteaIssue[]>('GET', `/repos/${repository}/issues/${number}/dependencies`);
+    return all.flatMap((each) => (each.state === 'open' ? each.number : [])).toSorted((a, b) => a - b);
+  }
+
   comment(repository: string, number: number, body: string): Promise<GiteaComment> {
     return this.send('POST', `/repos/${repository}/issues/${number}/comments`, { body });
   }
 
   comments(repository: string, number: number): Promise<GiteaComment[]> {
     return this.send('GET', `/repos/${repository}/issues/${number}/comments`);
+  }
+
+  async editComment(repository: string, id: number, body: string): Promise<void> {
+    await this.send('PATCH', `/repos/${repository}/issues/comments/${id}`, { body });
+  }
+
+  async reactions(repository: string, on: { readonly issue: number } | { readonly comment: number }) {
+    const path = `/repos/${repository}/issues/${'issue' in on ? on.issue : `comments/${on.comment}`}/reactions`;
+    return ((await this.send<{ content: string }[] | null>('GET', path)) ?? []).map(({ content }) => content);
   }
 
   /** Attaches a file to an issue or a comment. Returns the id in its address, `/attachments/{id}`. */
@@ -186,6 +227,45 @@ export class GiteaPerson {
     return commit.sha;
   }
 
+  async createBranch(repository: string, name: string, from = 'main'): Promise<void> {
+    await this.send('POST', `/repos/${repository}/branches`, { new_branch_name: name, old_ref_name: from });
+  }
+
+  async deleteBranch(repository: string, name: string): Promise<void> {
+    await this.send('DELETE', `/repos/${repository}/branches/${name}`);
+  }
+
+  /** Undefined when the branch does not exist. */
+  async tipOf(repository: string, branch: string): Promise<string | undefined> {
+    return (await this.#find<{ commit: { id: string } }>(`/repos/${repository}/branches/${branch}`))?.commit
+      .id;
+  }
+
+  async parents(repository: string, commit: string): Promise<string[]> {
+    const path = `/repos/${repository}/git/commits/${commit}?stat=false&files=false&verification=false`;
+    return (await this.send<{ parents: { sha: string }[] }>('GET', path)).parents.map(({ sha }) => sha);
+  }
+
+  /** All files of a commit, sorted. */
+  async paths(repository: string, commit: string): Promise<string[]> {
+    const path = `/repos/${repository}/git/trees/${commit}?recursive=true`;
+    const { tree } = await this.send<{ tree: { path: string; type: string }[] }>('GET', path);
+    return tree.flatMap((entry) => (entry.type === 'blob' ? entry.path : [])).toSorted();
+  }
+
+  async readFile(repository: string, path: string, ref: string): Promise<string | undefined> {
+    const file = await this.#find<{ content: string }>(`/repos/${repository}/contents/${path}?ref=${ref}`);
+    return file && Buffer.from(file.content, 'base64').toString();
+  }
+
+  /** The states that one check has reported on a commit, the oldest first. */
+  async statuses(repository: string, commit: string, context: string): Promise<string[]> {
+    type Status = { id: number; context: string; status: string };
+    const all = await this.list<Status>(`/repos/${repository}/statuses/${commit}`);
+    const own = all.filter((each) => each.context === context);
+    return own.toSorted((a, b) => a.id - b.id).map(({ status }) => status);
+  }
+
   async setStatus(repository: string, commit: string, context: string, state: string): Promise<void> {
     await this.send('POST', `/repos/${repository}/statuses/${commit}`, { context, state });
   }
@@ -197,16 +277,36 @@ export class GiteaPerson {
     return this.send('POST', `/repos/${repository}/pulls`, { base: 'main', ...pull });
   }
 
-  review(
-    repository: string,
-    number: number,
-    review: {
-      readonly event: 'APPROVED' | 'REQUEST_CHANGES' | 'COMMENT';
-      readonly body?: string;
-      readonly comments?: readonly { path: string; new_position: number; body: string }[];
-    },
-  ): Promise<{ readonly id: number }> {
+  pull(repository: string, number: number): Promise<GiteaPull> {
+    return this.send('GET', `/repos/${repository}/pulls/${number}`);
+  }
+
+  /** The newest first. */
+  async pulls(repository: string): Promise<GiteaPull[]> {
+    const pulls = await this.list<GiteaPull>(`/repos/${repository}/pulls?state=all`);
+    return pulls.toSorted((a, b) => b.number - a.number);
+  }
+
+  async changeBase(repository: string, number: number, base: string): Promise<void> {
+    await this.send('PATCH', `/repos/${repository}/pulls/${number}`, { base });
+  }
+
+  review(repository: string, number: number, review: NewReview): Promise<{ readonly id: number }> {
     return this.send('POST', `/repos/${repository}/pulls/${number}/reviews`, review);
+  }
+
+  async requestReview(repository: string, number: number, login: string): Promise<void> {
+    await this.send('POST', `/repos/${repository}/pulls/${number}/requested_reviewers`, {
+      reviewers: [login],
+    });
+  }
+
+  /** Everybody who was ever asked for a review, once for each request. */
+  async askedReviewers(repository: string, number: number): Promise<string[]> {
+    type Entry = { type: string; assignee: { login: string }; removed_assignee: boolean };
+    const entries = await this.send<Entry[]>('GET', `/repos/${repository}/issues/${number}/timeline`);
+    const requests = entries.filter((entry) => entry.type === 'review_request' && !entry.removed_assignee);
+    return requests.map(({ assignee }) => assignee.login);
   }
 
   /** Tries again, because Gitea refuses a merge while it checks the pull request for conflicts. */

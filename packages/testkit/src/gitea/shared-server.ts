@@ -7,6 +7,8 @@ import { promisify } from 'node:util';
 import { type GiteaServer, type GiteaSettings, startGitea } from '@whoosh/devkit';
 import { inject } from 'vitest';
 import { GiteaPerson } from './person.ts';
+import { useQuickHooks } from './quick-hooks.ts';
+import { revokeQuickTokens } from './quick-token.ts';
 
 const run = promisify(execFile);
 
@@ -41,9 +43,10 @@ export async function returnServer(shared: SharedServer): Promise<void> {
   else await shared.server[Symbol.asyncDispose]();
 }
 
-export async function startServer(settings?: GiteaSettings): Promise<SharedServer> {
+export async function startServer(settings?: GiteaSettings, isQuick = true): Promise<SharedServer> {
   const directory = join(inject('temporaryDirectory'), `gitea-${randomUUID()}`);
   const server = await startGitea({ directory, settings: { ...SETTINGS, ...settings } });
+  if (isQuick) await useQuickHooks(server.directory);
   const authorization = `Basic ${btoa(`${server.admin.login}:${server.admin.password}`)}`;
   return { server, signedIn: new GiteaPerson(server.url, { authorization }) };
 }
@@ -60,6 +63,7 @@ async function deleteEverything({ server, signedIn }: SharedServer): Promise<voi
     login === admin ? undefined : `/admin/users/${login}?purge=true`,
   );
   await deleteEach(`/users/${admin}/tokens`, ({ id }) => `/users/${admin}/tokens/${id}`);
+  revokeQuickTokens(server);
 }
 
 /**

@@ -1,0 +1,3 @@
+import { testPeople } from './people-conformance.ts';
+
+testPeople(true);

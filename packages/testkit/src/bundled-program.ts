@@ -1,0 +1,24 @@
+import { hash } from 'node:crypto';
+import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { bundleFile, cacheDirectory } from '@whoosh/devkit';
+
+/**
+ * A program of the tests, such as a scripted agent, as one file of JavaScript. From its sources, each start would strip the types and
+ * load every module again, which takes longer than its work.
+ */
+export async function bundledProgram(file: string): Promise<string> {
+  const code = await bundleFile(file);
+  const folder = join(cacheDirectory, 'test-programs', hash('sha256', code).slice(0, 16));
+  const start = `import { enableCompileCache } from 'node:module';\nenableCompileCache(import.meta.dirname);\nawait import('./program.mjs');\n`;
+  await mkdir(folder, { recursive: true });
+  for (const [name, text] of [
+    ['program.mjs', code],
+    ['start.mjs', start],
+  ] as const) {
+    // Another worker may run the same program right now.
+    await writeFile(join(folder, `${name}.${process.pid}`), text);
+    await rename(join(folder, `${name}.${process.pid}`), join(folder, name));
+  }
+  return join(folder, 'start.mjs');
+}
