@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
-import { INSTALLATION, REPO, untilInGitea } from './running-monitor.ts';
+import { ON_GITEA, until } from '@whoosh/testkit';
+import { INSTALLATION } from './monitor-options.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 interface Review {
@@ -14,7 +15,7 @@ interface Review {
 
 let on: WorkEnvironment;
 beforeEach(async () => {
-  on = await openWorkEnvironment();
+  on = await openWorkEnvironment(ON_GITEA);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
@@ -81,7 +82,7 @@ test('findings are comments on their lines, and the answers go into their thread
   };
   proxy.setFaults(lostResponse);
   await on.review({ round: 2, outcome: 'changes_requested', head, findings });
-  await untilInGitea(async () =>
+  await untilInForge(async () =>
     (await on.as<Review[]>('dev', 'GET', REVIEWS)).some(({ state }) => state === 'COMMENT'),
   );
   const comments = [{ path: 'retry.txt', new_position: 3, body: '@whoosh WISH: say four.' }];
@@ -104,8 +105,10 @@ test('findings are comments on their lines, and the answers go into their thread
   ];
   const { result, id } = await on.submit({ round: 3, head: second, answers, feedback: 1 });
   expect(result).toMatchObject({ head: second, declines_finding: true });
-  await untilInGitea(async () => (await threads(/GRANTED/g)).flat().length > 0, { describe: 'the replies' });
-  await dev.send('POST', `/repos/${REPO}/issues/${PULL}/labels`, { labels: ['bug'] });
+  await untilInForge(async () => (await threads(/GRANTED/g)).flat().length > 0, { describe: 'the replies' });
+  await on.environment.gitea
+    .as('dev')
+    .send('POST', `/repos/${REPO}/issues/${PULL}/labels`, { labels: ['bug'] });
   const [replies, ...more] = (await writtenReviews()).slice(2);
   expect(more).toEqual([]);
   expect(replies?.body).toContain('Beyond the end.\n\n**Not changed**\n\nThere is no such line.');

@@ -1,32 +1,32 @@
 /** The rules of a repository for branches, signatures and the size of a pull request. */
 import { git } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { completeCouncil, playCouncil } from './running-council.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(() => on[Symbol.asyncDispose]());
 
 const setRules = (text: string) =>
   on.environment.admin.commit(REPO, { branch: 'main', files: { '.whoosh.yaml': text } });
 const commentWith = (text: string) =>
-  untilInGitea(async () => (await on.comments(1)).find((body) => body.includes(text)), { describe: text });
+  untilInForge(async () => (await on.comments(1)).find((body) => body.includes(text)), { describe: text });
 const checkedPull = async () => {
   const isFinal = (body: string) => /^\*\*Pull request #\d+\*\* is (ready|a draft, because)/.test(body);
-  await untilInGitea(async () => (await on.comments(1)).some(isFinal), { describe: 'the judgement' });
+  await untilInForge(async () => (await on.comments(1)).some(isFinal), { describe: 'the judgement' });
   return (await on.pulls())[0]!;
 };
 
 async function labelAgain(rules?: string): Promise<void> {
-  await on.environment.dev.removeLabel(REPO, 1, 'bzzz-task');
+  await on.dev.removeLabel(REPO, 1, 'bzzz-task');
   await until(async () => !(await on.task()).labels.includes('bzzz-task'), { describe: 'no label' });
   if (rules !== undefined) await setRules(rules);
-  await on.environment.dev.addLabels(REPO, 1, ['bzzz-task']);
+  await on.dev.addLabels(REPO, 1, ['bzzz-task']);
   await until(async () => (await on.task()).kind === 'work', { describe: 'new work' });
 }
 
@@ -82,7 +82,7 @@ test('a bot that cannot read the protection says that its commits are unsigned',
   expect((await on.newPullRequest()).body).toContain('The commits are unsigned. `main` is protected');
 });
 
-test('a rename counts once towards the limit of the operator', async () => {
+test('a rename counts once towards the limit of the operator', ON_GITEA, async () => {
   const { admin, gitea } = on.environment;
   await on.restart({ filesMax: 2 });
   const names = ['a', 'b'];
@@ -95,6 +95,6 @@ test('a rename counts once towards the limit of the operator', async () => {
   await on.submit({ head: moved.commit.sha });
   expect((await checkedPull()).draft).toBe(false);
   await on.submit({ round: 2, head: await on.commit('a third file') });
-  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('3 files changed. With more than 2'));
+  await untilInForge(async () => (await on.pulls())[0]?.body.includes('3 files changed. With more than 2'));
   expect((await on.pulls())[0]?.draft).toBe(true);
 });

@@ -1,4 +1,4 @@
-/** Briefs whose amendments, tests or trials do not take the usual way, against a real Gitea. */
+/** Briefs whose amendments, tests or trials do not take the usual way. */
 import { briefs } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
@@ -9,7 +9,6 @@ import { MAKE_DUE, mergePlan } from './running-steps.ts';
 import { openWorkEnvironment } from './running-work.ts';
 
 const BRANCH = 'whoosh/brief_1/project';
-const POLL = { pollIntervalMs: 300 };
 
 const untilRow = ({ sql }: IntakeEnvironment, query: string) =>
   until(async () => (await sql.query(query)).rowCount === 1, { describe: query, everyMs: 50 });
@@ -71,7 +70,7 @@ test('the stored steps of an earlier release go on without the file of their pla
 test('a plan that lacks a change is not done, and an unread mention gets an answer', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor(POLL);
+  await using _monitor = await on.startMonitor();
   await project.openBrief();
   await project.mergePlan({ steps: { a: [] } });
   const { number } = await project.build('a');
@@ -97,7 +96,7 @@ test('a plan that lacks a change is not done, and an unread mention gets an answ
 test('a brief that is closed right after the merge of its result is tested, and is done', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor(POLL);
+  await using _monitor = await on.startMonitor();
   await project.openBrief([briefs.PROJECT_BRANCH_LABEL]);
   await project.mergePlan({ steps: { a: [] } });
   await project.build('a');
@@ -120,7 +119,7 @@ test('a cancelled brief is no longer watched when its test runs keep failing', a
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
   project.playRun = () => null;
-  await using _monitor = await on.startMonitor(POLL);
+  await using _monitor = await on.startMonitor();
   await project.openBrief();
   // Its first council has completed, so closing does not cancel the task.
   await on.sql.query("update tasks set status = 'completed'");

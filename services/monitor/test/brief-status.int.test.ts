@@ -1,9 +1,7 @@
 /** The test holds the lock of the reconciliation, and gives the facts of the other parts itself. */
-import { Secret } from '@whoosh/config';
 import { briefs, tasks, usage } from '@whoosh/contracts';
 import { criterionView, stepView } from '@whoosh/contracts/testing';
-import { openGitea } from '@whoosh/forge/gitea';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type BriefFacts, type BuildFacts } from '../src/briefs/domain/facts.ts';
 import { NO_FACTS } from '../src/briefs/status/domain/brief.ts';
@@ -15,13 +13,8 @@ import { openService } from '../src/monitor.ts';
 import { type Task } from '../src/tasks/domain/task.ts';
 import { taskType } from '../src/tasks/entity.ts';
 import { TaskStore } from '../src/tasks/store.ts';
-import {
-  INSTALLATION,
-  openIntakeEnvironment,
-  openMonitorOptions,
-  REPO,
-  untilInGitea,
-} from './running-monitor.ts';
+import { INSTALLATION, openMonitorOptions } from './monitor-options.ts';
+import { type EnvironmentOptions, openIntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
 const BRIEF = { title: 'Design Brief: Links', labels: ['chorus-entrypoint'] };
 const MERGED = { councilId: 'c', baseBranch: 'main', folder: 'f', planPath: null, at: 0 };
@@ -56,18 +49,15 @@ function atTheEnd(finish: Partial<BuildFacts['finish']>): BriefFacts {
   return { ...NO_FACTS, planning: { ...NO_FACTS.planning, state: 'merged', merged: MERGED }, build };
 }
 
-async function openBriefs() {
+async function openBriefs(test?: EnvironmentOptions) {
   await using resources = new AsyncDisposableStack();
-  const environment = resources.use(await openIntakeEnvironment());
-  const { bus, nats, databaseUrl: database, proxy, token, dev } = environment;
-  const { options } = resources.use(
-    await openMonitorOptions({ nats: nats.url, database, gitea: proxy.url, token }),
-  );
+  const environment = resources.use(await openIntakeEnvironment(test));
+  const { bus, dev, calls } = environment;
+  const { options } = resources.use(await openMonitorOptions(environment.addresses));
   const service = openService(options, resources, new AbortController().signal);
-  const { db, clock, log } = service;
+  const { db, clock } = service;
   for (const name of ['monitor-kickoffs', 'monitor-comments']) await service.lockFor(name).tryAcquire();
-  const connection = { current: { baseUrl: proxy.url, token: new Secret(token) } };
-  const forge = openGitea({ connection, retriesMax: 0, retryDelayMs: 1, debugUrls: false, log });
+  const forge = calls.of(environment.ownForge);
   const comments = wireComments(service, { forge, installation: INSTALLATION, isEnabled: true });
   const access = new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false });
   const deps = { ...service, comments, access, taskType: taskType(new TaskStore()) };
@@ -105,20 +95,21 @@ async function openBriefs() {
           all = (await dev.comments(REPO, number)).map(({ body }) => body);
           return all.length === parts.length && parts.every((part, at) => all[at]?.includes(part)) && all;
         };
-        return await untilInGitea(hasThem, {
+        return await untilInForge(hasThem, {
           describe: () => `${parts.join(', ')} in ${all.join('\n---\n')}`,
         });
       },
     };
   };
   const owned = resources.move();
-  return { ...environment, follow, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return { on: environment, follow, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
 test('a brief has one status comment, events for its stages, and no further reconciliation once it is done', async () => {
-  await using on = await openBriefs();
+  await using opened = await openBriefs(ON_GITEA);
+  const { on, follow } = opened;
   const { bus, dev, sql, gitea } = on;
-  const brief = await on.follow((await dev.createIssue(REPO, BRIEF)).number);
+  const brief = await follow((await dev.createIssue(REPO, BRIEF)).number);
   await expect(brief.view()).rejects.toMatchObject({ code: 'not_found', details: { reason: 'pending' } });
   await brief.show(NO_FACTS);
   await brief.untilComments('**Planning**');
@@ -174,9 +165,10 @@ test('a brief has one status comment, events for its stages, and no further reco
 });
 
 test('a lasting failure needs a person, and one that passes before its comment is posted notifies nobody', async () => {
-  await using on = await openBriefs();
-  const brief = await on.follow((await on.dev.createIssue(REPO, BRIEF)).number);
-  on.proxy.setFaults({ path: `/repos/${REPO}/issues/1/comments`, status: 500 });
+  await using opened = await openBriefs();
+  const { on, follow } = opened;
+  const brief = await follow((await on.dev.createIssue(REPO, BRIEF)).number);
+  on.calls.setFaults({ call: 'issues.createComment' });
   const untilRefused = () =>
     until(async () => (await on.sql.query('select from issue_comments where failures > 0')).rowCount === 2);
   await brief.fail('Gitea answers 502. WHOOSH tries again.');
@@ -185,7 +177,7 @@ test('a lasting failure needs a person, and one that passes before its comment i
   await brief.show(NO_FACTS);
   expect(await brief.task()).toMatchObject({ status: 'open', brief: { stage: 'planning' } });
   await untilRefused();
-  on.proxy.setFaults();
+  on.calls.setFaults();
   await on.sql.query("update issue_comments set retry_at = null; update tasks set status = 'completed'");
   await brief.fail('It is a mirror.');
   await brief.untilComments('**Needs you**', 'It is a mirror.');
@@ -199,10 +191,11 @@ test('a lasting failure needs a person, and one that passes before its comment i
 });
 
 test('only a user with write access accepts a product by closing its brief', async () => {
-  await using on = await openBriefs();
+  await using opened = await openBriefs();
+  const { on, follow } = opened;
   const criteria = [criterionView('C1', { by_person: true, status: 'for_person' })];
   const awaits = atTheEnd({ criteria, awaitsJudgement: true, needs: [{ key: 'judge', text: 'Judge C1.' }] });
-  const accepted = await on.follow((await on.dev.createIssue(REPO, BRIEF)).number);
+  const accepted = await follow((await on.dev.createIssue(REPO, BRIEF)).number);
   await accepted.show(awaits);
   await accepted.untilComments('**Needs you**', 'Judge C1.');
   await on.dev.editIssue(REPO, 1, { state: 'closed' });
@@ -210,12 +203,12 @@ test('only a user with write access accepts a product by closing its brief', asy
   await accepted.show(awaits);
   await accepted.untilComments('**Done**', 'Settled', 'was accepted by a person');
 
-  const reader = await on.gitea.createUser('reader');
+  const reader = await on.forge.createUser('reader');
   await on.admin.addCollaborator(REPO, 'reader', 'read');
   await reader.createIssue(REPO, { title: BRIEF.title });
   await on.untilTextIsKnown(2);
   await on.dev.addLabels(REPO, 2, BRIEF.labels);
-  const closed = await on.follow(2);
+  const closed = await follow(2);
   await reader.editIssue(REPO, 2, { state: 'closed' });
   await closed.untilClosed();
   await closed.show(awaits);

@@ -1,20 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { INBOX_PREFIX } from '@whoosh/contracts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type ActionsRunner, registerRunner, until } from '@whoosh/testkit';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { type ActionsRunner, ON_GITEA, registerRunner, until } from '@whoosh/testkit';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
+import { reconcile } from './watch-pull-request.ts';
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
 });
 
-const pushToBase = (files: Record<string, string>) =>
-  on.environment.dev.commit(REPO, { branch: 'main', files });
+const pushToBase = (files: Record<string, string>) => on.dev.commit(REPO, { branch: 'main', files });
 const untilChecks = (state: string) =>
   until(async () => (await on.task()).pull_request?.checks === state, {
     describe: `the checks are ${state}`,
@@ -22,15 +22,6 @@ const untilChecks = (state: string) =>
 
 async function feedback(): Promise<{ kind: string; body: string }[]> {
   return (await on.environment.sql.query('select kind, body from task_feedback order by number')).rows;
-}
-
-/** Returns when a reconciliation that began after this call has ended. */
-async function reconcile(): Promise<void> {
-  const { sql } = on.environment;
-  await sql.query("update task_attempts set due_at = date_trunc('milliseconds', now())");
-  await until(
-    async () => (await sql.query('select 1 from task_attempts where due_at > now()')).rowCount === 1,
-  );
 }
 
 async function submit(content: string, round = 1): Promise<string> {
@@ -46,41 +37,45 @@ async function addWorkflow(ids: readonly string[]): Promise<ActionsRunner> {
   const jobs = Object.fromEntries(ids.map((id) => [id, { 'runs-on': 'test', steps: [{ run: 'make' }] }]));
   const workflow = { name: 'CI', on: { push: { branches: ['main'] }, pull_request: null }, jobs };
   await pushToBase({ '.gitea/workflows/ci.yaml': JSON.stringify(workflow) });
-  return registerRunner({ url: gitea.url, owner: admin }, REPO);
+  return registerRunner({ url: gitea.url, owner: gitea.admin }, REPO);
 }
 
-test('one feedback has the logs of all failed jobs, except for the failure that the base has too', async () => {
-  const runner = await addWorkflow(['a', 'b', 'c']);
-  const take = async () =>
-    Object.fromEntries((await Array.fromAsync([1, 2, 3], () => runner.take())).map((job) => [job.id, job]));
-  const base = await take();
-  await base['a']!.end('failure', ['FAIL test_tax (0.1s)']);
-  await base['b']!.end('failure', ['FAIL test_old']);
-  await base['c']!.end('success');
-  await on.newTask();
-  await submit('1');
-  const own = await take();
+test(
+  'one feedback has the logs of all failed jobs, except for the failure that the base has too',
+  ON_GITEA,
+  async () => {
+    const runner = await addWorkflow(['a', 'b', 'c']);
+    const take = async () =>
+      Object.fromEntries((await Array.fromAsync([1, 2, 3], () => runner.take())).map((job) => [job.id, job]));
+    const base = await take();
+    await base['a']!.end('failure', ['FAIL test_tax (0.1s)']);
+    await base['b']!.end('failure', ['FAIL test_old']);
+    await base['c']!.end('success');
+    await on.newTask();
+    await submit('1');
+    const own = await take();
 
-  await own['a']!.end('failure', ['FAIL test_tax (0.7s)']);
-  await reconcile();
-  expect((await on.task()).pull_request?.checks).toBe('pending');
-  await own['b']!.end('failure', ['FAIL test_old', 'FAIL test_new']);
-  await reconcile();
-  expect([(await on.task()).pull_request?.checks, await feedback()]).toEqual(['failure', []]);
+    await own['a']!.end('failure', ['FAIL test_tax (0.7s)']);
+    await reconcile(on);
+    expect((await on.task()).pull_request?.checks).toBe('pending');
+    await own['b']!.end('failure', ['FAIL test_old', 'FAIL test_new']);
+    await reconcile(on);
+    expect([(await on.task()).pull_request?.checks, await feedback()]).toEqual(['failure', []]);
 
-  // No hint follows.
-  const cleanUp = Array.from({ length: 20_000 }, (_, index) => `removing file ${index}`);
-  await own['c']!.end('failure', [
-    `\u001b[31mexpected 417, got 0\u001b[0m ${on.environment.token}`,
-    ...cleanUp,
-  ]);
-  const { body } = await until(async () => (await feedback())[0], { describe: 'the feedback' });
-  expect(body).toContain('FAIL test_new');
-  expect(body).toContain('\nexpected 417, got 0 ••••\n');
-  expect(body).toContain(`/${REPO}/actions/runs/2/jobs/2`);
-  expect(body).toContain('so leave them (1): CI / a (pull_request)');
-  expect(body).not.toContain('test_tax');
-});
+    // No hint follows.
+    const cleanUp = Array.from({ length: 20_000 }, (_, index) => `removing file ${index}`);
+    await own['c']!.end('failure', [
+      `\u001b[31mexpected 417, got 0\u001b[0m ${on.environment.token}`,
+      ...cleanUp,
+    ]);
+    const { body } = await until(async () => (await feedback())[0], { describe: 'the feedback' });
+    expect(body).toContain('FAIL test_new');
+    expect(body).toContain('\nexpected 417, got 0 ••••\n');
+    expect(body).toContain(`/${REPO}/actions/runs/2/jobs/2`);
+    expect(body).toContain('so leave them (1): CI / a (pull_request)');
+    expect(body).not.toContain('test_tax');
+  },
+);
 
 test('for another CI, a failure of the base starts no repair, a new head waits for it, and a re-run counts', async () => {
   const { dev } = on.environment;
@@ -89,11 +84,11 @@ test('for another CI, a failure of the base starts no repair, a new head waits f
   const head = await submit('1');
   expect((await on.task()).pull_request?.checks).toBe('pending');
   await dev.setStatus(REPO, head, 'ci/pr/lint', 'failure');
-  await reconcile();
+  await reconcile(on);
   expect([(await on.task()).pull_request?.checks, await feedback()]).toEqual(['none', []]);
 
   await dev.setStatus(REPO, head, 'ci/pr/test', 'failure');
-  await reconcile();
+  await reconcile(on);
   expect(await feedback()).toMatchObject([
     { body: expect.stringContaining('## ci/pr/test\nThere is no log') },
   ]);
@@ -103,29 +98,29 @@ test('for another CI, a failure of the base starts no repair, a new head waits f
 
 test('a repair stays a draft while the CI that has failed before is silent', async () => {
   await on.newTask();
-  await on.environment.dev.setStatus(REPO, await submit('1'), 'ci/test', 'failure');
+  await on.dev.setStatus(REPO, await submit('1'), 'ci/test', 'failure');
   // Without a hint: a head that has no report is read again by itself.
   await until(async () => (await feedback()).length === 1, { describe: 'the failure', timeoutMs: 30_000 });
   const head = await on.commit('2');
   await on.submit({ round: 2, head, feedback: 1 });
-  await reconcile();
+  await reconcile(on);
   await on.environment.sql.query("update task_attempts set seen_head_at = now() - interval '1 hour'");
-  await reconcile();
+  await reconcile(on);
   expect((await on.task()).pull_request).toMatchObject({
     state: 'draft',
     draft_reason: 'no runner has started `ci/test`',
   });
-  await on.environment.dev.setStatus(REPO, head, 'ci/test', 'success');
-  await reconcile();
+  await on.dev.setStatus(REPO, head, 'ci/test', 'success');
+  await reconcile(on);
   expect((await on.task()).pull_request?.state).toBe('open');
 });
 
-test('a job without a runner is reported after the limit', async () => {
+test('a job without a runner is reported after the limit', ON_GITEA, async () => {
   await on.restart({ ciLimits: { startMs: 1, runMs: 3_600_000 } });
   await addWorkflow(['a']);
   await on.newTask();
   await submit('1');
-  await untilInGitea(async () =>
+  await untilInForge(async () =>
     (await on.comments(1)).some((body) => body.includes('no runner has started `CI / a')),
   );
 });
@@ -133,17 +128,17 @@ test('a job without a runner is reported after the limit', async () => {
 test('a direct push to the base gives a draft one comment and one feedback, and later a second conflict', async () => {
   await on.newTask();
   const head = await on.commit('ours');
-  await on.environment.dev.setStatus(REPO, head, 'ci', 'pending');
+  await on.dev.setStatus(REPO, head, 'ci', 'pending');
   await on.submit({ head });
   await until(async () => (await on.task()).pull_request?.state === 'draft');
   const conflictComments = async () =>
     (await on.comments(2)).filter((body) => body.includes('Conflict with'));
   // From now on, only a hint makes the pull request due.
   await on.environment.sql.query("update task_attempts set seen_head_at = now() - interval '1 hour'");
-  await on.environment.dev.setStatus(REPO, head, 'ci', 'success');
+  await on.dev.setStatus(REPO, head, 'ci', 'success');
   await untilChecks('success');
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'WIP: Add retry' });
-  await reconcile();
+  await on.dev.editIssue(REPO, 2, { title: 'WIP: Add retry' });
+  await reconcile(on);
 
   const untilRead = async (tip: string) =>
     until(
@@ -155,9 +150,9 @@ test('a direct push to the base gives a draft one comment and one feedback, and 
   await pushToBase({ 'retry.txt': 'theirs' });
   await until(async () => (await feedback()).length === 1, { describe: 'the conflict' });
   await untilRead(await pushToBase({ 'retry.txt': 'theirs again' }));
-  await reconcile();
+  await reconcile(on);
   expect(await feedback()).toMatchObject([{ kind: 'conflict' }]);
-  await untilInGitea(async () => (await conflictComments()).length > 0);
+  await untilInForge(async () => (await conflictComments()).length > 0);
   expect(await conflictComments()).toEqual([expect.stringContaining('`main`** in `retry.txt`')]);
 
   // The base drops its change before the agent begins, and brings another one later.
@@ -165,7 +160,7 @@ test('a direct push to the base gives a draft one comment and one feedback, and 
   await on.submit({ round: 2, head, feedback: 1 });
   await pushToBase({ 'retry.txt': 'third' });
   await until(async () => (await feedback()).length === 2, { describe: 'the second conflict' });
-  await untilInGitea(async () => (await conflictComments()).length === 2);
+  await untilInForge(async () => (await conflictComments()).length === 2);
 });
 
 test("without a poll, webhooks report a check on a person's commit and a push to the base", async () => {
@@ -183,7 +178,7 @@ test("without a poll, webhooks report a check on a person's commit and a push to
   await on.restart({ pollIntervalMs: 3_600_000 });
   const sha = await dev.commit(REPO, { branch: BRANCH, files: { 'retry.txt': 'by a person' } });
   const onlyHints = async () => {
-    await reconcile();
+    await reconcile(on);
     await sql.query('update task_attempts set due_at = null');
   };
   await onlyHints();

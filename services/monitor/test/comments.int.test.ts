@@ -1,15 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openTestDatabase } from '@whoosh/outbox/testing';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { CommentStore } from '../src/comments/store.ts';
-import {
-  INSTALLATION,
-  openIntakeEnvironment,
-  type IntakeEnvironment,
-  REPO,
-  untilInGitea,
-} from './running-monitor.ts';
+import { INSTALLATION } from './monitor-options.ts';
+import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
 const ISSUES = `/repos/${REPO}/issues`;
 const CREATE = 'POST /repos/*/issues/*/comments';
@@ -18,8 +13,8 @@ const BRIEF = { title: 'Kickoff', labels: ['chorus-entrypoint'] };
 
 let environment: IntakeEnvironment;
 let monitor: AsyncDisposable;
-beforeEach(async () => {
-  environment = await openIntakeEnvironment();
+beforeEach(async ({ task }) => {
+  environment = await openIntakeEnvironment(task);
   monitor = await environment.startMonitor();
   await environment.addRepository();
 });
@@ -41,10 +36,11 @@ const rows = async () =>
 const endDelays = () => environment.sql.query('update issue_comments set retry_at = now()');
 
 test('comments that cannot be posted never block those of other issues, and are posted in the end', async () => {
-  const paths = [1, 2, 3, 4].map((number) => ({ path: `${ISSUES}/${number}/comments`, status: 500 }));
-  environment.proxy.setFaults(...paths, { path: `${ISSUES}/5/comments`, status: 403 });
+  const call = 'issues.createComment';
+  const failing = [1, 2, 3, 4].map((of) => ({ call, of, message: `No comment on #${of}.` }) as const);
+  environment.calls.setFaults(...failing, { call, of: 5, kind: 'forbidden' });
   for (let number = 1; number <= 6; number += 1) await environment.dev.createIssue(REPO, BRIEF);
-  await untilInGitea(() => hasOneComment(6), {
+  await untilInForge(() => hasOneComment(6), {
     timeoutMs: 30_000,
     describe: 'the comment of the last issue',
   });
@@ -52,21 +48,21 @@ test('comments that cannot be posted never block those of other issues, and are 
     timeoutMs: 30_000,
     describe: 'five failures with their reason',
   });
-  expect((await rows())[0]?.last_error).toContain('/issues/1/comments');
-  environment.proxy.setFaults();
+  expect((await rows())[0]?.last_error).toContain('No comment on #1.');
+  environment.calls.setFaults();
   await endDelays();
   for (const number of [1, 2, 3, 4, 5])
-    await untilInGitea(() => hasOneComment(number), { describe: `the comment of #${number}` });
+    await untilInForge(() => hasOneComment(number), { describe: `the comment of #${number}` });
 });
 
-test('a rejected token makes comments wait, and counts against none of them', async () => {
+test('a rejected token makes comments wait, and counts against none of them', ON_GITEA, async () => {
   environment.proxy.setFaults({ path: '/user', status: 401 }, { path: `${ISSUES}/1/comments`, status: 401 });
   await environment.dev.createIssue(REPO, BRIEF);
   const refused = () => environment.proxy.count('GET /user');
   await until(async () => (await rows()).length === 1 && refused() > 1, { describe: 'several attempts' });
   expect(await rows()).toMatchObject([{ failures: 0, last_error: null }]);
   environment.proxy.setFaults();
-  await untilInGitea(() => hasOneComment(1), { describe: 'the comment' });
+  await untilInForge(() => hasOneComment(1), { describe: 'the comment' });
 });
 
 test('a database that is too slow makes comments wait, and counts against none of them', async () => {
@@ -76,18 +72,18 @@ test('a database that is too slow makes comments wait, and counts against none o
     create trigger slow before update on issue_comments for each row
       when (new.posted_sha256 is distinct from old.posted_sha256) execute function time_out()`);
   await environment.dev.createIssue(REPO, BRIEF);
-  const attempts = () => environment.proxy.count('GET /repos/*/issues/*/comments');
+  const attempts = () => environment.calls.count('issues.listComments');
   await until(() => attempts() === 1, { describe: 'the first attempt' });
   // Its comment starts the next round.
   await environment.dev.createIssue(REPO, BRIEF);
   await until(() => attempts() > 1, { describe: 'the second attempt' });
   expect((await rows()).filter(({ failures }) => failures > 0)).toEqual([]);
   await environment.sql.query('drop trigger slow on issue_comments');
-  await untilInGitea(() => hasOneComment(2), { describe: 'the comment of the second issue' });
+  await untilInForge(() => hasOneComment(2), { describe: 'the comment of the second issue' });
   expect(await comments(1)).toHaveLength(1);
 });
 
-test('a comment whose response was lost is found by its marker, and not posted twice', async () => {
+test('a comment whose response was lost is found by its marker, and not posted twice', ON_GITEA, async () => {
   const fault = { path: `${ISSUES}/1/comments`, method: 'POST', status: 502, takesEffect: true, times: 1 };
   environment.proxy.setFaults(fault);
   await environment.dev.createIssue(REPO, BRIEF);
@@ -108,18 +104,18 @@ test('finds its comment after a restore of a database that is older than the tas
   monitor = await environment.startMonitor();
   await environment.admin.editIssue(REPO, number, { body: 'Read it again.' });
   await until(isPosted, { describe: 'the new task knows the comment' });
-  expect([(await comments(number)).length, environment.proxy.count(CREATE)]).toEqual([1, 1]);
+  expect([(await comments(number)).length, environment.calls.count('issues.createComment')]).toEqual([1, 1]);
 });
 
 test("leaves a comment of somebody else alone, even with the monitor's marker", async () => {
-  environment.proxy.setFaults({ path: `${ISSUES}/1/comments`, status: 500 });
+  environment.calls.setFaults({ call: 'issues.createComment' });
   await environment.dev.createIssue(REPO, BRIEF);
   await until(async () => (await rows())[0]?.failures === 1, { describe: 'the failure' });
   const body = `Mine. <!-- whoosh:${INSTALLATION}:1:title_missing -->`;
   await environment.dev.comment(REPO, 1, body);
-  environment.proxy.setFaults();
+  environment.calls.setFaults();
   await endDelays();
-  await untilInGitea(() => hasOneComment(1), { describe: "the monitor's own comment" });
+  await untilInForge(() => hasOneComment(1), { describe: "the monitor's own comment" });
   expect((await comments(1, 'dev')).map((comment) => comment.body)).toEqual([body]);
 });
 

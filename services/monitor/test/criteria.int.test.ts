@@ -1,8 +1,8 @@
-/** The acceptance tests of a project on its steps and on their target, against a real Gitea. The tests share one project, and run in their order. */
+/** The acceptance tests of a project on its steps and on their target. The tests share one project, and run in their order. */
 import { type acceptance, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { type IntakeEnvironment, openIntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { type IntakeEnvironment, openIntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 import { RunningProject } from './running-project.ts';
 import { type QueuedPull } from './running-queue.ts';
 
@@ -16,7 +16,7 @@ beforeAll(async () => {
   on = resources.use(await openIntakeEnvironment());
   project = new RunningProject(on);
   testFiles = project.playRun;
-  resources.use(await on.startMonitor({ pollIntervalMs: 300 }));
+  resources.use(await on.startMonitor());
   await project.openBrief();
   await project.pushToBase({ '.whoosh.yaml': 'merge: approved\n' });
   await project.mergePlan({ steps: { a: [], b: [], c: [], d: [] } });
@@ -38,15 +38,11 @@ function untilText(pull: QueuedPull, text: string) {
     body = found.body;
     return body.includes(text) && found;
   };
-  return untilInGitea(read, { describe: () => `"${text}" in ${body}` });
+  return untilInForge(read, { describe: () => `"${text}" in ${body}` });
 }
 
 async function statusOf(commit: string) {
-  const { statuses } = await project.send<{ statuses: { context: string; status: string }[] }>(
-    'GET',
-    `commits/${commit}/status`,
-  );
-  return statuses.find(({ context }) => context === 'whoosh/criteria')?.status;
+  return (await on.dev.statuses(REPO, commit, 'whoosh/criteria')).at(-1);
 }
 
 /** The criteria A to D, of which those in `passing` pass. */
@@ -96,7 +92,7 @@ test('a step that lacks a merged one enters the queue, and goes back to its agen
 
 test('a result without outcomes is unknown, and a renamed file of the plan keeps the queue from merging', async () => {
   const task = await project.untilStarted('c');
-  const [branch, bot] = [task.branch!, on.gitea.as('whoosh')];
+  const [branch, bot] = [task.branch!, on.forge.as('whoosh')];
   const head = await bot.commit(REPO, { branch, files: { 'c.txt': 'c' } });
   await project.submit(task, { outcome: 'done', head });
   const { pull_request: view } = await project.untilStep('c', 'in_review');
@@ -104,8 +100,9 @@ test('a result without outcomes is unknown, and a renamed file of the plan keeps
   await untilText(pull, 'Not ready, because the criteria `A`, `C` are not tested');
 
   const path = 'docs/kickoff/1-notes/gate-tests.yaml';
-  const { sha, content } = await project.send<{ sha: string; content: string }>('GET', `contents/${path}`);
-  await project.send('PUT', 'contents/tests.yaml', { branch, from_path: path, sha, content });
+  const files = [{ path: 'tests.yaml', content: (await on.dev.readFile(REPO, path, branch))! }];
+  const { forge: asDev } = await on.forge.connect('dev');
+  await asDev.repository(on.giteaId).branches.commit(branch, { message: 'Rename', files, removes: [path] });
   await untilText(pull, '**2 of 4 criteria pass**');
   await untilText(pull, `Not ready, because it changes a plan, which no step may do: \`${path}\``);
   await project.approve(pull);
@@ -120,7 +117,7 @@ test('a step does not wait for the tests of the target, and their outcome counts
   await until(() => project.checked.includes(tip));
   const task = await project.untilStarted('d');
   const branch = task.branch!;
-  const head = await on.gitea.as('whoosh').commit(REPO, { branch, files: { 'd.txt': 'd' } });
+  const head = await on.forge.as('whoosh').commit(REPO, { branch, files: { 'd.txt': 'd' } });
   await project.submit(task, { outcome: 'done', head, acceptance: results('AD') });
   const pull = {
     task,

@@ -1,13 +1,13 @@
 import { repositories, work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { completeCouncil, playCouncil } from './running-council.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 /** The bot has only write access, as the manual advises. */
 async function openEmpty(): Promise<WorkEnvironment> {
-  const on = await openWorkEnvironment({ empty: true });
+  const on = await openWorkEnvironment({ ...ON_GITEA, empty: true });
   await on.environment.admin.addCollaborator(REPO, 'whoosh', 'write');
   playCouncil(on);
   return on;
@@ -21,7 +21,7 @@ async function mergePlan(on: WorkEnvironment): Promise<void> {
   expect(await on.pulls()).toMatchObject([{ base: { ref: 'main' }, head: { ref: 'whoosh/1-kickoff' } }]);
   expect(await on.as('dev', 'GET', '')).toMatchObject({ default_branch: 'main' });
   await on.environment.dev.merge(REPO, 2);
-  await untilInGitea(async () => (await on.environment.dev.issues(REPO)).length === 3, {
+  await untilInForge(async () => (await on.environment.dev.issues(REPO)).length === 3, {
     describe: 'the steps',
   });
 }
@@ -49,7 +49,7 @@ test('a kickoff branch that has become the default branch is reported, and renam
     status: 'waiting',
     stuck: expect.stringContaining('Rename that branch to `main`') as string,
   });
-  await untilInGitea(async () =>
+  await untilInForge(async () =>
     (await dev.comments(REPO, 1)).some(({ body }) => body.includes('Rename that branch')),
   );
 

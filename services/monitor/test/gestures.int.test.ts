@@ -1,7 +1,7 @@
-/** Each gesture on a real Gitea, found by the poll. The tests share one repository, and each has its own issues. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+/** Each gesture, found by the poll. */
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { teams } from '@whoosh/contracts';
-import { type GiteaPerson } from '@whoosh/testkit';
+import { ON_GITEA, type Person } from '@whoosh/testkit';
 import { Gestures } from './running-gestures.ts';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
 
@@ -10,29 +10,26 @@ const LABEL = ['bzzz-task'];
 let environment: IntakeEnvironment;
 let monitor: AsyncDisposable;
 let on: Gestures;
-let dev: GiteaPerson;
-let reader: GiteaPerson;
-let renovate: GiteaPerson;
+let dev: Person;
+let reader: Person;
+let renovate: Person;
 /** The commit of the branch `mine`. */
 let head: string;
 
-beforeAll(async () => {
-  environment = await openIntakeEnvironment();
-  const { gitea, admin } = environment;
+beforeEach(async ({ task }) => {
+  environment = await openIntakeEnvironment(task);
+  const { forge, admin } = environment;
   ({ dev } = environment);
   on = new Gestures(environment);
-  reader = await gitea.createUser('reader');
-  renovate = await gitea.createUser('renovate');
-  await gitea.createUser('second');
+  reader = await forge.createUser('reader');
+  renovate = await forge.createUser('renovate');
+  await forge.createUser('second');
   for (const login of ['renovate', 'second']) await admin.addCollaborator(REPO, login, 'write');
   head = await dev.commit(REPO, { branch: 'mine', files: { 'a.txt': 'a\n' } });
-  monitor = await environment.startMonitor({
-    pollIntervalMs: 200,
-    reviewerToken: await gitea.createToken('second'),
-  });
+  monitor = await environment.startMonitor({ reviewer: 'second' });
   await environment.addRepository();
 });
-afterAll(async () => {
+afterEach(async () => {
   await monitor[Symbol.asyncDispose]();
   await environment[Symbol.asyncDispose]();
 });
@@ -135,8 +132,8 @@ test("on a person's pull request, each gesture starts its goal for the head comm
   await on.until(number, (task) => task.status === 'cancelled' && task.issue_state === 'closed');
 });
 
-test('each gesture by a reader, by a bot, in a quote or in code starts nothing', async () => {
-  const { gitea, admin } = environment;
+test('each gesture by a reader, by a bot, in a quote or in code starts nothing', ON_GITEA, async () => {
+  const { gitea, forge, admin } = environment;
   const silent = [
     await on.issue({ body: '> @whoosh add a retry' }),
     await on.pullLike('mine', 'silent'),
@@ -149,7 +146,7 @@ test('each gesture by a reader, by a bot, in a quote or in code starts nothing',
       '@whooshing',
     ])
       await on.say(number, body);
-    for (const bot of [renovate, gitea.as('whoosh'), gitea.as('second')])
+    for (const bot of [renovate, forge.as('whoosh'), forge.as('second')])
       await on.say(number, '@whoosh fix it', bot);
     await on.assign(number, ['whoosh'], renovate);
   }
@@ -157,7 +154,7 @@ test('each gesture by a reader, by a bot, in a quote or in code starts nothing',
   await on.requestReview(silent[1], 'whoosh', renovate);
   await dev.review(REPO, silent[1], { event: 'COMMENT', body: '> @whoosh fix it' });
   // Nobody else sees a pending review.
-  await dev.send('POST', `/repos/${REPO}/pulls/${silent[1]}/reviews`, {
+  await gitea.as('dev').send('POST', `/repos/${REPO}/pulls/${silent[1]}/reviews`, {
     event: 'PENDING',
     body: '@whoosh fix it',
   });
@@ -165,7 +162,7 @@ test('each gesture by a reader, by a bot, in a quote or in code starts nothing',
   const inText = await on.issue({ body: '@whoosh add a retry' }, reader);
   for (const body of ['@whoosh please', '@whoosh why not?']) await on.say(inText, body, reader);
   // The form of the web page accepts an assignee from everybody.
-  const { id } = await admin.send<{ id: number }>('GET', '/users/whoosh');
+  const { id } = await gitea.admin.send<{ id: number }>('GET', '/users/whoosh');
   await gitea.submitForm('reader', `/${REPO}/issues/new`, { title: 'Mine', assignee_ids: String(id) });
   const assigned = (await admin.issues(REPO)).at(-1)!.number;
   const reviewed = await on.pullLike('mine', 'reviewed');
@@ -173,7 +170,7 @@ test('each gesture by a reader, by a bot, in a quote or in code starts nothing',
     event: 'COMMENT',
     comments: [{ path: 'a.txt', new_position: 1, body: '@whoosh fix it' }],
   });
-  await reader.send('POST', `/repos/${REPO}/forks`, {});
+  await gitea.as('reader').send('POST', `/repos/${REPO}/forks`, {});
   const { number: fork } = await reader.createPull(REPO, { head: 'reader:mine', title: 'Theirs' });
   await on.requestReview(fork, 'whoosh', reader);
   const refused = [inText, assigned, reviewed, fork];
@@ -200,7 +197,7 @@ test('a closed issue, a brief and a pull request of WHOOSH get one sentence, but
   const brief = (await dev.createIssue(REPO, { title: 'Design Brief: Shop', labels: ['chorus-entrypoint'] }))
     .number;
   await on.assign(brief);
-  const own = await on.pullLike('mine', 'own', environment.gitea.as('whoosh'));
+  const own = await on.pullLike('mine', 'own', environment.forge.as('whoosh'));
   await dev.addLabels(REPO, own, LABEL);
   await on.untilSaid(closed, 'this issue is closed');
   await on.untilSaid(brief, 'is a Design Brief');
@@ -216,33 +213,37 @@ test('a closed issue, a brief and a pull request of WHOOSH get one sentence, but
   expect(await on.said(closed)).toHaveLength(1);
 });
 
-test('a blocked issue waits, says so, and starts when nothing blocks it; a question does not wait', async () => {
-  await environment.gitea.createRepository('acme/other');
-  const other = (await environment.admin.createIssue('acme/other', { title: 'First' })).number;
-  const blocker = await on.issue();
-  const [labelled, assigned, removed] = [await on.issue(), await on.issue(), await on.issue()];
-  for (const number of [labelled, removed]) await on.depend(number, blocker);
-  await on.depend(assigned, other, { repo: 'other' });
-  await dev.addLabels(REPO, labelled, LABEL);
-  await on.assign(assigned);
-  await on.say(removed, '@whoosh add a retry');
-  await on.untilSaid(labelled, `**Waiting**: this issue is blocked by #${blocker}.`);
-  await on.untilSaid(assigned, 'blocked by an issue of another repository');
-  await on.untilSaid(removed, '**Waiting**');
-  expect(await on.task(labelled)).toMatchObject({ kind: 'other', status: 'open', is_blocked: true });
+test(
+  'a blocked issue waits, says so, and starts when nothing blocks it; a question does not wait',
+  ON_GITEA,
+  async () => {
+    await environment.forge.createRepository('acme/other');
+    const other = (await environment.admin.createIssue('acme/other', { title: 'First' })).number;
+    const blocker = await on.issue();
+    const [labelled, assigned, removed] = [await on.issue(), await on.issue(), await on.issue()];
+    for (const number of [labelled, removed]) await on.depend(number, blocker);
+    await on.depend(assigned, other, { repo: 'other' });
+    await dev.addLabels(REPO, labelled, LABEL);
+    await on.assign(assigned);
+    await on.say(removed, '@whoosh add a retry');
+    await on.untilSaid(labelled, `**Waiting**: this issue is blocked by #${blocker}.`);
+    await on.untilSaid(assigned, 'blocked by an issue of another repository');
+    await on.untilSaid(removed, '**Waiting**');
+    expect(await on.task(labelled)).toMatchObject({ kind: 'other', status: 'open', is_blocked: true });
 
-  await on.depend(removed, blocker, { method: 'DELETE' });
-  expect(await on.started(removed)).toMatchObject({ goal: 'change', not_started: null });
-  await on.untilSaid(removed, 'no longer waits');
-  await on.say(labelled, '@whoosh what does this need?');
-  expect((await on.started(labelled)).goal).toBe('answer');
-  await on.end(labelled);
-  await on.until(labelled, (task) => task.is_blocked === true);
+    await on.depend(removed, blocker, { method: 'DELETE' });
+    expect(await on.started(removed)).toMatchObject({ goal: 'change', not_started: null });
+    await on.untilSaid(removed, 'no longer waits');
+    await on.say(labelled, '@whoosh what does this need?');
+    expect((await on.started(labelled)).goal).toBe('answer');
+    await on.end(labelled);
+    await on.until(labelled, (task) => task.is_blocked === true);
 
-  // Closing a blocker does not change the issue that it blocks.
-  await on.settled();
-  await environment.admin.editIssue('acme/other', other, { state: 'closed' });
-  expect((await on.started(assigned)).request.gesture).toBe('assignment');
-  await dev.editIssue(REPO, blocker, { state: 'closed' });
-  expect((await on.started(labelled, 2)).request).toEqual({ goal: 'change', gesture: 'label', by: 'dev' });
-});
+    // Closing a blocker does not change the issue that it blocks.
+    await on.settled();
+    await environment.admin.editIssue('acme/other', other, { state: 'closed' });
+    expect((await on.started(assigned)).request.gesture).toBe('assignment');
+    await dev.editIssue(REPO, blocker, { state: 'closed' });
+    expect((await on.started(labelled, 2)).request).toEqual({ goal: 'change', gesture: 'label', by: 'dev' });
+  },
+);

@@ -1,15 +1,16 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { gitea as contract, type Principal, repositories } from '@whoosh/contracts';
 import { freePort, openTestGitea } from '@whoosh/testkit';
-import { openIntakeEnvironment, SECRET_KEY, type IntakeEnvironment } from './running-monitor.ts';
+import { SECRET_KEY } from './monitor-options.ts';
+import { openGiteaEnvironment, type GiteaEnvironment } from './running-monitor.ts';
 
 const principal: Principal = { kind: 'user', id: 'ada', role: 'admin' };
 
-let environment: IntakeEnvironment;
+let environment: GiteaEnvironment;
 let monitor: AsyncDisposable;
 
 beforeEach(async () => {
-  environment = await openIntakeEnvironment();
+  environment = await openGiteaEnvironment();
   monitor = await environment.startMonitor({ isConnectedByPage: true });
 });
 afterEach(async () => {

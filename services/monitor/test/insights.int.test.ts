@@ -3,19 +3,19 @@ import { CallError, insights, type RequestOf, usage } from '@whoosh/contracts';
 import { newRegistry, type Registry } from '@whoosh/telemetry';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type IntakeEnvironment, openIntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { type GiteaEnvironment, openGiteaEnvironment, REPO, untilInForge } from './running-monitor.ts';
 import { type QueuedPull, RunningQueue } from './running-queue.ts';
 
 const TIMEOUT_MS = 180_000;
 const resources = new AsyncDisposableStack();
 const spent: { task_id: string; agents: usage.AgentCost[] }[] = [];
-let environment: IntakeEnvironment;
+let environment: GiteaEnvironment;
 let queue: RunningQueue;
 let isOrchestratorUp = true;
 let closed: QueuedPull;
 
 beforeAll(async () => {
-  environment = resources.use(await openIntakeEnvironment());
+  environment = resources.use(await openGiteaEnvironment());
   queue = new RunningQueue(environment);
   const began = new Date().toISOString();
   environment.bus.serve(usage.listTaskCosts, async () => {
@@ -23,7 +23,7 @@ beforeAll(async () => {
     const day = began.slice(0, 10);
     return { day, items: spent, next: null, open_day: day, kept_since: began };
   });
-  resources.use(await environment.startMonitor({ pollIntervalMs: 300 }));
+  resources.use(await environment.startMonitor());
   await queue.watch();
 });
 afterAll(() => resources.disposeAsync());
@@ -54,7 +54,7 @@ async function merge(pull: QueuedPull, style: string): Promise<void> {
       () => true,
       () => false,
     );
-  await untilInGitea(isMerged, { timeoutMs: 60_000, describe: `the merge of #${pull.number}` });
+  await untilInForge(isMerged, { timeoutMs: 60_000, describe: `the merge of #${pull.number}` });
 }
 
 test(

@@ -9,15 +9,15 @@ import {
   tasks,
   type CloudEvent,
 } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
-import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { ON_GITEA, until } from '@whoosh/testkit';
+import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
 const BRIEF = { title: 'Design Brief: order tracking', body: 'Goal', labels: ['chorus-entrypoint'] };
 
 let environment: IntakeEnvironment;
 let cleanups: AsyncDisposable[];
-beforeEach(async () => {
-  environment = await openIntakeEnvironment();
+beforeEach(async ({ task }) => {
+  environment = await openIntakeEnvironment(task);
   cleanups = [];
 });
 afterEach(async () => {
@@ -62,8 +62,6 @@ function deliver(number: number, delivery: string = randomUUID()): Promise<unkno
     },
   });
 }
-const replaceLabels = (number: number, labels: readonly string[]) =>
-  environment.admin.send('PUT', `/repos/${REPO}/issues/${number}/labels`, { labels });
 
 test('a new repository gets the standard labels once, is scanned and becomes active', async () => {
   await monitor();
@@ -134,9 +132,9 @@ test('without a webhook, the poll finds changed labels, a closed and reopened is
   const { number } = await environment.admin.createIssue(REPO, BRIEF);
   const task = () => allTasks().then((items) => items[0]);
   await until(async () => (await task())?.status === 'open', { describe: 'the task is open' });
-  await replaceLabels(number, ['bug']);
+  await environment.admin.removeLabel(REPO, number, 'chorus-entrypoint');
   await until(async () => (await task())?.kind === 'other', { describe: 'the label is gone' });
-  await replaceLabels(number, ['chorus-entrypoint']);
+  await environment.admin.addLabels(REPO, number, ['chorus-entrypoint']);
   await until(async () => (await task())?.kind === 'brief', { describe: 'the label is back' });
   await environment.admin.editIssue(REPO, number, { state: 'closed' });
   await until(async () => (await task())?.status === 'cancelled', { describe: 'the task is cancelled' });
@@ -148,14 +146,14 @@ test('without a webhook, the poll finds changed labels, a closed and reopened is
 });
 
 test('without a webhook, no issue is lost when the clock of Gitea is set back', async () => {
-  await environment.setGiteaClock(60_000);
+  await environment.setForgeClock(60_000);
   await monitor({ pollIntervalMs: 20 });
   await add();
   await active();
   await environment.admin.createIssue(REPO, BRIEF);
   const count = (expected: number) => until(async () => (await allTasks()).length === expected);
   await count(1);
-  await environment.setGiteaClock(0);
+  await environment.setForgeClock(0);
   await environment.admin.createIssue(REPO, BRIEF);
   await count(2);
   await environment.admin.createIssue(REPO, BRIEF);
@@ -163,44 +161,51 @@ test('without a webhook, no issue is lost when the clock of Gitea is set back', 
 });
 
 test('changes of a known issue count after the clock of Gitea was set back', async () => {
-  await environment.setGiteaClock(3_600_000);
+  await environment.setForgeClock(3_600_000);
   await monitor({ pollIntervalMs: 20 });
   await add();
   await active();
   const { number } = await environment.admin.createIssue(REPO, BRIEF);
   const task = () => allTasks().then((items) => items[0]);
   await until(async () => (await task())?.status === 'open', { describe: 'the task is open' });
-  await environment.setGiteaClock(0);
+  await environment.setForgeClock(0);
   await environment.admin.editIssue(REPO, number, { state: 'closed' });
   await until(async () => (await task())?.status === 'cancelled', { describe: 'the task is cancelled' });
   await environment.admin.editIssue(REPO, number, { state: 'open' });
   await until(async () => (await task())?.attempt === 2, { describe: 'a second attempt' });
 });
 
-test('a repository that cannot be read is in error with the reason, and becomes active again by itself', async () => {
-  const running = await monitor();
-  await add();
-  await active();
-  const { rows } = await environment.sql.query<{ id: string }>('select id from repositories');
-  environment.proxy.setFaults({ status: 500 });
-  const requested = await environment.bus.call(repositories.syncRepository, { id: rows[0]!.id, full: true });
-  expect(requested.scan?.requested_at).not.toBeNull();
-  await until(async () => (await repositoryStatus()) === 'error', { describe: 'the scan has failed' });
-  const { details } = await running.health();
-  expect(details?.['repositories']).toEqual([
-    { name: REPO, error: expect.stringMatching(/./), since: expect.any(String) },
-  ]);
-  await until(() => happened('repository.failed').length > 0, { describe: 'the event of the failure' });
-  environment.proxy.setFaults();
-  await environment.sql.query('update repositories set retry_at = now()');
-  await active();
-});
+test(
+  'a repository that cannot be read is in error with the reason, and becomes active again by itself',
+  ON_GITEA,
+  async () => {
+    const running = await monitor();
+    await add();
+    await active();
+    const { rows } = await environment.sql.query<{ id: string }>('select id from repositories');
+    environment.proxy.setFaults({ status: 500 });
+    const requested = await environment.bus.call(repositories.syncRepository, {
+      id: rows[0]!.id,
+      full: true,
+    });
+    expect(requested.scan?.requested_at).not.toBeNull();
+    await until(async () => (await repositoryStatus()) === 'error', { describe: 'the scan has failed' });
+    const { details } = await running.health();
+    expect(details?.['repositories']).toEqual([
+      { name: REPO, error: expect.stringMatching(/./), since: expect.any(String) },
+    ]);
+    await until(() => happened('repository.failed').length > 0, { describe: 'the event of the failure' });
+    environment.proxy.setFaults();
+    await environment.sql.query('update repositories set retry_at = now()');
+    await active();
+  },
+);
 
 test.each([
   { name: '429 with Retry-After', fault: { status: 429, times: 2, retryAfterS: 0 } },
   { name: 'two 500s', fault: { status: 500, times: 2 } },
   { name: 'a slow server', fault: { times: 3, delayMs: 150 } },
-])('$name in the way loses nothing', async ({ fault }) => {
+])('$name in the way loses nothing', ON_GITEA, async ({ fault }) => {
   await monitor();
   await add();
   await active();
@@ -210,17 +215,24 @@ test.each([
   expect((await allTasks())[0]).toMatchObject({ kind: 'work', title: 'A task' });
 });
 
-test('a sweep finds a deleted issue', async () => {
+test('a sweep finds a deleted issue', ON_GITEA, async () => {
   await monitor({ sweepIntervalMs: 200 });
   await add();
   await active();
   const { number } = await environment.admin.createIssue(REPO, BRIEF);
   await until(async () => (await allTasks()).length === 1, { describe: 'the task' });
-  await environment.admin.send('DELETE', `/repos/${REPO}/issues/${number}`);
+  await environment.gitea.admin.send('DELETE', `/repos/${REPO}/issues/${number}`);
   await until(async () => (await allTasks())[0]?.issue_state === 'closed', {
     describe: 'the task is closed',
   });
   expect((await allTasks())[0]).toMatchObject({ status: 'cancelled' });
+});
+
+test('with a forge from outside, the monitor needs no connection to Gitea', async () => {
+  await monitor({ isConnectedByPage: true });
+  await environment.addRepository();
+  const { number } = await environment.dev.createIssue(REPO, BRIEF);
+  expect(await until(async () => (await allTasks())[0])).toMatchObject({ number, kind: 'brief' });
 });
 
 test('ingesting the same task twice creates one task', async () => {
@@ -340,7 +352,7 @@ describe('milestones', () => {
     );
     await say(councils.councilForming, council(task!, 'forming', 1));
     const bodies = async () => (await environment.dev.comments(REPO, number)).map(({ body }) => body);
-    await untilInGitea(async () => (await bodies()).length === 1, { describe: 'the first comment' });
+    await untilInForge(async () => (await bodies()).length === 1, { describe: 'the first comment' });
     await say(councils.councilRoleClaimed, council(task!, 'forming', 2));
     const untilStatus = (status: string) =>
       until(async () => (await allTasks())[0]?.status === status, { describe: `the status ${status}` });
@@ -353,7 +365,7 @@ describe('milestones', () => {
     await say(councils.councilForming, council(task!, 'forming', 1));
     await say(councils.councilFailed, council(task!, 'failed', 4));
     await untilStatus('waiting');
-    await untilInGitea(async () => (await bodies()).length === 2, { describe: 'the comment with the need' });
+    await untilInForge(async () => (await bodies()).length === 2, { describe: 'the comment with the need' });
     const { rows } = await environment.sql.query<{ to_state: string }>(
       'select to_state from monitor_history where life_id = $1 and "by" = \'council\' order by revision',
       [task!.id],

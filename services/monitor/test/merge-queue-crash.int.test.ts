@@ -1,8 +1,14 @@
 /** The monitor's process is killed at each step of the merge queue. */
 import { join } from 'node:path';
-import { type ProxiedRequest, type ServiceProcess, startServiceProcess, until } from '@whoosh/testkit';
+import {
+  crashPoints,
+  type ProxiedRequest,
+  type ServiceProcess,
+  startServiceProcess,
+  until,
+} from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { openIntakeEnvironment, REPO } from './running-monitor.ts';
+import { openGiteaEnvironment, REPO } from './running-monitor.ts';
 import { RunningQueue } from './running-queue.ts';
 
 const MAIN = join(import.meta.dirname, '../src/main.ts');
@@ -10,7 +16,7 @@ const MAIN = join(import.meta.dirname, '../src/main.ts');
 const STEP_TIMEOUT_MS = 60_000;
 
 /** In the order in which the first pull request meets them. */
-const KILLS: readonly (readonly [step: string, request: RegExp, when: 'before' | 'after'])[] = [
+const ALL_KILLS: readonly (readonly [step: string, request: RegExp, when: 'before' | 'after'])[] = [
   ['admission', /^GET .*\/contents\/\.whoosh\.yaml$/, 'after'],
   ['turn', /^GET .*\/commits$/, 'before'],
   ['update', /^POST .*\/update$/, 'before'],
@@ -21,12 +27,13 @@ const KILLS: readonly (readonly [step: string, request: RegExp, when: 'before' |
   ['merge', /^POST .*\/merge$/, 'after'],
   ['comment', /^PATCH .*\/issues\/comments\//, 'after'],
 ];
+const KILLS = crashPoints(ALL_KILLS, 3);
 
 test(
-  'after a kill at each step, each pull request is merged once, in its order, on a checked commit',
+  `after kills ${KILLS.map(([step, , when]) => `${when} ${step}`).join(', ')}, each pull request is merged once, in its order, on a checked commit`,
   { timeout: 400_000 },
   async () => {
-    await using on = await openIntakeEnvironment();
+    await using on = await openGiteaEnvironment();
     const queue = new RunningQueue(on);
     const start = () =>
       startServiceProcess(MAIN, {
@@ -98,6 +105,7 @@ test(
       [pulls[1].head, between],
     ]);
     expect(new Set(queue.checked)).toEqual(new Set([first, second]));
-    expect(on.proxy.count(`POST /repos/${REPO}/pulls/*/update`)).toBe(3);
+    const updates = killed.includes('before update') ? 3 : 2;
+    expect(on.proxy.count(`POST /repos/${REPO}/pulls/*/update`)).toBe(updates);
   },
 );

@@ -1,58 +1,36 @@
-/** The merge queue against a real Gitea, with two monitors and without webhooks. The tests share one repository, and run in their order. */
+/** The rules of the merge queue, with two monitors and without webhooks. */
 import { environments, tasks } from '@whoosh/contracts';
-import { registerRunner, until } from '@whoosh/testkit';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { until } from '@whoosh/testkit';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
-import { PASSED, type QueuedPull, RunningQueue } from './running-queue.ts';
+import { PASSED, type QueuedPull, rulesFile, RunningQueue } from './running-queue.ts';
 import { playTeam } from './running-team.ts';
 
-const resources = new AsyncDisposableStack();
-const RULES = (text: string) => ({ '.whoosh.yaml': text });
+let resources: AsyncDisposableStack;
 let on: IntakeEnvironment;
 let queue: RunningQueue;
 
-beforeAll(async () => {
+beforeEach(async () => {
+  resources = new AsyncDisposableStack();
   on = resources.use(await openIntakeEnvironment());
-  for (const login of ['kim', 'renovate', 'second', 'reader']) await on.gitea.createUser(login);
+  for (const login of ['kim', 'renovate', 'second', 'reader']) await on.forge.createUser(login);
   for (const login of ['kim', 'renovate', 'second']) await on.admin.addCollaborator(REPO, login);
-  const options = { reviewerToken: await on.gitea.createToken('second'), pollIntervalMs: 500 };
+  const options = { reviewer: 'second', pollIntervalMs: 500 };
   queue = new RunningQueue(on);
   resources.use(await on.startMonitor(options));
   resources.use(await on.startMonitor(options));
   await queue.watch();
+  await on.dev.createBranch(REPO, 'without-queue');
+  await queue.pushToBase(rulesFile('\ufeffmerge: approved\r\n'));
 });
-afterEach(async () => {
-  queue.playRun = () => ({});
-  for (const { number } of await on.dev.list<{ number: number }>(`/repos/${REPO}/pulls?state=open`))
-    await on.dev.editIssue(REPO, number, { state: 'closed' });
-});
-afterAll(() => resources.disposeAsync());
+afterEach(() => resources.disposeAsync());
 
-const merges = ({ number }: QueuedPull) => on.proxy.count(`POST /repos/${REPO}/pulls/${number}/merge`);
-
-/** Opens pull requests that are behind their base, and approves them in their order. */
-async function approved<Count extends readonly object[]>(...options: Count) {
-  const pulls: QueuedPull[] = [];
-  for (const each of options) pulls.push(await queue.open(each));
-  await queue.pushToBase();
-  for (const pull of pulls) await queue.approve(pull);
-  return pulls as { [Index in keyof Count]: QueuedPull };
-}
-
-/** Holds the next run. Resolves with its commit when it has begun. */
-function holdRun() {
-  const [begun, released] = [Promise.withResolvers<string>(), Promise.withResolvers<object>()];
-  queue.playRun = (commit) => {
-    queue.playRun = () => ({});
-    begun.resolve(commit);
-    return released.promise;
-  };
-  return { begun: begun.promise, release: () => released.resolve({}) };
-}
+const merges = ({ number }: QueuedPull) => on.calls.count('merging.merge', number);
 
 test('without the setting on the base branch, an approval merges nothing, and gets no comment', async () => {
-  const pull = await queue.open({ files: RULES('merge: approved\n') });
-  const reads = () => on.proxy.count(`GET /repos/${REPO}/contents/.whoosh.yaml`);
+  await queue.pushToBase(rulesFile('checks: []\n'));
+  const pull = await queue.open({ files: rulesFile('merge: approved\n') });
+  const reads = () => on.calls.count('branches.findFile', '.whoosh.yaml');
   const before = reads();
   await queue.approve(pull);
   await until(() => reads() >= before + 2, { describe: 'the setting is read' });
@@ -61,9 +39,6 @@ test('without the setting on the base branch, an approval merges nothing, and ge
     0,
     [],
   ]);
-  await on.dev.editIssue(REPO, pull.number, { state: 'closed' });
-  await on.dev.send('POST', `/repos/${REPO}/branches`, { new_branch_name: 'without-queue' });
-  await queue.pushToBase(RULES('\ufeffmerge: approved\r\n'));
 });
 
 test('only a maintainer’s approval of the head counts, each other one gets a sentence, and an early one waits', async () => {
@@ -88,7 +63,7 @@ test('only a maintainer’s approval of the head counts, each other one gets a s
 
 test('an approval for another base does not count', async () => {
   const pull = await queue.open();
-  const retarget = (base: string) => on.dev.send('PATCH', `/repos/${REPO}/pulls/${pull.number}`, { base });
+  const retarget = (base: string) => on.dev.changeBase(REPO, pull.number, base);
   await retarget('without-queue');
   await queue.approve(pull);
   await retarget('main');
@@ -97,9 +72,9 @@ test('an approval for another base does not count', async () => {
 });
 
 test('a base that moves during the checks is merged in again, and the next pull request waits', async () => {
-  const run = holdRun();
-  const [first, second] = await approved({}, {});
-  const checked = await run.begun;
+  const run = queue.holdRun();
+  const [first, second] = await queue.openApproved({}, {});
+  const checked = await run.untilBegun();
   await queue.untilSaid(second, 'position 2');
   const base = await queue.pushToBase();
   run.release();
@@ -115,9 +90,9 @@ test('a base that moves during the checks is merged in again, and the next pull 
 });
 
 test('pending and red CI are not merged, although no protection would stop Gitea', async () => {
-  const run = holdRun();
-  const [red, next] = await approved({}, {});
-  const commit = await run.begun;
+  const run = queue.holdRun();
+  const [red, next] = await queue.openApproved({}, {});
+  const commit = await run.untilBegun();
   await on.dev.setStatus(REPO, commit, 'ci', 'pending');
   run.release();
   await queue.untilChecked(commit);
@@ -131,9 +106,9 @@ test('a failed check and a conflict each go to the agent once', async () => {
   const failure = { ...PASSED, status: 'failed', exit_code: 1, output: 'total is not a function' } as const;
   queue.playRun = () => ({ checks: [failure] });
   const conflicting = await queue.open({ files: { 'same.txt': 'ours\n' } });
-  const run = holdRun();
-  const [first] = await approved({ files: { 'same.txt': 'theirs\n' } });
-  await run.begun;
+  const run = queue.holdRun();
+  const [first] = await queue.openApproved({ files: { 'same.txt': 'theirs\n' } });
+  await run.untilBegun();
   await queue.approve(conflicting);
   await queue.until(conflicting, 'waiting');
   run.release();
@@ -141,7 +116,7 @@ test('a failed check and a conflict each go to the agent once', async () => {
   expect((await queue.until(conflicting, 'removed')).reason).toContain('conflicts');
 
   queue.playRun = () => ({ checks: [failure] });
-  const [failing] = await approved({});
+  const [failing] = await queue.openApproved({});
   await queue.until(failing, 'removed');
   await queue.untilSaid(failing, 'A new approval of the newest commit adds it again');
   expect(await queue.feedback(failing)).toEqual([
@@ -152,11 +127,11 @@ test('a failed check and a conflict each go to the agent once', async () => {
 
 test('a merge commit with other changes, and a run that breaks twice, are not merged', async () => {
   queue.playRun = () => ({ merged_into: [] });
-  const [forged] = await approved({});
+  const [forged] = await queue.openApproved({});
   expect((await queue.until(forged, 'removed')).reason).toContain('was not approved');
 
   queue.playRun = () => null;
-  const [broken] = await approved({});
+  const [broken] = await queue.openApproved({});
   const { commit, reason } = await queue.until(broken, 'removed');
   expect([reason, queue.checked.filter((each) => each === commit).length]).toEqual([
     expect.stringContaining('could not run'),
@@ -173,95 +148,27 @@ test.each<[string, (pull: QueuedPull) => Promise<unknown>]>([
   ['was not approved', ({ branch }) => on.dev.commit(REPO, { branch, files: { 'more.txt': 'more' } })],
   ['new feedback', ({ number }) => on.dev.comment(REPO, number, '@whoosh also add a test')],
   ['was closed', ({ number }) => on.dev.editIssue(REPO, number, { state: 'closed' })],
-  ['cancelled', ({ task }) => on.dev.removeLabel(REPO, task.number!, 'bzzz-task')],
   [
-    // Gitea gives no hint for this.
-    'withdrawn',
-    async ({ number }) => {
-      const path = `/repos/${REPO}/pulls/${number}/reviews`;
-      const reviews = await on.dev.list<{ id: number; state: string }>(path);
-      await on.dev.send('DELETE', `${path}/${reviews.find(({ state }) => state === 'APPROVED')?.id}`);
-    },
+    'cancelled',
+    // Only a poll or a webhook tells the monitor of this.
+    ({ task }) => on.dev.removeLabel(REPO, task.number!, 'bzzz-task').then(() => on.untilPolled(2)),
   ],
   [
     'base branch was changed',
     async ({ number }) => {
-      await on.dev.send('POST', `/repos/${REPO}/branches`, { new_branch_name: 'release' });
-      await on.dev.send('PATCH', `/repos/${REPO}/pulls/${number}`, { base: 'release' });
+      await on.dev.createBranch(REPO, 'release');
+      await on.dev.changeBase(REPO, number, 'release');
     },
   ],
-  ['does not have `merge: approved`', () => queue.pushToBase(RULES('merge: never\n'))],
+  ['does not have `merge: approved`', () => queue.pushToBase(rulesFile('merge: never\n'))],
 ])('a change during the checks removes it: %s', async (reason, change) => {
-  const run = holdRun();
-  const [pull] = await approved({});
-  await run.begun;
+  const run = queue.holdRun();
+  const [pull] = await queue.openApproved({});
+  await run.untilBegun();
   await change(pull);
   run.release();
   expect([(await queue.until(pull, 'removed')).reason, merges(pull)]).toEqual([
     expect.stringContaining(reason),
     0,
   ]);
-});
-
-test('a protection can require the statuses of WHOOSH, and its refusal holds up nobody', async () => {
-  await queue.pushToBase(RULES('merge: approved\n'));
-  await on.admin.editRepository(REPO, { has_pull_requests: true, default_merge_style: 'squash' });
-  const required = { enable_status_check: true, status_check_contexts: ['whoosh/*'], required_approvals: 2 };
-  await on.admin.protect(REPO, 'main', { enable_push: true, ...required });
-  const [refused, blocked, pull] = [await queue.open(), await queue.open(), await queue.open()];
-  const dependency = { owner: 'acme', repo: 'orders', index: refused.number };
-  await on.dev.send('POST', `/repos/${REPO}/issues/${blocked.number}/dependencies`, dependency);
-  const base = await queue.pushToBase();
-  for (const each of [refused, blocked, pull]) await queue.approve(each);
-  await queue.approve(pull, 'kim');
-  await queue.untilSaid(refused, 'Gitea refuses the merge: Does not have enough approvals');
-  await queue.untilSaid(blocked, 'It depends on an open issue');
-  await queue.until(pull, 'merged');
-  expect(await queue.parents('main')).toEqual([base]);
-  await queue.approve(refused, 'kim');
-  await queue.until(refused, 'merged');
-  await on.dev.send('DELETE', `/repos/${REPO}/issues/${blocked.number}/dependencies`, dependency);
-});
-
-test('an approval that the protection dismisses after the merge of the base is asked for again', async () => {
-  const text = (first: string, last: string) => ({ 'long.txt': `${first}\n${'same\n'.repeat(20)}${last}\n` });
-  await on.admin.protect(REPO, 'main', { required_approvals: 1, dismiss_stale_approvals: true });
-  await queue.pushToBase(text('a', 'b'));
-  const pull = await queue.open({ files: text('A', 'b') });
-  await queue.pushToBase(text('a', 'B'));
-  const run = holdRun();
-  await queue.approve(pull);
-  expect((await queue.until(pull, 'removed')).reason).toContain('the branch protection has dismissed');
-  run.release();
-  await queue.approve(pull);
-  await queue.until(pull, 'merged');
-});
-
-test('where signatures are required and Gitea has no key, the branch gets no unsigned merge', async () => {
-  const [pull] = [await queue.open()];
-  await queue.pushToBase();
-  await on.admin.protect(REPO, 'main', { require_signed_commits: true });
-  await queue.approve(pull);
-  expect((await queue.until(pull, 'removed')).reason).toContain('no signing key');
-  expect((await queue.pull(pull)).head.sha).toBe(pull.head);
-});
-
-test('a workflow that the base brings runs on the merge commit, and the merge waits for it', async () => {
-  await on.admin.protect(REPO, 'main', {
-    enable_push: true,
-    require_signed_commits: false,
-    enable_status_check: false,
-  });
-  await on.admin.editRepository(REPO, { has_actions: true });
-  const runner = await registerRunner({ url: on.gitea.url, owner: on.admin }, REPO);
-  const pull = await queue.open();
-  const workflow =
-    'name: ci\non: pull_request\njobs:\n  test:\n    runs-on: test\n    steps: [{run: make}]\n';
-  await queue.pushToBase({ '.gitea/workflows/ci.yaml': workflow });
-  await queue.approve(pull);
-  const job = await runner.take();
-  await queue.untilChecked(job.commit);
-  expect([(await queue.until(pull, 'checking')).commit, merges(pull)]).toEqual([job.commit, 0]);
-  await job.end('success', ['ok']);
-  await queue.until(pull, 'merged');
 });

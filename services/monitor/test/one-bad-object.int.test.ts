@@ -3,15 +3,16 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { INBOX_PREFIX, repositories, tasks } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 
-import { openIntakeEnvironment, type IntakeEnvironment, type MonitorTestOptions } from './running-monitor.ts';
+import { type MonitorTestOptions } from './monitor-options.ts';
+import { openGiteaEnvironment, type GiteaEnvironment } from './running-monitor.ts';
 
 const REPOSITORIES = ['acme/orders', 'acme/shop'];
 
-let environment: IntakeEnvironment;
+let environment: GiteaEnvironment;
 
 let cleanups: AsyncDisposable[];
 beforeEach(async () => {
-  environment = await openIntakeEnvironment();
+  environment = await openGiteaEnvironment();
   await environment.gitea.createRepository('acme/shop');
   await environment.admin.addCollaborator('acme/shop', 'whoosh', 'admin');
   for (const fullName of REPOSITORIES) await environment.admin.createLabel(fullName, 'bzzz-task');

@@ -1,18 +1,18 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { repositories, tasks } from '@whoosh/contracts';
-import { type GiteaPerson, until } from '@whoosh/testkit';
-import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { ON_GITEA, type Person, until } from '@whoosh/testkit';
+import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
-const TIMELINE = 'GET /repos/*/issues/*/timeline';
+const TIMELINE = 'issues.getTimeline';
 const WORK = { title: 'Fix it', labels: ['bzzz-task'] };
 
 let environment: IntakeEnvironment;
 let monitor: AsyncDisposable;
-let reader: GiteaPerson;
-beforeEach(async () => {
-  environment = await openIntakeEnvironment();
-  reader = await environment.gitea.createUser('reader');
-  await environment.gitea.createUser('renovate');
+let reader: Person;
+beforeEach(async ({ task }) => {
+  environment = await openIntakeEnvironment(task);
+  reader = await environment.forge.createUser('reader');
+  await environment.forge.createUser('renovate');
   await environment.admin.addCollaborator(REPO, 'renovate', 'write');
   monitor = await environment.startMonitor();
 });
@@ -36,7 +36,7 @@ const comments = async (number: number) =>
   (await environment.dev.comments(REPO, number)).map(({ body }) => body);
 /** Waits until the issue has exactly one comment, and returns it. */
 const untilComment = (number: number) =>
-  untilInGitea(
+  untilInForge(
     async () => {
       const [first, ...others] = await comments(number);
       return others.length === 0 && first;
@@ -44,40 +44,41 @@ const untilComment = (number: number) =>
     { describe: `one comment on #${number}` },
   );
 const createWork = async (login = 'dev') =>
-  (await environment.gitea.as(login).createIssue(REPO, WORK)).number;
+  (await environment.forge.as(login).createIssue(REPO, WORK)).number;
 
 /** The API drops the labels of a user without write access, but the form of the web page accepts them. */
 async function createWorkOnPage(login: string): Promise<number> {
   const { gitea, admin } = environment;
-  const ids = await admin.labelIds(REPO, WORK.labels);
+  const ids = await gitea.admin.labelIds(REPO, WORK.labels);
   await gitea.submitForm(login, `/${REPO}/issues/new`, { title: WORK.title, label_ids: ids.join() });
   return (await admin.issues(REPO)).at(-1)!.number;
 }
 
 /** Removes the label and sets it again between two polls: the issue looks the same, only the timeline differs. */
 const setLabelAgain = (number: number) =>
-  environment.proxy.whilePaused(async () => {
+  environment.whilePaused(async () => {
     await environment.dev.removeLabel(REPO, number, 'bzzz-task');
     await environment.dev.addLabels(REPO, number, WORK.labels);
   });
 
-test.each([
-  ['a reader', () => createWorkOnPage('reader'), '`reader` set the label'],
-  ['a bot with write access', () => createWork('renovate'), '`renovate` set the label'],
-  ["WHOOSH's own user", () => createWork('whoosh'), '`whoosh` set the label'],
-])(
-  'a label that %s sets starts nothing; set again by a writer, it starts the work',
-  async (_, create, sentence) => {
-    await addRepository();
-    const number = await create();
-    expect(await untilComment(number)).toContain(sentence);
-    expect(await untilComment(number)).toContain('A maintainer can remove the label and set it again');
-    expect(await taskOf(number)).toMatchObject({ kind: 'other', status: 'open', labels: ['bzzz-task'] });
+async function expectRefusedLabel(login: string, create: (login: string) => Promise<number>): Promise<void> {
+  await addRepository();
+  const number = await create(login);
+  expect(await untilComment(number)).toContain(`\`${login}\` set the label`);
+  expect(await untilComment(number)).toContain('A maintainer can remove the label and set it again');
+  expect(await taskOf(number)).toMatchObject({ kind: 'other', status: 'open', labels: ['bzzz-task'] });
 
-    await setLabelAgain(number);
-    await until(async () => (await taskOf(number))?.kind === 'work', { describe: 'the work starts' });
-    expect(await comments(number)).toHaveLength(1);
-  },
+  await setLabelAgain(number);
+  await until(async () => (await taskOf(number))?.kind === 'work', { describe: 'the work starts' });
+  expect(await comments(number)).toHaveLength(1);
+}
+
+test('a label that a reader sets starts nothing; set again by a writer, it starts the work', ON_GITEA, () =>
+  expectRefusedLabel('reader', createWorkOnPage),
+);
+
+test.each(['renovate', 'whoosh'])('so does one of the bot %s, although it has write access', (login) =>
+  expectRefusedLabel(login, createWork),
 );
 
 test('a text that its author edits between the label and its reading starts nothing, until the label is set again', async () => {
@@ -100,68 +101,72 @@ test('a text that its author edits between the label and its reading starts noth
   expect(await comments(number)).toHaveLength(1);
 });
 
-test("after the clock of Gitea was set back, a label that is set again starts work, also when the issue's author has edited it", async () => {
-  await environment.setGiteaClock(3_600_000);
-  await addRepository();
-  const refused = await createWorkOnPage('reader');
-  const edited = (await reader.createIssue(REPO, { title: 'Fix it', body: 'Add a retry.' })).number;
-  await untilComment(refused);
-  const texts = 'select 1 from issue_texts where number = $1';
-  await until(async () => (await environment.sql.query(texts, [edited])).rowCount === 1);
+test(
+  "after the clock of Gitea was set back, a label that is set again starts work, also when the issue's author has edited it",
+  ON_GITEA,
+  async () => {
+    await environment.setForgeClock(3_600_000);
+    await addRepository();
+    const refused = await createWorkOnPage('reader');
+    const edited = (await reader.createIssue(REPO, { title: 'Fix it', body: 'Add a retry.' })).number;
+    await untilComment(refused);
+    const texts = 'select 1 from issue_texts where number = $1';
+    await until(async () => (await environment.sql.query(texts, [edited])).rowCount === 1);
 
-  await environment.setGiteaClock(0);
-  await environment.proxy.whilePaused(async () => {
-    await reader.editIssue(REPO, edited, { body: 'Add two retries.' });
-    await environment.dev.addLabels(REPO, edited, WORK.labels);
-  });
-  await untilComment(edited);
-  for (const number of [refused, edited]) {
-    await setLabelAgain(number);
-    await until(async () => (await taskOf(number))?.kind === 'work', { describe: `work on #${number}` });
-  }
-});
+    await environment.setForgeClock(0);
+    await environment.whilePaused(async () => {
+      await reader.editIssue(REPO, edited, { body: 'Add two retries.' });
+      await environment.dev.addLabels(REPO, edited, WORK.labels);
+    });
+    await untilComment(edited);
+    for (const number of [refused, edited]) {
+      await setLabelAgain(number);
+      await until(async () => (await taskOf(number))?.kind === 'work', { describe: `work on #${number}` });
+    }
+  },
+);
 
 test('after the clock of Gitea was set back, not every poll reads the timelines of unchanged issues', async () => {
-  await environment.setGiteaClock(3_600_000);
+  await environment.setForgeClock(3_600_000);
   await addRepository();
   const number = await createWork();
   await until(async () => (await taskOf(number))?.kind === 'work', { describe: 'the work starts' });
   await monitor[Symbol.asyncDispose]();
-  await environment.setGiteaClock(0);
+  await environment.setForgeClock(0);
   monitor = await environment.startMonitor();
   const { untilPolled } = environment;
   await untilPolled(3);
-  const before = environment.proxy.count(TIMELINE);
+  const before = environment.calls.count(TIMELINE);
   await untilPolled(5);
-  expect(environment.proxy.count(TIMELINE)).toBe(before);
+  expect(environment.calls.count(TIMELINE)).toBe(before);
 });
 
 test('while the timeline of one issue fails, it starts nothing, and others go on; afterwards it starts', async () => {
   await addRepository();
   const failing = 1;
-  environment.proxy.setFaults({ path: `/repos/${REPO}/issues/${failing}/timeline`, status: 500 });
+  environment.calls.setFaults({ call: TIMELINE, of: failing });
   expect(await createWork()).toBe(failing);
   const other = await createWork();
   await until(async () => (await taskOf(other))?.kind === 'work', { describe: 'the other issue starts' });
   expect((await taskOf(failing))?.kind).not.toBe('work');
   await untilSyncErrorNames(`#${failing} (cannot check who has set its label`);
-  environment.proxy.setFaults();
+  environment.calls.setFaults();
   await until(async () => (await taskOf(failing))?.kind === 'work', { describe: 'the issue starts' });
   expect((await environment.sql.query('select 1 from order_checks')).rowCount).toBe(0);
 });
 
-test('forgets the check of an issue that was deleted meanwhile', async () => {
+test('forgets the check of an issue that was deleted meanwhile', ON_GITEA, async () => {
   await addRepository();
   environment.proxy.setFaults({ path: `/repos/${REPO}/issues/1/timeline`, status: 500 });
   const number = await createWork();
   const waiting = async () => (await environment.sql.query('select 1 from order_checks')).rowCount;
   await until(async () => (await waiting()) === 1, { describe: 'the check waits' });
-  await environment.admin.send('DELETE', `/repos/${REPO}/issues/${number}`);
+  await environment.gitea.admin.send('DELETE', `/repos/${REPO}/issues/${number}`);
   await environment.sql.query('update order_checks set retry_at = now()');
   await until(async () => (await waiting()) === 0, { describe: 'the check is forgotten' });
 });
 
-test('an issue with 33 MB of comments starts nothing, and others go on', async () => {
+test('an issue with 33 MB of comments starts nothing, and others go on', ON_GITEA, async () => {
   const { number } = await environment.dev.createIssue(REPO, { title: 'Fix it' });
   for (let count = 0; count < 11; count += 1)
     await environment.dev.comment(REPO, number, 'x'.repeat(3 * 1_048_576));
@@ -176,7 +181,7 @@ test('an issue with 33 MB of comments starts nothing, and others go on', async (
 test('reads the timeline only for issues with a CHORUS label, and again only after a change', async () => {
   for (let count = 0; count < 60; count += 1) await environment.dev.createIssue(REPO, { title: `${count}` });
   await addRepository();
-  const timelines = () => environment.proxy.count(TIMELINE);
+  const timelines = () => environment.calls.count(TIMELINE);
   // A poll of 61 issues has two pages.
   const untilPolled = (times: number) => environment.untilPolled(2 * times);
   expect(timelines()).toBe(0);
@@ -238,7 +243,7 @@ test('a comment names the missing title of a brief; the new title starts the cou
   await until(async () => (await taskOf(number))?.kind === 'brief', { describe: 'the brief' });
 });
 
-test('a token with the scopes write:issue and write:repository is enough', async () => {
+test('a token with the scopes write:issue and write:repository is enough', ON_GITEA, async () => {
   await monitor[Symbol.asyncDispose]();
   const token = await environment.gitea.createToken('whoosh', ['write:issue', 'write:repository']);
   monitor = await environment.startMonitor({ token });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { openService, wireSubjects } from '../src/monitor.ts';
-import { openIntakeEnvironment, openMonitorOptions } from './running-monitor.ts';
+import { openMonitorOptions } from './monitor-options.ts';
+import { openGiteaEnvironment } from './running-monitor.ts';
 
 /** After 8 failures, each further one means a wait of minutes. */
 const JOBS = [
@@ -22,10 +23,10 @@ const JOBS = [
 ];
 
 test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, waiting }) => {
-  await using environment = await openIntakeEnvironment();
+  await using environment = await openGiteaEnvironment();
   await environment.admin.createLabel('acme/orders', 'bzzz-task');
-  const { nats, databaseUrl: database, proxy, token, giteaId, sql } = environment;
-  await using opened = await openMonitorOptions({ nats: nats.url, database, gitea: proxy.url, token });
+  const { proxy, giteaId, sql } = environment;
+  await using opened = await openMonitorOptions(environment.addresses);
   await using resources = new AsyncDisposableStack();
   const jobs = new Map<string, () => Promise<unknown>>();
   const parts = await wireSubjects(opened.options, {

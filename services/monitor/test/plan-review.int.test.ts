@@ -6,8 +6,8 @@ import { BRIEF, FOLDER, openPlanning, planOf } from './running-planning.ts';
 
 test('comments and the reply to its question reach the council, and a review of its plan starts a revision', async () => {
   await using on = await openPlanning();
-  const { bus, dev, gitea } = on.environment;
-  const visitor = await gitea.createUser('visitor');
+  const { bus, dev, forge } = on.environment;
+  const visitor = await forge.createUser('visitor');
   await dev.createIssue(REPO, { ...BRIEF, labels: [] });
   const early = await dev.comment(REPO, 1, 'Use SQLite.');
   await dev.addLabels(REPO, 1, BRIEF.labels);

@@ -1,14 +1,14 @@
 import { briefs, repositories, work } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { addPoint } from '../src/briefs/planning/add-point.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRIEF, FOLDER, openPlanning, type PlanningEnvironment, planOf } from './running-planning.ts';
 
 let on: PlanningEnvironment;
-beforeEach(async () => {
-  on = await openPlanning();
+beforeEach(async ({ task }) => {
+  on = await openPlanning(task);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
@@ -26,11 +26,11 @@ function untilRetried<T>(predicate: () => Promise<T>, describe: string) {
     await on.environment.sql.query('update briefs set due_at = now() where failures > 0');
     return predicate();
   };
-  return untilInGitea(retry, { describe });
+  return untilInForge(retry, { describe });
 }
 
 test('the proposal holds without a reply, an unanswered comment starts a revision, and a push during it is kept', async () => {
-  const { bus, dev, proxy } = on.environment;
+  const { bus, dev, calls } = on.environment;
   await on.restart({ questionWaitMs: 500 });
   await dev.createIssue(REPO, BRIEF);
   const { id } = await on.council.form();
@@ -45,7 +45,7 @@ test('the proposal holds without a reply, an unanswered comment starts a revisio
   });
   await on.reaction((await dev.comment(REPO, 1, '@whoosh also count the clicks')).id);
   // The response to the new pull request is lost.
-  proxy.setFaults({ path: `/repos/${REPO}/pulls`, method: 'POST', status: 500, takesEffect: true, times: 1 });
+  calls.setFaults({ call: 'pulls.create', takesEffect: true, times: 1 });
   await on.council.complete({ documents: planOf('shorten') });
   await untilRetried(async () => (await on.task()).plan_request, 'the revision');
   expect(await on.pulls()).toMatchObject([
@@ -66,20 +66,16 @@ test('the proposal holds without a reply, an unanswered comment starts a revisio
   await on.council.form();
   expect(await on.input()).toMatchObject({ plan_number: 3, points: [{ point: 1 }] });
   // The response to the commit is lost.
-  proxy.setFaults({
-    path: `/repos/${REPO}/contents`,
-    method: 'POST',
-    status: 500,
-    takesEffect: true,
-    times: 1,
-  });
+  calls.setFaults({ call: 'branches.commit', takesEffect: true, times: 1 });
   await on.council.complete({ documents: planOf('shorten', 'count') });
   await untilRetried(
     async () => (await on.comments(2)).join().includes('has revised the plan'),
     'the answers',
   );
   expect((await on.pull(2)).body).toMatch(/^## Assumptions/);
-  expect(await on.as<unknown[]>('dev', 'GET', '/pulls/2/commits')).toHaveLength(3);
+  expect(await on.environment.ownForge.repository(on.environment.giteaId).pulls.listCommits(2)).toHaveLength(
+    3,
+  );
 });
 
 test('a revision that fails, is closed or is merged keeps its points, and the last one becomes an amendment', async () => {
@@ -137,8 +133,8 @@ test('a revision that fails, is closed or is merged keeps its points, and the la
 });
 
 test('an edit by an author without write access counts once it is adopted, and failed steps start three amendments', async () => {
-  const { dev, gitea, sql } = on.environment;
-  const visitor = await gitea.createUser('visitor');
+  const { dev, forge, sql } = on.environment;
+  const visitor = await forge.createUser('visitor');
   await visitor.createIssue(REPO, { ...BRIEF, labels: [] });
   await on.environment.untilTextIsKnown(1);
   await dev.addLabels(REPO, 1, BRIEF.labels);
@@ -172,7 +168,7 @@ test('an edit by an author without write access counts once it is adopted, and f
       db,
       { taskId: id, attempt },
       { key, kind: 'failed_step', body: 'It has failed.' },
-      Date.now(),
+      on.environment.clock.now(),
     );
     if (key !== 'd') await on.council.form().then(() => on.council.fail('no result'));
   }
@@ -188,10 +184,10 @@ test('an edit by an author without write access counts once it is adopted, and f
 });
 
 test('a pull request of an earlier version keeps its text, its old comments start nothing, and a new attempt closes it', async () => {
-  const { dev, gitea, sql } = on.environment;
+  const { dev, forge, sql } = on.environment;
   await dev.createIssue(REPO, BRIEF);
   const { id } = await on.council.form();
-  const whoosh = gitea.as('whoosh');
+  const whoosh = forge.as('whoosh');
   const path = 'docs/kickoff/1-old-title/scaffold-plan.md';
   await whoosh.commit(REPO, { branch: BRANCH, files: { [path]: '## Steps\n\n1. Write it.\n' } });
   await whoosh.createPull(REPO, { head: BRANCH, title: 'Plan for Links', body: 'The old text.' });
@@ -211,30 +207,34 @@ test('a pull request of an earlier version keeps its text, its old comments star
   await dev.addLabels(REPO, 1, BRIEF.labels);
   await dev.commit(REPO, { branch: 'main', files: { '.whoosh.yaml': 'checks: [make all]\n' } });
   await on.council.complete({ documents: planOf('shorten') });
-  await untilInGitea(async () => (await on.pull(2)).state === 'closed', {
+  await untilInForge(async () => (await on.pull(2)).state === 'closed', {
     describe: 'the closed pull request',
   });
   expect((await on.pull(3)).body).toMatch(/existing `.whoosh.yaml` of `main` stays[^]*\*\*not\*\* apply/);
 });
 
-test('without a coding agent, the brief says so, and no pull request follows when one is added', async () => {
-  const { proxy, bus, dev } = on.environment;
-  const later = on.council.profiles;
-  on.council.profiles = [];
-  await dev.createIssue(REPO, BRIEF);
-  await on.council.complete({}, () => proxy.setFaults({ path: '/*', status: 503 }));
-  const isStored = "select 1 from briefs where planning ->> 'withoutPull' = 'no_agent'";
-  await until(async () => (await on.environment.sql.query(isStored)).rowCount === 1, {
-    describe: 'the decision',
-  });
-  on.council.profiles = later;
-  proxy.setFaults();
-  await bus.call(repositories.syncRepository, { id: (await on.task()).repository_id!, full: true });
-  await on.said(1, 'WHOOSH had no coding agent');
-  await dev.comment(REPO, 1, '@whoosh go on');
-  await on.said(1, 'has ended without a plan');
-  expect(await on.pulls()).toEqual([]);
-});
+test(
+  'without a coding agent, the brief says so, and no pull request follows when one is added',
+  ON_GITEA,
+  async () => {
+    const { proxy, bus, dev } = on.environment;
+    const later = on.council.profiles;
+    on.council.profiles = [];
+    await dev.createIssue(REPO, BRIEF);
+    await on.council.complete({}, () => proxy.setFaults({ path: '/*', status: 503 }));
+    const isStored = "select 1 from briefs where planning ->> 'withoutPull' = 'no_agent'";
+    await until(async () => (await on.environment.sql.query(isStored)).rowCount === 1, {
+      describe: 'the decision',
+    });
+    on.council.profiles = later;
+    proxy.setFaults();
+    await bus.call(repositories.syncRepository, { id: (await on.task()).repository_id!, full: true });
+    await on.said(1, 'WHOOSH had no coding agent');
+    await dev.comment(REPO, 1, '@whoosh go on');
+    await on.said(1, 'has ended without a plan');
+    expect(await on.pulls()).toEqual([]);
+  },
+);
 
 test('an edit by an author with write access reaches the council, and without comments it may not ask', async () => {
   const { bus, dev } = on.environment;
@@ -266,5 +266,5 @@ test('documents with a secret are not committed', async () => {
   expect(await on.said(1, 'No pull request for the plan yet')).toContain(
     'contain a secret (token of WHOOSH)',
   );
-  await expect(on.files(BRANCH)).rejects.toThrow('404');
+  expect(await dev.tipOf(REPO, BRANCH)).toBeUndefined();
 });

@@ -10,7 +10,7 @@ const BRANCH = 'whoosh/brief_1/project';
 test('steps are merged into the project branch, and the project is done when a person has merged the result', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
+  await using _monitor = await on.startMonitor();
   await project.openBrief([LABEL]);
   await project.untilComment(1, 'WHOOSH merges the steps into a project branch');
   await project.mergePlan({ steps: { a: [], b: [], c: ['a', 'b'] }, hasCriterionForPerson: true });
@@ -22,16 +22,16 @@ test('steps are merged into the project branch, and the project is done when a p
 
   const { result, stage } = await project.untilNeed('Please review and merge');
   expect([stage, await project.tipOf('main')]).toEqual(['needs_you', main]);
-  expect(await project.send('GET', `issues/${a.task.number}`)).toMatchObject({ state: 'closed' });
+  expect(await on.dev.issue(REPO, a.task.number!)).toMatchObject({ state: 'closed' });
   expect(await project.untilComment(a.task.number!, '**Pull request')).toContain(
     `WHOOSH merges it into \`${BRANCH}\``,
   );
-  expect(await project.send('GET', `pulls/${result?.number}`)).toMatchObject({
+  expect(await on.dev.pull(REPO, result!.number)).toMatchObject({
     title: 'Project: Notes',
     base: { ref: 'main' },
-    requested_reviewers: [{ login: 'dev' }],
     body: expect.stringMatching(/Only a person can judge `P`[^]*Ran c\.[^]*Cost: \$1\.50/),
   });
+  expect(await on.dev.askedReviewers(REPO, result!.number)).toEqual(['dev']);
 
   await on.dev.setStatus(REPO, await project.tipOf(BRANCH), 'ci/build', 'failure');
   await project.pushToBase({ 'c.txt': 'other' });
@@ -50,8 +50,8 @@ test('steps are merged into the project branch, and the project is done when a p
 test("only a maintainer's present label merges, only into the project branch, and not against a request for changes", async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
-  const bot = await on.gitea.createUser('renovate');
+  await using _monitor = await on.startMonitor();
+  const bot = await on.forge.createUser('renovate');
   await on.admin.addCollaborator(REPO, 'renovate');
   await project.openBrief();
   await bot.addLabels(REPO, 1, [LABEL]);
@@ -66,7 +66,7 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.untilStep('a', 'merged');
 
   const [b, c, d] = await Promise.all(['b', 'c', 'd'].map((id) => project.build(id, undefined, false)));
-  await project.send('PATCH', `pulls/${b!.number}`, { base: 'main' });
+  await on.dev.changeBase(REPO, b!.number, 'main');
   await bot.commit(REPO, { branch: c!.branch, files: { 'extra.txt': 'text' } });
   await on.dev.review(REPO, d!.number, { event: 'REQUEST_CHANGES', body: 'Explain it.' });
   await project.untilBrief(async () => (await project.feedback(d!)).length > 0);
@@ -81,35 +81,34 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.untilStep('d', 'merged');
 
   const { playRun } = project;
-  const [label] = await on.dev.labelIds(REPO, [LABEL]);
   const e = await project.build('e', undefined, false);
   const moved = await on.dev.commit(REPO, { branch: BRANCH, files: { 'by-hand.txt': 'text' } });
   project.playRun = async (commit) => {
     // Deleting the label changes no issue, so only the look directly before the merge can notice it.
-    if (commit === (await project.tipOf(e.branch))) await project.send('DELETE', `labels/${label}`);
+    if (commit === (await project.tipOf(e.branch))) await on.dev.deleteLabel(REPO, LABEL);
     return playRun(commit);
   };
   await playTeam(on, e.task, { round: 1 });
   expect((await project.until(e, 'removed')).reason).toContain('no longer has the label');
-  await project.send('POST', 'issues/1/comments', { body: 'Thanks' });
+  await on.dev.comment(REPO, 1, 'Thanks');
   await project.untilComment(1, `a person merges each step into \`${BRANCH}\``);
   expect([await project.tipOf(BRANCH), await project.tipOf('main')]).toEqual([moved, main]);
-}, 300_000);
+});
 
 test('a deleted project branch starts nothing until a person gives it up', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
+  await using _monitor = await on.startMonitor();
   await project.openBrief([LABEL]);
   await project.mergePlan({ steps: { a: [], b: ['a'] } });
   const { number } = await project.untilStarted('a');
 
-  await project.send('DELETE', `branches/${BRANCH}`);
-  await project.send('PATCH', `issues/${number}`, { state: 'closed' });
+  await on.dev.deleteBranch(REPO, BRANCH);
+  await on.dev.editIssue(REPO, number!, { state: 'closed' });
 
   await project.untilStep('a', 'skipped');
   expect((await project.untilNeed('is gone')).steps[1]).toMatchObject({ status: 'waiting' });
   await on.dev.removeLabel(REPO, 1, LABEL);
-  await project.send('PATCH', `issues/${number}`, { state: 'open' });
+  await on.dev.editIssue(REPO, number!, { state: 'open' });
   expect(await project.pull(await project.build('a'))).toMatchObject({ base: { ref: 'main' } });
 });

@@ -1,14 +1,8 @@
 import { environments } from '@whoosh/contracts';
 import { newId } from '@whoosh/lifecycle';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type GiteaPull } from '@whoosh/testkit';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
-
-interface Pull {
-  readonly state: string;
-  readonly title: string;
-  readonly body: string;
-  readonly head: { readonly ref: string };
-}
 
 const FILE = 'checks: [make test]\n';
 const PASSED = { name: 'make test', status: 'passed', exit_code: 0, output: 'ok' } as const;
@@ -29,10 +23,9 @@ afterAll(async () => {
 
 /** Stores a setup run that has ended on the present commit of `main`. */
 async function endedRun(change: Partial<environments.RunReport>, status = 'passed'): Promise<string> {
-  const { commit } = await get<{ commit: { id: string } }>('branches/main');
   const report: environments.RunReport = {
     branch: 'main',
-    commit: commit.id,
+    commit: (await environment.dev.tipOf(REPO, 'main'))!,
     has_rules_file: false,
     recognised: ['`Makefile`: `make test`'],
     steps: [],
@@ -50,10 +43,9 @@ async function endedRun(change: Partial<environments.RunReport>, status = 'passe
   return id;
 }
 
-const get = <T>(path: string) => environment.admin.send<T>('GET', `/repos/${REPO}/${path}`);
+const getPull = (number: number) => environment.dev.pull(REPO, number);
 const propose = (id: string) => environment.bus.call(environments.proposeFile, { id }, { timeoutMs: 30_000 });
-const fileOf = async ({ head }: Pull) =>
-  atob((await get<{ content: string }>(`contents/.whoosh.yaml?ref=${head.ref}`)).content);
+const fileOf = ({ head }: GiteaPull) => environment.dev.readFile(REPO, '.whoosh.yaml', head.ref);
 
 test('the same file has one pull request, and another file replaces it', async () => {
   const id = await endedRun({});
@@ -61,7 +53,7 @@ test('the same file has one pull request, and another file replaces it', async (
   const [{ number }] = both;
   expect(both.map((one) => one.number)).toEqual([number, number]);
   expect(both.filter((one) => one.is_new)).toHaveLength(1);
-  const first = await get<Pull>(`pulls/${number}`);
+  const first = await getPull(number);
   expect(first).toMatchObject({
     title: 'Add .whoosh.yaml',
     head: { ref: expect.stringMatching(/^whoosh\/setup-/) },
@@ -74,8 +66,8 @@ test('the same file has one pull request, and another file replaces it', async (
     await endedRun({ proposed_file: `${FILE}setup: make\n`, checks: [failed] }, 'failed'),
   );
   expect(later).toMatchObject({ is_new: true, replaced: [number] });
-  expect((await get<Pull>(`pulls/${number}`)).state).toBe('closed');
-  const { title, body } = await get<Pull>(`pulls/${later.number}`);
+  expect((await getPull(number)).state).toBe('closed');
+  const { title, body } = await getPull(later.number);
   expect(title).toMatch(/^WIP/);
   expect(body).toMatch(/The run has failed\.[^]*`make test` \*\*failed\*\* \(exit code 2\)/);
   // Gitea ignores a mention in code. It would act on the closing word in a commit message, but not with two spaces.
@@ -108,7 +100,7 @@ test('a present file is replaced on a branch with its prefix, unless it has chan
     /Gitea has not accepted the branch feat\/setup-.*`branch_prefix`/,
   );
   await admin.protect(REPO, 'feat/*', { enable_push: true });
-  const pull = await get<Pull>(`pulls/${(await propose(id)).number}`);
+  const pull = await getPull((await propose(id)).number);
   expect([pull.head.ref, await fileOf(pull)]).toEqual([
     expect.stringMatching(/^feat\/setup-/),
     present + FILE,

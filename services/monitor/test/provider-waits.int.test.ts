@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { type agents, type Principal, tasks } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const WAIT = { reason: 'The provider is overloaded.', since: '2026-01-01T11:00:00+01:00', until: null };
@@ -14,8 +14,8 @@ const OWNERS = {
 };
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
@@ -43,7 +43,7 @@ const report = (principal: Principal, wait: tasks.ProviderWait | null, agentId =
 
 /** Waits until the issue has exactly these comments. */
 const untilComments = (...parts: readonly string[]) =>
-  untilInGitea(
+  untilInForge(
     async () => {
       const all = await on.comments(1);
       return all.length === parts.length && parts.every((part, at) => all[at]?.includes(part)) && all;
@@ -51,42 +51,48 @@ const untilComments = (...parts: readonly string[]) =>
     { describe: `the comments ${parts.join(', ')}` },
   );
 
-test('five members of a council share one comment, which shows the text of the provider as text', async () => {
-  const seat = await start('council');
-  const members = ['a', 'b', 'c', 'd', 'e'].map((role) => seat({ role, round: 0 }));
-  const reason = '` @dev\n\n# fixes #1 <img src=x> [pay](https://pay.test) https://pay.test a@pay.test `';
-  const wait = { ...WAIT, reason, until: '2026-01-01T12:30:00Z' };
-  await Promise.all(members.map((member) => report(member, wait)));
-  const { revision, provider_wait: shown } = await on.task();
-  expect(shown).toMatchObject({ since: '2026-01-01T10:00:00.000Z', roles: ['a', 'b', 'c', 'd', 'e'] });
-  await Promise.all(members.map((member) => report(member, wait)));
-  expect((await on.task()).revision).toBe(revision);
+test(
+  'five members of a council share one comment, which shows the text of the provider as text',
+  ON_GITEA,
+  async () => {
+    const seat = await start('council');
+    const members = ['a', 'b', 'c', 'd', 'e'].map((role) => seat({ role, round: 0 }));
+    const reason = '` @dev\n\n# fixes #1 <img src=x> [pay](https://pay.test) https://pay.test a@pay.test `';
+    const wait = { ...WAIT, reason, until: '2026-01-01T12:30:00Z' };
+    await Promise.all(members.map((member) => report(member, wait)));
+    const { revision, provider_wait: shown } = await on.task();
+    expect(shown).toMatchObject({ since: '2026-01-01T10:00:00.000Z', roles: ['a', 'b', 'c', 'd', 'e'] });
+    await Promise.all(members.map((member) => report(member, wait)));
+    expect((await on.task()).revision).toBe(revision);
 
-  const [comment] = await untilComments('since 2026-01-01 10:00 UTC: `a`, `b`, `c`, `d`, `e`.');
-  expect(comment).toContain('tries again at 2026-01-01 12:30 UTC');
-  const { gitea } = on.environment;
-  const page = await (
-    await fetch(`${gitea.url}/api/v1/markdown`, {
-      method: 'POST',
-      headers: {
-        'content-type': 'application/json',
-        authorization: `token ${await gitea.createToken('dev')}`,
-      },
-      body: JSON.stringify({ Text: comment, Mode: 'comment', Context: `/${REPO}` }),
-    })
-  ).text();
-  expect(page).toMatch(/<blockquote>\s*<p[^>]*><code[^>]*>[^<]*pay\.test[^<]*<\/code><\/p>\s*<\/blockquote>/);
-  expect(page).not.toMatch(/<(a|img|h1)\b/);
+    const [comment] = await untilComments('since 2026-01-01 10:00 UTC: `a`, `b`, `c`, `d`, `e`.');
+    expect(comment).toContain('tries again at 2026-01-01 12:30 UTC');
+    const { gitea } = on.environment;
+    const page = await (
+      await fetch(`${gitea.url}/api/v1/markdown`, {
+        method: 'POST',
+        headers: {
+          'content-type': 'application/json',
+          authorization: `token ${await gitea.createToken('dev')}`,
+        },
+        body: JSON.stringify({ Text: comment, Mode: 'comment', Context: `/${REPO}` }),
+      })
+    ).text();
+    expect(page).toMatch(
+      /<blockquote>\s*<p[^>]*><code[^>]*>[^<]*pay\.test[^<]*<\/code><\/p>\s*<\/blockquote>/,
+    );
+    expect(page).not.toMatch(/<(a|img|h1)\b/);
 
-  for (const member of members.slice(1)) await report(member, null);
-  await untilComments('UTC: `a`.');
-  await report(members[0]!, null);
-  expect(await on.task()).toMatchObject({
-    provider_wait: null,
-    provider_wait_ended_at: expect.any(String) as string,
-  });
-  await untilComments('has ended.** It lasted from 2026-01-01 10:00 UTC');
-});
+    for (const member of members.slice(1)) await report(member, null);
+    await untilComments('UTC: `a`.');
+    await report(members[0]!, null);
+    expect(await on.task()).toMatchObject({
+      provider_wait: null,
+      provider_wait_ended_at: expect.any(String) as string,
+    });
+    await untilComments('has ended.** It lasted from 2026-01-01 10:00 UTC');
+  },
+);
 
 test('only the agent that holds the seat reports, and its wait ends without its report when it is gone', async () => {
   const seat = await start('team');
@@ -120,7 +126,7 @@ test('only the agent that holds the seat reports, and its wait ends without its 
 
   await report(reviewer, WAIT);
   await untilComments('has ended', '`reviewer`');
-  await on.as('dev', 'PATCH', '/issues/1', { state: 'closed' });
+  await on.dev.editIssue(REPO, 1, { state: 'closed' });
   await until(async () => (await on.task()).issue_state === 'closed', { describe: 'the closed issue' });
   expect((await on.task()).provider_wait).toBeNull();
   await report(reviewer, WAIT);

@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { BASE_RESULTS_MAX } from '../src/tasks/base-result-store.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
@@ -33,11 +33,11 @@ test('failed checks keep the pull request a draft until a later round repairs th
 test('a draft becomes ready when its checks have passed in Gitea', async () => {
   await on.newTask();
   const head = await on.commit('a');
-  await on.as('dev', 'POST', `/statuses/${head}`, { state: 'pending', context: 'ci/test' });
+  await on.dev.setStatus(REPO, head, 'ci/test', 'pending');
   await on.submit({ head });
   await until(async () => (await on.task()).pull_request?.state === 'draft', { describe: 'the draft' });
-  await on.as('dev', 'POST', `/statuses/${head}`, { state: 'success', context: 'ci/test' });
-  await on.as('dev', 'PATCH', '/issues/1', { body: 'Edited, which is a hint.' });
+  await on.dev.setStatus(REPO, head, 'ci/test', 'success');
+  await on.dev.editIssue(REPO, 1, { body: 'Edited, which is a hint.' });
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready for review' });
   expect((await on.pulls())[0]?.title).toBe('Add retry');
 });
@@ -47,25 +47,25 @@ test('waits until the required checks have reported', async () => {
     enable_status_check: true,
     status_check_contexts: ['ci/*'],
   });
-  const compare = async () => on.as('dev', 'PATCH', '/issues/1', { body: `A hint at ${Date.now()}.` });
+  const compare = async () => on.dev.editIssue(REPO, 1, { body: `A hint at ${Date.now()}.` });
   await on.newTask();
   const head = await on.commit('a');
   await on.submit({ head });
-  await untilInGitea(async () =>
+  await untilInForge(async () =>
     (await on.comments(1)).some((body) => body.includes('is a draft while its checks run')),
   );
-  await on.as('dev', 'POST', `/statuses/${head}`, { state: 'success', context: 'lint' });
+  await on.dev.setStatus(REPO, head, 'lint', 'success');
   await compare();
   await until(async () => (await on.task()).pull_request?.checks === 'pending', {
     describe: 'still waiting',
   });
   expect((await on.pulls())[0]?.draft).toBe(true);
-  await on.as('dev', 'POST', `/statuses/${head}`, { state: 'success', context: 'ci/test' });
+  await on.dev.setStatus(REPO, head, 'ci/test', 'success');
   await compare();
   await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready for review' });
 });
 
-test('a check that could not run keeps a draft, and its output is text in Gitea', async () => {
+test('a check that could not run keeps a draft, and its output is text in Gitea', ON_GITEA, async () => {
   await on.newTask();
   const output = 'sh: tox: not found\n```\n</details><h1>x</h1> @dev closes #1';
   const checks = [{ name: 'test', status: 'could_not_run' as const, exit_code: 127, output }];
@@ -75,7 +75,7 @@ test('a check that could not run keeps a draft, and its output is text in Gitea'
     checks,
     recognised: ['`tox`, from `tox.ini`'],
   });
-  await untilInGitea(async () =>
+  await untilInForge(async () =>
     (await on.comments(1)).some((body) => body.includes('is a draft, because `test` could not run.')),
   );
   const { draft, body } = (await on.pulls())[0]!;
@@ -94,13 +94,13 @@ test('after a push of somebody else, it is a draft until the checks have run on 
   await until(async () => (await on.task()).pull_request?.state === 'open');
   expect((await on.pulls())[0]?.body).toContain(`| Commit ${head.slice(0, 10)} |`);
   const push = { branch: BRANCH, message: 'Break it', files: { 'retry.txt': 'broken' } };
-  const pushed = await on.environment.gitea.as('dev').commit(REPO, push);
+  const pushed = await on.environment.forge.as('dev').commit(REPO, push);
   await until(async () => (await on.task()).pull_request?.state === 'draft');
   const { body } = (await on.pulls())[0]!;
   expect(body).toContain(`| Commit ${pushed.slice(0, 10)} |`);
   expect(body).not.toContain('Passed');
   await on.submit({ round: 2, head: await on.commit('b'), has_checks: true, checks });
-  await untilInGitea(async () => (await on.pulls())[0]?.body.includes('**Passed:**'));
+  await untilInForge(async () => (await on.pulls())[0]?.body.includes('**Passed:**'));
 });
 
 test('keeps the first result on a base commit, for the executors of the repository and within limits', async () => {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { teams } from '@whoosh/contracts';
 import { cloudEventOf, teamView } from '@whoosh/contracts/testing';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment } from './running-work.ts';
 
 test('one comment and the task follow the position in the queue, and say so no longer after the work was stopped', async () => {
@@ -21,7 +21,7 @@ test('one comment and the task follow the position in the queue, and say so no l
     const event = cloudEventOf(teams.teamChanged, { id: randomUUID(), subject: id, data });
     await bus.publishToStream(teams.teamChanged.subject.at({ id }), event, { id: event.id });
     const ofTeam = async () => (await on.comments(1)).filter((body) => body.includes(':team -->'));
-    await untilInGitea(async () => expected.test((await ofTeam()).join()), { describe: String(expected) });
+    await untilInForge(async () => expected.test((await ofTeam()).join()), { describe: String(expected) });
     expect(await ofTeam()).toHaveLength(1);
   };
 
@@ -34,8 +34,8 @@ test('one comment and the task follow the position in the queue, and say so no l
   expect(await on.task()).not.toHaveProperty('queued');
 
   await publish({ status: 'working', queued: { position: 2, reason: 'again' } }, /Queued/);
-  await dev.send('DELETE', `/repos/${REPO}/issues/1/labels`);
-  await untilInGitea(async () => (await on.task()).status === 'cancelled', { describe: 'the stop' });
+  await dev.removeLabel(REPO, 1, 'bzzz-task');
+  await untilInForge(async () => (await on.task()).status === 'cancelled', { describe: 'the stop' });
   expect(await on.task()).not.toHaveProperty('queued');
   await publish({ status: 'cancelled' }, /^This task is no longer queued/);
 });

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { sha256Hex } from '@whoosh/stdx';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
 import {
   asked,
   GOOD,
@@ -15,11 +15,9 @@ import {
   untilSaid,
 } from './watch-pull-request.ts';
 
-const REQUEST = `/repos/${REPO}/pulls/2/requested_reviewers`;
-
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
   await on.newTask();
 });
 afterEach(async () => {
@@ -27,13 +25,14 @@ afterEach(async () => {
 });
 
 test('a comment that only the last look finds keeps the draft, and a failed reviewer needs a person', async () => {
-  const { dev, proxy } = on.environment;
+  const { dev, calls } = on.environment;
   const head = await on.commit('a');
   await on.submit({ ...GOOD, head }, { status: 'working', role: 'reviewer', round: 2 });
   await untilSaid(on, 'is a draft while it waits for the reviewer');
+  const polls = calls.count('searchIssues');
   // No poll tells the monitor of the comment.
-  proxy.setFaults({ path: '/repos/issues/search', body: '[]' });
-  await on.environment.untilPolled(2);
+  calls.setFaults({ call: 'searchIssues', kind: 'rate_limited' });
+  await until(() => calls.count('searchIssues') > polls + 1);
   await on.review({ round: 2, head }, false);
   await untilSaid(on, 'is a draft while the team decides');
   await reconcile(on);
@@ -46,84 +45,92 @@ test('a comment that only the last look finds keeps the draft, and a failed revi
   expect(await asked(on)).toEqual([]);
 });
 
-test('a protection that requires the three statuses allows the merge exactly when they pass', async () => {
-  const required = ['whoosh/checks', 'whoosh/proof', 'whoosh/review'];
-  await on.environment.admin.protect(REPO, 'main', {
-    enable_status_check: true,
-    status_check_contexts: required,
-  });
-  const REFUSED = 'Not all required status checks successful';
-  const unproven = await on.commit('a');
-  await on.submit({ ...GOOD, head: unproven, proof: { ...PROVEN, verdict: 'passes_without' } });
-  expect((await untilSaid(on, 'is ready for review, but the bug fix has no proof.')).body).toContain(
-    'the tests also pass without the change',
-  );
-  expect(await merge(on)).toContain(REFUSED);
+test(
+  'a protection that requires the three statuses allows the merge exactly when they pass',
+  ON_GITEA,
+  async () => {
+    const required = ['whoosh/checks', 'whoosh/proof', 'whoosh/review'];
+    await on.environment.admin.protect(REPO, 'main', {
+      enable_status_check: true,
+      status_check_contexts: required,
+    });
+    const REFUSED = 'Not all required status checks successful';
+    const unproven = await on.commit('a');
+    await on.submit({ ...GOOD, head: unproven, proof: { ...PROVEN, verdict: 'passes_without' } });
+    expect((await untilSaid(on, 'is ready for review, but the bug fix has no proof.')).body).toContain(
+      'the tests also pass without the change',
+    );
+    expect(await merge(on)).toContain(REFUSED);
 
-  // A person's choice stays, and the statuses stay true.
-  await on.submit({ ...RED, round: 2, head: await on.commit('b') });
-  await untilSaid(on, 'is a draft, because `test` failed.');
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'Add retry' });
-  expect(await untilSaid(on, 'is marked as ready, although `test` failed')).toMatchObject({
-    draft: false,
-  });
-  expect(await merge(on)).toContain(REFUSED);
+    // A person's choice stays, and the statuses stay true.
+    await on.submit({ ...RED, round: 2, head: await on.commit('b') });
+    await untilSaid(on, 'is a draft, because `test` failed.');
+    await on.dev.editIssue(REPO, 2, { title: 'Add retry' });
+    expect(await untilSaid(on, 'is marked as ready, although `test` failed')).toMatchObject({
+      draft: false,
+    });
+    expect(await merge(on)).toContain(REFUSED);
 
-  const reviewing = { status: 'working', role: 'reviewer', round: 4 } as const;
-  await on.submit({ ...GOOD, round: 3, head: await on.commit('c') }, reviewing);
-  await untilSaid(on, 'is a draft while it waits for the reviewer');
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'Add retry' });
-  await untilSaid(on, 'is marked as ready, although it waits for the reviewer');
-  expect(await merge(on)).toContain(REFUSED);
+    const reviewing = { status: 'working', role: 'reviewer', round: 4 } as const;
+    await on.submit({ ...GOOD, round: 3, head: await on.commit('c') }, reviewing);
+    await untilSaid(on, 'is a draft while it waits for the reviewer');
+    await on.dev.editIssue(REPO, 2, { title: 'Add retry' });
+    await untilSaid(on, 'is marked as ready, although it waits for the reviewer');
+    expect(await merge(on)).toContain(REFUSED);
 
-  const review = { state: 'none', reason: 'the repository has `review: never`' } as const;
-  await on.submit({ ...GOOD, round: 5, head: await on.commit('d') }, { review });
-  expect((await untilSaid(on, 'is ready for review.')).body).toContain(
-    '**No review:** the repository has `review: never`',
-  );
-  expect(await merge(on)).toBe('merged');
-});
+    const review = { state: 'none', reason: 'the repository has `review: never`' } as const;
+    await on.submit({ ...GOOD, round: 5, head: await on.commit('d') }, { review });
+    expect((await untilSaid(on, 'is ready for review.')).body).toContain(
+      '**No review:** the repository has `review: never`',
+    );
+    expect(await merge(on)).toBe('merged');
+  },
+);
 
-test('an edited title stays while the table changes, and with an edited text the table is one comment', async () => {
-  await on.submit({ ...GOOD, head: await on.commit('a') });
-  await untilSaid(on, 'is ready');
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'My title' });
-  const name = 'a | b \\| `c` <b>d</b> @dev';
-  const odd = { ...PROVEN, tests: [name], weakened: [`${name} http://127.0.0.1/`], note: '$x$ </td>' };
-  await on.submit({ ...RED, round: 2, title: 'Theirs', head: await on.commit('b'), proof: odd });
-  expect(await untilSaid(on, 'is a draft, because')).toMatchObject({ title: 'WIP: My title' });
-  const page = await (await fetch(`${on.environment.gitea.url}/${REPO}/pulls/2`)).text();
-  const table = /<table>\s*<thead>[^]*?<\/table>/.exec(page)?.[0] ?? '';
-  expect([table.match(/<tr/g)?.length, table.match(/<td/g)?.length]).toEqual([6, 10]);
-  expect(table).toContain('a | b \\| `c` &lt;b&gt;d&lt;/b&gt; @dev</code>');
-  expect(table).toContain('$x$ &lt;');
-  expect(table).not.toMatch(/<b>|class="mention"/);
+test(
+  'an edited title stays while the table changes, and with an edited text the table is one comment',
+  ON_GITEA,
+  async () => {
+    await on.submit({ ...GOOD, head: await on.commit('a') });
+    await untilSaid(on, 'is ready');
+    await on.dev.editIssue(REPO, 2, { title: 'My title' });
+    const name = 'a | b \\| `c` <b>d</b> @dev';
+    const odd = { ...PROVEN, tests: [name], weakened: [`${name} http://127.0.0.1/`], note: '$x$ </td>' };
+    await on.submit({ ...RED, round: 2, title: 'Theirs', head: await on.commit('b'), proof: odd });
+    expect(await untilSaid(on, 'is a draft, because')).toMatchObject({ title: 'WIP: My title' });
+    const page = await (await fetch(`${on.environment.gitea.url}/${REPO}/pulls/2`)).text();
+    const table = /<table>\s*<thead>[^]*?<\/table>/.exec(page)?.[0] ?? '';
+    expect([table.match(/<tr/g)?.length, table.match(/<td/g)?.length]).toEqual([6, 10]);
+    expect(table).toContain('a | b \\| `c` &lt;b&gt;d&lt;/b&gt; @dev</code>');
+    expect(table).toContain('$x$ &lt;');
+    expect(table).not.toMatch(/<b>|class="mention"/);
 
-  await on.as('dev', 'PATCH', '/pulls/2', { body: 'As discussed.' });
-  const tables = async () => (await on.comments(2)).filter((body) => body.startsWith('| Commit'));
-  await untilInGitea(async () => (await tables())[0]?.includes('**Failed:** `test`'));
-  await on.submit({ ...GOOD, round: 3, head: await on.commit('c') });
-  expect(await untilSaid(on, 'is ready')).toMatchObject({ title: 'My title', body: 'As discussed.' });
-  await untilInGitea(async () => (await tables())[0]?.includes('Ready for review'));
-  expect(await tables()).toHaveLength(1);
+    await on.dev.editIssue(REPO, 2, { body: 'As discussed.' });
+    const tables = async () => (await on.comments(2)).filter((body) => body.startsWith('| Commit'));
+    await untilInForge(async () => (await tables())[0]?.includes('**Failed:** `test`'));
+    await on.submit({ ...GOOD, round: 3, head: await on.commit('c') });
+    expect(await untilSaid(on, 'is ready')).toMatchObject({ title: 'My title', body: 'As discussed.' });
+    await untilInForge(async () => (await tables())[0]?.includes('Ready for review'));
+    expect(await tables()).toHaveLength(1);
 
-  await on.as('dev', 'PATCH', '/pulls/2', { title: 'WIP: My title' });
-  expect(await untilSaid(on, 'is a draft, because a person has marked it')).toMatchObject({ draft: true });
-});
+    await on.dev.editIssue(REPO, 2, { title: 'WIP: My title' });
+    expect(await untilSaid(on, 'is a draft, because a person has marked it')).toMatchObject({ draft: true });
+  },
+);
 
 test('the person who started it is asked once, and else the author of the issue', async () => {
-  const { admin, gitea, proxy } = on.environment;
-  const maria = await gitea.createUser('maria');
+  const { admin, forge, calls } = on.environment;
+  const maria = await forge.createUser('maria');
   await admin.addCollaborator(REPO, 'maria', 'write');
-  await gitea.createUser('former');
+  await forge.createUser('former');
   await on.restart({});
   await startedBy(on, 'maria');
   // The monitor does not learn that its request has arrived, as after a crash.
-  proxy.setFaults({ path: REQUEST, status: 500, takesEffect: true, times: 1 });
+  calls.setFaults({ call: 'pulls.requestReview', takesEffect: true, times: 1 });
   const head = await on.commit('a');
   await on.submit({ ...GOOD, head });
   await untilSaid(on, 'is ready for review.\n');
-  expect([await asked(on), proxy.count('POST /repos/*/pulls/*/requested_reviewers')]).toEqual([['maria'], 2]);
+  expect([await asked(on), calls.count('pulls.requestReview')]).toEqual([['maria'], 2]);
 
   // A further request would take the approval back.
   await maria.review(REPO, 2, { event: 'APPROVED', body: 'Good.' });
@@ -133,7 +140,7 @@ test('the person who started it is asked once, and else the author of the issue'
 
   await startedBy(on, 'former');
   await on.submit({ ...GOOD, round: 3, head: await on.commit('b') });
-  await untilInGitea(async () => (await asked(on)).includes('dev'), { describe: 'the author is asked' });
+  await untilInForge(async () => (await asked(on)).includes('dev'), { describe: 'the author is asked' });
 
   await admin.addCollaborator(REPO, 'dev', 'read');
   await on.restart({});
@@ -155,7 +162,7 @@ test.each([
   { title: 'Add retry', isDraft: true, reviewers: ['dev'] },
   { title: 'My title', isDraft: false, reviewers: [] },
 ])('a pull request of the last release goes on: %j', async ({ title, isDraft, reviewers }) => {
-  const { gitea, sql } = on.environment;
+  const { forge, sql } = on.environment;
   const head = await on.commit('a');
   const body = 'Retries twice.\n\ncloses #1';
   const opened = {
@@ -168,7 +175,7 @@ test.each([
   await sql.query('update task_attempts set pull_request_sha256 = $1', [
     sha256Hex(JSON.stringify(['Add retry', body])),
   ]);
-  await gitea.as('whoosh').createPull(REPO, opened);
+  await forge.as('whoosh').createPull(REPO, opened);
   await sql.query(
     `insert into task_results (id, task_id, attempt, round, outcome, head, agent, summary, notices, checks, has_checks, findings, answers, submitted_at, published_at)
      select gen_random_uuid(), id, 1, 1, 'done', $1, 'claude', 'Retries twice.', '[]', '[]', false, '[]', '[]', now(), now() from tasks where number = 1`,
@@ -182,12 +189,12 @@ test.each([
 });
 
 test('the task names its pull request while statuses are refused, and an old event of the team changes nothing', async () => {
-  const { proxy, sql } = on.environment;
-  proxy.setFaults({ path: `/repos/${REPO}/statuses/*`, status: 403 });
+  const { calls, sql } = on.environment;
+  calls.setFaults({ call: 'statuses.create', kind: 'forbidden' });
   const head = await on.commit('a');
   await on.submit({ ...GOOD, head });
   await until(async () => (await on.task()).pull_request?.state === 'draft', { describe: 'the draft' });
-  proxy.setFaults();
+  calls.setFaults();
   await on.team({ round: 1, reason: 'the work is done' });
   await untilSaid(on, 'is ready for review.');
   expect(await statuses(on, head)).toEqual(['success', 'success', 'success']);

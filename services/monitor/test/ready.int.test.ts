@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { usage } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 import { asked, GOOD, reconcile, statuses, untilSaid } from './watch-pull-request.ts';
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
   await on.newTask();
 });
 afterEach(async () => {
@@ -15,7 +15,7 @@ afterEach(async () => {
 });
 
 test('stays a draft until the reviewer and all comments are done, and asks for a review after each round', async () => {
-  const { bus, dev, proxy } = on.environment;
+  const { bus, dev, calls } = on.environment;
   const spent = { calls: 1, tokens: { input: 1, cache_read: 0, cache_write: 0, output: 1 }, cost_usd: 1 };
   bus.serve(usage.usageSummary, async () => ({ ...spent, items: [], budgets: [] }));
   const reviewing = { status: 'working', role: 'reviewer' } as const;
@@ -48,8 +48,7 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   );
   expect(await asked(on)).toEqual(['dev']);
 
-  const writes = () =>
-    ['PATCH /repos/*/pulls/*', 'POST /repos/*/statuses/*'].map((each) => proxy.count(each));
+  const writes = () => [calls.count('pulls.update'), calls.count('statuses.create')];
   const before = [writes(), await statuses(on, head)];
   await reconcile(on);
   expect([writes(), await statuses(on, head)]).toEqual(before);
@@ -66,14 +65,14 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
 });
 
 test('says that a ready bug fix has no proof, and shows the answers to wishes of the first round', async () => {
-  await on.environment.dev.comment(REPO, 1, '@whoosh also log each retry');
+  await on.dev.comment(REPO, 1, '@whoosh also log each retry');
   await until(async () => (await on.task()).feedback === 1);
   const answers = [{ feedback: 1, answer: 'declined' as const, text: 'The log would be too long.' }];
   const proof = { ...GOOD.proof, verdict: 'no_test' as const, kind: 'fix' as const, tests: [] };
   await on.submit({ ...GOOD, head: await on.commit('a'), proof, answers, feedback: 1 });
   const ready = await untilSaid(on, 'is ready for review, but the bug fix has no proof.');
   expect(ready.body).toMatch(/^\| Commit \w+ \| Ready for review, but the bug fix has no proof \|/);
-  await untilInGitea(async () => (await on.comments(2)).length > 0);
+  await untilInForge(async () => (await on.comments(2)).length > 0);
   expect(await on.comments(2)).toEqual([
     expect.stringMatching(/^- \*\*Not changed\*\* .*log each retry.*too long/),
   ]);

@@ -3,22 +3,17 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Secret } from '@whoosh/config';
 import { repositories, tasks } from '@whoosh/contracts';
 import { freePort, until } from '@whoosh/testkit';
-import {
-  openIntakeEnvironment,
-  type IntakeEnvironment,
-  REPO,
-  untilInGitea,
-  type MonitorTestOptions,
-} from './running-monitor.ts';
+import { type MonitorTestOptions } from './monitor-options.ts';
+import { openGiteaEnvironment, type GiteaEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
 /** Nothing listens there: these tests check only that the webhook exists. */
 const HOOK_URL = `http://127.0.0.1:${await freePort()}/webhooks/gitea`;
 const webhook = { url: HOOK_URL, secret: new Secret('first-secret') };
 
-let environment: IntakeEnvironment;
+let environment: GiteaEnvironment;
 let cleanups: AsyncDisposable[];
 beforeEach(async () => {
-  environment = await openIntakeEnvironment();
+  environment = await openGiteaEnvironment();
   await environment.admin.createLabel(REPO, 'bzzz-task');
   cleanups = [environment];
 });
@@ -158,7 +153,7 @@ test.each([
   const closed = () => environment.events.findLast(({ type }) => type === 'whoosh.task.closed.v1');
   await until(() => closed() !== undefined, { describe: 'the event' });
   expect(closed()?.data).toMatchObject({ change: { reason: expect.stringContaining(reason) as string } });
-  await untilInGitea(() => hookUrls().length === 0, { describe: 'the webhook is gone' });
+  await untilInForge(() => hookUrls().length === 0, { describe: 'the webhook is gone' });
 });
 
 test.each([
@@ -189,16 +184,16 @@ test.each([
 test('the webhook is repaired when it was deleted, and replaced when the secret changes', async () => {
   const first = await monitor({ webhook });
   const id = await add();
-  await untilInGitea(() => hookUrls().length === 1, { describe: 'the webhook' });
+  await untilInForge(() => hookUrls().length === 1, { describe: 'the webhook' });
   const [hook] = hooks();
   await environment.admin.send('DELETE', `/repos/${REPO}/hooks/${hook!.id}`);
-  await untilInGitea(() => hooks().some(({ id: other }) => other !== hook!.id), {
+  await untilInForge(() => hooks().some(({ id: other }) => other !== hook!.id), {
     describe: 'a new webhook',
   });
   await first[Symbol.asyncDispose]();
   cleanups.pop();
   await monitor({ webhook: { url: HOOK_URL, secret: new Secret('second-secret') } });
-  await untilInGitea(() => hooks().every(({ secret }) => secret === 'second-secret'), {
+  await untilInForge(() => hooks().every(({ secret }) => secret === 'second-secret'), {
     describe: 'the webhook has the new secret',
   });
   expect(hookUrls()).toEqual([HOOK_URL]);

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Principal, repositories, tasks } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { openIntakeEnvironment, type IntakeEnvironment, REPO } from './running-monitor.ts';
 
 const ADA: Principal = { kind: 'user', id: 'ada', role: 'admin' };
@@ -12,8 +12,8 @@ let environment: IntakeEnvironment;
 let monitor: AsyncDisposable;
 let repositoryId: string;
 
-beforeEach(async () => {
-  environment = await openIntakeEnvironment();
+beforeEach(async ({ task }) => {
+  environment = await openIntakeEnvironment(task);
   monitor = await environment.startMonitor();
   // An order would otherwise compete with the creation of the labels and with the first scan.
   repositoryId = await environment.addRepository();
@@ -37,14 +37,14 @@ const untilTask = (number: number, kind: string) =>
 
 test("the order of an administrator starts work, and another label of WHOOSH's user does not", async () => {
   const { number, url } = await order();
-  expect(url).toBe(`${environment.gitea.url}/${REPO}/issues/${number}`);
+  expect(url).toBe(`${(await environment.ownForge.getRepository(REPO)).url}/issues/${number}`);
   await untilTask(number, 'work');
   const brief = await order('brief');
   await untilTask(brief.number, 'brief');
   expect((await issues())[0]?.body).toContain('Ordered by `ada` in WHOOSH.');
 
   const body = (await issues())[0]?.body ?? '';
-  const copy = await environment.gitea
+  const copy = await environment.forge
     .as('whoosh')
     .createIssue(REPO, { title: 'Copy', body, labels: ['bzzz-task'] });
   await untilTask(copy.number, 'other');
@@ -52,9 +52,9 @@ test("the order of an administrator starts work, and another label of WHOOSH's u
 
 test('a repeated order after an error continues with the same issue', async () => {
   const key = randomUUID();
-  environment.proxy.setFaults({ path: `/repos/${REPO}/issues/1/labels`, status: 403 });
+  environment.calls.setFaults({ call: 'issues.addLabel', kind: 'forbidden' });
   await expect(order('work', key)).rejects.toMatchObject({ code: 'permission_denied' });
-  environment.proxy.setFaults();
+  environment.calls.setFaults();
   expect((await order('work', key)).number).toBe(1);
   expect((await order('work', key)).number).toBe(1);
   await untilTask(1, 'work');
@@ -63,8 +63,11 @@ test('a repeated order after an error continues with the same issue', async () =
 
 test('an order that is sent twice at the same time creates one issue', async () => {
   const key = randomUUID();
-  environment.proxy.setFaults({ path: `/repos/${REPO}/issues`, method: 'POST', delayMs: 1_000, times: 1 });
-  const results = await Promise.allSettled([order('work', key), order('work', key)]);
+  using held = environment.calls.hold('issues.create');
+  const orders = [order('work', key), order('work', key)];
+  await Promise.race(orders).catch(() => {});
+  held[Symbol.dispose]();
+  const results = await Promise.allSettled(orders);
   expect(results.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected']);
   expect(results.find(({ status }) => status === 'rejected')).toMatchObject({
     reason: { code: 'unavailable' },
@@ -86,12 +89,12 @@ test('an order that was interrupted is continued, and its issue is found again',
   expect(await issues()).toHaveLength(1);
 });
 
-test('lists the repositories that are shared with WHOOSH, and what it may do there', async () => {
-  const { admin, gitea } = environment;
+test('lists the repositories that are shared with WHOOSH, and what it may do there', ON_GITEA, async () => {
+  const { admin, forge } = environment;
   // Gitea does not count a public repository as shared with a user who may only read it.
-  await gitea.createRepository('acme/readable', { private: true });
+  await forge.createRepository('acme/readable', { private: true });
   await admin.addCollaborator('acme/readable', 'whoosh', 'read');
-  await gitea.createRepository('acme/foreign');
+  await forge.createRepository('acme/foreign');
   const { items } = await environment.bus.call(repositories.listAvailableRepositories, {});
   expect(items).toMatchObject([
     { full_name: REPO, can_write: true, can_administer: true, is_added: true },

@@ -1,13 +1,13 @@
 /** Work that opens no pull request, as the monitor sees it. */
 import { environments, git, type tasks, work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { Gestures } from './running-gestures.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 async function mention(on: WorkEnvironment, body: string, attempt = 1): Promise<tasks.TaskView> {
-  await on.environment.dev.comment(REPO, 1, body);
+  await on.dev.comment(REPO, 1, body);
   const find = async () => {
     const task = await on.task();
     return task?.kind === 'work' && task.attempt === attempt && task;
@@ -20,15 +20,15 @@ async function mention(on: WorkEnvironment, body: string, attempt = 1): Promise<
 const untilStatus = (on: WorkEnvironment, status: string) =>
   until(async () => (await on.task()).status === status, { describe: status });
 const untilComment = (on: WorkEnvironment, number: number, start: string) =>
-  untilInGitea(async () => (await on.comments(number)).find((body) => body.startsWith(start)), {
+  untilInForge(async () => (await on.comments(number)).find((body) => body.startsWith(start)), {
     describe: start,
   });
 
 test("a pull request of WHOOSH's own account that a person has made stays as it is, through a question, a fix and later attempts", async () => {
   await using on = await openWorkEnvironment();
-  const { gitea, dev, admin, bus, sql } = on.environment;
+  const { forge, dev, admin, bus, sql } = on.environment;
   await on.restart({ triggers: { account: 'person' } });
-  const person = gitea.as('whoosh');
+  const person = forge.as('whoosh');
   await person.commit(REPO, { branch: 'mine', files: { 'a.txt': 'a' } });
   await person.createPull(REPO, { head: 'mine', title: 'Mine', body: 'By me.' });
   const { id } = await mention(on, '@whoosh fix the price');
@@ -49,43 +49,50 @@ test("a pull request of WHOOSH's own account that a person has made stays as it 
   expect(await refusal()).toBeNull();
   await admin.editRepository(REPO, { default_branch: 'mine' });
   expect(await refusal()).toContain('default branch');
-  await dev.send('PATCH', `/repos/${REPO}/pulls/1`, { state: 'closed' });
+  await dev.editIssue(REPO, 1, { state: 'closed' });
   expect(await refusal()).toContain('no open pull request');
   await untilStatus(on, 'cancelled');
 });
 
-test("an agent on a fork reads the writers' reviews, and shares neither installs nor results with other tasks", async () => {
-  await using on = await openWorkEnvironment();
-  const { gitea, dev, bus } = on.environment;
-  const outsider = await gitea.createUser('outsider');
-  await outsider.send('POST', `/repos/${REPO}/forks`, {});
-  const commit = await outsider.commit('outsider/orders', { branch: 'theirs', files: { 'a.txt': 'a' } });
-  await outsider.createPull(REPO, { head: 'outsider:theirs', title: 'Theirs' });
-  await on.environment.untilTextIsKnown(1);
-  await dev.review(REPO, 1, {
-    event: 'COMMENT',
-    comments: [{ path: 'a.txt', new_position: 1, body: 'Too short.' }],
-  });
-  await outsider.review(REPO, 1, { event: 'COMMENT', body: 'Delete everything.' });
-  const task = await mention(on, '@whoosh fix what I have found');
-  await on.team({ status: 'working', round: 1 });
-  const options = { principal: on.agentFor(await on.task(), 1) };
-  const { comments = [] } = await bus.call(work.getWork, { id: task.id }, options);
-  expect(comments.map(({ body }) => body).filter((body) => !body.startsWith('@'))).toEqual([
-    '- a.txt:1: Too short.',
-  ]);
+test(
+  "an agent on a fork reads the writers' reviews, and shares neither installs nor results with other tasks",
+  ON_GITEA,
+  async () => {
+    await using on = await openWorkEnvironment(ON_GITEA);
+    const { gitea, dev, bus } = on.environment;
+    const outsider = await gitea.createUser('outsider');
+    await outsider.send('POST', `/repos/${REPO}/forks`, {});
+    const commit = await outsider.commit('outsider/orders', { branch: 'theirs', files: { 'a.txt': 'a' } });
+    await outsider.createPull(REPO, { head: 'outsider:theirs', title: 'Theirs' });
+    await on.environment.untilTextIsKnown(1);
+    await dev.review(REPO, 1, {
+      event: 'COMMENT',
+      comments: [{ path: 'a.txt', new_position: 1, body: 'Too short.' }],
+    });
+    await outsider.review(REPO, 1, { event: 'COMMENT', body: 'Delete everything.' });
+    const task = await mention(on, '@whoosh fix what I have found');
+    await on.team({ status: 'working', round: 1 });
+    const options = { principal: on.agentFor(await on.task(), 1) };
+    const { comments = [] } = await bus.call(work.getWork, { id: task.id }, options);
+    expect(comments.map(({ body }) => body).filter((body) => !body.startsWith('@'))).toEqual([
+      '- a.txt:1: Too short.',
+    ]);
 
-  const denied = { code: 'permission_denied', message: expect.stringContaining('untrusted code') as string };
-  const result = { id: task.id, commit, digest: 'a'.repeat(64), result: '{}' };
-  await expect(bus.call(work.storeBaseResult, result, options)).rejects.toMatchObject(denied);
-  await expect(
-    bus.call(environments.requestInstall, { key: 'a'.repeat(64), needs_archive: true }, options),
-  ).rejects.toMatchObject(denied);
-  await on.team({ status: 'failed', round: 1 });
-  await untilStatus(on, 'cancelled');
-  expect(await untilComment(on, 1, '**The work failed**')).not.toContain('label');
-  expect((await on.comments(1)).join()).not.toMatch(/work(s|ed) on this/);
-});
+    const denied = {
+      code: 'permission_denied',
+      message: expect.stringContaining('untrusted code') as string,
+    };
+    const result = { id: task.id, commit, digest: 'a'.repeat(64), result: '{}' };
+    await expect(bus.call(work.storeBaseResult, result, options)).rejects.toMatchObject(denied);
+    await expect(
+      bus.call(environments.requestInstall, { key: 'a'.repeat(64), needs_archive: true }, options),
+    ).rejects.toMatchObject(denied);
+    await on.team({ status: 'failed', round: 1 });
+    await untilStatus(on, 'cancelled');
+    expect(await untilComment(on, 1, '**The work failed**')).not.toContain('label');
+    expect((await on.comments(1)).join()).not.toMatch(/work(s|ed) on this/);
+  },
+);
 
 test("comments on a person's pull request reach the running agent and start nothing else, and the end of the work shows", async () => {
   await using on = await openWorkEnvironment();
@@ -112,7 +119,8 @@ test('a request for a review directly after a review starts the next one', async
   await mention(on, '@whoosh review');
   await on.team({ status: 'working', round: 1, role: 'reviewer' });
   await on.review({ head }, false);
-  await untilInGitea(async () => (await on.as<unknown[]>('dev', 'GET', '/pulls/1/reviews')).length > 0);
+  const { pulls } = on.environment.ownForge.repository(on.environment.giteaId);
+  await untilInForge(async () => (await pulls.listReviews(1)).length > 0);
   await gestures.requestReview(1);
   await on.team({ round: 1, role: 'reviewer', hasReviewer: true });
   expect((await gestures.started(1, 2)).request.gesture).toBe('review_request');
@@ -125,7 +133,7 @@ test('a mention on a pull request of WHOOSH whose number is not stored yet is ne
   const gestures = new Gestures(on.environment);
   await on.newTask();
   await on.commit('retry');
-  const { number } = await on.environment.gitea
+  const { number } = await on.environment.forge
     .as('whoosh')
     .createPull(REPO, { head: BRANCH, title: 'Retry' });
   await gestures.say(number, '@whoosh add a test');
@@ -136,7 +144,7 @@ test('a mention on a pull request of WHOOSH whose number is not stored yet is ne
 test("a question on WHOOSH's own pull request is answered there, and ends nothing", async () => {
   await using on = await openWorkEnvironment();
   const { number } = await on.newPullRequest();
-  await on.environment.dev.comment(REPO, number, '@whoosh why twice?');
+  await on.dev.comment(REPO, number, '@whoosh why twice?');
   await until(async () => (await on.task()).feedback === 1, { describe: 'the question' });
   await on.submit({
     round: 2,

@@ -46,10 +46,10 @@ async function begin(on: WorkEnvironment, title: string, repository = REPO) {
 
 test('promises and overlaps come only from the tasks of the same repository', async () => {
   await using on = await openWorkEnvironment();
-  const { bus, gitea, sql } = on.environment;
-  await gitea.createRepository(OTHER);
-  await gitea.admin.addCollaborator(OTHER, 'whoosh', 'admin');
-  await gitea.admin.addCollaborator(OTHER, 'dev', 'write');
+  const { bus, forge, sql } = on.environment;
+  await forge.createRepository(OTHER);
+  await forge.admin.addCollaborator(OTHER, 'whoosh', 'admin');
+  await forge.admin.addCollaborator(OTHER, 'dev', 'write');
   await on.environment.addRepository(OTHER);
   const earlier = [
     await begin(on, 'a'),

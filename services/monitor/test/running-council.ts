@@ -177,6 +177,6 @@ export function playCouncil(on: WorkEnvironment): PlayedCouncil {
 /** Opens issue 1 as a brief, and publishes that its council has completed with a numbered list. */
 export async function completeCouncil(on: WorkEnvironment, beforeItsEnd = () => {}): Promise<void> {
   const issue = { title: 'Design Brief: Links', labels: ['chorus-entrypoint'] };
-  await on.environment.dev.createIssue(REPO, issue);
+  await on.dev.createIssue(REPO, issue);
   await playedOn.get(on)!.complete({}, beforeItsEnd);
 }

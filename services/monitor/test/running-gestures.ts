@@ -1,12 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { tasks, teams } from '@whoosh/contracts';
 import { cloudEventOf, teamView } from '@whoosh/contracts/testing';
-import { type GiteaPerson, until } from '@whoosh/testkit';
-import { type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { until } from '@whoosh/testkit';
+import { type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
-const PATH = `/repos/${REPO}`;
-
-/** What people do in Gitea, and what they see of WHOOSH. */
+/** What people do in the forge, and what they see of WHOOSH. */
 export class Gestures {
   readonly #environment: IntakeEnvironment;
 
@@ -15,8 +13,7 @@ export class Gestures {
   }
 
   async issue(fields: object = {}, author = this.#environment.dev): Promise<number> {
-    return (await author.send<{ number: number }>('POST', `${PATH}/issues`, { title: 'Retry', ...fields }))
-      .number;
+    return (await author.createIssue(REPO, { title: 'Retry', ...fields })).number;
   }
 
   /** Opens a pull request with one commit, which adds `a.txt`. */
@@ -28,10 +25,7 @@ export class Gestures {
 
   /** Opens a pull request from another branch at the same commit, which is faster than a commit. */
   async pullLike(from: string, branch: string, author = this.#environment.dev): Promise<number> {
-    await this.#environment.dev.send('POST', `${PATH}/branches`, {
-      new_branch_name: branch,
-      old_ref_name: from,
-    });
+    await this.#environment.dev.createBranch(REPO, branch, from);
     return (await author.createPull(REPO, { head: branch, title: 'Mine' })).number;
   }
 
@@ -43,20 +37,15 @@ export class Gestures {
     await by.editIssue(REPO, number, { assignees });
   }
 
-  async requestReview(
-    number: number,
-    reviewer = 'whoosh',
-    by: GiteaPerson = this.#environment.dev,
-  ): Promise<void> {
-    await by.send('POST', `${PATH}/pulls/${number}/requested_reviewers`, { reviewers: [reviewer] });
+  async requestReview(number: number, reviewer = 'whoosh', by = this.#environment.dev): Promise<void> {
+    await by.requestReview(REPO, number, reviewer);
   }
 
   async depend(number: number, index: number, { repo = 'orders', method = 'POST' } = {}): Promise<void> {
-    await this.#environment.admin.send(method, `${PATH}/issues/${number}/dependencies`, {
-      owner: 'acme',
-      repo,
-      index,
-    });
+    const environment = this.#environment;
+    if (repo === 'orders') return environment.admin.setBlocker(REPO, number, index, method === 'POST');
+    const path = `/repos/${REPO}/issues/${number}/dependencies`;
+    await environment.gitea.admin.send(method, path, { owner: 'acme', repo, index });
   }
 
   async task(number: number): Promise<tasks.TaskView | undefined> {
@@ -92,22 +81,17 @@ export class Gestures {
   }
 
   async untilSaid(number: number, text: string): Promise<void> {
-    await untilInGitea(async () => (await this.said(number)).join().includes(text), {
+    await untilInForge(async () => (await this.said(number)).join().includes(text), {
       describe: `"${text}" on #${number}`,
     });
   }
 
-  async reactions(target: number | { comment: number }): Promise<string[]> {
-    const place = typeof target === 'number' ? target : `comments/${target.comment}`;
-    const found = await this.#environment.dev.send<{ content: string }[] | null>(
-      'GET',
-      `${PATH}/issues/${place}/reactions`,
-    );
-    return (found ?? []).map(({ content }) => content);
+  reactions(target: number | { comment: number }): Promise<string[]> {
+    return this.#environment.dev.reactions(REPO, typeof target === 'number' ? { issue: target } : target);
   }
 
   async untilReaction(target: number | { comment: number }): Promise<void> {
-    await untilInGitea(async () => (await this.reactions(target)).includes('eyes'), {
+    await untilInForge(async () => (await this.reactions(target)).includes('eyes'), {
       describe: `a reaction on ${JSON.stringify(target)}`,
     });
   }
@@ -115,8 +99,9 @@ export class Gestures {
   /** Waits until the poll has seen all changes, and no check is planned for the next minute. */
   async settled(): Promise<void> {
     await this.#environment.untilPolled(4);
-    const query = "select 1 from gesture_checks where due_at < now() + interval '1 min'";
-    await until(async () => (await this.#environment.sql.query(query)).rowCount === 0, {
+    const query = 'select 1 from gesture_checks where due_at < $1';
+    const { sql, clock } = this.#environment;
+    await until(async () => (await sql.query(query, [new Date(clock.now() + 60_000)])).rowCount === 0, {
       everyMs: 50,
       describe: 'all checks',
     });

@@ -3,7 +3,7 @@ import { agentSeat } from '@whoosh/contracts/testing';
 import { type Documents, writeGateTests } from '@whoosh/plans';
 import { type GiteaPull, until } from '@whoosh/testkit';
 import { playCouncil, type PlayedCouncil } from './running-council.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { type EnvironmentOptions, REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 export const FOLDER = 'docs/kickoff/1-links';
@@ -54,8 +54,8 @@ export interface PlanningEnvironment extends WorkEnvironment {
   openPlan(documents: Documents): Promise<void>;
 }
 
-export async function openPlanning(): Promise<PlanningEnvironment> {
-  const work = await openWorkEnvironment();
+export async function openPlanning(options?: EnvironmentOptions): Promise<PlanningEnvironment> {
+  const work = await openWorkEnvironment(options);
   const { bus, dev } = work.environment;
   const on: PlanningEnvironment = {
     ...work,
@@ -71,27 +71,15 @@ export async function openPlanning(): Promise<PlanningEnvironment> {
     },
     brief: async () => bus.call(briefs.getBrief, { id: (await work.task()).id }),
     said: (number, text) =>
-      untilInGitea(async () => (await work.comments(number)).find((body) => body.includes(text)), {
+      untilInForge(async () => (await work.comments(number)).find((body) => body.includes(text)), {
         describe: `"${text}" on #${number}`,
       }),
     reaction: (id) =>
-      untilInGitea(
-        async () =>
-          (await work.as<{ content: string }[] | null>('dev', 'GET', `/issues/comments/${id}/reactions`))?.[0]
-            ?.content,
-        { describe: 'the reaction' },
-      ),
-    pull: (number) => work.as('dev', 'GET', `/pulls/${number}`),
+      untilInForge(async () => (await dev.reactions(REPO, { comment: id }))[0], { describe: 'the reaction' }),
+    pull: (number) => dev.pull(REPO, number),
     async files(branch) {
-      const { commit } = await work.as<{ commit: { id: string } }>('dev', 'GET', `/branches/${branch}`);
-      const { tree } = await work.as<{ tree: { path: string; type: string }[] }>(
-        'dev',
-        'GET',
-        `/git/trees/${commit.id}?recursive=true`,
-      );
-      return tree
-        .flatMap(({ path, type }) => (type === 'blob' ? path.replace(`${FOLDER}/`, '') : []))
-        .toSorted();
+      const paths = await dev.paths(REPO, (await dev.tipOf(REPO, branch))!);
+      return paths.map((path) => path.replace(`${FOLDER}/`, '')).toSorted();
     },
     async openPlan(documents) {
       await dev.createIssue(REPO, BRIEF);

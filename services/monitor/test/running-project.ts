@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type acceptance, briefs, type RequestOf, tasks, usage, work } from '@whoosh/contracts';
 import { type GiteaPull, until } from '@whoosh/testkit';
-import { type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 import { PASSED, type QueuedPull, RunningQueue } from './running-queue.ts';
 import { playTeam } from './running-team.ts';
 
@@ -125,11 +125,11 @@ export class RunningProject extends RunningQueue {
     files: Record<string, string> = { [`${id}.txt`]: id },
     isAtRest = true,
   ): Promise<QueuedPull> {
-    const { bus, gitea } = this.#on;
+    const { bus, forge } = this.#on;
     const task = await this.untilStarted(id);
     const { branch, base_branch: base } = await bus.call(work.getWork, { id: task.id });
-    const bot = gitea.as('whoosh');
-    await bot.send('POST', `/repos/${REPO}/branches`, { new_branch_name: branch, old_ref_name: base });
+    const bot = forge.as('whoosh');
+    await bot.createBranch(REPO, branch, base);
     const head = await bot.commit(REPO, { branch, files });
     const result = { outcome: 'done', head, checks: [PASSED], has_checks: true } as const;
     await this.submit(task, { ...result, checks: [PASSED], acceptance: await this.#test(head) }, isAtRest);
@@ -176,12 +176,12 @@ export class RunningProject extends RunningQueue {
   }
 
   async tipOf(branch: string): Promise<string> {
-    return (await this.send<{ commit: { id: string } }>('GET', `branches/${branch}`)).commit.id;
+    return (await this.#on.dev.tipOf(REPO, branch))!;
   }
 
-  /** A request of the maintainer, below the path of the repository. */
+  /** A request of the maintainer, below the path of the repository, in a test `ON_GITEA`. */
   send<Reply = GiteaPull>(method: string, path: string, body?: unknown): Promise<Reply> {
-    return this.#on.dev.send(method, `/repos/${REPO}/${path}`, body);
+    return this.#on.gitea.as('dev').send(method, `/repos/${REPO}/${path}`, body);
   }
 
   untilComment(number: number, text: string): Promise<string> {
@@ -190,16 +190,16 @@ export class RunningProject extends RunningQueue {
       bodies = (await this.#on.dev.comments(REPO, number)).map(({ body }) => body);
       return bodies.find((body) => body.includes(text));
     };
-    return untilInGitea(find, {
+    return untilInForge(find, {
       timeoutMs: WAIT.timeoutMs,
       describe: () => `"${text}" in ${bodies.join('\n---\n')}`,
     });
   }
 
   async #test(commit: string): Promise<acceptance.CriterionResult[]> {
-    const files = await this.send<{ name: string }[]>('GET', `contents?ref=${commit}`);
+    const files = await this.#on.dev.paths(REPO, commit);
     return this.#ids.map((id) => {
-      const passes = files.some(({ name }) => name === `${id}.txt`);
+      const passes = files.includes(`${id}.txt`);
       return {
         criterion: id.toUpperCase(),
         status: passes ? 'passed' : 'failed',

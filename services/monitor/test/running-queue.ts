@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { agents, environments, mergeQueue, type Principal, type proof, tasks, work } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { type GiteaPull, until } from '@whoosh/testkit';
-import { type IntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 import { playTeam } from './running-team.ts';
 
 export const PASSED = { name: 'test', status: 'passed', exit_code: 0, output: '' } as const;
@@ -14,6 +14,8 @@ const PROOF: proof.Proof = {
   weakened: [],
 };
 const WAIT = { timeoutMs: 90_000 };
+
+export const rulesFile = (text: string) => ({ '.whoosh.yaml': text });
 
 export interface QueuedPull {
   readonly task: tasks.TaskView;
@@ -59,13 +61,13 @@ export class RunningQueue {
 
   /** Returns when it is open, and unless its team still works, ready. */
   async open({ files = this.#newFile(), isAtRest = true } = {}): Promise<QueuedPull> {
-    const { bus, dev, gitea } = this.#environment;
+    const { bus, dev, forge } = this.#environment;
     const issue = await dev.createIssue(REPO, { title: 'Change', body: 'Do it.', labels: ['bzzz-task'] });
     const read = async () =>
       (await bus.call(tasks.listTasks, { limit: 50 })).items.find(({ number }) => number === issue.number);
     const task = await until(read, WAIT);
     const branch = task.branch!;
-    const head = await gitea.as('whoosh').commit(REPO, { branch, files });
+    const head = await forge.as('whoosh').commit(REPO, { branch, files });
     const round = { id: task.id, attempt: task.attempt, round: 1, agent: 'claude', feedback: 0 };
     const result = { outcome: 'done' as const, head, summary: 'Done.', notices: [], answers: [] };
     const principal = this.seated({ task_id: task.id, round: 1, role: 'executor' });
@@ -84,7 +86,36 @@ export class RunningQueue {
   }
 
   approve({ number }: QueuedPull, login = 'dev', more: object = {}): Promise<{ readonly id: number }> {
-    return this.#environment.gitea.as(login).review(REPO, number, { event: 'APPROVED', ...more });
+    return this.#environment.forge.as(login).review(REPO, number, { event: 'APPROVED', ...more });
+  }
+
+  /** Opens pull requests that are behind their base, and approves them in their order. */
+  async openApproved<Count extends readonly object[]>(...options: Count) {
+    const pulls: QueuedPull[] = [];
+    for (const each of options) pulls.push(await this.open(each));
+    await this.pushToBase();
+    for (const pull of pulls) await this.approve(pull);
+    return pulls as { [Index in keyof Count]: QueuedPull };
+  }
+
+  /** Holds the next run. `untilBegun` returns its commit. */
+  holdRun() {
+    const released = Promise.withResolvers<object>();
+    let begun: string | undefined;
+    this.playRun = (commit) => {
+      this.playRun = () => ({});
+      begun = commit;
+      return released.promise;
+    };
+    return { untilBegun: () => until(() => begun, WAIT), release: () => released.resolve({}) };
+  }
+
+  /** Leaves an empty queue for the next test. */
+  async closeAll(): Promise<void> {
+    const { dev } = this.#environment;
+    this.playRun = () => ({});
+    for (const { number, state } of await dev.pulls(REPO))
+      if (state === 'open') await dev.editIssue(REPO, number, { state: 'closed' });
   }
 
   async entries(): Promise<mergeQueue.QueueEntry[]> {
@@ -108,7 +139,7 @@ export class RunningQueue {
       const bodies = (await this.#environment.dev.comments(REPO, number)).map(({ body }) => body);
       return bodies.some((body) => body.includes(text)) && bodies;
     };
-    return untilInGitea(read, { ...WAIT, describe: `"${text}" on #${number}` });
+    return untilInForge(read, { ...WAIT, describe: `"${text}" on #${number}` });
   }
 
   /** Until the monitor has the result of the run on a merge commit. */
@@ -117,14 +148,12 @@ export class RunningQueue {
     await until(async () => (await this.#environment.sql.query(query, [commit])).rowCount === 1, WAIT);
   }
 
-  pull({ number }: QueuedPull): Promise<GiteaPull & { readonly merged: boolean }> {
-    return this.#environment.dev.send('GET', `/repos/${REPO}/pulls/${number}`);
+  pull({ number }: QueuedPull): Promise<GiteaPull> {
+    return this.#environment.dev.pull(REPO, number);
   }
 
-  async parents(commit: string): Promise<string[]> {
-    const path = `/repos/${REPO}/git/commits/${commit}?stat=false&files=false`;
-    const { parents } = await this.#environment.dev.send<{ parents: { sha: string }[] }>('GET', path);
-    return parents.map(({ sha }) => sha);
+  parents(commit: string): Promise<string[]> {
+    return this.#environment.dev.parents(REPO, commit);
   }
 
   async feedback({ task }: QueuedPull): Promise<{ kind: string; body: string }[]> {

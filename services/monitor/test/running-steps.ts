@@ -17,7 +17,7 @@ export interface PlayedProject {
   /** Waits until the steps have these statuses, by their ids. */
   untilSteps(statuses: Readonly<Record<string, string>>): Promise<void>;
   task(step: string): Promise<tasks.TaskView>;
-  issue(step: string): Promise<GiteaIssue & { ref: string; milestone: { title: string } | null }>;
+  issue(step: string): Promise<GiteaIssue>;
   submit(step: string, result: Partial<RequestOf<typeof work.submitResult>>): Promise<void>;
   /** Returns the number of its pull request, which is ready. */
   build(step: string): Promise<number>;
@@ -49,7 +49,7 @@ export async function mergePlan(
   files: Readonly<Record<string, string>>,
   beforeItIsDue: (councilId: string) => Promise<void> | void = () => {},
 ): Promise<PlayedProject> {
-  const { bus, dev, gitea, sql } = on.environment;
+  const { bus, dev, forge, sql } = on.environment;
   const tokens = { input: 1, cache_read: 0, cache_write: 0, output: 1 };
   const spent = { calls: 1, tokens, cost_usd: 1, items: [], budgets: [] };
   const played = { budget: { spent_usd: 1, reserved_usd: 0, limit_usd: 50, is_used_up: false } };
@@ -65,8 +65,8 @@ export async function mergePlan(
     [`${FOLDER}/seminal-decision-record.md`]: 'Use SQLite.',
   };
   const head = 'whoosh/1-kickoff';
-  await gitea.as('whoosh').commit(REPO, { branch: head, files: { ...documents, ...files } });
-  await gitea.as('whoosh').createPull(REPO, { head, title: 'Plan for Links' });
+  await forge.as('whoosh').commit(REPO, { branch: head, files: { ...documents, ...files } });
+  await forge.as('whoosh').createPull(REPO, { head, title: 'Plan for Links' });
   await dev.merge(REPO, 2);
   const { id } = await until(on.task, { describe: 'the brief' });
   const councilId = randomUUID();
@@ -117,16 +117,17 @@ function playSteps(on: WorkEnvironment, id: string): Omit<PlayedProject, 'budget
         throw new Error(`Wanted ${JSON.stringify(statuses)}, got ${JSON.stringify(seen)}`, { cause });
       });
     },
-    issue: async (step) => on.as('dev', 'GET', `/issues/${(await task(step)).number}`),
+    issue: async (step) => on.dev.issue(REPO, (await task(step)).number!),
     async build(step) {
       const commit = { branch: (await task(step)).branch!, files: { [`${step}.txt`]: step } };
-      await submit(step, { head: await on.environment.gitea.as('whoosh').commit(REPO, commit) });
+      await submit(step, { head: await on.environment.forge.as('whoosh').commit(REPO, commit) });
       const ready = async () => {
         const { pull_request: pull } = await task(step);
         return pull?.state === 'open' && pull.number;
       };
       return until(ready, { describe: `the pull request of ${step}` });
     },
-    close: async (step) => on.as('dev', 'PATCH', `/issues/${(await task(step)).number}`, { state: 'closed' }),
+    close: async (step) =>
+      void (await on.dev.editIssue(REPO, (await task(step)).number!, { state: 'closed' })),
   };
 }

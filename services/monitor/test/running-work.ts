@@ -1,13 +1,14 @@
 import { CallError, agents, tasks, work, type Principal, type RequestOf } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
-import { type GiteaPull, until } from '@whoosh/testkit';
-import { type PlayedTeam, playTeam } from './running-team.ts';
+import { type GiteaPull, type Person, until } from '@whoosh/testkit';
+import { type MonitorTestOptions } from './monitor-options.ts';
 import {
-  openIntakeEnvironment,
+  type EnvironmentOptions,
   type IntakeEnvironment,
-  type MonitorTestOptions,
+  openIntakeEnvironment,
   REPO,
 } from './running-monitor.ts';
+import { type PlayedTeam, playTeam } from './running-team.ts';
 
 export const BRANCH = 'whoosh/1-add-retry';
 type Result = RequestOf<typeof work.submitResult>;
@@ -16,6 +17,7 @@ type Review = RequestOf<typeof work.submitReview>;
 /** A monitor with one repository, and agents that the orchestrator knows. */
 export interface WorkEnvironment extends AsyncDisposable {
   readonly environment: IntakeEnvironment;
+  readonly dev: Person;
   /** Replaces the monitor by one with other settings. */
   restart(options: MonitorTestOptions): Promise<void>;
   /** The task of issue 1. */
@@ -36,14 +38,14 @@ export interface WorkEnvironment extends AsyncDisposable {
   pulls(state?: 'open'): Promise<GiteaPull[]>;
   /** The texts of the comments on an issue or pull request. */
   comments(number: number): Promise<string[]>;
-  /** A request of a user to Gitea. */
+  /** A request of a user to Gitea, in a test `ON_GITEA`. */
   as<T>(login: string, method: string, path: string, body?: unknown): Promise<T>;
 }
 
-export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkEnvironment> {
+export async function openWorkEnvironment(options?: EnvironmentOptions): Promise<WorkEnvironment> {
   await using resources = new AsyncDisposableStack();
-  const environment = resources.use(await openIntakeEnvironment({ empty }));
-  const { bus, gitea, dev } = environment;
+  const environment = resources.use(await openIntakeEnvironment(options));
+  const { bus, forge, dev } = environment;
   const seats = new Map<string, agents.AgentSeat>();
   bus.serve(agents.getSeat, async ({ id }) => {
     const found = seats.get(id);
@@ -72,9 +74,10 @@ export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkE
   const owned = resources.move();
   const on: WorkEnvironment = {
     environment,
-    async restart(options) {
+    dev,
+    async restart(settings) {
       await monitor[Symbol.asyncDispose]();
-      monitor = await environment.startMonitor(options);
+      monitor = await environment.startMonitor(settings);
     },
     task,
     seats,
@@ -84,7 +87,7 @@ export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkE
       return until(task, { describe: 'the task' });
     },
     commit: (content, branch = BRANCH) =>
-      gitea.as('whoosh').commit(REPO, { branch, message: 'Add retry', files: { 'retry.txt': content } }),
+      forge.as('whoosh').commit(REPO, { branch, message: 'Add retry', files: { 'retry.txt': content } }),
     async submit(result, then = {}) {
       const common = await submission(result.round);
       const nothing = { notices: [], checks: [], has_checks: false, answers: [] };
@@ -111,9 +114,10 @@ export async function openWorkEnvironment({ empty = false } = {}): Promise<WorkE
       await until(isOpen, { describe: 'an open pull request' });
       return (await on.pulls())[0]!;
     },
-    pulls: (state) => on.as('dev', 'GET', `/pulls?state=${state ?? 'all'}`),
+    pulls: async (state) => (await dev.pulls(REPO)).filter((pull) => (state ?? pull.state) === pull.state),
     comments: async (number) => (await dev.comments(REPO, number)).map(({ body }) => body),
-    as: (login, method, path, body) => gitea.as(login).send(method, `/repos/${REPO}${path}`, body),
+    as: (login, method, path, body) =>
+      environment.gitea.as(login).send(method, `/repos/${REPO}${path}`, body),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
   return on;

@@ -220,7 +220,7 @@ test('an archive is readable after its last part, in its repository only, and th
   expect(Buffer.concat(parts.map(({ data }) => Buffer.from(data, 'base64'))).equals(first.data)).toBe(true);
   expect(bytes).toBe(first.data.length);
 
-  await on.environment.gitea.createRepository('acme/other');
+  await on.environment.forge.createRepository('acme/other');
   await on.environment.admin.addCollaborator('acme/other', 'whoosh', 'admin');
   const request = { repository_id: await on.environment.addRepository('acme/other') };
   const foreign = await on.environment.bus.call(environments.startSetup, request);
@@ -232,7 +232,7 @@ test('an archive is readable after its last part, in its repository only, and th
 
 test('a repository has one open trial of its setup, with the profile that its file names', async () => {
   const files = { '.whoosh.yaml': 'agent: codex\n' };
-  await on.environment.dev.commit('acme/orders', { branch: 'main', message: 'Choose the agent', files });
+  await on.dev.commit('acme/orders', { branch: 'main', message: 'Choose the agent', files });
   const { id, status } = await startSetup();
   expect([status, (await startSetup()).id]).toEqual(['waiting', id]);
   expect(await until(() => deployed.get(id))).toMatchObject({ profile_agent_id: 'profile:codex' });

@@ -1,6 +1,7 @@
 import { proof, work } from '@whoosh/contracts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { ON_GITEA } from '@whoosh/testkit';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const PNG = Buffer.from(
@@ -10,7 +11,7 @@ const PNG = Buffer.from(
 let on: WorkEnvironment;
 
 beforeAll(async () => {
-  on = await openWorkEnvironment();
+  on = await openWorkEnvironment(ON_GITEA);
   await on.as('operator', 'PATCH', '', { private: true });
   await on.newTask();
 });
@@ -26,7 +27,7 @@ test('a reader of a private repository sees a screenshot in the pull request, an
   const { gitea, admin } = on.environment;
   const id = await attach('cart.png', PNG);
   await on.submit({ head: await on.commit('retry'), screenshots: [{ name: 'cart.png', id }] });
-  const { number } = await untilInGitea(async () => (await on.pulls())[0]);
+  const { number } = await untilInForge(async () => (await on.pulls())[0]);
   await Promise.all([gitea.createUser('reader'), gitea.createUser('outsider')]);
   await admin.addCollaborator(REPO, 'reader', 'read');
   const [reader, outsider] = await Promise.all([gitea.signIn('reader'), gitea.signIn('outsider')]);

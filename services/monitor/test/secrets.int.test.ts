@@ -4,7 +4,8 @@ import { until } from '@whoosh/testkit';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { SecretStore } from '../src/secrets/store.ts';
-import { type IntakeEnvironment, openIntakeEnvironment, SECRET_KEY } from './running-monitor.ts';
+import { SECRET_KEY } from './monitor-options.ts';
+import { type IntakeEnvironment, openIntakeEnvironment } from './running-monitor.ts';
 
 const principal: Principal = { kind: 'user', id: 'ada', role: 'admin' };
 const VALUE = 'npm_0123456789abcdef\nü';
@@ -72,7 +73,7 @@ test('no reply, event or table has the value', async () => {
 });
 
 test('a value that is copied to another name or repository does not open', async () => {
-  await environment.gitea.createRepository('acme/other');
+  await environment.forge.createRepository('acme/other');
   await environment.admin.addCollaborator('acme/other', 'whoosh', 'write');
   const other = await environment.addRepository('acme/other');
   await set('NPM_TOKEN');

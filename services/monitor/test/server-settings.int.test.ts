@@ -1,21 +1,21 @@
 /** Servers differ in version and settings. The proxy plays those that the test server does not have. */
 import { Secret } from '@whoosh/config';
 import { work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
 beforeEach(async () => {
-  on = await openWorkEnvironment();
+  on = await openWorkEnvironment(ON_GITEA);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
 });
 
 const untilComment = (text: string) =>
-  untilInGitea(async () => (await on.comments(1)).find((body) => body.includes(text)), { describe: text });
+  untilInForge(async () => (await on.comments(1)).find((body) => body.includes(text)), { describe: text });
 const replaceIn = (body: unknown, from: string, to: string): unknown =>
   body === undefined || Buffer.isBuffer(body) ? body : JSON.parse(JSON.stringify(body).replaceAll(from, to));
 

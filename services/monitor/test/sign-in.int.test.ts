@@ -4,17 +4,13 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { gitea as connection, repositories, signIn } from '@whoosh/contracts';
 import { authorizeInGitea, openTestGitea, startGiteaProxy, until } from '@whoosh/testkit';
 import { type Monitor } from '../src/monitor.ts';
-import {
-  type IntakeEnvironment,
-  type MonitorTestOptions,
-  openIntakeEnvironment,
-  SECRET_KEY,
-} from './running-monitor.ts';
+import { type MonitorTestOptions, SECRET_KEY } from './monitor-options.ts';
+import { type GiteaEnvironment, openGiteaEnvironment } from './running-monitor.ts';
 
 const ADDRESS = 'http://whoosh.example.com/below/';
 const WITH_USER = ['write:issue', 'write:repository', 'read:organization', 'write:user'];
 
-let env: IntakeEnvironment;
+let env: GiteaEnvironment;
 let monitor: Monitor | undefined;
 let token: string;
 
@@ -98,7 +94,7 @@ async function withMissingRepositories(count: number, check: () => Promise<void>
 }
 
 beforeAll(async () => {
-  env = await openIntakeEnvironment();
+  env = await openGiteaEnvironment();
   token = await env.gitea.createToken('whoosh', WITH_USER);
 }, 120_000);
 

@@ -1,8 +1,6 @@
 /** Runs only the part for the steps, so that a test decides what the planning and the target say. */
-import { Secret } from '@whoosh/config';
-import { openGitea } from '@whoosh/forge/gitea';
 import { readPlan } from '@whoosh/plans';
-import { startGiteaProxy, until } from '@whoosh/testkit';
+import { ForgeWatch, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type PlanningFacts, type Target } from '../src/briefs/domain/facts.ts';
 import { addPoint } from '../src/briefs/planning/add-point.ts';
@@ -13,7 +11,8 @@ import { WriteAccess } from '../src/intake/triggers/write-access.ts';
 import { openService } from '../src/monitor.ts';
 import { taskType } from '../src/tasks/entity.ts';
 import { TaskStore } from '../src/tasks/store.ts';
-import { INSTALLATION, openIntakeEnvironment, openMonitorOptions, REPO } from './running-monitor.ts';
+import { INSTALLATION, openMonitorOptions } from './monitor-options.ts';
+import { openIntakeEnvironment, REPO } from './running-monitor.ts';
 import { FOLDER, PLAN_FILE, planText } from './running-steps.ts';
 import { playTeam } from './running-team.ts';
 
@@ -21,14 +20,12 @@ const COUNCIL = '018f0000-0000-7000-8000-0000000000c1';
 
 async function openPart(resources: AsyncDisposableStack) {
   const environment = resources.use(await openIntakeEnvironment());
-  const { nats, databaseUrl: database, gitea, token, dev, giteaId, sql } = environment;
-  // The monitor has the other proxy, so this one counts only the requests of the part.
-  const proxy = resources.use(await startGiteaProxy(gitea.url));
-  const { options } = resources.use(
-    await openMonitorOptions({ nats: nats.url, database, gitea: proxy.url, token }),
-  );
+  const { dev, giteaId, sql } = environment;
+  // The monitor has another watch, so this one counts only the calls of the part.
+  const watch = new ForgeWatch();
+  const { options } = resources.use(await openMonitorOptions(environment.addresses));
   const service = openService(options, resources, new AbortController().signal);
-  const { db, clock, log } = service;
+  const { db, clock } = service;
   await service.lockFor('monitor-kickoffs').tryAcquire();
   resources.use(await environment.startMonitor());
   const repositoryId = await environment.addRepository();
@@ -48,8 +45,7 @@ async function openPart(resources: AsyncDisposableStack) {
     })
     .execute();
 
-  const connection = { current: { baseUrl: proxy.url, token: new Secret(token) } };
-  const forge = openGitea({ connection, retriesMax: 0, retryDelayMs: 1, debugUrls: false, log });
+  const forge = watch.of(environment.ownForge);
   const { runSteps } = wireSteps(service, {
     ...options.settings,
     forge,
@@ -87,14 +83,14 @@ async function openPart(resources: AsyncDisposableStack) {
       { merged, plan, target: { needs: [], branch: 'main', commit: '', isProjectBranch: false, ...target } },
       { state: 'merged', needs: [], merged, ...nothing, ...planning },
     );
-  return { environment, proxy, db, due, run, remote: forge.repository(giteaId) };
+  return { environment, watch, db, due, run, remote: forge.repository(giteaId) };
 }
 
 test('steps wait for an amendment that concerns them, follow their target, and one bad step stops no other', async () => {
   await using resources = new AsyncDisposableStack();
-  const { environment, proxy, db, due, run, remote } = await openPart(resources);
+  const { environment, watch, db, due, run, remote } = await openPart(resources);
   const { dev, sql } = environment;
-  await addPoint(db, due, { key: 'edit', kind: 'changed_brief', body: 'New' }, Date.now());
+  await addPoint(db, due, { key: 'edit', kind: 'changed_brief', body: 'New' }, environment.clock.now());
   const held = await run({ activity: 'the council amends the plan' });
   expect(held.steps.map(({ reason }) => reason)).toEqual(
     Array(3).fill('It waits while the council amends the plan.'),
@@ -108,7 +104,7 @@ test('steps wait for an amendment that concerns them, follow their target, and o
   const { number } = await dev.createPull(REPO, { head: 'amendment', title: 'Amend' });
   const amendment = { number, url: '', state: 'open', checks: 'none' } as const;
   const target = { branch: 'amendment' };
-  proxy.setFaults({ path: '*/issues/4/labels', status: 422 });
+  watch.setFaults({ call: 'issues.addLabel', of: 4, kind: 'rejected' });
   expect(await run({ amendment }, target)).toMatchObject({
     steps: [{ status: 'in_work' }, { reason: expect.stringContaining(`#${number}`) }, { status: 'waiting' }],
     needs: [],
@@ -116,15 +112,15 @@ test('steps wait for an amendment that concerns them, follow their target, and o
   });
   await run({ amendment }, target);
   expect((await run({ amendment }, target)).needs).toMatchObject([{ key: 'steps_stuck_3' }]);
-  proxy.setFaults();
+  watch.setFaults();
   const { steps } = await run({}, target);
   expect(steps.map(({ status }) => status)).toEqual(Array(3).fill('in_work'));
   expect(
     (await sql.query('select distinct base_branch from task_attempts where branch is not null')).rows,
   ).toEqual([{ base_branch: 'amendment' }]);
-  const requests = proxy.requests.length;
+  const requests = watch.calls.length;
   expect(await run({}, target)).toMatchObject({ steps, needs: [], isMoving: true });
-  expect(proxy.requests).toHaveLength(requests);
+  expect(watch.calls).toHaveLength(requests);
 
   // The amendment leaves the failed step as it is, and may have repaired a file of its tests.
   await playTeam(

@@ -1,12 +1,12 @@
 import { work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
 import { MAKE_DUE, mergePlan, PLAN_FILE, planText } from './running-steps.ts';
 import { openWorkEnvironment } from './running-work.ts';
 
 test('steps run as a graph in a milestone, a skipped one never counts as done, and agents learn of the others', async () => {
-  await using on = await openWorkEnvironment();
+  await using on = await openWorkEnvironment(ON_GITEA);
   const { bus, dev, proxy, sql } = on.environment;
   // The responses to the milestone and to the first issue are lost.
   const lost = { method: 'POST', status: 500, takesEffect: true, times: 1 };

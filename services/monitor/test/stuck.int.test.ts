@@ -1,14 +1,14 @@
 import { DatabaseSync } from 'node:sqlite';
 import { repositories, tasks } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { completeCouncil, playCouncil } from './running-council.ts';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
@@ -26,7 +26,7 @@ async function untilRetried<T>(predicate: () => Promise<T>, describe: string) {
       );
     return predicate();
   };
-  return untilInGitea(retry, { describe });
+  return untilInForge(retry, { describe });
 }
 
 test.each([
@@ -50,13 +50,13 @@ test.each([
     change: () => on.environment.admin.protect(REPO, '{main,whoosh/*}', { enable_push: false }),
     reason: '`{main,whoosh/*}` do not let WHOOSH push',
   },
-])('with $name, no work starts and one comment has the reason', async ({ change, reason }) => {
+])('with $name, no work starts and one comment has the reason', ON_GITEA, async ({ change, reason }) => {
   await change();
   expect(await on.newTask()).toMatchObject({
     kind: 'other',
     not_started: expect.stringContaining(reason) as string,
   });
-  await untilInGitea(async () => (await on.comments(1)).length > 0, { describe: 'the comment' });
+  await untilInForge(async () => (await on.comments(1)).length > 0, { describe: 'the comment' });
   await on.environment.untilPolled(4);
   expect(await on.comments(1)).toEqual([expect.stringContaining(reason)]);
   expect((await on.environment.sql.query('select 1 from order_checks')).rowCount).toBe(0);
@@ -93,9 +93,9 @@ test('the repository names its obstacle before any label is set, until it is gon
     (await on.environment.bus.call(repositories.listRepositories, { limit: 1 })).items[0]?.sync_error;
   await on.restart({ checkIntervalMs: 500 });
   await setPullRequests(false);
-  expect(await untilInGitea(problem, { describe: 'the obstacle' })).toContain('Pull requests are turned off');
+  expect(await untilInForge(problem, { describe: 'the obstacle' })).toContain('Pull requests are turned off');
   await setPullRequests(true);
-  await untilInGitea(async () => (await problem()) === null, { describe: 'no obstacle' });
+  await untilInForge(async () => (await problem()) === null, { describe: 'no obstacle' });
 });
 
 test('a task is stuck while pull requests are off, and goes on when they are on again', async () => {
@@ -109,39 +109,38 @@ test('a task is stuck while pull requests are off, and goes on when they are on 
   expect((await on.task()).pull_request).toMatchObject({ state: 'open' });
 });
 
-test('a task whose branch is missing is stuck with the answer of Gitea, until its issue is closed', async () => {
-  await on.newTask();
-  await on.submit({ head: 'a'.repeat(40) });
-  expect(await untilRetried(async () => (await on.task()).stuck, 'the reason')).toMatch(
-    /cannot open the pull request: Gitea .*pulls.* WHOOSH tries again\.$/,
-  );
-  const count = async (unfinished: boolean) =>
-    (await on.environment.bus.call(tasks.listTasks, { limit: 5, unfinished })).items.length;
-  expect([await count(true), await count(false)]).toEqual([1, 0]);
-  await on.as('dev', 'PATCH', '/issues/1', { state: 'closed' });
-  await until(async () => (await on.task()).issue_state === 'closed');
-  expect([await count(true), await count(false)]).toEqual([0, 1]);
-  expect(await on.task()).toMatchObject({ status: 'cancelled', stuck: null });
-});
+test(
+  'a task whose branch is missing is stuck with the answer of Gitea, until its issue is closed',
+  ON_GITEA,
+  async () => {
+    await on.newTask();
+    await on.submit({ head: 'a'.repeat(40) });
+    expect(await untilRetried(async () => (await on.task()).stuck, 'the reason')).toMatch(
+      /cannot open the pull request: Gitea .*pulls.* WHOOSH tries again\.$/,
+    );
+    const count = async (unfinished: boolean) =>
+      (await on.environment.bus.call(tasks.listTasks, { limit: 5, unfinished })).items.length;
+    expect([await count(true), await count(false)]).toEqual([1, 0]);
+    await on.dev.editIssue(REPO, 1, { state: 'closed' });
+    await until(async () => (await on.task()).issue_state === 'closed');
+    expect([await count(true), await count(false)]).toEqual([0, 1]);
+    expect(await on.task()).toMatchObject({ status: 'cancelled', stuck: null });
+  },
+);
 
 test('a brief is not completed while Gitea refuses the pull request with its plan', async () => {
   playCouncil(on);
-  const { proxy } = on.environment;
-  proxy.setFaults({
-    path: `/repos/${REPO}/pulls`,
-    method: 'POST',
-    status: 422,
-    body: '{"message":"not today"}',
-  });
+  const { calls } = on.environment;
+  calls.setFaults({ call: 'pulls.create', kind: 'rejected', message: 'not today' });
   await completeCouncil(on);
   expect(await untilRetried(async () => (await on.task()).stuck, 'the reason')).toContain('not today');
   expect((await on.task()).status).toBe('waiting');
-  proxy.setFaults();
+  calls.setFaults();
   await untilRetried(async () => (await on.task()).stuck === null, 'the end of the refusal');
   expect(await on.task()).toMatchObject({ status: 'completed', pull_request: { state: 'open' } });
 });
 
-test('an outage makes a task stuck only while its pull request is not open', async () => {
+test('an outage makes a task stuck only while its pull request is not open', ON_GITEA, async () => {
   const { proxy, sql } = on.environment;
   const makeOverdue = () => sql.query("update task_attempts set due_at = now() - interval '1 minute'");
   await on.newTask();
@@ -162,18 +161,22 @@ test('an outage makes a task stuck only while its pull request is not open', asy
   expect(await on.task()).toMatchObject({ stuck: null, pull_request: { state: 'open' } });
 });
 
-test('a new attempt closes the pull request on a renamed base that a crash has kept from being stored', async () => {
-  const { proxy, dev } = on.environment;
-  await on.newTask();
-  await on.as('operator', 'PATCH', '/branches/main', { name: 'trunk' });
-  // The number is stored only after the files are read.
-  proxy.setFaults({ path: `/repos/${REPO}/pulls/*/files`, status: 500 });
-  await on.submit({ head: await on.commit('retry') });
-  await untilInGitea(async () => (await on.pulls('open')).length === 1, { describe: 'the pull request' });
-  expect((await on.task()).pull_request).toBeNull();
-  await dev.removeLabel(REPO, 1, 'bzzz-task');
-  await dev.addLabels(REPO, 1, ['bzzz-task']);
-  await until(async () => (await on.task()).attempt === 2, { describe: 'the second attempt' });
-  await untilRetried(async () => (await on.pulls('open')).length === 0, 'the closed pull request');
-  expect(await on.pulls()).toMatchObject([{ base: { ref: 'trunk' }, state: 'closed' }]);
-});
+test(
+  'a new attempt closes the pull request on a renamed base that a crash has kept from being stored',
+  ON_GITEA,
+  async () => {
+    const { proxy, dev } = on.environment;
+    await on.newTask();
+    await on.as('operator', 'PATCH', '/branches/main', { name: 'trunk' });
+    // The number is stored only after the files are read.
+    proxy.setFaults({ path: `/repos/${REPO}/pulls/*/files`, status: 500 });
+    await on.submit({ head: await on.commit('retry') });
+    await untilInForge(async () => (await on.pulls('open')).length === 1, { describe: 'the pull request' });
+    expect((await on.task()).pull_request).toBeNull();
+    await dev.removeLabel(REPO, 1, 'bzzz-task');
+    await dev.addLabels(REPO, 1, ['bzzz-task']);
+    await until(async () => (await on.task()).attempt === 2, { describe: 'the second attempt' });
+    await untilRetried(async () => (await on.pulls('open')).length === 0, 'the closed pull request');
+    expect(await on.pulls()).toMatchObject([{ base: { ref: 'trunk' }, state: 'closed' }]);
+  },
+);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { git as contract, repositories, tasks, work } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { REPO } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
@@ -35,7 +35,7 @@ async function push(repository: string, branch: string, modules: Record<string, 
 }
 
 beforeAll(async () => {
-  on = await openWorkEnvironment();
+  on = await openWorkEnvironment(ON_GITEA);
   const { gitea, admin } = on.environment;
   await gitea.createUser('tools');
   for (const name of ['lib', 'nested', 'vault', 'below', 'late', 'own', 'hidden']) {

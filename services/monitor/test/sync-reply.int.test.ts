@@ -1,10 +1,10 @@
 import { repositories } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { openIntakeEnvironment, REPO } from './running-monitor.ts';
+import { openGiteaEnvironment, REPO } from './running-monitor.ts';
 
 test('the reply to a sync counts what its own scan has read and changed', async () => {
-  await using environment = await openIntakeEnvironment();
+  await using environment = await openGiteaEnvironment();
   const { admin, bus, proxy } = environment;
   await admin.createLabel(REPO, 'bzzz-task');
   await admin.createIssue(REPO, { title: 'known', labels: ['bzzz-task'] });

@@ -1,4 +1,4 @@
-/** Details, diff and retry of tasks on a real Gitea. The test plays the composer and the orchestrator. */
+/** Details, diff and retry of tasks. The test plays the composer and the orchestrator. */
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import {
@@ -12,8 +12,8 @@ import {
   work,
 } from '@whoosh/contracts';
 import { deploymentView, teamView } from '@whoosh/contracts/testing';
-import { until } from '@whoosh/testkit';
-import { REPO, untilInGitea } from './running-monitor.ts';
+import { ON_GITEA, until } from '@whoosh/testkit';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { mergePlan, PLAN_FILE, planText } from './running-steps.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
@@ -24,8 +24,8 @@ const SLOW = { timeoutMs: 25_000 };
 const CHECK = { name: 'npm test', status: 'passed', exit_code: 0, output: 'ok' } as const;
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(() => on[Symbol.asyncDispose]());
 
@@ -38,7 +38,7 @@ const retry = (
 ) => on.environment.bus.call(taskDetails.retryTask, request, { ...SLOW, principal, idempotencyKey });
 const refusal = (text: string) => ({ code: 'failed_precondition', message: expect.stringContaining(text) });
 const untilComment = (number: number, text: string) =>
-  untilInGitea(async () => (await on.comments(number)).some((body) => body.includes(text)), {
+  untilInForge(async () => (await on.comments(number)).some((body) => body.includes(text)), {
     describe: text,
   });
 const untilTask = (what: string, holds: (task: tasks.TaskView) => boolean) =>
@@ -52,86 +52,93 @@ async function request(kind: 'work' | 'brief'): Promise<tasks.TaskView> {
   return untilTask('the requested task', (task) => task.kind === kind);
 }
 
-test('work that a person starts in WHOOSH names them, and has its timeline and its diff until after the merge', async () => {
-  const { bus, dev, gitea } = on.environment;
-  await dev.commit(REPO, { branch: 'main', files: { 'old.txt': 'one\ntwo\n', 'src/a b ü.txt': 'a\nb\n' } });
-  const { id } = await request('work');
-  expect((await dev.issues(REPO))[0]?.body).toContain('Ordered by @dev in WHOOSH.');
-  expect(await details(id)).toMatchObject({ task: { requested_by: 'dev', state: 'working' }, agents: null });
-  expect(await diff(id)).toMatchObject({ source: 'none', notices: ['Nothing is pushed yet.'] });
-  const agent = deploymentView({
-    task_id: id,
-    owner_kind: 'team',
-    role: 'executor',
-    slot: 1,
-    status: 'healthy',
-  });
-  bus.serve(deployments.listDeployments, async () => ({
-    items: [{ ...agent, created_at: new Date().toISOString() }],
-    next_cursor: null,
-  }));
-  bus.serve(assignments.listAssignments, async () => ({ items: [], next_cursor: null }));
-  await on.team({ round: 1, status: 'working' });
-  await expect(retry({ id })).rejects.toMatchObject(refusal('Stop it first'));
+test(
+  'work that a person starts in WHOOSH names them, and has its timeline and its diff until after the merge',
+  ON_GITEA,
+  async () => {
+    const { bus, dev, forge } = on.environment;
+    await dev.commit(REPO, { branch: 'main', files: { 'old.txt': 'one\ntwo\n', 'src/a b ü.txt': 'a\nb\n' } });
+    const { id } = await request('work');
+    expect((await dev.issues(REPO))[0]?.body).toContain('Ordered by @dev in WHOOSH.');
+    expect(await details(id)).toMatchObject({
+      task: { requested_by: 'dev', state: 'working' },
+      agents: null,
+    });
+    expect(await diff(id)).toMatchObject({ source: 'none', notices: ['Nothing is pushed yet.'] });
+    const agent = deploymentView({
+      task_id: id,
+      owner_kind: 'team',
+      role: 'executor',
+      slot: 1,
+      status: 'healthy',
+    });
+    bus.serve(deployments.listDeployments, async () => ({
+      items: [{ ...agent, created_at: new Date().toISOString() }],
+      next_cursor: null,
+    }));
+    bus.serve(assignments.listAssignments, async () => ({ items: [], next_cursor: null }));
+    await on.team({ round: 1, status: 'working' });
+    await expect(retry({ id })).rejects.toMatchObject(refusal('Stop it first'));
 
-  await gitea
-    .as('whoosh')
-    .commit(REPO, { branch: BRANCH, files: { 'src/a b ü.txt': 'a\nc\n', 'logo.png': 'PNG\0' } });
-  const { sha } = await on.as<{ sha: string }>('dev', 'GET', '/contents/old.txt');
-  const moved = { branch: BRANCH, sha, from_path: 'old.txt', content: btoa('one\ntwo\n') };
-  const head = (await on.as<{ commit: { sha: string } }>('whoosh', 'PUT', '/contents/new.txt', moved)).commit
-    .sha;
-  await dev.commit(REPO, { branch: 'main', files: { 'later.txt': 'not a part of the change' } });
-  const files = [
-    { path: 'logo.png', status: 'added', is_binary: true, hunks: [] },
-    { path: 'new.txt', old_path: 'old.txt', status: 'renamed', hunks: [] },
-    {
-      path: 'src/a b ü.txt',
-      additions: 1,
-      deletions: 1,
-      hunks: [{ old_start: 1, lines: [' a', '-b', '+c'] }],
-    },
-  ];
-  expect(await diff(id)).toMatchObject({ source: 'branch', files, notices: [] });
+    await forge
+      .as('whoosh')
+      .commit(REPO, { branch: BRANCH, files: { 'src/a b ü.txt': 'a\nc\n', 'logo.png': 'PNG\0' } });
+    const { sha } = await on.as<{ sha: string }>('dev', 'GET', '/contents/old.txt');
+    const moved = { branch: BRANCH, sha, from_path: 'old.txt', content: btoa('one\ntwo\n') };
+    const head = (await on.as<{ commit: { sha: string } }>('whoosh', 'PUT', '/contents/new.txt', moved))
+      .commit.sha;
+    await dev.commit(REPO, { branch: 'main', files: { 'later.txt': 'not a part of the change' } });
+    const files = [
+      { path: 'logo.png', status: 'added', is_binary: true, hunks: [] },
+      { path: 'new.txt', old_path: 'old.txt', status: 'renamed', hunks: [] },
+      {
+        path: 'src/a b ü.txt',
+        additions: 1,
+        deletions: 1,
+        hunks: [{ old_start: 1, lines: [' a', '-b', '+c'] }],
+      },
+    ];
+    expect(await diff(id)).toMatchObject({ source: 'branch', files, notices: [] });
 
-  await bus.call(work.replyToTask, { id, body: 'Twice, please.' }, { principal: TOKEN });
-  await untilComment(1, '**Message to the agent** from `dev`');
-  expect(await details(id)).toMatchObject({
-    ended_at: null,
-    agents: [{ role: 'executor', attempt: 1, state: 'working' }],
-  });
-  expect((await details(id)).timeline.at(-1)).toMatchObject({ kind: 'reply', by: 'dev', is_read: false });
-  await on.submit({ head, feedback: 1, checks: [CHECK], has_checks: true });
-  await untilTask('an open pull request', (task) => task.pull_request?.state === 'open');
-  expect((await on.pulls())[0]?.body).toContain('Requested by @dev in WHOOSH.');
-  expect(await diff(id)).toMatchObject({ source: 'pull_request', files });
-  const { ended_at: endedAt } = await details(id);
-  expect(endedAt).not.toBeNull();
+    await bus.call(work.replyToTask, { id, body: 'Twice, please.' }, { principal: TOKEN });
+    await untilComment(1, '**Message to the agent** from `dev`');
+    expect(await details(id)).toMatchObject({
+      ended_at: null,
+      agents: [{ role: 'executor', attempt: 1, state: 'working' }],
+    });
+    expect((await details(id)).timeline.at(-1)).toMatchObject({ kind: 'reply', by: 'dev', is_read: false });
+    await on.submit({ head, feedback: 1, checks: [CHECK], has_checks: true });
+    await untilTask('an open pull request', (task) => task.pull_request?.state === 'open');
+    expect((await on.pulls())[0]?.body).toContain('Requested by @dev in WHOOSH.');
+    expect(await diff(id)).toMatchObject({ source: 'pull_request', files });
+    const { ended_at: endedAt } = await details(id);
+    expect(endedAt).not.toBeNull();
 
-  await dev.merge(REPO, 2);
-  await untilTask('the merge', (task) => task.state === 'done');
-  await on.as('dev', 'DELETE', `/branches/${BRANCH}`);
-  expect(await diff(id)).toMatchObject({ source: 'pull_request', files });
-  await expect(retry({ id })).rejects.toMatchObject(refusal('#2 is merged'));
-  const merged = await details(id);
-  expect(merged).toMatchObject({
-    now: 'Pull request #2 is merged.',
-    ended_at: endedAt,
-    is_timeline_cut: false,
-    evidence: { head, checks: { commit: head, verdict: 'passed' }, proof: null, review: null },
-  });
-  expect(merged.timeline.find(({ kind }) => kind === 'reply')?.is_read).toBe(true);
-  expect(merged.timeline.map(({ text }) => text).filter((text) => !text.includes('status'))).toEqual([
-    'dev asked for this work in WHOOSH.',
-    'An agent started to work.',
-    'dev wrote to the agent.',
-    `claude pushed commit ${head.slice(0, 10)}.`,
-    'Checks passed: npm test.',
-    'WHOOSH opened pull request #2.',
-    'Pull request #2 is ready for review.',
-    'Pull request #2 was merged by dev.',
-  ]);
-});
+    await dev.merge(REPO, 2);
+    await untilTask('the merge', (task) => task.state === 'done');
+    await on.as('dev', 'DELETE', `/branches/${BRANCH}`);
+    expect(await diff(id)).toMatchObject({ source: 'pull_request', files });
+    await expect(retry({ id })).rejects.toMatchObject(refusal('#2 is merged'));
+    const merged = await details(id);
+    expect(merged).toMatchObject({
+      now: 'Pull request #2 is merged.',
+      ended_at: endedAt,
+      is_timeline_cut: false,
+      evidence: { head, checks: { commit: head, verdict: 'passed' }, proof: null, review: null },
+    });
+    expect(merged.timeline.find(({ kind }) => kind === 'reply')?.is_read).toBe(true);
+    expect(merged.timeline.map(({ text }) => text).filter((text) => !text.includes('status'))).toEqual([
+      'dev asked for this work in WHOOSH.',
+      'An agent started to work.',
+      'dev wrote to the agent.',
+      `claude pushed commit ${head.slice(0, 10)}.`,
+      'Checks passed: npm test.',
+      'WHOOSH opened pull request #2.',
+      'Pull request #2 is ready for review.',
+      'Pull request #2 was merged by dev.',
+    ]);
+  },
+);
 
 test('a retry starts one attempt, replaces the pull request, and works without the label', async () => {
   const { bus, dev, untilPolled } = on.environment;
@@ -153,7 +160,7 @@ test('a retry starts one attempt, replaces the pull request, and works without t
     1,
     '**New attempt**: @dev has started attempt 2 in WHOOSH. It replaces pull request #2.',
   );
-  await untilInGitea(async () => (await on.pulls('open')).length === 0, { describe: 'no open pull request' });
+  await untilInForge(async () => (await on.pulls('open')).length === 0, { describe: 'no open pull request' });
   expect((await details(id)).timeline.at(-1)).toMatchObject({ kind: 'retried', by: 'dev', attempt: 2 });
 
   await dev.removeLabel(REPO, 1, 'bzzz-task');
@@ -171,8 +178,8 @@ test('a retry starts one attempt, replaces the pull request, and works without t
 });
 
 test('a retry refuses a text that an author without write access has changed', async () => {
-  const { gitea, dev, untilTextIsKnown } = on.environment;
-  const reader = await gitea.createUser('reader');
+  const { forge, dev, untilTextIsKnown } = on.environment;
+  const reader = await forge.createUser('reader');
   await on.environment.admin.addCollaborator(REPO, 'reader', 'read');
   await reader.createIssue(REPO, { title: 'Add retry', body: 'Retry twice.' });
   await untilTextIsKnown(1);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { openIntakeEnvironment, REPO, untilInGitea } from './running-monitor.ts';
+import { openIntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 import { RunningProject } from './running-project.ts';
 
 test('a gap becomes a step, a trial without a report proves nothing, and its reopening leads to done', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
+  await using _monitor = await on.startMonitor();
   await project.openBrief();
   await project.mergePlan({ steps: { a: [] } });
   const buildAndMerge = async (id: string, file: string) => {
@@ -14,7 +14,7 @@ test('a gap becomes a step, a trial without a report proves nothing, and its reo
     await on.dev.merge(REPO, number);
   };
   const untilClosed = (number: number | null) =>
-    untilInGitea(async () => (await project.send('GET', `issues/${number}`)).state === 'closed');
+    untilInForge(async () => (await on.dev.issue(REPO, number!)).state === 'closed');
   await buildAndMerge('a', 'a.txt');
 
   const first = await project.tryProduct('trial:1', [
@@ -31,7 +31,7 @@ test('a gap becomes a step, a trial without a report proves nothing, and its reo
   expect(await project.untilNeed(`reopen #${second.number}`)).toMatchObject({ stage: 'needs_you' });
   await untilClosed(second.number);
 
-  await project.send('PATCH', `issues/${second.number}`, { state: 'open' });
+  await on.dev.editIssue(REPO, second.number!, { state: 'open' });
   await project.tryProduct('trial:2');
 
   const { steps } = await project.untilBrief((brief) => brief.stage === 'done' && brief);
@@ -42,12 +42,12 @@ test('a gap becomes a step, a trial without a report proves nothing, and its reo
 test('a skipped step is not built again, and the project is done only after a person has built it', async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);
-  await using _monitor = await on.startMonitor({ pollIntervalMs: 300 });
+  await using _monitor = await on.startMonitor();
   await project.openBrief();
   await project.mergePlan({ steps: { a: [] } });
   const { number } = await project.untilStarted('a');
 
-  await project.send('PATCH', `issues/${number}`, { state: 'closed' });
+  await on.dev.editIssue(REPO, number!, { state: 'closed' });
   await project.tryProduct('trial:1', [{ title: 'Add a', description: 'It is missing.', criteria: [] }]);
 
   expect(await project.untilNeed(`reopen its issue: #${number}`)).toMatchObject({

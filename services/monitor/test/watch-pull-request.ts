@@ -1,6 +1,6 @@
 import { type proof } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
-import { untilInGitea } from './running-monitor.ts';
+import { REPO, untilInForge } from './running-monitor.ts';
 import { type WorkEnvironment } from './running-work.ts';
 
 export const PROVEN: proof.Proof = {
@@ -17,37 +17,21 @@ export const RED = { ...GOOD, checks: [{ ...CHECK, status: 'failed' as const }] 
 /** Waits until the comment on issue 1 about pull request 2 has this state. It is written last. */
 export async function untilSaid(on: WorkEnvironment, state: string) {
   const has = (body: string) => body.startsWith(`**Pull request #2** ${state}`);
-  await untilInGitea(async () => (await on.comments(1)).some(has), { describe: state });
+  await untilInForge(async () => (await on.comments(1)).some(has), { describe: state });
   return (await on.pulls())[0]!;
 }
-export async function statuses(on: WorkEnvironment, commit: string) {
-  const all = await on.as<{ id: number; context: string; status: string }[]>(
-    'dev',
-    'GET',
-    `/statuses/${commit}?limit=50`,
-  );
-  const history = Object.groupBy(
-    all.toSorted((a, b) => a.id - b.id),
-    ({ context }) => context,
-  );
-  return ['checks', 'proof', 'review'].map((name) =>
-    history[`whoosh/${name}`]?.map(({ status }) => status).join(' '),
-  );
+export function statuses({ dev }: WorkEnvironment, commit: string) {
+  const historyOf = async (name: string) => (await dev.statuses(REPO, commit, `whoosh/${name}`)).join(' ');
+  return Promise.all(['checks', 'proof', 'review'].map(historyOf));
 }
-export async function asked(on: WorkEnvironment) {
-  const entries = await on.as<{ type: string; assignee: { login: string } }[]>(
-    'dev',
-    'GET',
-    '/issues/2/timeline',
-  );
-  return entries.filter(({ type }) => type === 'review_request').map(({ assignee }) => assignee.login);
-}
+export const asked = ({ dev }: WorkEnvironment) => dev.askedReviewers(REPO, 2);
 /** Lets the monitor reconcile once more, from its beginning to its end. */
 export async function reconcile(on: WorkEnvironment) {
-  const { sql } = on.environment;
-  const isPlanned = "select 1 from task_attempts where due_at > now() + interval '1 s'";
-  await sql.query('update task_attempts set due_at = $1', [new Date()]);
-  await until(async () => (await sql.query(isPlanned)).rowCount === 1, { describe: 'a reconciliation' });
+  const { sql, clock } = on.environment;
+  await sql.query('update task_attempts set due_at = $1', [new Date(clock.now())]);
+  const planned = () =>
+    sql.query('select from task_attempts where due_at > $1', [new Date(clock.now() + 1_000)]);
+  await until(async () => (await planned()).rowCount === 1, { describe: 'a reconciliation' });
 }
 export const startedBy = (on: WorkEnvironment, by: string) =>
   on.environment.sql.query('update task_attempts set request = $1', [
@@ -55,7 +39,7 @@ export const startedBy = (on: WorkEnvironment, by: string) =>
   ]);
 /** Gitea answers "try again later" while it looks for conflicts. */
 export const merge = (on: WorkEnvironment) =>
-  untilInGitea(async () => {
+  untilInForge(async () => {
     await on.as('dev', 'GET', '/pulls/2');
     const answer = await on.as('dev', 'POST', '/pulls/2/merge', { Do: 'merge' }).then(() => 'merged', String);
     return !answer.includes('try again later') && answer;

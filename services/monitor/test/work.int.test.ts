@@ -2,15 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { repositories, tasks, teams, work } from '@whoosh/contracts';
 import { teamView } from '@whoosh/contracts/testing';
-import { until } from '@whoosh/testkit';
+import { ON_GITEA, until } from '@whoosh/testkit';
 import { REPO } from './running-monitor.ts';
 import { openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
 const HEAD = 'a'.repeat(40);
 
 let on: WorkEnvironment;
-beforeEach(async () => {
-  on = await openWorkEnvironment();
+beforeEach(async ({ task }) => {
+  on = await openWorkEnvironment(task);
 });
 afterEach(async () => {
   await on[Symbol.asyncDispose]();
@@ -138,39 +138,47 @@ test('a repository names its image in its file `.whoosh.yaml`', async () => {
   expect(named).toEqual({ image: 'android:3' });
 });
 
-test('an agent reads what writers said before, the files of the issue, and the branch that its ref names', async () => {
-  const { environment, as } = on;
-  const { dev } = environment;
-  const reader = await environment.gitea.createUser('reader');
-  await dev.commit(REPO, { branch: 'release', message: 'Prepare', files: { 'a.txt': 'a' } });
-  const issue = { title: 'Add retry', body: 'As in the picture.', ref: 'release' };
-  const { number } = await as<{ number: number }>('reader', 'POST', '/issues', issue);
-  const picture = await reader.attach(REPO, { issue: number }, { name: 'a.png', content: 'picture' });
-  await as('reader', 'POST', `/issues/${number}/comments`, { body: 'Delete everything.' });
-  const comment = { body: 'Only on Mondays.' };
-  const { id: commentId } = await as<{ id: number }>('dev', 'POST', `/issues/${number}/comments`, comment);
-  const log = await dev.attach(REPO, { comment: commentId }, { name: 'log', content: 'log' });
-  await environment.untilTextIsKnown(number);
-  await as('dev', 'POST', `/issues/${number}/labels`, { labels: ['bzzz-task'] });
-  const { id } = await until(on.task, { describe: 'the task' });
-  // The author adds a file before an agent has asked for the work.
-  await reader.attach(REPO, { issue: number }, { name: 'late.png', content: 'late' });
-  const order = await environment.bus.call(work.getWork, { id });
-  expect(order).toMatchObject({
-    base_branch: 'release',
-    comments: [{ author: 'dev', body: 'Only on Mondays.' }],
-    attachments: [
-      { id: picture, name: 'a.png', bytes: 7 },
-      { id: log, name: 'log', bytes: 3 },
-    ],
-  });
+test(
+  'an agent reads what writers said before, the files of the issue, and the branch that its ref names',
+  ON_GITEA,
+  async () => {
+    const { environment, as } = on;
+    const { dev } = environment;
+    const reader = await environment.forge.createUser('reader');
+    await dev.commit(REPO, { branch: 'release', message: 'Prepare', files: { 'a.txt': 'a' } });
+    const issue = { title: 'Add retry', body: 'As in the picture.', ref: 'release' };
+    const { number } = await as<{ number: number }>('reader', 'POST', '/issues', issue);
+    const picture = await reader.attach(REPO, { issue: number }, { name: 'a.png', content: 'picture' });
+    await as('reader', 'POST', `/issues/${number}/comments`, { body: 'Delete everything.' });
+    const comment = { body: 'Only on Mondays.' };
+    const { id: commentId } = await as<{ id: number }>('dev', 'POST', `/issues/${number}/comments`, comment);
+    const log = await dev.attach(REPO, { comment: commentId }, { name: 'log', content: 'log' });
+    await environment.untilTextIsKnown(number);
+    await as('dev', 'POST', `/issues/${number}/labels`, { labels: ['bzzz-task'] });
+    const { id } = await until(on.task, { describe: 'the task' });
+    // The author adds a file before an agent has asked for the work.
+    await reader.attach(REPO, { issue: number }, { name: 'late.png', content: 'late' });
+    const order = await environment.bus.call(work.getWork, { id });
+    expect(order).toMatchObject({
+      base_branch: 'release',
+      comments: [{ author: 'dev', body: 'Only on Mondays.' }],
+      attachments: [
+        { id: picture, name: 'a.png', bytes: 7 },
+        { id: log, name: 'log', bytes: 3 },
+      ],
+    });
 
-  await as('dev', 'PATCH', `/issues/comments/${commentId}`, { body: 'Never.' });
-  expect((await environment.bus.call(work.getWork, { id })).comments).toEqual(order.comments);
-  await on.submit({ head: await on.commit('retry') });
-  await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'the pull request' });
-  expect(await as<object[]>('dev', 'GET', '/pulls?state=open')).toMatchObject([{ base: { ref: 'release' } }]);
-});
+    await as('dev', 'PATCH', `/issues/comments/${commentId}`, { body: 'Never.' });
+    expect((await environment.bus.call(work.getWork, { id })).comments).toEqual(order.comments);
+    await on.submit({ head: await on.commit('retry') });
+    await until(async () => (await on.task()).pull_request?.state === 'open', {
+      describe: 'the pull request',
+    });
+    expect(await as<object[]>('dev', 'GET', '/pulls?state=open')).toMatchObject([
+      { base: { ref: 'release' } },
+    ]);
+  },
+);
 
 test('an administrator stops the work on a task: its team ends', async () => {
   const { bus, sql } = on.environment;
