@@ -10,7 +10,7 @@ WHOOSH := $(NODE) packages/launcher/src/main.ts --checkout
 MIGRATE := $(WHOOSH) migrate
 
 .DEFAULT_GOAL := help
-.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-agents check dev ci build production pack page gen record-release migrate migrate-down \
+.PHONY: help run-dev demo down status logs reset test test-unit test-slow test-details test-on-gitea test-agents check dev ci build production pack page gen record-release migrate migrate-down \
 	migrate-version migrate-force migrate-create raft-scenarios counts bench test-bench chaos soak backup restore test-swarm test-page test-install test-upgrade test-observability test-k8s docker docker-push stack-secrets stack-deploy stack-token stack-rm
 
 help: ## Print this list
@@ -36,17 +36,22 @@ reset: ## Forget the data of the dev run
 
 test: export AGENTS ?= pi
 test: export TEST_SUITE = quick
-test: ## Types, lint, format, layers; unit and tidy tests, the quick integration and end-to-end tests; one real coding agent
+test: ## Types, lint, format, layers; unit and tidy tests; the main tests of each service; a task, a project and one real coding agent
 	$(DEVKIT)/check.ts checks unit tidy integration agents e2e
 
 test-unit: ## The unit tests alone, without any server
 	$(DEVKIT)/check.ts unit
 
 test-slow test-details: export TEST_SUITE = slow
-test-slow: ## The other integration and end-to-end tests: details of Gitea, long work of agents, backups
+test-slow: ## All other integration and end-to-end tests, with a few points of each crash matrix
 	$(DEVKIT)/check.ts integration e2e
 
 test-details: ## The integration tests of test-slow alone (TESTS=services/monitor for some)
+	$(DEVKIT)/check.ts integration
+
+test-on-gitea: export TEST_FORGE = gitea
+test-on-gitea: export TESTS ?= services/monitor
+test-on-gitea: ## The monitor's tests with a real Gitea in place of the in-memory forge (TESTS=merge-queue for some)
 	$(DEVKIT)/check.ts integration
 
 test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
@@ -77,7 +82,7 @@ check: ## Types, lint, format, layers
 	$(DEVKIT)/check.ts checks
 
 dev: ## Format, check, test, build
-	$(WITH) prettier --write --log-level warn .
+	$(WITH) oxfmt .
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory build
 

@@ -1,7 +1,8 @@
 import { defineConfig } from 'vitest/config';
-import { filesOfSuite } from './packages/devkit/src/checks/slow-tests.ts';
+import { filesOfSuite } from './packages/devkit/src/checks/suites.ts';
 
 const exclude = ['**/node_modules/**', '**/page-dist/**'];
+const setupFiles = ['packages/testkit/src/file-setup.ts'];
 
 /** `make test` sets `TEST_SUITE` to `quick`, and `make test-slow` to `slow`. */
 function suiteFiles(ending: string, all: readonly string[]) {
@@ -41,11 +42,13 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          tags: [{ name: 'gitea', description: 'Needs the real Gitea instead of the in-memory forge' }],
           ...suiteFiles('.int.test.ts', [
             '{packages,services}/*/test/**/*.int.test.ts',
             'test/{integration,releases}/**/*.int.test.ts',
           ]),
           globalSetup: ['packages/testkit/src/global-setup.ts'],
+          setupFiles,
           testTimeout: 120_000,
           hookTimeout: 120_000,
           // Most of a run is waiting: three at a time fit on two cores.
@@ -58,17 +61,19 @@ export default defineConfig({
           name: 'agents',
           include: ['{packages,services}/*/test/**/*.agent.test.ts'],
           exclude,
+          setupFiles,
           testTimeout: 600_000,
-          maxWorkers: 1,
+          maxWorkers: 2,
         },
       },
       {
         test: {
           name: 'swarm',
-          ...suiteFiles('.swarm.test.ts', [
-            'services/*/test/**/*.swarm.test.ts',
-            'test/swarm/**/*.swarm.test.ts',
-          ]),
+          include: ['services/*/test/**/*.swarm.test.ts', 'test/swarm/**/*.swarm.test.ts'],
+          exclude: [
+            ...exclude,
+            ...(process.env['TEST_SUITE'] === 'quick' ? ['**/updates.swarm.test.ts'] : []),
+          ],
           globalSetup: ['packages/testkit/src/global-setup.ts'],
           testTimeout: 180_000,
           hookTimeout: 180_000,
@@ -118,6 +123,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
+          setupFiles,
           testTimeout: 240_000,
           hookTimeout: 240_000,
           // Most of a run is waiting for beats: two at a time fit on two cores.

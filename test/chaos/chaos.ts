@@ -38,7 +38,7 @@ const PARTS: readonly Part[] = [
   },
   {
     name: 'crashes',
-    what: 'the tests that kill services, also in each stage of a project and of the merge queue',
+    what: 'the tests that kill services, with all points of each crash matrix',
     program: '../../packages/devkit/src/check.ts',
     args: ['integration', 'e2e'],
     env: { TEST_SUITE: 'crashes' },

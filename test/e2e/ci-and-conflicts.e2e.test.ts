@@ -10,7 +10,7 @@ let whoosh: RunningWhoosh;
 let developer: { url: string; owner: GiteaPerson };
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ env: SCRIPT_AGENT });
+  whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
   const { gitea: url, tokens } = whoosh.run.file();
   developer = { url, owner: new GiteaPerson(url, { authorization: `token ${tokens.gitea}` }) };
 });

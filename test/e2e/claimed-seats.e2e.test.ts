@@ -23,6 +23,7 @@ let whoosh: RunningWhoosh;
 beforeAll(async () => {
   const cook = { id: 'cook', agent: 'builtin', capabilities: ['cooking'] };
   whoosh = await startWhoosh({
+    inOneProcess: true,
     env: {
       BACKBEAT_TEMPO_BPM: '60',
       DEV_AGENTS: '0',

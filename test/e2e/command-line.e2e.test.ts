@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { giteaProblems, repositoryRoot } from '@whoosh/devkit';
 import { Gitea } from '../main-workflow/gitea.ts';
@@ -40,7 +40,7 @@ afterAll(async () => {
 /** Runs the command in the folder of the suite, with `input` as standard input. */
 async function whoosh(args: readonly string[], input: string | Buffer = ''): Promise<Result> {
   const env = { ...INHERITED_VARIABLES, HOME: suite.directory };
-  const main = join(repositoryRoot, 'packages/cli/src/main.ts');
+  const main = compiledProgram(join(repositoryRoot, 'packages/cli/src/main.ts'));
   return await new Promise((resolve) => {
     const child = execFile(
       process.execPath,

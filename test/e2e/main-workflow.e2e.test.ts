@@ -33,7 +33,7 @@ let work: number;
 
 beforeAll(async () => {
   // A busy machine can keep this tempo.
-  whoosh = await startWhoosh({ env: { BACKBEAT_TEMPO_BPM: '60' } });
+  whoosh = await startWhoosh({ env: { BACKBEAT_TEMPO_BPM: '60' }, hasQuickGitea: false });
   reports = collectReports(whoosh).heard;
   await addRepository(whoosh);
   await fleetOnline(whoosh);

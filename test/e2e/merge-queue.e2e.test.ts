@@ -4,13 +4,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type mergeQueue, type repositories } from '@whoosh/contracts';
 import { repositoryRoot } from '@whoosh/devkit';
-import { INHERITED_VARIABLES, until } from '@whoosh/testkit';
-import { expect, test, vi } from 'vitest';
+import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
 import { startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
-
-// Beside another test on two slow cores, the work takes four minutes. A queue that stands still fails in a wait, which prints its entries.
-vi.setConfig({ testTimeout: 480_000 });
 
 const WAIT = { timeoutMs: 200_000, everyMs: 500 };
 const FILES = {
@@ -19,13 +16,11 @@ const FILES = {
   'library.sh': 'greet() { echo hello; }\n',
   'use-first.sh': 'greet\n',
 };
-/** The second renames a function that the fourth begins to use. In its repair, the fourth finds the new name. */
+/** The first renames a function that the second begins to use. In its repair, the second finds the new name. */
 const ORDERS = [
-  'echo one > one.md',
   'sed -i s/greet/welcome/ library.sh use-first.sh',
-  'echo three > three.md',
   `sed 's/(.*//' library.sh > use-second.sh`,
-  'echo five > five.md',
+  'echo three > three.md',
 ];
 
 interface Pull {
@@ -34,13 +29,13 @@ interface Pull {
   readonly head: { readonly sha: string };
 }
 
-test('five approved pull requests, two of which fail together, are all merged after one repair, and the base is never red', async () => {
-  await using whoosh = await startWhoosh({ env: SCRIPT_AGENT });
+test('three approved pull requests, two of which fail together, are all merged after one repair, and the base is never red', async () => {
+  await using whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
   const repository = await (await UserRepository.create(whoosh, 'queue', FILES)).watch();
   const issues: number[] = [];
   for (const script of ORDERS) issues.push(await repository.order(script));
   const pulls = await Promise.all(issues.map((issue) => repository.pullOf(issue)));
-  expect(pulls.map(({ draft }) => draft)).toEqual([false, false, false, false, false]);
+  expect(pulls.map(({ draft }) => draft)).toEqual([false, false, false]);
   const numbers = pulls.map(({ number }) => number);
   const approve = (number: number) =>
     repository.api('POST', `/pulls/${number}/reviews`, { event: 'APPROVED' });
@@ -57,7 +52,7 @@ test('five approved pull requests, two of which fail together, are all merged af
     }, WAIT);
 
   for (const number of numbers) await approve(number);
-  const [, , , broken] = await untilEnded('merged merged merged removed merged');
+  const [, broken] = await untilEnded('merged removed merged');
   expect(broken?.reason).toContain('`sh check.sh` failed together with the base');
   const { pull_request: number, commit: failed } = broken!;
   const { gateway, tokens } = whoosh.run.file();
@@ -67,26 +62,31 @@ test('five approved pull requests, two of which fail together, are all merged af
     WHOOSH_URL: gateway,
     WHOOSH_TOKEN: tokens.admin,
   };
-  const command = [join(repositoryRoot, 'packages/cli/src/main.ts'), 'repos', 'queue', repository.fullName];
+  const command = [
+    compiledProgram(join(repositoryRoot, 'packages/cli/src/main.ts')),
+    'repos',
+    'queue',
+    repository.fullName,
+  ];
   const { stdout } = await promisify(execFile)(process.execPath, command, { cwd: whoosh.directory, env });
   expect(stdout).toMatch(new RegExp(`main +- +#${number} +removed +dev +.sh check`));
   await until(async () => {
     const { draft, head } = await repository.api<Pull>('GET', `/pulls/${number}`);
     return !draft && head.sha !== failed;
   }, WAIT);
-  await untilEnded('merged merged merged removed merged');
+  await untilEnded('merged removed merged');
   await approve(number);
-  await untilEnded('merged merged merged merged merged');
+  await untilEnded('merged merged merged');
 
   const metrics = await (await fetch(`${whoosh.run.file().admin['monitor']}/metrics`)).text();
-  expect(metrics).toMatch(/^whoosh_monitor_merge_queue_steps_total\{.*state="merged".*\} 5$/m);
+  expect(metrics).toMatch(/^whoosh_monitor_merge_queue_steps_total\{.*state="merged".*\} 3$/m);
   expect(metrics).toMatch(/^whoosh_monitor_deliveries_total\{.*event="pull_request_approved"/m);
 
   await repository.sh('git fetch -q origin');
   const history = await repository.sh('git log --first-parent --reverse --format="%H %s" origin/main');
   const commits = history.split('\n');
   const merged = commits.slice(1).map((line) => Number(/\(#(\d+)\)/.exec(line)?.[1]));
-  expect(merged).toEqual([0, 1, 2, 4, 3].map((index) => numbers[index]));
+  expect(merged).toEqual([0, 2, 1].map((index) => numbers[index]));
   const check = (commit: string) => repository.sh(`git checkout -q ${commit.slice(0, 40)}; sh check.sh`);
   for (const commit of commits) expect(await check(commit)).toContain('hello');
   await expect(check(failed)).rejects.toThrow('greet');

@@ -1,12 +1,18 @@
 import { expect, test } from 'vitest';
-import { until } from '@whoosh/testkit';
+import { crashPoints, until } from '@whoosh/testkit';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { criteriaOf, SCRIPTED_AGENT, ScriptedProject, stepOf } from '../projects/scripted-project.ts';
 
 const SERVICES = /^(gateway|monitor|composer|council|orchestrator|pulse.*|reverb)$/;
+const STAGES = crashPoints(['council', 'question', 'plan', 'step', 'trial', 'done'] as const, 2);
 
-/** Kills each service with SIGKILL. `meanwhile` happens while they are down. */
-async function killServices(whoosh: RunningWhoosh, meanwhile: () => Promise<unknown>): Promise<void> {
+/** In the stages of this run, kills each service with SIGKILL. `meanwhile` happens while they are down. */
+async function killServices(
+  whoosh: RunningWhoosh,
+  stage: (typeof STAGES)[number],
+  meanwhile: () => Promise<unknown>,
+): Promise<void> {
+  if (!STAGES.includes(stage)) return void (await meanwhile());
   const services = () => whoosh.run.supervisor.processes.filter(({ spec }) => SERVICES.test(spec.name));
   const pids = await until(
     () =>
@@ -25,7 +31,7 @@ async function killServices(whoosh: RunningWhoosh, meanwhile: () => Promise<unkn
   );
 }
 
-test('each service is killed in each stage of a project, and nothing is lost or done twice', async () => {
+test(`each service is killed in these stages of a project, and nothing is lost or done twice: ${STAGES.join(', ')}`, async () => {
   await using whoosh = await startWhoosh({ env: SCRIPTED_AGENT });
   const project = await ScriptedProject.create(whoosh, 'killed');
   await project.open(
@@ -42,22 +48,22 @@ test('each service is killed in each stage of a project, and nothing is lost or 
   );
 
   await project.when('a council works', ({ stage, council_id: id }) => stage === 'planning' && id);
-  await killServices(whoosh, () => project.release('council'));
+  await killServices(whoosh, 'council', () => project.release('council'));
   await project.when('the question', ({ stage, question }) => stage === 'needs_you' && question);
-  await killServices(whoosh, () => project.say(project.issue, 'Text, with one line per file.'));
+  await killServices(whoosh, 'question', () => project.say(project.issue, 'Text, with one line per file.'));
   const { plan } = await project.inStage('plan_in_review');
-  await killServices(whoosh, () => project.merge(plan!.number));
+  await killServices(whoosh, 'plan', () => project.merge(plan!.number));
   await project.when(
     'b is in work',
     (brief) => brief.stage === 'building' && stepOf(brief, 'b')?.status === 'in_work',
   );
-  await killServices(whoosh, () => project.release('b'));
+  await killServices(whoosh, 'step', () => project.release('b'));
   await project.inStage('verifying');
-  await killServices(whoosh, () => project.release('trial'));
+  await killServices(whoosh, 'trial', () => project.release('trial'));
   const { result } = await project.when('a result', (brief) => brief.result?.state === 'open');
   await project.merge(result!.number);
   await project.inStage('done');
-  await killServices(whoosh, async () => undefined);
+  await killServices(whoosh, 'done', async () => undefined);
 
   const done = await project.inStage('done');
   expect(criteriaOf(done)).toEqual({ C1: 'passed', C2: 'passed' });

@@ -15,7 +15,7 @@ let whoosh: RunningWhoosh;
 let repository: UserRepository;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ env: SCRIPT_AGENT });
+  whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
   repository = await UserRepository.create(whoosh, 'proof', {
     '.whoosh.yaml': 'checks: [node --test]\n',
     'abs.mjs': 'export const abs = (n) => n;\n',

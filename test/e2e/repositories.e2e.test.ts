@@ -6,7 +6,7 @@ import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.t
 let whoosh: RunningWhoosh;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ env: SCRIPT_AGENT });
+  whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPT_AGENT });
 });
 afterAll(() => whoosh?.[Symbol.asyncDispose]());
 
@@ -34,34 +34,31 @@ test('reaches the mainframe', () => assert.fail('no mainframe'));\n`,
   expect(broken.draft).toBe(true);
 });
 
-test.concurrent(
-  'Python with PostgreSQL as a service: the agent and the checks each have a database',
-  async () => {
-    const repository = await UserRepository.create(whoosh, 'python', {
-      '.whoosh.yaml': `tools: [postgresql=17]
+test.concurrent('Python with PostgreSQL as a service: the agent and the checks each have a database', async () => {
+  const repository = await UserRepository.create(whoosh, 'python', {
+    '.whoosh.yaml': `tools: [postgresql=17]
 services:
   db:
     run: initdb --no-sync -U test -A trust {data} && exec postgres -D {data} -p {port} -k ''
     ready: pg_isready -h 127.0.0.1 -p {port}
 env: {PGPORT: '{db.port}'}
 `,
-      'requirements.txt': 'pg8000==1.31.2\npytest==8.3.4\n',
-      'shop.py': `QUERY = 'select 1 + 2'\n`,
-      'test_shop.py': `import os, pg8000.native, shop
+    'requirements.txt': 'pg8000==1.31.2\npytest==8.3.4\n',
+    'shop.py': `QUERY = 'select 1 + 2'\n`,
+    'test_shop.py': `import os, pg8000.native, shop
 def test_total():
     db = pg8000.native.Connection('test', host='127.0.0.1', port=int(os.environ['PGPORT']), database='postgres')
     db.run('create table once (id int)')
     assert db.run(shop.QUERY) == [[2]]\n`,
-    });
-    await repository.watch();
-    const pull = await repository.pullOf(
-      await repository.order(`echo "QUERY = 'select 1 + 1'" > shop.py; python -m pytest`),
-    );
-    expect(pull.body).toMatch(/Passed.*pytest/);
-    expect(pull.draft).toBe(false);
-    expect(await repository.sh(`git fetch -q; git diff --name-only main ${pull.head.sha}`)).toBe('shop.py');
-  },
-);
+  });
+  await repository.watch();
+  const pull = await repository.pullOf(
+    await repository.order(`echo "QUERY = 'select 1 + 1'" > shop.py; python -m pytest`),
+  );
+  expect(pull.body).toMatch(/Passed.*pytest/);
+  expect(pull.draft).toBe(false);
+  expect(await repository.sh(`git fetch -q; git diff --name-only main ${pull.head.sha}`)).toBe('shop.py');
+});
 
 test.concurrent('C with a private submodule, a tag and Git LFS, which all change', async () => {
   const library = await UserRepository.create(whoosh, 'library', { 'size.h': '#define SIZE 1\n' });

@@ -25,7 +25,7 @@ beforeAll(async () => {
     JSON.stringify({ agents: ['one', 'two'].map((id) => ({ id, command, agents_max: 1 })) }),
   );
   const env = { DEV_AGENTS: '0', DEV_PULSES: '1', WHOOSH_AGENT: 'one', WHOOSH_AGENTS_FILE: file };
-  whoosh = resources.use(await startWhoosh({ env }));
+  whoosh = resources.use(await startWhoosh({ inOneProcess: true, env }));
 }, 240_000);
 afterAll(() => resources.disposeAsync());
 

@@ -32,6 +32,7 @@ let whoosh: RunningWhoosh;
 
 beforeAll(async () => {
   whoosh = await startWhoosh({
+    inOneProcess: true,
     env: { BACKBEAT_TEMPO_BPM: '60', WHOOSH_AGENT_POOL: 'developer=1', WHOOSH_WORK_RETENTION: '1s' },
   });
   await addRepository(whoosh);

@@ -1,5 +1,5 @@
 /** Starts all of WHOOSH in its own folder, like `make run-dev`, with clients for tests. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
@@ -8,12 +8,20 @@ import { inboxPrefix } from '@whoosh/contracts';
 import {
   type DevFile,
   type DevRun,
+  findGiteaData,
   freePort,
   readDevSettings,
   removeServerData,
   startDevRun,
 } from '@whoosh/devkit';
-import { type GiteaProxy, startGiteaProxy, WITHOUT_DOCKER } from '@whoosh/testkit';
+import {
+  type GiteaProxy,
+  startGiteaProxy,
+  timed,
+  useQuickHooks,
+  quickToken,
+  WITHOUT_DOCKER,
+} from '@whoosh/testkit';
 import { Gitea } from './gitea.ts';
 import { Rest } from './rest.ts';
 
@@ -46,6 +54,10 @@ export interface WhooshOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The services reach Gitea through a proxy. The developer's client and webhooks do not pass it. */
   readonly hasGiteaProxy?: boolean;
+  /** All services share one process, as with `whoosh up`. That needs less processor time, and no single service can be killed. */
+  readonly inOneProcess?: boolean;
+  /** Whether a new Gitea has the quick git hooks and tokens of testkit. Default: in tests, but not in benchmarks. */
+  readonly hasQuickGitea?: boolean;
   readonly say?: (line: string) => void;
   /** Prepares the folder of the run before the start. */
   readonly prepare?: (directory: string) => Promise<void>;
@@ -75,6 +87,8 @@ export async function connectAs(
 export async function startWhoosh({
   env = {},
   hasGiteaProxy = false,
+  inOneProcess = false,
+  hasQuickGitea = process.env['VITEST'] !== undefined,
   say = () => {},
   prepare,
   directory: existing,
@@ -88,6 +102,7 @@ export async function startWhoosh({
     ...process.env,
     ...WITHOUT_DOCKER,
     DEV_DIRECTORY: directory,
+    ...(inOneProcess && { DEV_ONE_PROCESS: 'true' }),
     WHOOSH_SERVER_LISTEN_ADDR: `127.0.0.1:${await freePort()}`,
     // Tests ask for the state of tasks several times per second.
     WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000',
@@ -95,11 +110,14 @@ export async function startWhoosh({
   });
   const proxies = resources.use(new AsyncDisposableStack());
   let proxy: GiteaProxy | undefined;
+  let devToken: string | undefined;
   const reachGitea = async (url: string) => {
+    if (hasQuickGitea && settings.hasSample && existing === undefined)
+      devToken = await speedUpGitea(directory);
     if (hasGiteaProxy) proxy = proxies.use(await startGiteaProxy(url));
     return proxy?.url ?? url;
   };
-  const run = resources.use(await startDevRun({ ...settings, reachGitea }, say));
+  const run = resources.use(await timed('whole WHOOSH', () => startDevRun({ ...settings, reachGitea }, say)));
   const file = run.file();
   const database = new pg.Pool({
     connectionString: file.database_url ?? settings.env['WHOOSH_DATABASE_URL'] ?? '',
@@ -121,7 +139,7 @@ export async function startWhoosh({
     run,
     directory,
     rest: new Rest(file.gateway, file.tokens.admin),
-    gitea: new Gitea(file.gitea, file.tokens.gitea),
+    gitea: new Gitea(file.gitea, devToken ?? file.tokens.gitea),
     nats,
     database,
     cluster: file.cluster,
@@ -133,6 +151,15 @@ export async function startWhoosh({
     signal: (name, signal) => void process.kill(identityOf(name).pid, signal),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
+}
+
+/** For the time between the start of Gitea and that of the services, which read their token from a file. Returns a token of `dev`. */
+async function speedUpGitea(directory: string): Promise<string> {
+  const data = findGiteaData(join(directory, 'gitea'));
+  if (data === undefined) throw new Error(`${directory} has no data of Gitea`);
+  await useQuickHooks(data.directory);
+  await writeFile(join(directory, 'secrets', 'gitea_token'), quickToken(data, 'operator', ['all']));
+  return quickToken(data, 'dev', ['all']);
 }
 
 /** Deletes the folder of a stopped run, and the data that its servers keep elsewhere. */

@@ -2,7 +2,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { briefs, tasks } from '@whoosh/contracts';
-import { GiteaRefusal, until } from '@whoosh/testkit';
+import { bundledProgram, GiteaRefusal, until } from '@whoosh/testkit';
 import { type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import { UserRepository } from '../main-workflow/user-repository.ts';
 import { type Script, type Turn } from './script.ts';
@@ -13,7 +13,7 @@ const WAIT_MS = Number(process.env['PROJECT_WAIT_MS'] ?? 400_000);
 export const SCRIPTED_AGENT = {
   DEV_AGENTS: '0',
   DEV_PULSES: '1',
-  WHOOSH_AGENT_COMMAND: `'${process.execPath}' '${join(import.meta.dirname, 'scripted-agent.ts')}' {prompt_file}`,
+  WHOOSH_AGENT_COMMAND: `'${process.execPath}' '${await bundledProgram(join(import.meta.dirname, 'scripted-agent.ts'))}' {prompt_file}`,
 };
 
 export interface Pull {

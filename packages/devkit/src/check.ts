@@ -3,14 +3,16 @@
  * types, lint, format and layers. Every other argument is a project of vitest. Each step runs even when one before it has failed.
  * With a single project, `TESTS` selects files.
  */
-import { type CheckStep, checkSteps, type StepResult } from './checks/check-steps.ts';
+import { checkSteps, type StepResult } from './checks/check-steps.ts';
 import { provideGitLfs } from './checks/git-lfs.ts';
 import { runStep } from './checks/run-step.ts';
 import { reportResults, runTests, selectedFiles } from './checks/run-tests.ts';
 import { natsServerBinary } from '@whoosh/launcher';
 
 const INTERRUPTED = 130;
-const WITHOUT_SERVERS = new Set(['checks', 'unit', 'tidy']);
+/** The type checker and the linter are Go programs. With more memory, they need less processor time. */
+const FEWER_COLLECTIONS = { GOGC: '400' };
+const WITHOUT_SERVERS = new Set(['unit', 'tidy']);
 
 const stop = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => stop.abort());
@@ -18,22 +20,26 @@ const { signal } = stop;
 
 const names = process.argv.slice(2);
 const files = names.length === 1 ? selectedFiles() : [];
-const results: StepResult[] = [];
-for (const name of names) {
-  if (!WITHOUT_SERVERS.has(name)) process.env['NATS_SERVER_BIN'] = await natsServerBinary();
-  if (name === 'integration' || name === 'e2e') await provideGitLfs(console.log);
-  if (name === 'checks') results.push(...(await runChecks()));
-  else if (!signal.aborted) results.push(await runTests(name, { signal, files }));
-  if (signal.aborted) process.exit(INTERRUPTED);
-}
-process.exit(reportResults(results));
+const projects = names.filter((name) => name !== 'checks');
+const results = await Promise.all([names.includes('checks') ? runChecks() : [], runProjects()]);
+process.exit(signal.aborted ? INTERRUPTED : reportResults(results.flat()));
 
+async function runProjects(): Promise<StepResult[]> {
+  const done: StepResult[] = [];
+  for (const name of projects) {
+    if (signal.aborted) break;
+    if (!WITHOUT_SERVERS.has(name)) process.env['NATS_SERVER_BIN'] = await natsServerBinary();
+    if (name === 'integration' || name === 'e2e') await provideGitLfs(console.log);
+    done.push(await runTests(name, { signal, files }));
+  }
+  return done;
+}
+
+/** They run beside the tests and take the time that these leave, so that no test waits for a processor. */
 async function runChecks(): Promise<StepResult[]> {
-  const inTurn = async (steps: readonly CheckStep[]) => {
-    const done: StepResult[] = [];
-    for (const step of steps) if (!signal.aborted) done.push(await runStep(step, { signal }));
-    return done;
-  };
-  const groups = Map.groupBy(checkSteps, ({ isConcurrent }) => isConcurrent);
-  return (await Promise.all(groups.values().map(inTurn))).flat();
+  const done: StepResult[] = [];
+  for (const step of checkSteps)
+    if (!signal.aborted)
+      done.push(await runStep(step, { signal, env: FEWER_COLLECTIONS, isBackground: projects.length > 0 }));
+  return done;
 }

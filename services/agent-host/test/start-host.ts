@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url';
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { readProfiles } from '@whoosh/agent-profiles/read';
 import { killProcessesWith } from '@whoosh/lifecycle';
-import { compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
+import { bundledProgram, compiledProgram, INHERITED_VARIABLES } from '@whoosh/testkit';
 import { type Step } from './step.ts';
 import { type TestGateway } from './test-gateway.ts';
 
-const SCRIPTED_AGENT = fileURLToPath(new URL('./scripted-agent.ts', import.meta.url));
+const SCRIPTED_AGENT = await bundledProgram(fileURLToPath(new URL('./scripted-agent.ts', import.meta.url)));
 const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
 
 export interface HostOptions {

@@ -1,11 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { crashPoints } from '@whoosh/testkit';
 import { test } from 'vitest';
 import { type AgentsUnderTest, testKills } from './crash.ts';
 import { type OrchestratorProcess } from './orchestrator-process.ts';
 
-/** Each seed kills at other points: `CRASH_SEEDS=11,12,13` runs more. */
-const SEEDS = (process.env['CRASH_SEEDS'] ?? '12').split(',').map(Number);
+/** Each seed kills at other points: `CRASH_SEEDS=14,15` runs others. */
+const SEEDS = process.env['CRASH_SEEDS']?.split(',').map(Number) ?? crashPoints([11, 12, 13], 1);
 
 test.each(SEEDS)(
   'killed at the points of seed %i: no orphan, no duplicate, none missing',

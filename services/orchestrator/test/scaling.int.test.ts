@@ -4,14 +4,17 @@ import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { type CallError, deployments, type Principal, scaling } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { compiledProgram, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startOrchestratorProcess } from './orchestrator-process.ts';
 import { startTestGateway } from './test-gateway.ts';
 import { startTestEnvironment } from './test-environment.ts';
 
-const AGENT_HOST = new URL('../../agent-host/src/main.ts', import.meta.url).href;
+const AGENT_HOST = pathToFileURL(
+  compiledProgram(join(import.meta.dirname, '../../agent-host/src/main.ts')),
+).href;
 const WORKS = `await import(${JSON.stringify(AGENT_HOST)});`;
 const BROKEN = `console.error('this program is broken'); process.exit(3);`;
 const TIMEOUT_MS = 240_000;

@@ -30,7 +30,9 @@ async function all(program: string, ...more: readonly string[]): Promise<boolean
 }
 
 const results = await Promise.all([
-  all('packages/raft-ts/sim/run.ts', 'drawn'),
+  all('packages/raft-ts/sim/run.ts', 'drawn').then(
+    (hasPassed) => hasPassed && all('packages/raft-ts/sim/run.ts', 'plain'),
+  ),
   all('services/pulse/sim/run.ts'),
 ]);
 process.exit(results.every(Boolean) ? 0 : 1);

@@ -1,16 +1,20 @@
 /** What `make check` and `make test` run. Every step runs even when another one has failed. */
+import { type FileReport } from './test-report.ts';
 
 export interface CheckStep {
   readonly name: string;
   readonly command: readonly [file: string, ...args: string[]];
   /** The output must match this. It proves that the check looked at files: a check of nothing does not pass. */
   readonly proof?: RegExp;
-  /** It uses one core only, so it runs beside the other steps. */
-  readonly isConcurrent?: true;
 }
 
-/** tsc stores its result in this file, so that the next check only looks at changed files. */
+/**
+ * tsc stores its result in a file, so that the next check only looks at changed files. Each further checker would compute the types of
+ * the contracts and tables again, which doubles the processor time.
+ */
 const incremental = (name: string) => [
+  '--checkers',
+  '1',
   '--incremental',
   '--tsBuildInfoFile',
   `.whoosh/cache/${name}.tsbuildinfo`,
@@ -23,11 +27,7 @@ export const checkSteps: readonly CheckStep[] = [
     command: ['tsc', '-p', 'services/gateway/page', ...incremental('page-types')],
   },
   { name: 'lint', command: ['oxlint', '--type-aware', '.'], proof: /on [1-9]\d* files/ },
-  {
-    name: 'format',
-    command: ['prettier', '--check', '.', '--cache', '--cache-location', '.whoosh/cache/prettier.json'],
-    isConcurrent: true,
-  },
+  { name: 'format', command: ['oxfmt', '--check', '.'], proof: /on [1-9]\d* files/ },
   { name: 'layers', command: ['turbo', 'boundaries'], proof: /Checked [1-9]\d* files/ },
 ];
 
@@ -39,6 +39,7 @@ export interface StepResult {
   readonly note: string;
   /** Test files that failed, and passed when they were repeated. */
   readonly flaky?: readonly string[];
+  readonly files?: readonly FileReport[];
 }
 
 /** The closing summary: one line per step, and the verdict as the last. */

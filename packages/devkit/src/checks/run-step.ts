@@ -1,3 +1,4 @@
+import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { OwnedProcess, repositoryRoot } from '@whoosh/launcher';
 import { type CheckStep, type StepResult } from './check-steps.ts';
@@ -10,12 +11,14 @@ export interface StepOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Stops the step. */
   readonly signal?: AbortSignal;
+  /** Gives the program a lower priority. */
+  readonly isBackground?: boolean;
 }
 
 /** Runs an installed program and prints its output. When it prints nothing for 10 s, a line shows how long it has run. */
 export async function runStep(
   { name, command, proof }: CheckStep,
-  { env, signal: stopping }: StepOptions = {},
+  { env, signal: stopping, isBackground = false }: StepOptions = {},
 ): Promise<StepResult> {
   console.log(`\n── ${name}: ${command.slice(0, 4).join(' ')}`);
   const startedMs = performance.now();
@@ -34,6 +37,7 @@ export async function runStep(
       output = (output + chunk.toString()).slice(-OUTPUT_KEPT_BYTES);
     },
   });
+  if (isBackground && !program.isOver) setPriority(program.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   const stop = (): void => void program.stop();
   stopping?.addEventListener('abort', stop);
   const { code, signal } = await program.exited;

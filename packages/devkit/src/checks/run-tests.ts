@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type StepResult, summaryOf, totalOf } from './check-steps.ts';
 import { runStep, type StepOptions } from './run-step.ts';
+import { describeTimes } from './slowest-files.ts';
 import { filesToRepeat, judgeReport, mergeReports, type TestReport } from './test-report.ts';
 
 const REPORTER = join(import.meta.dirname, 'vitest-reporter.ts');
@@ -34,12 +35,15 @@ export async function runTests(project: string, options: TestOptions = {}): Prom
     passed: step.passed && passed,
     note: passed && !step.passed ? `${note}, but vitest ${step.note}` : note,
     flaky,
+    files: report?.files ?? [],
   };
 }
 
-/** Prints the summary, and returns the exit code. */
+/** Prints the ten slowest files, or as many as `SLOWEST` says, and the summary. It returns the exit code. */
 export function reportResults(results: readonly StepResult[]): number {
-  console.log(summaryOf(results));
+  const files = results.flatMap((result) => result.files ?? []);
+  const count = process.env['SLOWEST'] ? Number(process.env['SLOWEST']) : undefined;
+  console.log([...describeTimes(files, count), summaryOf(results)].join('\n'));
   const total = totalOf(results);
   if (total !== undefined) console.log(total);
   return results.every(({ passed }) => passed) ? 0 : 1;

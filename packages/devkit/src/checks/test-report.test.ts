@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { filesToRepeat, judgeReport, mergeReports } from './test-report.ts';
 
-const green = { path: 'a', passed: 3, failed: 0, skipped: 0, hasFailed: false };
-const red = { path: 'b', passed: 0, failed: 1, skipped: 0, hasFailed: true };
+const times = { seconds: 1, timeUse: {} };
+const green = { ...times, path: 'a', passed: 3, failed: 0, skipped: 0, hasFailed: false };
+const red = { ...times, path: 'b', passed: 0, failed: 1, skipped: 0, hasFailed: true };
 const report = (...files: (typeof green)[]) => ({ files, otherErrors: 0 });
 
 test('fails when no test ran or no result was written', () => {

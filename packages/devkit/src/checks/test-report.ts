@@ -8,6 +8,10 @@ export interface FileReport {
   readonly skipped: number;
   /** Also true when only an import or a hook has failed, or when the file has left an unhandled error. */
   readonly hasFailed: boolean;
+  /** With its imports and hooks. */
+  readonly seconds: number;
+  /** The part of them in each fixture of testkit, and in `waiting`. */
+  readonly timeUse: Readonly<Record<string, { readonly seconds: number; readonly count: number }>>;
 }
 
 export interface TestReport {

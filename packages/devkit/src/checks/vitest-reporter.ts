@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { type Reporter, type SerializedError, type TestModule } from 'vitest/node';
-import { type TestReport } from './test-report.ts';
+import { type FileReport, type TestReport } from './test-report.ts';
 
 // oxlint-disable-next-line import/no-default-export -- Vitest loads a reporter only as a default export.
 export default class ReportWriter implements Reporter {
@@ -13,12 +13,15 @@ export default class ReportWriter implements Reporter {
         const count = (state: 'passed' | 'failed' | 'skipped'): number =>
           [...module.children.allTests(state)].length;
         const hasEnded = module.state() === 'passed' || module.state() === 'skipped';
+        const { duration, collectDuration } = module.diagnostic();
         return {
           path: relative(process.cwd(), module.moduleId),
           passed: count('passed'),
           failed: count('failed'),
           skipped: count('skipped'),
           hasFailed: !hasEnded || origins.includes(module.moduleId),
+          seconds: (duration + collectDuration) / 1_000,
+          timeUse: (module.meta() as Partial<FileReport>).timeUse ?? {},
         };
       }),
       otherErrors: origins.filter((origin) => !modules.some(({ moduleId }) => moduleId === origin)).length,

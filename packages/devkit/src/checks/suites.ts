@@ -1,0 +1,52 @@
+/**
+ * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `slow` has all others, so a
+ * new file runs in `make test-slow` until it is named here. `crashes` repeats the crash matrices with all their points, for `make chaos`.
+ */
+
+const integration = (folder: string, names: string) => `${folder}/test/${names}.int.test.ts`;
+
+export const MAIN_TESTS: readonly string[] = [
+  integration('packages/{bus,entities,nats-connect,setup}', '*'),
+  integration('packages/backbeat-sdk', '{beats,claims}'),
+  integration('packages/db', '{database,schema,work-watch}'),
+  integration('packages/forge', 'people'),
+  integration('packages/outbox', '{idempotent,inbox-messages,inbox-recovery,outbox-*}'),
+  integration('services/agent-host', '{acp-agent,agent-host,executor}'),
+  integration('services/agent-sim', '{fleet,process}'),
+  integration('services/{composer,council}', '*'),
+  integration(
+    'services/gateway',
+    '{agent-scope,attacks,events,git,limited-callers,model,rest,runs,sign-in,webhook}',
+  ),
+  integration(
+    'services/monitor',
+    '{intake,merge-queue,plan-review,pull-requests,ready,runs,secrets,trials,work}',
+  ),
+  integration('services/orchestrator', '{nats-auth,owners,registry,runs,slots,store,usage}'),
+  integration('services/pulse', '{cluster,raft-port}'),
+  integration('services/reverb', '{checkpoints,projection,windows}'),
+  'test/e2e/{main-workflow,project}.e2e.test.ts',
+];
+
+export const CRASH_TESTS: readonly string[] = [
+  integration('packages/db', '{connection-pool,transaction-pooler}'),
+  integration('packages/outbox', '{inbox,inbox-crash}'),
+  integration('services/gateway', '{process,receivers-process}'),
+  integration('services/monitor', 'merge-queue-crash'),
+  integration('services/orchestrator', '{crash,scaling}'),
+  integration('services/pulse', '{brokers,five,lost-log,refused,single,tempo}'),
+  integration('services/reverb', 'process'),
+  'test/e2e/{project-kills,without-beat}.e2e.test.ts',
+];
+
+/** The files of a project of vitest. Without a suite, it has all of them. */
+export function filesOfSuite(
+  suite: string | undefined,
+  ending: string,
+  all: readonly string[],
+): { readonly include: string[]; readonly exclude: string[] } {
+  const own = (patterns: readonly string[]) => patterns.filter((pattern) => pattern.endsWith(ending));
+  if (suite === 'quick') return { include: own(MAIN_TESTS), exclude: [] };
+  if (suite === 'crashes') return { include: own(CRASH_TESTS), exclude: [] };
+  return { include: [...all], exclude: suite === 'slow' ? own(MAIN_TESTS) : [] };
+}
