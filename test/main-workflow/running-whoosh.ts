@@ -113,7 +113,7 @@ export async function startWhoosh({
   let devToken: string | undefined;
   const reachGitea = async (url: string) => {
     if (hasQuickGitea && settings.hasSample && existing === undefined)
-      devToken = await speedUpGitea(directory);
+      devToken = await speedUpGitea(directory, url);
     if (hasGiteaProxy) proxy = proxies.use(await startGiteaProxy(url));
     return proxy?.url ?? url;
   };
@@ -154,12 +154,13 @@ export async function startWhoosh({
 }
 
 /** For the time between the start of Gitea and that of the services, which read their token from a file. Returns a token of `dev`. */
-async function speedUpGitea(directory: string): Promise<string> {
+async function speedUpGitea(directory: string, url: string): Promise<string> {
   const data = findGiteaData(join(directory, 'gitea'));
   if (data === undefined) throw new Error(`${directory} has no data of Gitea`);
   await useQuickHooks(data.directory);
-  await writeFile(join(directory, 'secrets', 'gitea_token'), quickToken(data, 'operator', ['all']));
-  return quickToken(data, 'dev', ['all']);
+  const tokenOf = (login: string) => quickToken({ ...data, url }, login, ['all']);
+  await writeFile(join(directory, 'secrets', 'gitea_token'), await tokenOf('operator'));
+  return tokenOf('dev');
 }
 
 /** Deletes the folder of a stopped run, and the data that its servers keep elsewhere. */
