@@ -212,7 +212,7 @@ export interface PullRequests {
    * is not repeated. The user's earlier verdict stops counting for a branch protection, also an approval.
    */
   requestReview(number: number, login: string): Promise<boolean>;
-  /** Only a verdict ends a request for a review, and a comment does not. Without such a request, nothing changes. */
+  /** A review without a verdict that has comments on lines leaves its request open. Without such a request, nothing changes. */
   removeReviewRequest(number: number, login: string): Promise<void>;
   listFiles(number: number): Promise<ChangedFile[]>;
   /** Without the commits of its base. Also works after the merge, and after its branch was deleted. */

@@ -95,7 +95,7 @@ export function testPeople(isGitea: boolean): void {
     expect(await dev.comments(REPO, 1)).toMatchObject([{ id: comment.id, body: 'Second' }]);
   });
 
-  test('a push makes a review stale, a title makes a draft, and each review ends its request', async () => {
+  test('a push makes a review stale, a title makes a draft, and a review ends its request unless it only comments on lines', async () => {
     await using shop = await openShop(isGitea);
     const { dev, bot } = shop;
     await bot.branches.create('topic', 'main', commitOf('a'));
@@ -112,8 +112,10 @@ export function testPeople(isGitea: boolean): void {
       expect(await dev.reactions(REPO, { comment })).toEqual(['eyes']);
     }
     await bot.pulls.requestReview(number, 'dev');
-    await dev.review(REPO, number, { event: 'COMMENT', body: 'Read.' });
-    await bot.pulls.requestReview(number, 'dev');
+    for (const comments of [[], [{ path: 'a', new_position: 1, body: 'And why?' }]]) {
+      await dev.review(REPO, number, { event: 'COMMENT', body: 'Read.', comments });
+      await bot.pulls.requestReview(number, 'dev');
+    }
     expect(await dev.askedReviewers(REPO, number)).toEqual(['dev', 'dev', 'dev']);
 
     const sha = await dev.commit(REPO, { branch: 'topic', files: { a: 'changed\n' } });

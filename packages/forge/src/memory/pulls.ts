@@ -85,7 +85,7 @@ function addReview(context: Context, stored: StoredPull, wanted: NewReview): voi
       earlier.isDismissed ||=
         verdict === 'approved' && earlier.author?.id === author.id && earlier.verdict !== 'commented';
   }
-  requests.delete(author.login);
+  if (verdict !== 'commented' || lines.length === 0) requests.delete(author.login);
   const times = { createdAt: context.now(), updatedAt: context.now() };
   const comments = lines.map((line) => ({ ...line, ...times, id: context.nextId(), author }));
   const { entry, at: submittedAt } = record(context, stored);
