@@ -11,7 +11,7 @@ export { withFileLock } from './files/file-lock.ts';
 export { freePort } from './servers/free-port.ts';
 export { giteaBinary, GiteaMissing } from './servers/gitea/gitea-binary.ts';
 export { type GiteaSettings } from './servers/gitea/app-ini.ts';
-export { findGiteaData, removeGiteaData } from './servers/gitea/gitea-data.ts';
+export { findGiteaData, giveToServer, removeGiteaData } from './servers/gitea/gitea-data.ts';
 export { startGitea, type GiteaOptions, type GiteaServer } from './servers/gitea/gitea-server.ts';
 export { natsServerBinary, findNatsServer, NatsServerMissing } from './servers/nats/nats-server-binary.ts';
 export type { NatsServerBinaryOptions } from './servers/nats/nats-server-binary.ts';

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { glob, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { findGiteaData, giveToServer } from '@whoosh/devkit';
 
 export const FIXTURES = join(import.meta.dirname, 'fixtures');
 
@@ -14,6 +15,9 @@ export async function unpackFixture(name: string, directory: string): Promise<vo
     '-C',
     directory,
   ]);
+  // In the folder of a user, these files belong to the server.
+  const gitea = findGiteaData(join(directory, 'gitea'));
+  if (gitea !== undefined) await giveToServer(gitea.directory);
 }
 
 /** The hash of each file of the old sample in this folder. */
