@@ -54,13 +54,13 @@ test-on-gitea: export TESTS ?= services/monitor
 test-on-gitea: ## The monitor's tests with a real Gitea in place of the in-memory forge (TESTS=merge-queue for some)
 	$(DEVKIT)/check.ts integration
 
-test-agents: ## All real coding agents with the test provider, without a key (AGENTS=pi,qwen for some)
+test-agents: ## All real coding agents with the test provider, without a key; installs 3 GB (AGENTS=pi,qwen for some)
 	$(DEVKIT)/check.ts agents
 
-test-swarm: ## The main workflow and updates on a real Docker Swarm, with agents as containers (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
+test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
 	$(NODE) test/swarm/run.ts
 
-test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (CHROMIUM_BIN=)
+test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (needs Debian's chromium, or CHROMIUM_BIN=)
 	$(NODE) test/page/run.ts
 
 test-install: ## Install the tarball and the git address with npm as a user, and open a pull request with each
@@ -72,7 +72,7 @@ test-machines: ## Deploy to three Docker Engines, and lose the primary of Postgr
 test-upgrade: ## Update a stack from an older version to the last commit while it works (FROM=commit)
 	$(NODE) test/upgrade/run.ts
 
-test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, dashboards and the trace of a task (needs prometheus and Go)
+test-observability: ## A real Prometheus and OpenTelemetry Collector: alerts, dashboards and the trace of a task (needs prometheus and Go 1.26)
 	$(NODE) test/observability/run.ts
 
 test-k8s: ## Apply deploy/k8s to a real Kubernetes API server, and run its containers as processes (needs Linux and micromamba)
@@ -157,7 +157,7 @@ bench: ## Measure beside baselines, write docs/BENCHMARKS.md (ROW=M1 for one, or
 test-bench: ## Run every benchmark with tiny sizes, and judge no time (ROW=M1 for one)
 	$(WITH) env BENCH_SHORT=true node test/bench/bench.ts
 
-chaos: ## Faults by seed: simulation, fuzz, nemesis, crashes, main-workflow, suite, webhooks, mutants (PART=suite SEED=7 for one)
+chaos: ## Faults by seed: simulation, fuzz, nemesis, crashes, main-workflow, suite, webhooks, mutants (PART=suite SEED=7 for one; suite needs root, iproute2, nftables and libfaketime)
 	$(NODE) test/chaos/chaos.ts
 
 soak: ## Constant work beside simulated agents: memory, handles, connections and disks must stay flat (MINUTES=60 AGENTS=10000)
