@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type GiteaServer, type GiteaSettings, startGitea } from '@whoosh/devkit';
 import { inject } from 'vitest';
+import { flushQueues } from './flush-queues.ts';
 import { GiteaPerson } from './person.ts';
 import { useQuickHooks } from './quick-hooks.ts';
 import { revokeQuickTokens } from './quick-token.ts';
@@ -22,13 +23,17 @@ export interface SharedServer {
   template?: string;
 }
 
-let idle: SharedServer | undefined;
+let idle: { readonly kept: SharedServer; readonly isFlushed: Promise<boolean> } | undefined;
 
 /** Returns a server that has only its administrator. The orphan reaper of the launcher stops it when the worker ends. */
 export async function takeServer(): Promise<SharedServer> {
-  const kept = idle;
+  const { kept, isFlushed } = idle ?? {};
   idle = undefined;
-  if (kept === undefined) return startServer();
+  // When a repository is deleted while Gitea handles a push to it, the queue of pushes can hang for good.
+  if (kept === undefined || !(await isFlushed)) {
+    await kept?.server[Symbol.asyncDispose]();
+    return startServer();
+  }
   try {
     await deleteEverything(kept);
     return kept;
@@ -39,7 +44,7 @@ export async function takeServer(): Promise<SharedServer> {
 }
 
 export async function returnServer(shared: SharedServer): Promise<void> {
-  if (idle === undefined) idle = shared;
+  if (idle === undefined) idle = { kept: shared, isFlushed: flushQueues(shared.server) };
   else await shared.server[Symbol.asyncDispose]();
 }
 
