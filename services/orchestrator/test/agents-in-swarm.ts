@@ -1,5 +1,6 @@
 import { installationId } from '@whoosh/db';
 import { startTcpProxy } from '@whoosh/testkit';
+import { AgentSecrets } from '../src/runtime/swarm/agent-secrets.ts';
 import { type AgentsUnderTest } from './crash.ts';
 import { type TestEnvironment } from './test-environment.ts';
 import { AGENT_IMAGE, startTestSwarm, type TestSwarm } from './test-swarm.ts';
@@ -22,6 +23,7 @@ export async function openAgentsInSwarm(
       resources.use(await startTcpProxy(Number(new URL(url).port), host)),
     ),
   );
+  const secrets = new AgentSecrets(swarm.docker, { 'whoosh.installation': installation });
   const owned = resources.move();
   return {
     swarm,
@@ -38,7 +40,11 @@ export async function openAgentsInSwarm(
     running: async () =>
       (await swarm.containers()).filter((one) => one.isRunning).map(({ attempt }) => attempt),
     countMade: async () => (await swarm.objects()).length,
-    leftovers: () => swarm.objects(),
+    async leftovers() {
+      // After a kill between the removal of a service and of its secrets, these stay for a minute.
+      await secrets.clean(new Set(), Date.now() + 61_000);
+      return await swarm.objects();
+    },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
 }
