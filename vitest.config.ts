@@ -10,12 +10,22 @@ function suiteFiles(ending: string, all: readonly string[]) {
   return { include: files.include, exclude: [...exclude, ...files.exclude] };
 }
 
+/**
+ * Node runs the sources itself, as it does in production. Vite would translate them for each run, and every call of an imported function
+ * would pass a getter. A larger space for new objects saves most garbage collections.
+ */
+const native = {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
+};
+
 export default defineConfig({
   test: {
     projects: [
       {
         test: {
           name: 'unit',
+          ...native,
           include: [
             '{packages,services}/*/src/**/*.test.ts',
             'services/gateway/page/src/**/*.test.ts',
@@ -33,6 +43,7 @@ export default defineConfig({
       {
         test: {
           name: 'tidy',
+          ...native,
           include: ['test/tidy/**/*.test.ts', 'test/releases/surface/*.test.ts'],
           exclude: [...exclude, '**/*.int.test.ts'],
           testTimeout: 120_000,
@@ -42,6 +53,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          ...native,
           tags: [{ name: 'gitea', description: 'Needs the real Gitea instead of the in-memory forge' }],
           ...suiteFiles('.int.test.ts', [
             '{packages,services}/*/test/**/*.int.test.ts',
@@ -59,6 +71,7 @@ export default defineConfig({
       {
         test: {
           name: 'agents',
+          ...native,
           include: ['{packages,services}/*/test/**/*.agent.test.ts'],
           exclude,
           setupFiles,
@@ -69,6 +82,7 @@ export default defineConfig({
       {
         test: {
           name: 'swarm',
+          ...native,
           include: ['services/*/test/**/*.swarm.test.ts', 'test/swarm/**/*.swarm.test.ts'],
           exclude: [
             ...exclude,
@@ -84,17 +98,18 @@ export default defineConfig({
       {
         test: {
           name: 'page',
+          ...native,
           include: ['services/gateway/test/**/*.browser.test.ts', 'test/page/**/*.browser.test.ts'],
           exclude,
           testTimeout: 240_000,
           hookTimeout: 240_000,
-          // Each file has a browser, which needs a core of its own.
-          maxWorkers: 1,
+          maxWorkers: 2,
         },
       },
       {
         test: {
           name: 'install',
+          ...native,
           include: ['test/install/*.install.test.ts'],
           globalSetup: ['packages/testkit/src/global-setup.ts'],
           testTimeout: 600_000,
@@ -104,6 +119,7 @@ export default defineConfig({
       {
         test: {
           name: 'observability',
+          ...native,
           include: ['test/observability/**/*.prometheus.test.ts'],
           exclude,
           testTimeout: 60_000,
@@ -113,6 +129,7 @@ export default defineConfig({
       {
         test: {
           name: 'k8s',
+          ...native,
           include: ['test/k8s/**/*.k8s.test.ts'],
           exclude,
           testTimeout: 180_000,
@@ -122,6 +139,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
+          ...native,
           ...suiteFiles('.e2e.test.ts', ['test/{e2e,releases}/**/*.e2e.test.ts']),
           setupFiles,
           testTimeout: 240_000,

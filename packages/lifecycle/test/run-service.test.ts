@@ -29,6 +29,7 @@ async function start(env: Record<string, string>, argv: string[], sign: string):
   child = spawn(process.execPath, [SAMPLE, ...argv], {
     env: {
       PATH: process.env['PATH'],
+      NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
       WHOOSH_OPENTELEMETRY_ENABLED: 'false',
       WHOOSH_ADMIN_PORT: '0',
       WHOOSH_ADMIN_PORTS_FILE: join(directory, 'admin.json'),

@@ -10,7 +10,7 @@ const COMMON = { SAMPLE_SECRET: 'x', WHOOSH_OPENTELEMETRY_ENABLED: 'false', WHOO
 async function start(...variables: Record<string, string>[]) {
   const args = variables.map((own) => JSON.stringify({ ...COMMON, ...own }));
   const child = spawn(process.execPath, [join(import.meta.dirname, 'sample-services.ts'), ...args], {
-    env: { BACKBEAT_TIMES: '99' },
+    env: { BACKBEAT_TIMES: '99', NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] },
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   let stderr = '';
