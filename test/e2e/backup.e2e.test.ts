@@ -44,6 +44,8 @@ afterAll(async () => {
   await removeRun(directory);
 });
 
+const start = () => startWhoosh({ inOneProcess: true, env: QUIET, directory });
+
 /** As `make backup` and `make restore`. */
 async function run(command: 'backup' | 'restore', env: Readonly<Record<string, string>>): Promise<string> {
   const options = { env: { ...process.env, DEV_DIRECTORY: directory, ...env } };
@@ -84,7 +86,7 @@ interface Before {
 
 /** Saves the data while a council and two teams work. Then they finish, and one more task begins. */
 async function workAndSave(): Promise<Before> {
-  await using whoosh = await startWhoosh({ env: QUIET, directory });
+  await using whoosh = await start();
   return await withWarnings(directory, async () => {
     const { heard } = collectReports(whoosh);
     await addRepository(whoosh);
@@ -143,11 +145,11 @@ test('after a restore, the work continues, and Gitea has nothing twice', async (
   expect(await run('restore', { FROM: backup })).toContain('is restored');
   await expect(run('restore', { FROM: backup })).rejects.toThrow('FORCE=true');
   await rm(giteaData, { recursive: true });
-  await expect(startWhoosh({ env: QUIET, directory })).rejects.toThrow('make reset');
+  await expect(start()).rejects.toThrow('make reset');
   await rm(giteaData, { recursive: true });
   await rename(survivor, giteaData);
 
-  await using whoosh = await startWhoosh({ env: QUIET, directory });
+  await using whoosh = await start();
   await withWarnings(directory, async () => {
     const { heard } = collectReports(whoosh);
     await councilBecomes(whoosh, before.brief, 'completed', 180_000);

@@ -27,6 +27,7 @@ beforeAll(async () => {
     env: {
       BACKBEAT_TEMPO_BPM: '60',
       DEV_AGENTS: '0',
+      DEV_PULSES: '1',
       // No agent that WHOOSH could start is suitable, so the seats stay open.
       WHOOSH_AGENTS: JSON.stringify({ agents: [cook] }),
       WHOOSH_COMPOSER_DEFAULT_STRATEGY: 'balanced_standard',

@@ -2,7 +2,7 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { backbeat } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
@@ -22,6 +22,7 @@ import {
   teamBecomes,
   teamsOf,
 } from '../main-workflow/main-workflow.ts';
+import { runCommand } from '../main-workflow/run-command.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
 import { storedEvents } from '../main-workflow/snapshot.ts';
 import { withWarnings } from '../main-workflow/event-history.ts';
@@ -284,6 +285,17 @@ describe('who may do what', () => {
       .send(method, path, method === 'POST' ? { full_name: 'acme/storefront' } : undefined);
     expect(answer.status).toBe(status);
   });
+});
+
+test('`whoosh doctor` names a service that does not answer, and what to do', async () => {
+  whoosh.signal('composer', 'SIGSTOP');
+  onTestFinished(() => whoosh.signal('composer', 'SIGCONT'));
+  // The gateway keeps the last answers of the services for two seconds.
+  const found = await until(async () => {
+    const { code, out } = await runCommand(whoosh, ['doctor']);
+    return code === 1 && out.includes('no answer') && out;
+  });
+  expect(found).toMatch(/^PROBLEM +services +no answer from composer\n +→ /m);
 });
 
 test('NATS has refused no request of a service or an agent', async () => {

@@ -1,11 +1,8 @@
 /** The merge queue in a whole WHOOSH: real checks, real runs without a model, and a script as the agent. */
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { type mergeQueue, type repositories } from '@whoosh/contracts';
-import { repositoryRoot } from '@whoosh/devkit';
-import { compiledProgram, INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
+import { runCommand } from '../main-workflow/run-command.ts';
 import { startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
 
@@ -55,21 +52,8 @@ test('three approved pull requests, two of which fail together, are all merged a
   const [, broken] = await untilEnded('merged removed merged');
   expect(broken?.reason).toContain('`sh check.sh` failed together with the base');
   const { pull_request: number, commit: failed } = broken!;
-  const { gateway, tokens } = whoosh.run.file();
-  const env = {
-    ...INHERITED_VARIABLES,
-    HOME: whoosh.directory,
-    WHOOSH_URL: gateway,
-    WHOOSH_TOKEN: tokens.admin,
-  };
-  const command = [
-    compiledProgram(join(repositoryRoot, 'packages/cli/src/main.ts')),
-    'repos',
-    'queue',
-    repository.fullName,
-  ];
-  const { stdout } = await promisify(execFile)(process.execPath, command, { cwd: whoosh.directory, env });
-  expect(stdout).toMatch(new RegExp(`main +- +#${number} +removed +dev +.sh check`));
+  const { out } = await runCommand(whoosh, ['repos', 'queue', repository.fullName]);
+  expect(out).toMatch(new RegExp(`main +- +#${number} +removed +dev +.sh check`));
   await until(async () => {
     const { draft, head } = await repository.api<Pull>('GET', `/pulls/${number}`);
     return !draft && head.sha !== failed;

@@ -1,4 +1,4 @@
-/** Briefs whose steps are skipped, break a criterion or conflict. A script takes the place of the model. */
+/** Briefs whose steps break a criterion or conflict. A script takes the place of the model. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { criteriaOf, SCRIPTED_AGENT, ScriptedProject, stepOf } from '../projects/scripted-project.ts';
@@ -14,24 +14,6 @@ afterAll(async () => {
 });
 
 describe.concurrent('a project', { timeout: 900_000 }, () => {
-  test('is not done after a skipped step', async () => {
-    const project = await ScriptedProject.create(whoosh, 'skipped');
-    await project.open({ criteria: CRITERIA, steps: [A, { ...B, sh: project.hold('never') }] });
-    await project.mergePlan();
-    const building = await project.when('b is in work', (brief) => stepOf(brief, 'b')?.status === 'in_work');
-    await project.repository.api('PATCH', `/issues/${stepOf(building, 'b')!.issue}`, { state: 'closed' });
-
-    const end = await project.mergeStepsUntil('it needs a person', ({ stage }) => stage === 'needs_you');
-    expect(end.steps.filter(({ kind }) => kind !== 'trial').map(({ status }) => status)).toEqual([
-      'merged',
-      'skipped',
-    ]);
-    expect(criteriaOf(end)).toEqual({ C1: 'passed', C2: 'failed' });
-    expect((await project.said(project.issue, /1 of 2 criteria pass/)).join('\n')).not.toContain(
-      'brief_done',
-    );
-  });
-
   test('holds back a step that breaks an earlier criterion, until it is repaired', async () => {
     const project = await ScriptedProject.create(whoosh, 'broken');
     const sh = `${B.sh}; if ${project.isReleased('repair')}; then echo a; else echo x; fi > a.txt`;

@@ -75,6 +75,7 @@ beforeAll(async () => {
     },
   });
   whoosh = await startWhoosh({
+    inOneProcess: true,
     env: {
       DEV_AGENTS: '0',
       DEV_PULSES: '1',

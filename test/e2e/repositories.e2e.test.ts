@@ -1,7 +1,14 @@
 /** Ordinary repositories in a whole WHOOSH, with real tools and a script as the agent. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { until } from '@whoosh/testkit';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { SCRIPT_AGENT, UserRepository } from '../main-workflow/user-repository.ts';
+
+const PNG =
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';
+const testOf = (name: string, input: number) =>
+  `import assert from 'node:assert';\nimport test from 'node:test';\nimport { abs } from './abs.mjs';\ntest('${name}', () => {\n  assert.equal(abs(${input}), ${Math.abs(input)});\n});\n`;
+const write = (path: string, text: string) => `cat > ${path} <<'END'\n${text}END\n`;
 
 let whoosh: RunningWhoosh;
 
@@ -87,4 +94,31 @@ test.concurrent('C with a private submodule, a tag and Git LFS, which all change
       'cat new.dat lib/size.h; git cat-file -p HEAD:new.dat | head -1; git log -1 --format=%an',
     ),
   ).toMatch(/^new\n#define SIZE 2\nversion https:\/\/git-lfs.*\noperator$/);
+});
+
+test.concurrent('a bug fix shows its proof and its screenshot', async () => {
+  const repository = await UserRepository.create(whoosh, 'proof', {
+    '.whoosh.yaml': 'checks: [node --test]\n',
+    'abs.mjs': 'export const abs = (n) => n;\n',
+    'red.test.mjs': testOf('drops the sign', -1),
+  });
+  await repository.watch();
+  const script = `${write('abs.mjs', 'export const abs = Math.abs;\n')}${write('two.test.mjs', testOf('negates two', -2))}echo ${PNG} | base64 -d > "$TMPDIR/screenshots/sign.png"`;
+  const { body, head } = await repository.pullOf(await repository.order(script, 'Fix the sign'));
+  expect(body).toMatch(
+    /\| Proof \|.*Fails before and passes now.*negates two.*Existing tests.*drops the sign/,
+  );
+  expect(body).toContain('| Tests removed or weakened | None found |');
+  expect(body).toMatch(/!\[sign\.png\]\(\/attachments\/[\da-f-]{36}\)/);
+  const readStatus = async () => {
+    const { statuses } = await repository.api<{ statuses: { context: string }[] | null }>(
+      'GET',
+      `/commits/${head.sha}/status`,
+    );
+    return statuses?.find(({ context }) => context === 'whoosh/proof');
+  };
+  expect(await until(readStatus, { everyMs: 500, timeoutMs: 60_000 })).toMatchObject({
+    status: 'success',
+    description: expect.stringContaining('negates two') as string,
+  });
 });

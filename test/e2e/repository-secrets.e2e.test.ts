@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { type environments, type repositories } from '@whoosh/contracts';
-import { until } from '@whoosh/testkit';
+import { compiledProgram, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { filesBelow } from '../main-workflow/agent-processes.ts';
 import { pullRequestReady, taskOf } from '../main-workflow/main-workflow.ts';
@@ -16,6 +16,7 @@ import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh
 
 const REPOSITORY = 'dev/private';
 const TOKEN = 'the-token-of-the-private-registry';
+const AGENT_HOST = compiledProgram(join(import.meta.dirname, '../../services/agent-host/src/main.ts'));
 const LONG_MS = 240_000;
 const folder = mkdtempSync(join(tmpdir(), 'whoosh-secrets-'));
 
@@ -68,7 +69,7 @@ if (existsSync(${JSON.stringify(join(folder, 'apart'))})) {
   process.env.WHOOSH_AGENT_CACHE_SHARED = 'false';
   process.env.WHOOSH_WORK_DIR += '/' + process.env.CHORUS_AGENT_ID;
 }
-await import(${JSON.stringify(join(import.meta.dirname, '../../services/agent-host/src/main.ts'))});
+await import(${JSON.stringify(AGENT_HOST)});
 `;
 
 let whoosh: RunningWhoosh;
@@ -79,6 +80,7 @@ beforeAll(async () => {
   await writeFile(join(folder, 'agent'), AGENT, { mode: 0o700 });
   await writeFile(join(folder, 'host.mjs'), HOST);
   whoosh = await startWhoosh({
+    inOneProcess: true,
     env: {
       DEV_AGENTS: '0',
       DEV_PULSES: '1',
@@ -222,7 +224,7 @@ test(
       until(() => trySetup().catch(() => undefined), { timeoutMs: LONG_MS, everyMs: 500 }),
     );
     await until(() => allowed('2') > 0, { timeoutMs: LONG_MS });
-    for (const service of ['monitor', 'orchestrator', 'gateway']) whoosh.kill(service);
+    whoosh.kill('services');
     resolve();
     expect(await trying).toMatchObject({
       status: 'passed',

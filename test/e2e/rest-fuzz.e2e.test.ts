@@ -51,6 +51,7 @@ async function existingObjects(): Promise<KnownValues> {
 beforeAll(async () => {
   // Without a runtime, valid requests start no agents on this machine.
   whoosh = await startWhoosh({
+    inOneProcess: true,
     env: { WHOOSH_AGENT_RUNTIME: 'none', BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '1', DEV_PULSES: '1' },
   });
   const { gateway, tokens } = whoosh.run.file();

@@ -1,12 +1,11 @@
 /** Reviews by agents and queued tasks, with two profiles that have one slot each. */
-import { execFile } from 'node:child_process';
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '@whoosh/testkit';
 import { deploymentsOf, pullRequestReady, taskOf, teamsOf } from '../main-workflow/main-workflow.ts';
+import { runCommand } from '../main-workflow/run-command.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { UserRepository } from '../main-workflow/user-repository.ts';
 
@@ -86,15 +85,8 @@ test('tasks are queued behind a busy profile, which the repository names for bot
   await says(last, '**Queued**, position 2');
   expect(await said(last)).not.toContain('works');
   expect((await taskOf(whoosh, last, fullName))?.queued).toMatchObject({ position: 2 });
-  const { gateway, tokens } = whoosh.run.file();
-  const cli = join(import.meta.dirname, '../../packages/cli/src/main.ts');
-  const env = { HOME: whoosh.directory, WHOOSH_URL: gateway, WHOOSH_TOKEN: tokens.user };
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    [cli, 'task', 'show', `${fullName}#${last}`],
-    { env },
-  );
-  expect(stdout).toMatch(/queued +position 2: 1 agent with profile:two/);
+  const { out } = await runCommand(whoosh, ['task', 'show', `${fullName}#${last}`], 'user');
+  expect(out).toMatch(/queued +position 2: 1 agent with profile:two/);
 
   await whoosh.gitea.edit(fullName, stopped, { state: 'closed' });
   await says(last, '**Queued**, position 1');

@@ -33,7 +33,13 @@ let whoosh: RunningWhoosh;
 beforeAll(async () => {
   whoosh = await startWhoosh({
     inOneProcess: true,
-    env: { BACKBEAT_TEMPO_BPM: '60', WHOOSH_AGENT_POOL: 'developer=1', WHOOSH_WORK_RETENTION: '1s' },
+    env: {
+      BACKBEAT_TEMPO_BPM: '60',
+      DEV_AGENTS: '0',
+      DEV_PULSES: '1',
+      WHOOSH_AGENT_POOL: 'developer=1',
+      WHOOSH_WORK_RETENTION: '1s',
+    },
   });
   await addRepository(whoosh);
 }, 240_000);

@@ -1,7 +1,6 @@
 /** A Gitea server that WHOOSH did not start, as a user has one. */
-import { randomUUID } from 'node:crypto';
 import { startGitea } from '@whoosh/devkit';
-import { GiteaPerson } from '@whoosh/testkit';
+import { GiteaPerson, quickToken, useQuickHooks } from '@whoosh/testkit';
 
 export interface OwnGitea extends AsyncDisposable {
   readonly url: string;
@@ -12,7 +11,9 @@ export interface OwnGitea extends AsyncDisposable {
 /** It has the repository `acme/orders` with one commit and without labels. */
 export async function startOwnGitea(): Promise<OwnGitea> {
   await using resources = new AsyncDisposableStack();
-  const { url, admin } = resources.use(await startGitea());
+  const server = resources.use(await startGitea());
+  const { url, admin } = server;
+  await useQuickHooks(server.directory);
   const operator = new GiteaPerson(url, {
     authorization: `Basic ${btoa(`${admin.login}:${admin.password}`)}`,
   });
@@ -21,10 +22,7 @@ export async function startOwnGitea(): Promise<OwnGitea> {
   const owned = resources.move();
   return {
     url,
-    async createToken(scopes = ['all']) {
-      const token = { name: randomUUID(), scopes };
-      return (await operator.send<{ sha1: string }>('POST', `/users/${admin.login}/tokens`, token)).sha1;
-    },
+    createToken: (scopes = ['all']) => quickToken(server, admin.login, scopes),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
 }

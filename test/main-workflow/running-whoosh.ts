@@ -56,7 +56,7 @@ export interface WhooshOptions {
   readonly hasGiteaProxy?: boolean;
   /** All services share one process, as with `whoosh up`. That needs less processor time, and no single service can be killed. */
   readonly inOneProcess?: boolean;
-  /** Whether a new Gitea has the quick git hooks and tokens of testkit. Default: in tests, but not in benchmarks. */
+  /** Whether a new Gitea has the quick git hooks and tokens of testkit. Default: yes, except in benchmarks that measure. */
   readonly hasQuickGitea?: boolean;
   readonly say?: (line: string) => void;
   /** Prepares the folder of the run before the start. */
@@ -88,7 +88,7 @@ export async function startWhoosh({
   env = {},
   hasGiteaProxy = false,
   inOneProcess = false,
-  hasQuickGitea = process.env['VITEST'] !== undefined,
+  hasQuickGitea = process.env['VITEST'] !== undefined || process.env['BENCH_SHORT'] === 'true',
   say = () => {},
   prepare,
   directory: existing,

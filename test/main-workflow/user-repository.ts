@@ -89,8 +89,8 @@ export class UserRepository {
   }
 
   /** Opens an issue with the label. */
-  async order(script: string): Promise<number> {
-    const issue = { title: 'Make a change', body: `\`\`\`sh\n${script}\n\`\`\``, labels: ['bzzz-task'] };
+  async order(script: string, title = 'Make a change'): Promise<number> {
+    const issue = { title, body: `\`\`\`sh\n${script}\n\`\`\``, labels: ['bzzz-task'] };
     return (await this.#whoosh.gitea.open(this.fullName, issue)).number;
   }
 

@@ -13,8 +13,14 @@ let browser: Browser;
 
 beforeAll(async () => {
   gitea = await startOwnGitea();
-  const env = { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '0', DEV_SAMPLE: 'false', WHOOSH_AGENT: 'builtin' };
-  whoosh = await startWhoosh({ env });
+  const env = {
+    BACKBEAT_TEMPO_BPM: '60',
+    DEV_AGENTS: '0',
+    DEV_PULSES: '1',
+    DEV_SAMPLE: 'false',
+    WHOOSH_AGENT: 'builtin',
+  };
+  whoosh = await startWhoosh({ inOneProcess: true, env });
   browser = await chromium.launch({ executablePath: browserPath() ?? '' });
 });
 afterAll(async () => {

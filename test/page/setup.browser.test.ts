@@ -21,7 +21,10 @@ let browser: Browser;
 let page: Page;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '0', DEV_PULSES: '1' } });
+  whoosh = await startWhoosh({
+    inOneProcess: true,
+    env: { BACKBEAT_TEMPO_BPM: '60', DEV_AGENTS: '0', DEV_PULSES: '1' },
+  });
   await addRepository(whoosh);
   browser = await chromium.launch({ executablePath: browserPath() ?? '' });
   const context = await browser.newContext({ viewport: DESKTOP });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePort, OwnedProcess, repositoryRoot } from '@whoosh/devkit';
-import { authorizeInGitea, browserPath, INHERITED_VARIABLES, until } from '@whoosh/testkit';
+import { compiledProgram, authorizeInGitea, browserPath, INHERITED_VARIABLES, until } from '@whoosh/testkit';
 import { addAxe, DESKTOP, expectUsable } from '@whoosh/testkit/page-checks';
 import { type PathProxy, proxyBelow } from '@whoosh/testkit/path-proxy';
 import { signInInBrowser } from './sign-in-in-browser.ts';
@@ -29,7 +29,7 @@ function start(program: string, args: readonly string[], env: Record<string, str
   const { promise: result, resolve } = Promise.withResolvers<{ code: number; out: string; errors: string }>();
   const child = execFile(
     process.execPath,
-    [join(repositoryRoot, program), ...args],
+    [compiledProgram(join(repositoryRoot, program)), ...args],
     options,
     (error, out, errors) => resolve({ code: error === null ? 0 : Number(error.code), out, errors }),
   );

@@ -41,7 +41,7 @@ let publicTask: string;
 let operations: Operation[];
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
+  whoosh = await startWhoosh({ inOneProcess: true, env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
   repositories = await prepareRepositories(whoosh);
   browser = await chromium.launch({ executablePath: browserPath() ?? '' });
   ada = await signIn(whoosh, browser, 'ada');

@@ -3,7 +3,7 @@
  * before the first test needs it. Removes everything at the end.
  */
 import { execFile } from 'node:child_process';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -31,13 +31,14 @@ declare module 'vitest' {
 
 const run = promisify(execFile);
 const template = 'whoosh_template';
+const IN_MEMORY = '/dev/shm';
+const IN_MEMORY_BYTES_MIN = 4 * 2 ** 30;
 
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   process.env['NATS_SERVER_BIN'] = await natsServerBinary();
-  const directory = await mkdtemp(join(tmpdir(), 'whoosh-test-'));
-  // For root, PostgreSQL and Gitea run as another user, which must be able to enter this folder.
-  await chmod(directory, 0o711);
-  const dataDir = join(directory, 'data');
+  const directory = await newFolder(tmpdir());
+  const databases = await newFolder(await quickestPlace());
+  const dataDir = join(databases, 'data');
   const server = await startEmbeddedPostgres({
     dataDir,
     user: 'postgres',
@@ -47,6 +48,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   const teardown = async (): Promise<void> => {
     await server[Symbol.asyncDispose]();
     await removeEmbeddedPostgresData(dataDir);
+    await rm(databases, { recursive: true, force: true });
     // The Gitea server of a worker that has just ended may still write its last files.
     await rm(directory, { recursive: true, force: true, maxRetries: 5 });
   };
@@ -60,6 +62,22 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   project.provide('postgresTemplate', template);
   project.provide('temporaryDirectory', directory);
   return teardown;
+}
+
+async function newFolder(parent: string): Promise<string> {
+  const folder = await mkdtemp(join(parent, 'whoosh-test-'));
+  // For root, PostgreSQL and Gitea run as another user, which must be able to enter this folder.
+  await chmod(folder, 0o711);
+  return folder;
+}
+
+/** Each test creates and deletes the 700 files of a database. */
+async function quickestPlace(): Promise<string> {
+  const free = await statfs(IN_MEMORY).then(
+    ({ bavail, bsize }) => bavail * bsize,
+    () => 0,
+  );
+  return free >= IN_MEMORY_BYTES_MIN ? IN_MEMORY : tmpdir();
 }
 
 async function makeTemplate(adminUrl: string): Promise<void> {

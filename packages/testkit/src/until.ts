@@ -5,7 +5,8 @@ import { timed } from './time-use.ts';
 const EVERY_MS = 10;
 /** Asking takes processor time from the work, so a long wait asks less often. A benchmark times its waits, and keeps its pace. */
 const PAUSE_PER_WAITED_MS = process.env['VITEST'] === undefined ? 0 : 0.1;
-const GROWN_PAUSE_MS_MAX = 200;
+const GROWTH_MAX = 20;
+const GROWN_PAUSE_MS_MAX = 1_500;
 
 export interface UntilOptions {
   readonly timeoutMs?: number;
@@ -46,7 +47,7 @@ async function ask<T>(
       const what = typeof describe === 'function' ? describe() : describe;
       throw new Error(`Waited ${timeoutMs} ms without success for ${what}`, { cause });
     }
-    const grownMs = Math.min(waitedMs * PAUSE_PER_WAITED_MS, GROWN_PAUSE_MS_MAX);
+    const grownMs = Math.min(waitedMs * PAUSE_PER_WAITED_MS, everyMs * GROWTH_MAX, GROWN_PAUSE_MS_MAX);
     await delay(skipIdleTime() ? EVERY_MS : Math.max(everyMs, grownMs));
   }
 }

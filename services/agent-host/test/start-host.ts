@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,9 @@ import { type TestGateway } from './test-gateway.ts';
 
 const SCRIPTED_AGENT = await bundledProgram(fileURLToPath(new URL('./scripted-agent.ts', import.meta.url)));
 const MAIN = compiledProgram(fileURLToPath(new URL('../src/main.ts', import.meta.url)));
+
+/** What the first host has stored in its cache about this machine's Python. Without it, every test would start Python. */
+const pythonFiles = new Map<string, Buffer>();
 
 export interface HostOptions {
   readonly natsUrl: string;
@@ -43,6 +46,9 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
   const directory = await mkdtemp(join(tmpdir(), 'whoosh-host-'));
   const { natsUrl, profile = builtinProfile(), role = 'executor', round = 1 } = options;
   const workFolder = options.workFolder ?? join(directory, 'work');
+  const cache = join(directory, 'work/cache');
+  mkdirSync(cache, { recursive: true, mode: 0o700 });
+  for (const [name, content] of pythonFiles) writeFileSync(join(cache, name), content);
   const child = spawn(process.execPath, [MAIN], {
     env: {
       ...INHERITED_VARIABLES,
@@ -98,6 +104,9 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
     async [Symbol.asyncDispose]() {
       await crash();
       await killProcessesWith('WHOOSH_RUN', `${attempt}.${role}`);
+      if (pythonFiles.size === 0)
+        for (const name of globSync('python-*.json', { cwd: cache }))
+          pythonFiles.set(name, readFileSync(join(cache, name)));
       await rm(directory, { recursive: true, force: true });
     },
   };
