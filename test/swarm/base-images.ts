@@ -14,7 +14,7 @@ const BUILD_TIMEOUT_MS = 600_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 const NPM_VERSION = '11.19.1';
 /** The last one belongs to Node. */
-const DEBIAN_PACKAGES = 'ca-certificates,git,wget,libatomic1';
+const DEBIAN_PACKAGES = 'ca-certificates,git,passwd,wget,libatomic1';
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
 
 const OFFICIAL = {
@@ -68,14 +68,14 @@ async function has(docker: string, images: BaseImages): Promise<boolean> {
 
 /** Debian with the Node that runs this program, npm, git, and the certificates of this machine. */
 async function buildNodeImage(docker: string): Promise<void> {
-  const missing = await missingPrograms(['debootstrap', 'tar', 'chroot']);
+  const missing = await missingPrograms(['mmdebstrap', 'tar', 'chroot']);
   if (missing.length > 0)
     throw new Error(`missing: ${missing.join(', ')}. On Debian: apt-get install ${PACKAGES}`);
   const root = await mkdtemp(join(tmpdir(), 'whoosh-base-'));
   const command = async (file: string, ...args: string[]) =>
     await run(file, args, { maxBuffer: OUTPUT_BYTES_MAX, timeout: BUILD_TIMEOUT_MS });
   try {
-    await command('debootstrap', '--variant=minbase', `--include=${DEBIAN_PACKAGES}`, 'bookworm', root);
+    await command('mmdebstrap', '--variant=apt', `--include=${DEBIAN_PACKAGES}`, 'bookworm', root);
     await copyFile(CERTIFICATES, join(root, CERTIFICATES));
     await copyFile(process.execPath, join(root, 'usr/local/bin/node'));
     await command('npm', 'install', '--global', '--prefix', join(root, 'usr/local'), `npm@${NPM_VERSION}`);

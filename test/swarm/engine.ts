@@ -118,7 +118,7 @@ async function unmountBelow(directory: string): Promise<void> {
   }
 }
 
-export const PACKAGES = 'docker.io containerd runc iptables iproute2 debootstrap';
+export const PACKAGES = 'docker.io containerd runc iptables iproute2 mmdebstrap';
 
 export async function missingPrograms(names: readonly string[]): Promise<string[]> {
   const folders = (process.env['PATH'] ?? '').split(delimiter);

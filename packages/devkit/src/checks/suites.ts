@@ -1,7 +1,6 @@
 /**
  * Which files `TEST_SUITE` selects among the tests with servers. `quick` has the main ones, for `make test`. `slow` has all others, so a
  * new file runs in `make test-slow` until it is named here. `crashes` repeats the crash matrices with all their points, for `make chaos`.
- * CI runs `slow` in two parts, `shorter` and `longest`.
  */
 
 const integration = (folder: string, names: string) => `${folder}/test/${names}.int.test.ts`;
@@ -40,21 +39,6 @@ export const CRASH_TESTS: readonly string[] = [
   'test/e2e/{project-kills,without-beat}.e2e.test.ts',
 ];
 
-/** CI runs these last, because a slow machine has no time left for them. */
-export const LONGEST_TESTS: readonly string[] = [
-  integration('packages/outbox', 'inbox-crash'),
-  integration('services/agent-host', '{acceptance,commits,conflicts,council,environment-tools}'),
-  integration('services/agent-host', '{proof,proof-rounds,requests,rounds}'),
-  integration(
-    'services/monitor',
-    '{gesture-delivery,insights,ready-details,repositories,server-settings,stuck}',
-  ),
-  integration('services/orchestrator', '{agents,assignments,scaling}'),
-  integration('services/pulse', 'refused'),
-  'test/e2e/{backup,command-line,project-kills,projects}.e2e.test.ts',
-  'test/e2e/{repository-secrets,rest-fuzz,running-agents,without-beat}.e2e.test.ts',
-];
-
 /** The files of a project of vitest. Without a suite, it has all of them. */
 export function filesOfSuite(
   suite: string | undefined,
@@ -64,7 +48,5 @@ export function filesOfSuite(
   const own = (patterns: readonly string[]) => patterns.filter((pattern) => pattern.endsWith(ending));
   if (suite === 'quick') return { include: own(MAIN_TESTS), exclude: [] };
   if (suite === 'crashes') return { include: own(CRASH_TESTS), exclude: [] };
-  if (suite === 'longest') return { include: own(LONGEST_TESTS), exclude: [] };
-  if (suite === 'shorter') return { include: [...all], exclude: own([...MAIN_TESTS, ...LONGEST_TESTS]) };
   return { include: [...all], exclude: suite === 'slow' ? own(MAIN_TESTS) : [] };
 }
