@@ -202,6 +202,7 @@ test('a fix whose push is refused becomes a suggestion with the reason', async (
 
 test('a suggestion is for the commit of the request, and a file with CRLF or Latin-1 keeps its bytes', async () => {
   const { gateway, head } = await openPull('suggestion', { theirs: { 'a.txt': 'a\r\n' } });
+  gateway.task = { ...gateway.task, branch: 'mine' };
   gateway.git('update-ref', 'refs/pull/7/head', gateway.commit('mine', { 'a.txt': 'other\n' }));
   const round = await playRound(gateway, [String.raw`printf 'caf\351\r\n' >> a.txt; echo plain > b.txt`]);
   expect(round).toMatchObject({

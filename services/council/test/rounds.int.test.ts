@@ -166,6 +166,10 @@ test('a council without an agreement fails after round 3 and stores each missing
   while (view.round?.phase !== 'vote') view = await running.nextPhase(task.id);
   const [manifest] = view.artifacts;
   if (manifest === undefined) throw new Error('no artifact');
+  const yes = { council_id: council.id, artifact_id: manifest.id, vote: 'yes' } as const;
+  await expect(
+    running.bus.call(councils.castVote, yes, { principal: { ...ADMIN, id: 'qa-lead' } }),
+  ).rejects.toMatchObject({ code: 'permission_denied' });
   await running.vote(manifest, 'qa-lead', 'no', 'a goal is missing');
   await expect(running.vote(manifest, 'qa-lead', 'yes')).rejects.toMatchObject({ code: 'taken' });
   while (view.status === 'active') view = await running.nextPhase(task.id);
