@@ -24,12 +24,13 @@ test('a link in the repository does not lead a file out of it, also when the hos
       ndJsonStream(Writable.toWeb(child.stdin), Readable.toWeb(child.stdout) as ReadableStream<Uint8Array>),
     );
   await agent.request(methods.agent.initialize, { protocolVersion: PROTOCOL_VERSION });
-  const { sessionId } = await agent.request(methods.agent.session.new, { cwd: checkout, mcpServers: [] });
-  const write = (path: string) =>
-    agent.request(methods.agent.session.prompt, {
+  const write = async (path: string) => {
+    const { sessionId } = await agent.request(methods.agent.session.new, { cwd: checkout, mcpServers: [] });
+    return agent.request(methods.agent.session.prompt, {
       sessionId,
       prompt: [{ type: 'text', text: `Write \`${path}\`:\n\n\`\`\`md\n# Hello\n\`\`\`\n` }],
     });
+  };
 
   await write('hello.md');
   await expect(write('docs/hello.md')).rejects.toThrow('Invalid params');

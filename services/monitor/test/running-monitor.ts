@@ -17,6 +17,7 @@ import {
   until,
   usesGitea,
 } from '@whoosh/testkit';
+import { TestRunner } from 'vitest';
 import pg from 'pg';
 import { type Monitor } from '../src/monitor.ts';
 import { controlClock } from './gitea-clock.ts';
@@ -28,7 +29,7 @@ export const REPO = 'acme/orders';
 export const untilInForge: typeof until = (predicate, options) =>
   until(predicate, { everyMs: 100, ...options });
 
-/** The test itself, or `ON_GITEA`. */
+/** By default, the tags of the running test count. A hook passes the test itself, or `ON_GITEA`. */
 export interface EnvironmentOptions {
   readonly tags?: readonly string[] | undefined;
   /** The repository has no commit. */
@@ -77,7 +78,8 @@ export interface IntakeEnvironment extends AsyncDisposable {
   untilTextIsKnown(number: number): Promise<void>;
 }
 
-export async function openIntakeEnvironment(options: EnvironmentOptions = {}): Promise<IntakeEnvironment> {
+export async function openIntakeEnvironment(given: EnvironmentOptions = {}): Promise<IntakeEnvironment> {
+  const options = { ...given, tags: given.tags ?? TestRunner.getCurrentTest()?.tags };
   const streams = Object.keys(STREAMS) as (keyof typeof STREAMS)[];
   const { resources, nats, databaseUrl, bus } = await openTestEnvironment({ service: 'test', streams });
   const clock = resources.use(new TestClock({ skips: !usesGitea(options) }));
