@@ -91,7 +91,7 @@ export default defineConfig({
           globalSetup: ['packages/testkit/src/global-setup.ts'],
           testTimeout: 180_000,
           hookTimeout: 180_000,
-          // All files use one Docker Engine.
+          // The files share one stack.
           maxWorkers: 1,
         },
       },

@@ -63,7 +63,17 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
   }
   await rollOut({ ...options, variables, env: {}, docker, print });
 
-  return reportResults([await runTests('swarm', { files: selectedFiles(), env: variables })]);
+  const files = selectedFiles();
+  if (files.length > 0) return reportResults([await runTests('swarm', { files, env: variables })]);
+  // The orchestrator's tests need no stack, and both groups mostly wait for Docker. A test of the stack breaks the image of its agents.
+  const ownImage = `whoosh-agent:${images.version}-orchestrator`;
+  await dockerCommand(docker, ['tag', options.variables['WHOOSH_AGENT_IMAGE'] ?? '', ownImage]);
+  return reportResults(
+    await Promise.all([
+      runTests('swarm', { files: ['test/swarm/'], env: variables }),
+      runTests('swarm', { files: ['services/'], env: { ...variables, WHOOSH_AGENT_IMAGE: ownImage } }),
+    ]),
+  );
 }
 
 /** On a machine with a package cache, conda-forge has an internal address. The egress proxy connects to one only when it is listed. */
