@@ -93,6 +93,7 @@ export default defineConfig({
           hookTimeout: 180_000,
           // The files share one stack.
           maxWorkers: 1,
+          isolate: false,
         },
       },
       {
@@ -104,6 +105,7 @@ export default defineConfig({
           testTimeout: 240_000,
           hookTimeout: 240_000,
           maxWorkers: 2,
+          isolate: false,
         },
       },
       {
@@ -146,6 +148,7 @@ export default defineConfig({
           hookTimeout: 240_000,
           // Most of a run is waiting for beats: two at a time fit on two cores.
           maxWorkers: 2,
+          isolate: false,
         },
       },
     ],

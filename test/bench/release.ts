@@ -6,9 +6,9 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { cacheDirectory, repositoryRoot, withFileLock } from '@whoosh/devkit';
 import { IS_SHORT } from './row.ts';
-import { sharedSystem } from './systems/shared-systems.ts';
 import { type CommandOptions, startCommand, type StartedCommand } from './systems/start-command.ts';
 import { startTeamGitea } from './systems/team-gitea.ts';
+import { startWorkingWhoosh } from './systems/working-whoosh.ts';
 
 export const RELEASE = '2d83196c';
 
@@ -33,9 +33,9 @@ async function installRelease(): Promise<string> {
   return checkout;
 }
 
-/** Starts a Gitea and `make run-dev` of the release. The short form ignores `env`, and shares the system with other rows. */
+/** Starts a Gitea and `make run-dev` of the release. The short form compares no figures, so it takes the running system of this checkout. */
 export function startRelease(env: CommandOptions['env'] = {}): Promise<StartedCommand> {
-  return IS_SHORT ? sharedSystem('release', () => start({ DEV_PULSES: '1' })) : start(env);
+  return IS_SHORT ? startWorkingWhoosh() : start(env);
 }
 
 async function start(env: NonNullable<CommandOptions['env']>): Promise<StartedCommand> {

@@ -17,7 +17,6 @@ import {
   addRepository,
   collectReports,
   councilBecomes,
-  fleetIdle,
   merge,
   openBrief,
   openTask,
@@ -27,6 +26,7 @@ import {
   teamBecomes,
 } from '../main-workflow/main-workflow.ts';
 import { removeRun, startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
+import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
 
 const WHOOSH = join(repositoryRoot, 'packages', 'launcher', 'src', 'main.ts');
 
@@ -44,11 +44,15 @@ afterAll(async () => {
   await removeRun(directory);
 });
 
-const start = () => startWhoosh({ inOneProcess: true, env: QUIET, directory });
+const env = { ...QUIET, ...WITHOUT_REVIEWER, DEV_AGENTS: '1', DEV_PULSES: '1' };
+const start = () => startWhoosh({ inOneProcess: true, env, directory });
 
 /** As `make backup` and `make restore`. */
-async function run(command: 'backup' | 'restore', env: Readonly<Record<string, string>>): Promise<string> {
-  const options = { env: { ...process.env, DEV_DIRECTORY: directory, ...env } };
+async function run(
+  command: 'backup' | 'restore',
+  variables: Readonly<Record<string, string>>,
+): Promise<string> {
+  const options = { env: { ...process.env, DEV_DIRECTORY: directory, ...variables } };
   const { stdout } = await promisify(execFile)(process.execPath, [WHOOSH, '--checkout', command], options);
   return stdout;
 }
@@ -90,7 +94,6 @@ async function workAndSave(): Promise<Before> {
   return await withWarnings(directory, async () => {
     const { heard } = collectReports(whoosh);
     await addRepository(whoosh);
-    await fleetIdle(whoosh);
     const merged = await openTask(whoosh, 'src/merged.ts');
     await pullRequestReady(whoosh, merged);
     const brief = await openBrief(whoosh);

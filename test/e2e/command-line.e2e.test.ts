@@ -10,6 +10,7 @@ import { REPOSITORY } from '../main-workflow/main-workflow.ts';
 import { addModelCall } from '../main-workflow/model-call.ts';
 import { type OwnGitea, startOwnGitea } from '../main-workflow/own-gitea.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
+import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
 
 interface Result {
   readonly code: number;
@@ -26,6 +27,7 @@ beforeAll(async () => {
     BACKBEAT_TEMPO_BPM: '60',
     DEV_AGENTS: '1',
     DEV_PULSES: '1',
+    ...WITHOUT_REVIEWER,
     WHOOSH_COMPOSER_ENABLE_LLM_CLASSIFICATION: 'true',
     // No server listens on this port.
     WHOOSH_COMPOSER_LLM_URL: 'http://127.0.0.1:1',

@@ -3,11 +3,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { criteriaOf, SCRIPTED_AGENT, ScriptedProject, stepOf } from '../projects/scripted-project.ts';
 import { A, B, CRITERIA } from '../projects/two-steps.ts';
+import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
 
 let whoosh: RunningWhoosh;
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ inOneProcess: true, env: SCRIPTED_AGENT });
+  whoosh = await startWhoosh({ inOneProcess: true, env: { ...SCRIPTED_AGENT, ...WITHOUT_REVIEWER } });
 });
 afterAll(async () => {
   await whoosh?.[Symbol.asyncDispose]();

@@ -13,6 +13,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { filesBelow } from '../main-workflow/agent-processes.ts';
 import { pullRequestReady, taskOf } from '../main-workflow/main-workflow.ts';
 import { type RunningWhoosh, startWhoosh } from '../main-workflow/running-whoosh.ts';
+import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
 
 const REPOSITORY = 'dev/private';
 const TOKEN = 'the-token-of-the-private-registry';
@@ -57,7 +58,6 @@ fs.writeFileSync('vendor/package', await response.text());
 
 const AGENT = `#!/bin/sh
 answer() { printf '\`\`\`json\\n{"outcome": "%s", "title": "Do it", "summary": "It is done."}\\n\`\`\`\\n' "$1"; exit; }
-grep -q 'You are a reviewer' "$1" && answer approved
 node report.mjs agent
 if grep -q 'Change the lock file' "$1"; then printf 99 > deps.lock; else cp vendor/package used.txt; fi
 answer done
@@ -84,6 +84,7 @@ beforeAll(async () => {
     env: {
       DEV_AGENTS: '0',
       DEV_PULSES: '1',
+      ...WITHOUT_REVIEWER,
       WHOOSH_AGENT_COMMAND: `${join(folder, 'agent')} {prompt_file}`,
       WHOOSH_AGENT_HOST_PROGRAM: join(folder, 'host.mjs'),
     },

@@ -3,7 +3,6 @@ import { test } from 'vitest';
 import { OtlpReceiver, until } from '@whoosh/testkit';
 import {
   addRepository,
-  fleetOnline,
   merge,
   openTask,
   pullRequestReady,
@@ -11,6 +10,7 @@ import {
 } from '../main-workflow/main-workflow.ts';
 import { startWhoosh } from '../main-workflow/running-whoosh.ts';
 import { expectTaskTrace, tracingSettings } from '../main-workflow/task-trace.ts';
+import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
 
 /**
  * A killed process loses the spans that it had not sent. The next process publishes the events of these spans, so spans of others can miss
@@ -26,9 +26,9 @@ function areSent({ spans }: OtlpReceiver): boolean {
 
 test('a task has one trace from its webhook to the merge, also when the monitor is killed', async () => {
   await using collector = await OtlpReceiver.start();
-  await using whoosh = await startWhoosh({ env: tracingSettings(collector.url) });
+  const small = { ...WITHOUT_REVIEWER, DEV_AGENTS: '0', DEV_PULSES: '1', BACKBEAT_TEMPO_BPM: '60' };
+  await using whoosh = await startWhoosh({ env: { ...small, ...tracingSettings(collector.url) } });
   await addRepository(whoosh);
-  await fleetOnline(whoosh);
   // The monitor must have sent its first spans before it is killed. The agent waits, so that the next monitor publishes its result.
   whoosh.signal('orchestrator', 'SIGSTOP');
   const task = await openTask(whoosh);

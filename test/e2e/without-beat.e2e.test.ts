@@ -9,6 +9,7 @@ import {
   teamBecomes,
 } from '../main-workflow/main-workflow.ts';
 import { startWhoosh, type RunningWhoosh } from '../main-workflow/running-whoosh.ts';
+import { WITHOUT_REVIEWER } from '../main-workflow/user-repository.ts';
 
 const ISSUE = { title: 'Write hello.txt', body: 'The file says hello.', labels: ['bzzz-task'] };
 /** Longer than the interval of heartbeats. */
@@ -20,9 +21,7 @@ beforeAll(async () => {
   const programs = await installCodingAgent('pi');
   const result = (fields: object) => ({ text: `\`\`\`json\n${JSON.stringify(fields)}\n\`\`\`` });
   provider = await startTestProvider({
-    answer({ prompt, step }) {
-      if (prompt.includes('You are a reviewer'))
-        return result({ outcome: 'approved', summary: 'It is correct.' });
+    answer({ step }) {
       return step === 0
         ? { shell: WORK }
         : result({ outcome: 'done', title: 'Do it', summary: 'It is done.' });
@@ -33,6 +32,7 @@ beforeAll(async () => {
     env: {
       DEV_AGENTS: '0',
       DEV_PULSES: '0',
+      ...WITHOUT_REVIEWER,
       PATH: [programs, process.env['PATH']].join(delimiter),
       WHOOSH_AGENT: 'pi',
       WHOOSH_BACKBEAT_ENABLED: 'false',

@@ -54,7 +54,10 @@ export interface WhooshOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The services reach Gitea through a proxy. The developer's client and webhooks do not pass it. */
   readonly hasGiteaProxy?: boolean;
-  /** All services share one process, as with `whoosh up`. That needs less processor time, and no single service can be killed. */
+  /**
+   * All services share one process, as with `whoosh up`, and a beat lasts a second. That needs less processor time, and no
+   * single service can be killed.
+   */
   readonly inOneProcess?: boolean;
   /** Whether a new Gitea has the quick git hooks and tokens of testkit. Default: yes, except in benchmarks that measure. */
   readonly hasQuickGitea?: boolean;
@@ -102,7 +105,7 @@ export async function startWhoosh({
     ...process.env,
     ...WITHOUT_DOCKER,
     DEV_DIRECTORY: directory,
-    ...(inOneProcess && { DEV_ONE_PROCESS: 'true' }),
+    ...(inOneProcess && { DEV_ONE_PROCESS: 'true', BACKBEAT_TEMPO_BPM: '60' }),
     WHOOSH_SERVER_LISTEN_ADDR: `127.0.0.1:${await freePort()}`,
     // Tests ask for the state of tasks several times per second.
     WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: '10000',

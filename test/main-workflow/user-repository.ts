@@ -12,11 +12,14 @@ type WhooshWithFolder = WhooshClients & { readonly directory: string };
 const BOT = 'operator';
 const WAIT_MS = 220_000;
 
+/** For `startWhoosh`, in tests that are not about the reviewer. Its round costs half as much as the task. */
+export const WITHOUT_REVIEWER = { WHOOSH_COMPOSER_MAX_TEAM_SIZE: '1' };
+
 /** For `startWhoosh`: each task is done by one agent, which runs the script in its issue. */
 export const SCRIPT_AGENT = {
   DEV_AGENTS: '0',
   DEV_PULSES: '1',
-  WHOOSH_COMPOSER_MAX_TEAM_SIZE: '1',
+  ...WITHOUT_REVIEWER,
   WHOOSH_AGENT_COMMAND: `'${join(import.meta.dirname, 'script-agent.sh')}' {prompt_file}`,
 };
 

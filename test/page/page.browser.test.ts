@@ -26,6 +26,7 @@ let page: Page;
 
 beforeAll(async () => {
   whoosh = await startWhoosh({
+    inOneProcess: true,
     env: {
       BACKBEAT_TEMPO_BPM: '120',
       BACKBEAT_WORKLOAD: fileURLToPath(new URL('late-fleet.yaml', import.meta.url)),
@@ -168,7 +169,7 @@ describe('the page answers', () => {
 
   test('when the connection is lost, with the last known state, and connects again', async () => {
     await openView(page, 'inbox');
-    whoosh.kill('gateway');
+    whoosh.kill('services');
     await page.locator('.trouble', { hasText: 'No connection to WHOOSH since' }).waitFor();
     expect(await page.locator('.inbox-row').count()).toBeGreaterThan(0);
     await page.locator('.link.live').waitFor();

@@ -13,6 +13,8 @@ const WAIT_MS = Number(process.env['PROJECT_WAIT_MS'] ?? 400_000);
 export const SCRIPTED_AGENT = {
   DEV_AGENTS: '0',
   DEV_PULSES: '1',
+  // A council needs several bars.
+  BACKBEAT_TEMPO_BPM: '120',
   WHOOSH_AGENT_COMMAND: `'${process.execPath}' '${await bundledProgram(join(import.meta.dirname, 'scripted-agent.ts'))}' {prompt_file}`,
 };
 

@@ -52,10 +52,9 @@ test.each(['SIGKILL', 'SIGSTOP'] as const)(
     let isOver = false;
     const stored = agent.emitStatusClaim({ state: 'executing' }, { immediately: true });
     void stored.finally(() => (isOver = true)).catch(() => undefined);
-    await until(() => {
-      clock.advance(1);
-      return isOver;
-    });
+    // The pauses between its attempts pass on this clock.
+    using _ticking = setInterval(() => clock.advance(1), 2);
+    await until(() => isOver);
     expect(await stored).toMatchObject({ attempts: expect.any(Number) });
   },
 );

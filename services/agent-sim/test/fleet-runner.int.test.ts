@@ -60,11 +60,10 @@ test('agents send claims at their own times, and skip them when the next beat ha
   clock.advance(60_000 / 2);
   await until(() => steps(player) === 2 * AGENTS, PATIENT);
   clock.advance(10);
-  await until(() => {
-    clock.advance(1);
-    const { sent, stored } = player.figures;
-    return sent > 0 && sent === stored;
-  }, PATIENT);
+  {
+    using _ticking = setInterval(() => clock.advance(1), 10);
+    await until(() => player.figures.sent > 0 && player.figures.sent === player.figures.stored, PATIENT);
+  }
   const { sent, lost, waiting } = player.figures;
   expect({ lost, waiting }).toEqual({ lost: 0, waiting: 0 });
 

@@ -197,7 +197,12 @@ test('the task names its pull request while statuses are refused, and an old eve
   calls.setFaults();
   await on.team({ round: 1, reason: 'the work is done' });
   await untilSaid(on, 'is ready for review.');
-  expect(await statuses(on, head)).toEqual(['success', 'success', 'success']);
+  // A reconciliation that has read the team before its event can still say that a review may follow.
+  expect(await statuses(on, head)).toEqual([
+    'success',
+    'success',
+    expect.stringMatching(/^(pending )?success$/),
+  ]);
 
   // The task has not changed with revision 2, so only the stored state knows that revision 1 is old.
   await sql.query('update teams set revision = 0');

@@ -18,8 +18,8 @@ interface Cost {
   readonly doubled: number;
 }
 
-async function costPerTask(whoosh: StartedCommand): Promise<Cost> {
-  const repository = await (await UserRepository.create(whoosh, 'many', { 'README.md': 'Hello\n' })).watch();
+async function costPerTask(whoosh: StartedCommand, name: string): Promise<Cost> {
+  const repository = await (await UserRepository.create(whoosh, name, { 'README.md': 'Hello\n' })).watch();
   const pulls = () => repository.api<{ draft: boolean }[]>('GET', '/pulls?state=all&limit=50');
   let ordered = 0;
   const work = async (count: number) => {
@@ -44,13 +44,13 @@ async function costPerTask(whoosh: StartedCommand): Promise<Cost> {
 
 async function costNow(): Promise<Cost> {
   await using whoosh = await startWorkingWhoosh();
-  return await costPerTask(whoosh);
+  return await costPerTask(whoosh, 'many');
 }
 
 async function costOfRelease(): Promise<Cost> {
   // Simulated agents and further pulses would count as cost of the tasks.
   await using release = await startRelease({ DEV_AGENTS: '0', DEV_PULSES: '1' });
-  return await costPerTask(release);
+  return await costPerTask(release, 'many-of-release');
 }
 
 export const processorTime: Row = {

@@ -27,7 +27,7 @@ export const projectGraph: Row = {
   subject: 'tasks',
   method: `Nine steps in three layers, on a project branch. Each has an agent that needs ${STEP_SECONDS} s, a reviewer, checks and a tested merge. The trial of the result follows. The critical path is the agents' own time.`,
   async measure() {
-    await using whoosh = await startWhoosh({ env: SCRIPTED_AGENT });
+    await using whoosh = await startWhoosh({ env: SCRIPTED_AGENT, inOneProcess: IS_SHORT });
     const project = await ScriptedProject.create(whoosh, 'layers');
     const steps = stepsOf(STEP_SECONDS);
     const criteria = Object.fromEntries(steps.map(({ id }) => [id, `test -e ${id}.txt`]));

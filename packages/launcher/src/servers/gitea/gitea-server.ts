@@ -66,7 +66,12 @@ export async function giteaCommand(
   const password = options.password ?? (await keptPassword(files.directory));
   setAdminPassword(files, password);
   return {
-    program: { ...program, args: [...program.args, 'web'], ...(await unprivilegedUser()) },
+    program: {
+      ...program,
+      args: [...program.args, 'web'],
+      env: { ...program.env, ...FEWER_COLLECTIONS },
+      ...(await unprivilegedUser()),
+    },
     access: { ...files, url: `http://127.0.0.1:${port}`, port, admin: { login: ADMIN_LOGIN, password } },
   };
 }
@@ -86,7 +91,6 @@ export async function startGitea(options: GiteaOptions = {}): Promise<GiteaServe
     let output = '';
     const server = await OwnedProcess.start({
       ...program,
-      env: { ...program.env, ...FEWER_COLLECTIONS },
       onOutput: (chunk) => void (output = (output + chunk.toString()).slice(-OUTPUT_KEPT_CHARS)),
     });
     // Temporary data needs no orderly shutdown.
