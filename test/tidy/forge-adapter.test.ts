@@ -29,7 +29,7 @@ test.each([
   ['services/monitor/src/main.ts', '@octokit/core', true],
   ['packages/forge/src/index.ts', './gitea/index.ts', true],
   ['services/monitor/src/monitor.ts', '@whoosh/forge/gitea', false],
-  ['services/monitor/src/connection/wiring.ts', '@whoosh/forge/gitea', false],
+  ['services/monitor/src/repositories/connection/wiring.ts', '@whoosh/forge/gitea', false],
   ['services/monitor/src/tasks/cancel.ts', '@whoosh/forge', false],
 ])('%s with an import of %s is a violation: %s', (file, name, expected) => {
   expect(isViolation(file, `import { x } from '${name}';`)).toBe(expected);

@@ -71,6 +71,46 @@ describe('a planted violation is caught', () => {
     expect(result.text).toContain(says);
   });
 
+  test.each([
+    [
+      'an upper floor',
+      'services/monitor/src/tasks/planted.ts',
+      "export { stepRules } from '../projects/index.ts';",
+      'higher floor',
+    ],
+    [
+      'a type of an upper floor',
+      'services/monitor/src/base/planted.ts',
+      "import type {\n  Tasks,\n} from '../tasks/index.ts';",
+      'higher floor',
+    ],
+    [
+      'a folder beside the floors',
+      'services/monitor/src/other/planted.ts',
+      "import '../base/index.ts';",
+      'on no floor',
+    ],
+    [
+      'a circle of folders',
+      'services/gateway/src/domain/planted.ts',
+      "await import('../http/caller.ts');",
+      'has a circle',
+    ],
+    [
+      'a circle of inner folders',
+      'services/monitor/src/projects/status/planted.ts',
+      "import '../finish/wiring.ts';",
+      'src/projects has a circle',
+    ],
+  ])('%s', (_, file, text, says) => {
+    const result = planted(file, text, () => {
+      const program = join(ROOT, 'packages/devkit/src/check-imports.ts');
+      const { status, stderr } = spawnSync(process.execPath, [program], { cwd: copy, encoding: 'utf8' });
+      return { status, text: stderr };
+    });
+    expect(result).toEqual({ status: 1, text: expect.stringContaining(says) });
+  });
+
   test('a declared dependency on a forbidden layer', () => {
     const manifest = join(copy, 'packages/stdx/package.json');
     const before = execFileSync('git', ['show', 'HEAD:packages/stdx/package.json'], {

@@ -3,10 +3,9 @@ import { trimValue } from '@whoosh/stdx';
 import { ConfigError } from './config-error.ts';
 import { parseFlags } from './flags.ts';
 import { readTextFile } from './read-files.ts';
+import { type EnvSource } from './unknown-variables.ts';
 import { YAML_VARIABLE_NAMES } from './variable-names.ts';
 import { flag, isSwitch } from './variable-types.ts';
-
-export type EnvSource = Readonly<Record<string, string | undefined>>;
 
 /** A schema whose members are environment variables. */
 export type EnvSchema = z.ZodObject;

@@ -8,9 +8,9 @@ export {
   type EnvOfShape,
   type EnvSchema,
   type EnvShape,
-  type EnvSource,
   type ReadEnvOptions,
 } from './env.ts';
+export { type EnvSource } from './unknown-variables.ts';
 export {
   adminEnv,
   backbeatEnv,

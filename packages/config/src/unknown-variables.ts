@@ -1,6 +1,7 @@
 import { editDistance, nearestName } from '@whoosh/stdx';
-import { type EnvSource } from './env.ts';
 import { COMMAND_VARIABLE_NAMES, VARIABLE_NAMES } from './variable-names.ts';
+
+export type EnvSource = Readonly<Record<string, string | undefined>>;
 
 const OWN_PREFIX = /^(?:WHOOSH|BACKBEAT|DEV)_/;
 const LONG_PREFIXES = ['WHOOSH', 'BACKBEAT'] as const;

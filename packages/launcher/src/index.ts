@@ -18,7 +18,7 @@ export type { NatsServerBinaryOptions } from './servers/nats/nats-server-binary.
 export { startNatsServer, type NatsServer, type NatsServerOptions } from './servers/nats/nats-server.ts';
 export { OwnedProcess, type OwnedProcessOptions } from './processes/owned-process.ts';
 export { cacheDirectory, repositoryRoot, stateDirectory } from './paths.ts';
-export { identityOf, isRunning, type ProcessIdentity } from './processes/process-identity.ts';
+export { identityOf, isRunning, type ProcessIdentity } from './system/process-identity.ts';
 export { withProgress, type PrintLine } from './progress.ts';
 export {
   AlreadyRunning,
@@ -58,4 +58,4 @@ export { findExecutables, pathFolders } from './servers/executables.ts';
 export { SourceUnavailable } from './servers/program-source.ts';
 export { AGENT_PACKAGES, installPackages } from './agents/install-agent.ts';
 export { addLauncherCommands } from './commands/commands.ts';
-export { unprivilegedUser } from './processes/unprivileged-user.ts';
+export { unprivilegedUser } from './system/unprivileged-user.ts';

@@ -1,5 +1,5 @@
 import { inSpan, isTracingOn, withRemoteTrace, type WorkKind } from '@whoosh/telemetry';
-import { type RecordedChange } from './outbox-writer.ts';
+import { type RecordedChange } from './entity-change.ts';
 import { type Executor, historyTable, type OutboxService } from './tables.ts';
 
 /** The writer forgets all traces at this number. */

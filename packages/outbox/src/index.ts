@@ -9,13 +9,9 @@ export {
 export { type EntityOf } from './inbox/inbox-reader.ts';
 export { type Probe, type Probes } from './inbox/probe.ts';
 export { idempotent, idempotentCall, type IdempotentCall, storeReplies } from './idempotent.ts';
-export {
-  OutboxWriter,
-  type PlainEvent,
-  type RecordedChange,
-  type EntityChange,
-  type OutboxWriterOptions,
-} from './outbox-writer.ts';
+export { OutboxWriter, type PlainEvent, type OutboxWriterOptions } from './outbox-writer.ts';
+export { type EntityChange } from './entity-change.ts';
+export { type RecordedChange } from './entity-change.ts';
 export { inTraceOf, traceOf } from './entity-traces.ts';
 export { jsonText } from './json-text.ts';
 export { storedError } from './stored-error.ts';

@@ -1,5 +1,4 @@
 import {
-  type Change,
   CHANGE_REASON_CHARACTERS_MAX,
   type CloudEvent,
   EVENT_BYTES_MAX,
@@ -10,6 +9,7 @@ import { messageTrace, withRemoteTrace } from '@whoosh/telemetry';
 import { encodeFull, type Hlc } from 'hlc-ts';
 import { sql } from 'kysely';
 import * as z from 'zod';
+import { type EntityChange, type RecordedChange } from './entity-change.ts';
 import { EntityTraces, type KnownTraces } from './entity-traces.ts';
 import { jsonText, storableText } from './json-text.ts';
 import { type Executor, historyTable, type OutboxService, outboxTable } from './tables.ts';
@@ -20,29 +20,6 @@ export interface OutboxWriterOptions {
   readonly hlc: Hlc;
   /** Creates the ids of events: UUIDs in the order of their creation. */
   readonly newId: () => string;
-}
-
-export interface EntityChange<View> {
-  readonly entityId: string;
-  /** Grows by 1 with each change. The owner counts it in the same transaction. */
-  readonly revision: number;
-  /** The public view after the change. */
-  readonly data: View;
-  /** A reason that is too long is cut. */
-  readonly change: Change;
-  /** The input that caused the change. A replay of all inputs gives the same entity. */
-  readonly input?: unknown;
-  readonly causationId?: string | undefined;
-  /** Whether the event belongs to the trace in which the entity was created. Otherwise it belongs to the active trace. */
-  readonly continuesTrace?: boolean;
-  /** Replaces the active trace, for a change that is stored later than it was made. */
-  readonly traceparent?: string | undefined;
-}
-
-/** A change together with the contract of its event. */
-export interface RecordedChange {
-  readonly event: EventContract;
-  readonly change: EntityChange<object>;
 }
 
 export interface PlainEvent<Data> {

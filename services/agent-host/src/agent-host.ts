@@ -1,22 +1,12 @@
 import { AgentSession, isPoolAgent, stopSelf } from '@whoosh/deployed-agent';
 import { type ServiceContext, supervise } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
-import { type Env, type StartEnv } from './config.ts';
-import { PollTimer } from './council/poll-timer.ts';
+import { type StartEnv } from './config.ts';
+import { type HostWork } from './host-work.ts';
+import { PollTimer } from './poll-timer.ts';
 import { type Activity } from './domain/activity.ts';
 import { sendHeartbeats } from './heartbeats.ts';
 import { StatusClaims } from './status-claims.ts';
-
-/** What every kind of work needs. */
-export interface HostWork {
-  readonly env: Readonly<Env>;
-  readonly session: AgentSession;
-  readonly report: (activity: Activity) => void;
-  readonly signal: AbortSignal;
-  readonly log: Log;
-  readonly polls: PollTimer;
-}
 
 /**
  * Runs one round of work on a task, one member of a council, or one run without a coding agent: registers, works, submits the result, and claims `completed` until the

@@ -21,7 +21,6 @@ import { type Backoff } from '@whoosh/stdx';
 import * as z from 'zod';
 import { SEAT_DEADLINE_BEATS } from './domain/council.ts';
 import { type LocalGrid, localGrid } from './domain/local-grid.ts';
-import { type SlurpServer } from './jobs/forward-documents.ts';
 
 /** The variables of the council service. Those of every service are in `@whoosh/lifecycle`. */
 export const CouncilEnv = envSchema({
@@ -92,4 +91,11 @@ export function councilSettings(env: CouncilEnv): CouncilSettings {
         : { url: env.WHOOSH_SLURP_URL, token: env.WHOOSH_SLURP_TOKEN?.reveal() },
     localGrid: localGrid(env.WHOOSH_COUNCIL_LOCAL_TEMPO_BPM, env.WHOOSH_COUNCIL_LOCAL_BAR_LENGTH),
   };
+}
+
+export interface SlurpServer {
+  /** Without the path of the API. */
+  readonly url: string;
+  /** A bearer token. Undefined: the server needs none. */
+  readonly token: string | undefined;
 }

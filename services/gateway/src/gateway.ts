@@ -40,7 +40,7 @@ import { traceRequests } from './http/trace-requests.ts';
 import { GatewayMetrics } from './metrics.ts';
 import { checkProfiles, checkProviders } from './model/provider-check.ts';
 import { endOfRelays } from './relay/forward.ts';
-import { serveRelays } from './relay/serve-relays.ts';
+import { serveRelays } from './serve-relays.ts';
 import { ROUTES } from './routes/table.ts';
 import { TRANSCRIPT_PATH } from './routes/transcripts.ts';
 import { limitEvents, limitTranscript } from './scope/limited-sources.ts';

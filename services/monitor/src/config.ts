@@ -16,9 +16,7 @@ import { work } from '@whoosh/contracts';
 import { type Application, type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';
 import { BranchPrefix } from '@whoosh/repository-rules';
-import { type CiLimits } from './pull-requests/ci/domain/judge-ci.ts';
-import { type AccountSetting } from './intake/gestures/domain/account.ts';
-import { BRANCH_PREFIX_DEFAULT } from './tasks/domain/work.ts';
+import { BRANCH_PREFIX_DEFAULT } from './base/domain/branch-name.ts';
 
 const SECRET_KEY_CHARACTERS_MIN = 32;
 const SIGN_IN_MS_MAX = 90 * 86_400_000;
@@ -126,7 +124,7 @@ export interface MonitorSettings {
   readonly triggers: {
     readonly bots: readonly string[];
     readonly acceptOwnUser: boolean;
-    readonly account: AccountSetting;
+    readonly account: MonitorEnv['WHOOSH_GITEA_ACCOUNT'];
   };
   /** For repositories whose `.whoosh.yaml` sets none. */
   readonly branchPrefix: string;
@@ -139,7 +137,7 @@ export interface MonitorSettings {
   /** The address of WHOOSH's page for people, for links in comments. */
   readonly publicUrl?: string | undefined;
   readonly signIn: SignInSettings;
-  readonly ciLimits: CiLimits;
+  readonly ciLimits: { readonly startMs: number; readonly runMs: number };
   readonly pollIntervalMs: number;
   readonly sweepIntervalMs: number;
   /** How often webhook, labels and name of a repository are checked. */

@@ -3,8 +3,8 @@ import { databaseHealth, type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
-import { type GiteaConnection } from './connection/gitea-connection.ts';
 import { type IssueProblems } from './intake/issue-problems.ts';
+import { type GiteaConnection } from './repositories/connection/gitea-connection.ts';
 
 interface HealthSources {
   readonly db: Kysely<DB>;

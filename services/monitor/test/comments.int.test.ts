@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { ON_GITEA, until } from '@whoosh/testkit';
-import { CommentStore } from '../src/comments/store.ts';
+import { CommentStore } from '../src/tasks/comments/store.ts';
 import { INSTALLATION } from './monitor-options.ts';
 import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 

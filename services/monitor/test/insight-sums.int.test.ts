@@ -5,9 +5,9 @@ import { openTestDatabase } from '@whoosh/outbox/testing';
 import { cloneDatabase } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { listDueOutcomes } from '../src/insights/outcome-store.ts';
-import { choosePeriod } from '../src/insights/period.ts';
-import { readInsights } from '../src/insights/read-sums.ts';
+import { listDueOutcomes } from '../src/api/insights/outcome-store.ts';
+import { choosePeriod } from '../src/api/insights/period.ts';
+import { readInsights } from '../src/api/insights/read-sums.ts';
 
 const BEFORE_INSIGHTS = 69;
 const resources = new AsyncDisposableStack();

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { openService, wireSubjects } from '../src/monitor.ts';
+import { openService } from '../src/base/index.ts';
+import { wireFloors } from '../src/monitor.ts';
 import { openMonitorOptions } from './monitor-options.ts';
 import { openGiteaEnvironment } from './running-monitor.ts';
 
@@ -29,7 +30,7 @@ test.each(JOBS)('$name goes on as soon as Gitea is back', async ({ job, add, wai
   await using opened = await openMonitorOptions(environment.addresses);
   await using resources = new AsyncDisposableStack();
   const jobs = new Map<string, () => Promise<unknown>>();
-  const parts = await wireSubjects(opened.options, {
+  const parts = await wireFloors(opened.options, {
     ...openService(opened.options, resources, new AbortController().signal),
     every: (name, _intervalMs, round) => void jobs.set(name, round),
     whileWork: (name, _hasWork, round) => void jobs.set(name, round),

@@ -2,7 +2,7 @@ import { briefs, repositories, work } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { addPoint } from '../src/briefs/planning/add-point.ts';
+import { addPoint } from '../src/projects/planning/add-point.ts';
 import { REPO, untilInForge } from './running-monitor.ts';
 import { BRIEF, FOLDER, openPlanning, type PlanningEnvironment, planOf } from './running-planning.ts';
 

@@ -3,7 +3,7 @@ import { type Principal, repositories, secrets as contract } from '@whoosh/contr
 import { until } from '@whoosh/testkit';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { SecretStore } from '../src/secrets/store.ts';
+import { SecretStore } from '../src/repositories/secrets/store.ts';
 import { SECRET_KEY } from './monitor-options.ts';
 import { type IntakeEnvironment, openIntakeEnvironment } from './running-monitor.ts';
 

@@ -1,9 +1,9 @@
 import { openTestDatabase, openTestEnvironment } from '@whoosh/outbox/testing';
 import { tablesReadWhole } from '@whoosh/testkit/size';
 import { expect, test } from 'vitest';
-import { markEarlierPulls } from '../src/insights/outcome-store.ts';
+import { markEarlierPulls } from '../src/api/insights/outcome-store.ts';
 import { baseMoved, listWatchedBases } from '../src/pull-requests/ci/seen-commits.ts';
-import { RoundStore } from '../src/rounds/store.ts';
+import { RoundStore } from '../src/tasks/rounds/store.ts';
 import { WorkStore } from '../src/tasks/work-store.ts';
 
 test('the hints from Gitea read no table of finished work as a whole', async () => {

@@ -2,13 +2,14 @@
 import { readPlan } from '@whoosh/plans';
 import { ForgeWatch, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { type PlanningFacts, type Target } from '../src/briefs/domain/facts.ts';
-import { addPoint } from '../src/briefs/planning/add-point.ts';
-import { closeMilestone } from '../src/briefs/steps/milestone.ts';
-import { wireSteps } from '../src/briefs/steps/wiring.ts';
-import { wireComments } from '../src/comments/wiring.ts';
-import { WriteAccess } from '../src/intake/triggers/write-access.ts';
-import { openService } from '../src/monitor.ts';
+import { openService } from '../src/base/index.ts';
+import { type PlanningFacts, type Target } from '../src/projects/domain/facts.ts';
+import { addPoint } from '../src/projects/planning/add-point.ts';
+import { closeMilestone } from '../src/projects/progress/milestone.ts';
+import { wireSteps } from '../src/projects/steps/wiring.ts';
+import { followTask } from '../src/projects/store.ts';
+import { wireComments } from '../src/tasks/comments/wiring.ts';
+import { WriteAccess } from '../src/repositories/access/write-access.ts';
 import { taskType } from '../src/tasks/entity.ts';
 import { TaskStore } from '../src/tasks/store.ts';
 import { INSTALLATION, openMonitorOptions } from './monitor-options.ts';
@@ -51,7 +52,7 @@ async function openPart(resources: AsyncDisposableStack) {
     forge,
     comments: wireComments(service, { forge, installation: INSTALLATION, isEnabled: false }),
     access: new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false }),
-    taskType: taskType(new TaskStore()),
+    taskType: taskType(new TaskStore(), [followTask]),
     tokens: () => [],
     reconcileNow: () => {},
     // A poll has at most two pages here, so one has begun and ended by then.

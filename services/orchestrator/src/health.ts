@@ -6,7 +6,7 @@ import { type Database, databaseHealth } from '@whoosh/db';
 import { isInstalled } from '@whoosh/lifecycle';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
 import { type Kysely } from 'kysely';
-import { type ChosenRuntime } from './runtime/choose-runtime.ts';
+import { type ChosenRuntime } from './choose-runtime.ts';
 
 export interface HealthOptions {
   readonly bus: Pick<Bus, 'isConnected'>;

@@ -21,7 +21,7 @@ import { DockerMetrics } from './docker/docker-metrics.ts';
 import { healthReporter } from './health.ts';
 import { admitAgents } from './nats-auth/admit-agents.ts';
 import { startOrchestrator } from './orchestrator.ts';
-import { chooseRuntime } from './runtime/choose-runtime.ts';
+import { chooseRuntime } from './choose-runtime.ts';
 import { unusedPrices } from './usage/price-warnings.ts';
 import { usageSettings } from './usage/settings.ts';
 

@@ -14,7 +14,7 @@ import { type Log, type Registry } from '@whoosh/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
 import { agentEntity } from './agents/entity.ts';
-import { startAgents } from './agents/start-agents.ts';
+import { startAgents } from './registry/start-agents.ts';
 import { AgentStore } from './agents/store.ts';
 import { assignmentEntity } from './assignments/entity.ts';
 import { startAssignments } from './assignments/start-assignments.ts';

@@ -8,8 +8,9 @@ import {
   type DeploymentInput,
   stepDeployment,
 } from '../src/deployments/domain/deployment.ts';
+import { type Observed } from '../src/runtime/domain/observed.ts';
 import { HEALTHY_WITHIN, limitMs } from '../src/time/domain/limits.ts';
-import { type Observed, plan, type PlanStep } from '../src/deployments/domain/plan.ts';
+import { plan, type PlanStep } from '../src/deployments/domain/plan.ts';
 import { type Gate } from '../src/scaling/domain/gates.ts';
 import { inputOfGates, nextInput } from '../src/scaling/domain/next-input.ts';
 import {

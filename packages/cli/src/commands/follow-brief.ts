@@ -1,7 +1,7 @@
 import type { history, project, tasks } from '@whoosh/contracts';
 import { type Context } from '../context.ts';
 import { endOfBrief, type Until } from '../domain/brief-text.ts';
-import { type End } from '../domain/follow.ts';
+import { type End } from '../domain/end.ts';
 import { historyLines } from '../domain/history-text.ts';
 import { withoutMarkup } from '../domain/plain-text.ts';
 import { findBrief } from '../rest/find-entity.ts';

@@ -2,7 +2,8 @@
 import type { history, taskDetails } from '@whoosh/contracts';
 import { CliError, EXIT } from '../cli-error.ts';
 import { type Context } from '../context.ts';
-import { type End, endOf } from '../domain/follow.ts';
+import { type End } from '../domain/end.ts';
+import { endOf } from '../domain/follow.ts';
 import { withoutMarkup } from '../domain/plain-text.ts';
 
 /** Work takes hours, and a restart of WHOOSH must not end the command. */

@@ -18,7 +18,7 @@ import {
   stopReason,
   taskOfIssue,
 } from '../rest/find-entity.ts';
-import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
+import { unfinishedTasks } from './unfinished-tasks.ts';
 import { type Run } from './command.ts';
 import { followTask } from './follow-task.ts';
 import { readBody } from './read-body.ts';

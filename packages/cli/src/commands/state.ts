@@ -9,7 +9,7 @@ import { fields } from '../domain/table.ts';
 import { attentionOf, countTasks, stagesOf } from '../domain/task-state.ts';
 import { count, limitText } from '../domain/words.ts';
 import { findSession, isLimited, type LimitedSession } from '../rest/find-entity.ts';
-import { unfinishedTasks } from '../rest/unfinished-tasks.ts';
+import { unfinishedTasks } from './unfinished-tasks.ts';
 import { type Run } from './command.ts';
 
 const SHOWN_MAX = 200;

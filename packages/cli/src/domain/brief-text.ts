@@ -1,6 +1,6 @@
 /** A brief for the terminal, and when there is nothing more to follow. */
 import type { briefs, project, tasks } from '@whoosh/contracts';
-import { type End } from './follow.ts';
+import { type End } from './end.ts';
 import { withoutMarkup } from './plain-text.ts';
 import { drawGraph } from './step-graph.ts';
 import { fields, table, type TableOptions } from './table.ts';

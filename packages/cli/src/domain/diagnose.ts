@@ -1,15 +1,8 @@
 /** Turns the state of WHOOSH into findings: what works, what does not, and what to do. */
 import type { agents, gateway, gitea, repositories, signIn } from '@whoosh/contracts';
+import { type Finding } from './finding.ts';
 import { modelFindings } from './model-findings.ts';
 import { agentName, count, limitText } from './words.ts';
-
-export interface Finding {
-  readonly check: string;
-  readonly state: 'ok' | 'warning' | 'problem';
-  readonly text: string;
-  /** What the user can do. */
-  readonly advice?: string;
-}
 
 type Beat = Pick<gateway.BackbeatStatus, 'enabled' | 'connected' | 'beat_index' | 'target_bpm' | 'pulse'>;
 

@@ -1,4 +1,4 @@
-import { type Finding } from './diagnose.ts';
+import { type Finding } from './finding.ts';
 
 const MARKS = { ok: 'ok     ', warning: 'warning', problem: 'PROBLEM' } as const;
 

@@ -1,10 +1,6 @@
 import type { history, tasks } from '@whoosh/contracts';
+import { type End } from './end.ts';
 import { deliveredText, failureText, notStartedText } from './task-state.ts';
-
-export interface End {
-  readonly isSuccess: boolean;
-  readonly text: string;
-}
 
 type Task = Pick<
   tasks.TaskView,

@@ -1,8 +1,8 @@
 import type { gateway } from '@whoosh/contracts';
-import { type Finding, type Observed } from './diagnose.ts';
+import { type Finding } from './finding.ts';
 
 /** What the smallest call of each profile has shown. */
-export function modelFindings(checks: Observed['models']): Finding[] {
+export function modelFindings(checks: readonly gateway.ProfileCheck[] | string): Finding[] {
   return typeof checks === 'string'
     ? [{ check: 'models', state: 'warning', text: `not checked: ${checks}` }]
     : checks.flatMap(profileFindings);

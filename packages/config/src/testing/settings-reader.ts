@@ -1,5 +1,6 @@
 import { ConfigError } from '../config-error.ts';
-import { type EnvOf, type EnvSchema, type EnvSource, readEnv, type ReadEnvOptions } from '../env.ts';
+import { type EnvOf, type EnvSchema, readEnv, type ReadEnvOptions } from '../env.ts';
+import { type EnvSource } from '../unknown-variables.ts';
 
 /** The problems of a ConfigError, or none. Other errors are thrown again. */
 export function problemsOf(read: () => unknown): readonly string[] {

@@ -29,6 +29,11 @@ export const checkSteps: readonly CheckStep[] = [
   { name: 'lint', command: ['oxlint', '--type-aware', '.'], proof: /on [1-9]\d* files/ },
   { name: 'format', command: ['oxfmt', '--check', '.'], proof: /on [1-9]\d* files/ },
   { name: 'layers', command: ['turbo', 'boundaries'], proof: /Checked [1-9]\d* files/ },
+  {
+    name: 'imports',
+    command: ['node', 'packages/devkit/src/check-imports.ts'],
+    proof: /Checked [1-9]\d* imports/,
+  },
 ];
 
 export interface StepResult {

@@ -5,7 +5,7 @@ import { lstat, mkdir, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { PassThrough, Transform, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
-import { flagOrVariable } from '../home/command-line.ts';
+import { flagOrVariable } from '../command-line.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type BackupFile, type Manifest, MANIFEST_FILE } from './manifest.ts';
 

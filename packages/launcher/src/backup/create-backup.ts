@@ -1,6 +1,6 @@
 import { type Writable } from 'node:stream';
 import { STREAMS } from '@whoosh/contracts';
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { readGiteaServer } from '../run/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { NewBackupFolder } from './backup-folder.ts';

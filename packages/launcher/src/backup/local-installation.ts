@@ -8,7 +8,7 @@ import { type DevSettings, type Env, readDevSettings } from '../run/dev-settings
 import { givenValue } from '../run/given-secrets.ts';
 import { openNatsCredentials } from '../run/nats-credentials.ts';
 import { openSecrets } from '../run/secrets.ts';
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { type PrintLine } from '../progress.ts';
 import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
 import { superviseProcesses } from '../processes/supervisor.ts';

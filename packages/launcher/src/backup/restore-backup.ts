@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { STREAMS } from '@whoosh/contracts';
-import { commandLine, flagOrVariable } from '../home/command-line.ts';
+import { commandLine, flagOrVariable } from '../command-line.ts';
 import { readGiteaServer, writeGiteaServer } from '../run/data-directory.ts';
 import { type PrintLine, withProgress } from '../progress.ts';
 import { checkFiles } from './backup-folder.ts';

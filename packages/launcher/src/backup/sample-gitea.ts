@@ -22,7 +22,7 @@ import {
 } from '../servers/gitea/gitea-data.ts';
 import { type PrintLine } from '../progress.ts';
 import { runProgram } from '../processes/run-program.ts';
-import { type UnprivilegedUser, unprivilegedUser } from '../processes/unprivileged-user.ts';
+import { type UnprivilegedUser, unprivilegedUser } from '../system/unprivileged-user.ts';
 
 const OLD_REPOSITORIES = `${OLD_SAMPLE_FILE}.repositories`;
 /** Below Gitea's folder `data`. The rest of it holds keys, sessions and caches. */

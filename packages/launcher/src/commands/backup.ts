@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { createBackup } from '../backup/create-backup.ts';
 import { describeData } from '../backup/describe-data.ts';
 import { openInstallation } from '../backup/open-installation.ts';
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { findHome, type HomeOptions, loadSettings } from '../home/home.ts';
 import { inCheckout } from '../paths.ts';
 import { printOnStdout as print } from '../progress.ts';

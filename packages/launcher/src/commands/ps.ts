@@ -1,7 +1,7 @@
 /** `whoosh ps` and `whoosh link`: what runs on this machine, and how to open it. */
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { findRunningHome, type Home, type HomeOptions, isAtWork } from '../home/home.ts';
-import { isRunning } from '../processes/process-identity.ts';
+import { isRunning } from '../system/process-identity.ts';
 import { readRunState, runStateFile } from '../processes/run-state.ts';
 import { printOnStdout as print } from '../progress.ts';
 import { adminLink, type DevFile, giteaSignIn, readRunningDevFile } from '../run/dev-file.ts';

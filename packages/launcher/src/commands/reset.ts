@@ -3,7 +3,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { dataFolder } from '@whoosh/cli/data-folder';
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { findHome, type HomeOptions, isAtWork, loadSettings } from '../home/home.ts';
 import { stopOrphanedAgents } from '../processes/orphaned-agents.ts';
 import { runStateFile, stopOrphanedProcesses } from '../processes/run-state.ts';

@@ -7,7 +7,7 @@ import { newestMigration } from '../backup/newest-migration.ts';
 import { openInstallation } from '../backup/open-installation.ts';
 import { openBackup, restoreBackup } from '../backup/restore-backup.ts';
 import { startTrial } from '../backup/trial.ts';
-import { flagOrVariable } from '../home/command-line.ts';
+import { flagOrVariable } from '../command-line.ts';
 import { createHome, findHome, type HomeOptions, loadSettings } from '../home/home.ts';
 import { stopSignals } from '../processes/stop-signals.ts';
 import { printOnStdout as print } from '../progress.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readPathOrContent, readSwitch, readTextFile } from '@whoosh/config';
-import { flagOrVariable } from '../home/command-line.ts';
+import { flagOrVariable } from '../command-line.ts';
 import { createHome, findHome, loadSettings } from '../home/home.ts';
 import { repositoryRoot } from '../paths.ts';
 import { runInherited } from '../processes/run-program.ts';
@@ -13,7 +13,7 @@ import { buildImages } from '../stack/build-images.ts';
 import { dockerCommand } from '../stack/docker-command.ts';
 import { dockerProgram } from '../stack/docker-program.ts';
 import { type ImageOptions, imageReference, IMAGES, readImageOptions } from '../stack/images.ts';
-import { checkRoleFiles, readRoleFiles } from '../stack/read-role-files.ts';
+import { checkRoleFiles, readRoleFiles } from '../run/read-role-files.ts';
 import { removeStack } from '../stack/remove-stack.ts';
 import { rollOut } from '../stack/roll-out.ts';
 import { sourceVersion } from '../stack/source-version.ts';

@@ -1,6 +1,6 @@
 /** `whoosh up`: completes the settings, and starts WHOOSH or applies the changes to the running one. */
 import { CliError, EXIT } from '@whoosh/cli/error';
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { createHome, findHome, type Home, type HomeOptions, loadSettings } from '../home/home.ts';
 import { printOnStdout as print } from '../progress.ts';
 import { readRunningDevFile } from '../run/dev-file.ts';

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { isAlive } from '../processes/process-identity.ts';
+import { isAlive } from '../system/process-identity.ts';
 
 const NOT_COMPILED = /\.test\.tsx?$/;
 const ATTEMPTS_MAX = 3;

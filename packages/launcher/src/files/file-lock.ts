@@ -6,7 +6,7 @@
 import { mkdir, open, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { identityOf, isRunning, type ProcessIdentity } from '../processes/process-identity.ts';
+import { identityOf, isRunning, type ProcessIdentity } from '../system/process-identity.ts';
 
 const pollEveryMs = 100;
 const unreadableForMsMax = 2_000;

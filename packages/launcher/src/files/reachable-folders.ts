@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { chmod, chown, lstat, mkdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { isReachableByAll, type UnprivilegedUser } from '../processes/unprivileged-user.ts';
+import { isReachableByAll, type UnprivilegedUser } from '../system/unprivileged-user.ts';
 
 type Server = 'postgres' | 'gitea';
 

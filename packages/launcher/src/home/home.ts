@@ -9,7 +9,7 @@ import { loadEnvironment } from '../files/load-environment.ts';
 import { inCheckout, repositoryRoot, stateDirectory } from '../paths.ts';
 import { runningSupervisor, runStateFile } from '../processes/run-state.ts';
 import { hasSampleData } from '../run/data-directory.ts';
-import { useSpelling } from './command-line.ts';
+import { useSpelling } from '../command-line.ts';
 import { absolutePaths, NAMES_REAL_SERVERS } from './variables.ts';
 
 export interface HomeOptions {

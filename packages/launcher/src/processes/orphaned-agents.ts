@@ -6,7 +6,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stopProcessGroup } from './stop-process-group.ts';
-import { commandLineOf, identityOf } from './process-identity.ts';
+import { commandLineOf, identityOf } from '../system/process-identity.ts';
 
 const agentProgram = /agent-(sim|host)/;
 

@@ -1,6 +1,6 @@
 /** A program in its own process group. It is stopped when this process ends, even after SIGKILL. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { type ProcessIdentity } from './process-identity.ts';
+import { type ProcessIdentity } from '../system/process-identity.ts';
 import { stopWhenOrphaned } from './stop-when-orphaned.ts';
 
 const killAfterMs = 10_000;

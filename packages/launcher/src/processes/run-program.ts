@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
-import { type UnprivilegedUser } from './unprivileged-user.ts';
+import { type UnprivilegedUser } from '../system/unprivileged-user.ts';
 
 const OUTPUT_BYTES_MAX = 10_000_000;
 const ERROR_CHARS_MAX = 4_000;

@@ -5,7 +5,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stopProcessGroup } from './stop-process-group.ts';
-import { identityOf, isRunning, type ProcessIdentity } from './process-identity.ts';
+import { identityOf, isRunning, type ProcessIdentity } from '../system/process-identity.ts';
 
 export interface RunState {
   readonly supervisor: ProcessIdentity;

@@ -1,6 +1,6 @@
 /** Stops a process that is not a child of this one. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { isRunning, type ProcessIdentity } from './process-identity.ts';
+import { isRunning, type ProcessIdentity } from '../system/process-identity.ts';
 
 const graceMs = 10_000;
 const pollEveryMs = 50;

@@ -5,7 +5,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { assert } from '@whoosh/stdx';
-import { identityOf, type ProcessIdentity } from './process-identity.ts';
+import { identityOf, type ProcessIdentity } from '../system/process-identity.ts';
 
 export interface ReapedProcess extends ProcessIdentity {
   /** The signal that stops the process. Its whole group gets it. */

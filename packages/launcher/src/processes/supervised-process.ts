@@ -1,7 +1,7 @@
 /** Runs one program and restarts it when it ends, until `stop` is called. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { OwnedProcess } from './owned-process.ts';
-import { type ProcessIdentity } from './process-identity.ts';
+import { type ProcessIdentity } from '../system/process-identity.ts';
 import { withProgress, type PrintLine } from '../progress.ts';
 import { type BoundedLog } from './bounded-log.ts';
 import { nextRestart, restartPolicy, type RestartPolicy } from './restart-policy.ts';

@@ -4,7 +4,7 @@
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { commandLine } from '../home/command-line.ts';
+import { commandLine } from '../command-line.ts';
 import { withFileLock } from '../files/file-lock.ts';
 import { stopAgentsWhenOrphaned } from './stop-when-orphaned.ts';
 import { printOnStderr, type PrintLine } from '../progress.ts';

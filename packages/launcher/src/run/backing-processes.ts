@@ -10,7 +10,7 @@ import { type Supervisor } from '../processes/supervisor.ts';
 import { type DevSettings } from './dev-settings.ts';
 import { moveGlobalStreams } from './move-global-streams.ts';
 import { type NatsCredentials, natsServerUsers } from './nats-credentials.ts';
-import { sampleServer } from '../sample/sample-server.ts';
+import { sampleServer } from './sample-server.ts';
 import { type DevSecrets } from './secrets.ts';
 
 const probeTimeoutMs = 1_000;

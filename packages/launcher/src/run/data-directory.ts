@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { commandLine, flagOrVariable } from '../home/command-line.ts';
+import { commandLine, flagOrVariable } from '../command-line.ts';
 import { removeGiteaData } from '../servers/gitea/gitea-data.ts';
 import { removeEmbeddedPostgresData } from '../servers/postgres/postgres-data.ts';
 import { type PrintLine } from '../progress.ts';

@@ -3,7 +3,7 @@ import { programProblem } from '@whoosh/agent-profiles/program';
 import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
 import { readTextFile } from '@whoosh/config';
 import { isInstalled } from '@whoosh/lifecycle';
-import { checkRoleFiles } from '../stack/read-role-files.ts';
+import { checkRoleFiles } from './read-role-files.ts';
 import { type Env } from './dev-settings.ts';
 
 export function profilesOf(env: Env): Promise<ProfilesRead> {

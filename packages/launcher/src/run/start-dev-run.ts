@@ -27,7 +27,7 @@ import { runToEnd } from './run-to-end.ts';
 import { messageOf } from './print-error.ts';
 import { type NatsCredentials, natsVariables, openNatsCredentials } from './nats-credentials.ts';
 import { prometheusTargetsPath, writePrometheusConfig, writePrometheusTargets } from './prometheus-files.ts';
-import { requireSameSample } from '../sample/require-same-sample.ts';
+import { requireSameSample } from './require-same-sample.ts';
 import { openSecrets, type DevSecrets } from './secrets.ts';
 import { signJwt } from './sign-jwt.ts';
 import { startSignInLink } from './sign-in-link.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { withFileLock } from '../files/file-lock.ts';
 import { stopOrphanedAgents } from '../processes/orphaned-agents.ts';
-import { isRunning } from '../processes/process-identity.ts';
+import { isRunning } from '../system/process-identity.ts';
 import {
   readRunState,
   runningSupervisor,

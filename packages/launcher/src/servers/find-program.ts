@@ -12,7 +12,7 @@ import { cacheDirectory } from '../paths.ts';
 import { type ProgramSource, SourceUnavailable, thisPlatform } from './program-source.ts';
 import { printOnStderr, type PrintLine } from '../progress.ts';
 import { downloadFolder } from '../files/reachable-folders.ts';
-import { type UnprivilegedUser } from '../processes/unprivileged-user.ts';
+import { type UnprivilegedUser } from '../system/unprivileged-user.ts';
 
 const run = promisify(execFile);
 const VERSION_TIMEOUT_MS = 30_000;

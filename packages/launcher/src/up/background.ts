@@ -1,7 +1,7 @@
 /** The process of `whoosh up --detach`. It reports its start to the command, and afterwards only to its log. */
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { useSpelling } from '../home/command-line.ts';
+import { useSpelling } from '../command-line.ts';
 import { BoundedLog } from '../processes/bounded-log.ts';
 import { messageOf } from '../run/print-error.ts';
 import { type BackgroundStart, type Report } from './detach.ts';

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type assignments } from '@whoosh/contracts';
 import { withRemoteTrace } from '@whoosh/telemetry';
 import { type Activity } from '../domain/activity.ts';
-import { type HostWork } from '../agent-host.ts';
+import { type HostWork } from '../host-work.ts';
 import { type RoundOptions, runRound } from '../run-round.ts';
 import { withRetry } from '../with-retry.ts';
 import { HeldAssignment } from './held-assignment.ts';

@@ -6,7 +6,7 @@ import { deleteFolder } from '@whoosh/lifecycle';
 import { sha256Hex } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Env } from '../config.ts';
-import { sizeMib } from '../work/folder-limit.ts';
+import { sizeMib } from './size-mib.ts';
 
 export interface CacheOptions {
   readonly folder: string;

@@ -10,7 +10,7 @@ import {
   findBlockingStep,
 } from './domain/preparation.ts';
 import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
-import { type CommitRun, runChecks, type RunRequest } from './run-checks.ts';
+import { runChecks } from './run-checks.ts';
 import {
   type BaseRun,
   type Beside,
@@ -18,6 +18,8 @@ import {
   type CheckRun,
   type Checks,
   type ChecksOptions,
+  type CommitRun,
+  type RunRequest,
 } from './types.ts';
 
 export function createChecks(options: ChecksOptions): Checks {

@@ -5,44 +5,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type acceptance } from '@whoosh/contracts';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
-import { prepareTests } from '../acceptance/run-tests.ts';
-import { type Step } from '../environment/types.ts';
+import { prepareTests } from './acceptance/run-tests.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { type Outcome, outcomeOf, textOf } from './domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
 import { watchReports } from './report-files.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
-import { type Beside, type ChecksOptions } from './types.ts';
+import { type Beside, type ChecksOptions, type RunRequest, type CommitRun } from './types.ts';
 
 /** A server whose port is taken needs a moment to notice it and to end. */
 const SERVER_START_MS = 1_000;
-
-export interface CommitRun {
-  readonly steps: readonly Step[];
-  readonly failedSteps: readonly Step[];
-  /** Sentences about what is missing in its checkout and environment. */
-  readonly missing: readonly string[];
-  /** Empty when a failed step has ended the preparation. */
-  readonly outcomes: ReadonlyMap<Check, Outcome>;
-  /** The whole output of each check, and the failures in its report files. */
-  readonly texts: ReadonlyMap<Check, string>;
-  /** The tracked files that the preparation has changed. */
-  readonly prepared: readonly string[];
-  /** The tracked files that a check has changed. */
-  readonly changed: ReadonlyMap<Check, readonly string[]>;
-  readonly hasStoppedBackground: boolean;
-  /** Undefined without an order. */
-  readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
-}
-
-export interface RunRequest {
-  readonly commit: string;
-  readonly checks: readonly Check[];
-  /** The acceptance tests run after the checks. */
-  readonly order?: acceptance.AcceptanceOrder | undefined;
-  /** For the titles in the transcript. */
-  readonly label?: string;
-}
 
 /** When a server of the agent's workspace holds a fixed port, the checks would test that server. Then it ends, and they run again. */
 export async function runChecks(

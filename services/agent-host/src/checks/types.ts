@@ -3,8 +3,8 @@ import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { type Log } from '@whoosh/telemetry';
 import { type Activity } from '../domain/activity.ts';
-import { type CheckoutSource, type Environment, type Workspace } from '../environment/types.ts';
-import { type CommitRun, type RunRequest } from './run-checks.ts';
+import { type CheckoutSource, type Environment, type Workspace, type Step } from '../environment/types.ts';
+import { type Outcome } from './domain/outcome.ts';
 
 export interface ChecksOptions {
   readonly plan: EnvironmentPlan;
@@ -53,4 +53,31 @@ export interface Checks {
   onBase(commit: string, checks: readonly Check[], beside: Beside): Promise<BaseRun>;
   /** Runs checks on any commit, and compares nothing. */
   runOn(request: RunRequest, beside: Beside): Promise<CommitRun>;
+}
+
+export interface RunRequest {
+  readonly commit: string;
+  readonly checks: readonly Check[];
+  /** The acceptance tests run after the checks. */
+  readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** For the titles in the transcript. */
+  readonly label?: string;
+}
+
+export interface CommitRun {
+  readonly steps: readonly Step[];
+  readonly failedSteps: readonly Step[];
+  /** Sentences about what is missing in its checkout and environment. */
+  readonly missing: readonly string[];
+  /** Empty when a failed step has ended the preparation. */
+  readonly outcomes: ReadonlyMap<Check, Outcome>;
+  /** The whole output of each check, and the failures in its report files. */
+  readonly texts: ReadonlyMap<Check, string>;
+  /** The tracked files that the preparation has changed. */
+  readonly prepared: readonly string[];
+  /** The tracked files that a check has changed. */
+  readonly changed: ReadonlyMap<Check, readonly string[]>;
+  readonly hasStoppedBackground: boolean;
+  /** Undefined without an order. */
+  readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
 }

@@ -9,7 +9,7 @@ import { NO_OBJECTION, phaseAnswer, type Vote } from '../domain/council/member-a
 import { mayAsk } from '../domain/council/prompts.ts';
 import { withRetry } from '../with-retry.ts';
 import { type Input, readInput } from './planning-input.ts';
-import { type PollTimer } from './poll-timer.ts';
+import { type PollTimer } from '../poll-timer.ts';
 import { takeTurn, type Turn, type TurnResult } from './take-turn.ts';
 import { type Workplace } from './workplace.ts';
 

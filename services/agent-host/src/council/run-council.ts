@@ -5,7 +5,7 @@ import { assert } from '@whoosh/stdx';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { publishable } from '../domain/fit-submission.ts';
 import { limited } from '../domain/marked.ts';
-import { type HostWork } from '../agent-host.ts';
+import { type HostWork } from '../host-work.ts';
 import { Transcript } from '../transcript/transcript.ts';
 import { withRetry } from '../with-retry.ts';
 import { FolderLimit } from '../work/folder-limit.ts';

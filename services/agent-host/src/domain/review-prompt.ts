@@ -1,5 +1,5 @@
 import { type proof, work } from '@whoosh/contracts';
-import { outcomesPrompt } from '../acceptance/domain/prompts.ts';
+import { outcomesPrompt } from './acceptance-prompts.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierPointsPrompt, quoteOf } from './points.ts';

@@ -1,7 +1,7 @@
 import { PROTECTED_FILES } from '@whoosh/agent-profiles';
 import { type project, proof } from '@whoosh/contracts';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
-import { PLAN_RULE, testsPrompt } from '../acceptance/domain/prompts.ts';
+import { PLAN_RULE, testsPrompt } from './acceptance-prompts.ts';
 import { limited, marked } from './marked.ts';
 import { type RepositoryRules } from './repository-rules.ts';
 

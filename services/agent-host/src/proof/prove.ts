@@ -1,7 +1,6 @@
 /** Runs the tests of a change on its base, and compares them with the run of the whole change. */
 import { type Check } from '@whoosh/repository-rules';
-import { type CommitRun } from '../checks/run-checks.ts';
-import { type Beside, type Checks } from '../checks/types.ts';
+import { type Beside, type Checks, type CommitRun } from '../checks/types.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { type Change, WHOLE } from './domain/change/change.ts';
 import { findWeakened } from './domain/change/weakened.ts';

@@ -1,15 +1,11 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { pause } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/telemetry';
+import { sizeMib } from '../cache/size-mib.ts';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 
 const INTERVAL_MS = 10_000;
-const KIB_PER_MIB = 1_024;
-const run = promisify(execFile);
-
 export interface FolderLimitOptions {
   readonly folder: string;
   readonly mibMax: number;
@@ -56,12 +52,4 @@ export class FolderLimit implements AsyncDisposable {
       await pause(intervalMs, signal);
     }
   }
-}
-
-/** What the folder occupies on the disk. `du` fails for files that disappear meanwhile, but still prints the sum. */
-export async function sizeMib(folder: string, signal: AbortSignal): Promise<number> {
-  const { stdout } = await run('du', ['-sk', folder], { signal }).catch((cause: unknown) => ({
-    stdout: (cause as { stdout?: string }).stdout ?? '',
-  }));
-  return (Number.parseInt(stdout, 10) || 0) / KIB_PER_MIB;
 }

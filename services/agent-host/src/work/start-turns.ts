@@ -1,6 +1,6 @@
 import { pause } from '@whoosh/lifecycle';
 import { ChangedFiles } from '../overlaps/changed-files.ts';
-import { watchFiles } from '../overlaps/watch-files.ts';
+import { watchFiles } from './watch-files.ts';
 import { type Prepared } from './prepare.ts';
 import { endOfWork, type Round } from './round.ts';
 import { Turns } from './turns.ts';

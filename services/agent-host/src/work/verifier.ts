@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type acceptance, type project } from '@whoosh/contracts';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { hasNoCode } from '../acceptance/domain/new-project.ts';
-import { criteriaPrompt, environmentPrompt } from '../acceptance/domain/prompts.ts';
-import { unmet } from '../acceptance/domain/results.ts';
+import { hasNoCode } from '../checks/acceptance/domain/new-project.ts';
+import { criteriaPrompt, environmentPrompt } from '../domain/acceptance-prompts.ts';
+import { unmet } from '../checks/acceptance/domain/results.ts';
 import { createChecks } from '../checks/checks.ts';
 import { checksPrompt } from '../checks/domain/prompt.ts';
 import { type CheckRun, type Checks } from '../checks/types.ts';

@@ -1,9 +1,9 @@
 /** The skills that a task needs and that agents have. Both use the same names. */
-import { type TaskAnalysis } from './analysis.ts';
+import { type teams } from '@whoosh/contracts';
 import { type TaskType } from './task-types.ts';
 import { type ReadableText, topicsFound } from './task-text.ts';
 
-export type SkillRequirement = TaskAnalysis['skills'][number];
+export type SkillRequirement = teams.TaskAnalysis['skills'][number];
 
 interface Skill {
   readonly skill: string;

@@ -1,6 +1,8 @@
 /** The words that identify each type of task. The weights were chosen with labelled issues; the README has the accuracy. */
 import { type teams } from '@whoosh/contracts';
-import { type Hint } from './vocabulary/word-finder.ts';
+
+/** General words that point to a type only if no specific word does: "not" to a bug, "I would like" to a feature. */
+export type Hint = 'problem' | 'wish' | 'question' | 'service';
 
 export type TaskType = (typeof teams.TASK_TYPES)[number];
 

@@ -3,16 +3,10 @@ import { type Bus, type NewDeadLetter } from '@whoosh/bus';
 import { type AdvisoryLock } from '@whoosh/db';
 import { type Backoff, backoffCeilingMs } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
+import { type SlurpServer } from '../config.ts';
 import { ATTEMPTS_MAX, FailingDocuments } from '../domain/failing-documents.ts';
 import { type CouncilMetrics } from '../metrics.ts';
 import { type Document, type ForwardedDocuments } from '../store/forwarded-documents.ts';
-
-export interface SlurpServer {
-  /** Without the path of the API. */
-  readonly url: string;
-  /** A bearer token. Undefined: the server needs none. */
-  readonly token: string | undefined;
-}
 
 interface ForwardDependencies {
   readonly bus: Pick<Bus, 'storeDeadLetter'>;

@@ -6,7 +6,7 @@ import { type Log } from '@whoosh/telemetry';
 import { postToAgent } from '../agents/post-to-agent.ts';
 import { opportunityUrl } from '../domain/agent-endpoint.ts';
 import { type CouncilMetrics } from '../metrics.ts';
-import { type Opportunity } from './opportunities.ts';
+import { type Opportunity } from './opportunity.ts';
 
 /** Only the newest agents with an endpoint get HTTP requests. All agents get the offers over NATS. */
 const ENDPOINTS_MAX = 100;

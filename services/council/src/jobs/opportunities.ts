@@ -1,16 +1,14 @@
 import { type Bus } from '@whoosh/bus';
 import { councils } from '@whoosh/contracts';
 import { type AdvisoryLock } from '@whoosh/db';
-import { isoTime } from '@whoosh/stdx';
 import { type CouncilMetrics } from '../metrics.ts';
 import { type Role } from '../roles.ts';
-import { type CouncilQueries, type OfferedSeat } from '../store/queries.ts';
+import { type CouncilQueries } from '../store/queries.ts';
 import { type HttpOpportunities } from './http-opportunities.ts';
+import { opportunityOf } from './opportunity.ts';
 
 /** Further open seats are offered after agents have claimed the first ones. */
 const OFFERS_MAX = 500;
-
-export type Opportunity = ReturnType<typeof opportunityOf>;
 
 interface OpportunityDependencies {
   readonly bus: Bus;
@@ -34,17 +32,4 @@ export function opportunitiesJob({ bus, http, queries, roles, metrics, lock }: O
     }
     http.offer(opportunities);
   };
-}
-
-function opportunityOf(seat: OfferedSeat, role: Role | undefined) {
-  return councils.Opportunity.parse({
-    type: 'whoosh.opportunity.v1',
-    id: `${seat.council_id}-${seat.role}`,
-    council_id: seat.council_id,
-    task_id: seat.task_id,
-    project: seat.project_name,
-    role: seat.role,
-    capabilities: role?.defaults?.capabilities ?? [],
-    closes_at: isoTime(seat.seat_deadline_at.getTime()),
-  });
 }

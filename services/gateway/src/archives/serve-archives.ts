@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { type Request, type RequestHandler, type Response, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
 import { CallError, environments, Id, Sha256 } from '@whoosh/contracts';
+import { ARCHIVE_UPLOAD_PATH, ARCHIVE_DOWNLOAD_PATH } from '../domain/archive-paths.ts';
 import { authorize } from '../http/authorize.ts';
 import { type CallOptions } from '../http/caller.ts';
 import { stateOf } from '../http/request-state.ts';
@@ -12,9 +13,6 @@ import { relaySignal } from '../relay/forward.ts';
 import { RunningRequests } from '../relay/running-requests.ts';
 
 const { ARCHIVE_PART_BYTES, ARCHIVE_DIGEST_HEADER } = environments;
-
-export const ARCHIVE_UPLOAD_PATH = '/api/v1/runs/{runID}/archive';
-export const ARCHIVE_DOWNLOAD_PATH = '/api/v1/installs/{key}/archive';
 
 /** The first part of an archive can delete others to make room. */
 const WRITE_TIMEOUT_MS = 25_000;

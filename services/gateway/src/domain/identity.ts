@@ -144,3 +144,5 @@ export function tokenProblem(token: string): string | undefined {
   if (looksLikeJwt(token)) return 'has the form of a JWT (a.b.c): use a token without two dots';
   return undefined;
 }
+
+export const GATEWAY: Principal = { kind: 'service', id: 'gateway', role: 'service' };

@@ -1,9 +1,8 @@
 import { type Bus } from '@whoosh/bus';
 import { Secret } from '@whoosh/config';
-import { gitea, type Principal } from '@whoosh/contracts';
+import { gitea } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/forge';
-
-export const GATEWAY: Principal = { kind: 'service', id: 'gateway', role: 'service' };
+import { GATEWAY } from '../domain/identity.ts';
 
 /**
  * Address and token of the forge for the git relay: those of the gateway's environment, or else those of the monitor. Nothing is cached, so a

@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { CallError, proof } from '@whoosh/contracts';
+import { GATEWAY } from '../domain/identity.ts';
 import { stateOf } from '../http/request-state.ts';
-import { GATEWAY } from './forge-credentials.ts';
 import { type GitRequest, requireBranch } from './git-access.ts';
 import { readBody } from './read-push.ts';
 

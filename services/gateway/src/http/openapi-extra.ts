@@ -1,6 +1,6 @@
 /** The paths that are not in the table of routes, because they do not return JSON in the usual envelope. */
 import { environments } from '@whoosh/contracts';
-import { ARCHIVE_DOWNLOAD_PATH, ARCHIVE_UPLOAD_PATH } from '../archives/serve-archives.ts';
+import { ARCHIVE_DOWNLOAD_PATH, ARCHIVE_UPLOAD_PATH } from '../domain/archive-paths.ts';
 import { TRANSCRIPT_PATH } from '../routes/transcripts.ts';
 import { errorResponses } from './openapi-errors.ts';
 

@@ -3,11 +3,11 @@ import { type backbeat, CallError } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
 import { type Access } from '../domain/access.ts';
 import { limitedSeatOf } from '../domain/agent-scope.ts';
-import { type StoredFrame } from '../domain/event-ring.ts';
-import { ALL_RIGHTS, type Rights } from '../domain/rights.ts';
+import { ALL_RIGHTS } from '../domain/rights.ts';
 import { lastEventId, SSE_HEARTBEAT, sseFrame, type Frame } from '../domain/sse.ts';
 import { type BeatSubscriber } from '../events/beat-subscriber.ts';
-import { redactReport } from '../scope/domain/redact.ts';
+import { redactReport } from '../domain/redact.ts';
+import { type FrameSource, type ReaderRights } from '../events/frame-source.ts';
 import { authorize } from './authorize.ts';
 import { type Log } from './error-handler.ts';
 
@@ -24,37 +24,6 @@ const RETRY_MS = 2_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const COMPLETE = sseFrame({ event: 'end', data: '{}' });
 const RESET = sseFrame({ event: 'reset', data: '{}' });
-
-export interface SubscribeOptions {
-  /** The last frame that the client has. */
-  readonly after: number | undefined;
-  /** Sends a stored frame, and waits for a slow client. */
-  readonly replay: (frame: StoredFrame) => Promise<void>;
-  /** Aborts when the client has disconnected. */
-  readonly signal: AbortSignal;
-  /** Tells the client to discard what it has, and to load it again. */
-  readonly reset: () => void;
-  /** Ends the response. The client reconnects. */
-  readonly end: () => void;
-  /** Ends the response, and tells the client that it has everything. */
-  readonly complete?: () => void;
-}
-
-/** Where the frames of an event stream come from. */
-export interface FrameSource {
-  readonly isOpen: boolean;
-  /** The first and last stored frame. */
-  bounds(): Promise<{ first: number; last: number }>;
-  /** Sends stored frames, then calls `live` for each new one until the returned function is called. */
-  subscribe(live: (frame: StoredFrame) => void, options: SubscribeOptions): Promise<() => void>;
-}
-
-/** The rights of a reader that can change while the stream is open. */
-export interface ReaderRights {
-  /** The rights when the stream was opened. */
-  readonly rights: Rights;
-  readonly readRights: () => Promise<Rights>;
-}
 
 export interface EventStreamOptions {
   readonly who: Access;

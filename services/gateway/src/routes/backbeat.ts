@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { backbeat, gateway } from '@whoosh/contracts';
-import { redactBackbeatStatus, redactReports } from '../scope/domain/redact.ts';
+import { redactBackbeatStatus, redactReports } from '../domain/redact.ts';
 import { callRoute, ownRoute, type Route } from './route.ts';
 
 export const BACKBEAT_ROUTES: readonly Route[] = [

@@ -1,5 +1,5 @@
 import { type RequestOf, teams } from '@whoosh/contracts';
-import { redactDecision } from '../scope/domain/redact.ts';
+import { redactDecision } from '../domain/redact.ts';
 import { callRoute, type Route } from './route.ts';
 
 const team = { params: { teamID: 'id' }, tag: 'teams' };

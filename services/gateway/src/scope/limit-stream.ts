@@ -2,7 +2,7 @@ import { pause } from '@whoosh/lifecycle';
 import { type StoredFrame } from '../domain/event-ring.ts';
 import { isSameAccess } from '../domain/limited-access.ts';
 import { type Rights } from '../domain/rights.ts';
-import { type FrameSource, type ReaderRights, type SubscribeOptions } from '../http/serve-events.ts';
+import { type FrameSource, type ReaderRights, type SubscribeOptions } from '../events/frame-source.ts';
 
 /** How often a stream without events compares the rights of its reader. */
 const RIGHTS_CHECK_MS = 5_000;

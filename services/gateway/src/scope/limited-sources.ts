@@ -2,7 +2,7 @@
 import { type Bus } from '@whoosh/bus';
 import { agents } from '@whoosh/contracts';
 import { type StoredFrame } from '../domain/event-ring.ts';
-import { type FrameSource, type ReaderRights } from '../http/serve-events.ts';
+import { type FrameSource, type ReaderRights } from '../events/frame-source.ts';
 import { eventOwner, type Owner } from './domain/event-owner.ts';
 import { notFound } from './limit-request.ts';
 import { limitStream } from './limit-stream.ts';

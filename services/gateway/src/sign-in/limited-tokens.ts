@@ -1,8 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { CallError, repositories } from '@whoosh/contracts';
-import { type RepositoryLimit } from '../domain/identity.ts';
+import { type RepositoryLimit, GATEWAY } from '../domain/identity.ts';
 import { type Rights } from '../domain/rights.ts';
-import { GATEWAY } from '../git/forge-credentials.ts';
 import { ShortCache } from './short-cache.ts';
 import { signToken } from './sign-token.ts';
 

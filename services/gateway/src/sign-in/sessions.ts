@@ -2,9 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { type Bus } from '@whoosh/bus';
 import { CallError, type Principal, signIn } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
-import { type KnownCaller, SESSION_ENDED, tokenDigest } from '../domain/identity.ts';
+import { type KnownCaller, SESSION_ENDED, tokenDigest, GATEWAY } from '../domain/identity.ts';
 import { ALL_RIGHTS, type Rights } from '../domain/rights.ts';
-import { GATEWAY } from '../git/forge-credentials.ts';
 import { ShortCache } from './short-cache.ts';
 
 /** After this time, every replica knows of a sign-out. It adds to the time for which the monitor keeps rights. */

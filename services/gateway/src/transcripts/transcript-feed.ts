@@ -2,7 +2,7 @@ import { DeliverPolicy } from '@nats-io/jetstream';
 import { type Bus, readConsumer } from '@whoosh/bus';
 import { AgentId, STREAMS, transcripts } from '@whoosh/contracts';
 import { HttpError } from '../domain/failure.ts';
-import { type FrameSource } from '../http/serve-events.ts';
+import { type FrameSource } from '../events/frame-source.ts';
 import { SEAT_HEADER } from './transcript-store.ts';
 
 const STREAM = STREAMS.WHOOSH_TRANSCRIPTS.name;

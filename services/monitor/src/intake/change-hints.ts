@@ -2,27 +2,14 @@ import { type DB } from '@whoosh/db';
 import { type Issue } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
+import { type ChangeListener } from '../repositories/change-listener.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
+import { releasedIssues } from '../repositories/issues/domain/closing-pull-request.ts';
 import { awaitsWebhook, isSettled } from './domain/settling.ts';
 import { type GestureHints } from './gestures/gesture-hints.ts';
-import { releasedIssues } from './triggers/domain/closing-pull-request.ts';
 import { type TriggerCheckStore } from './triggers/trigger-check-store.ts';
 
 const SETTLED_MAX = 10_000;
-
-/** A subject that reconciles its own rows with issues or pull requests. */
-export interface ChangeListener {
-  changed(repositoryId: string, numbers: readonly number[]): Promise<void>;
-  /**
-   * A scan reads only issues, and the poll goes on from its start. So changes of comments and pull requests from before may have given no
-   * hint, for example while the repository was disabled.
-   */
-  scanned(repositoryId: string): Promise<void>;
-  /** CI has reported about a commit. */
-  checked?(repositoryId: string, sha: string): Promise<void>;
-  /** @param ref such as `refs/heads/main` */
-  pushed?(repositoryId: string, ref: string, sha: string): Promise<void>;
-}
 
 export interface ChangeHintsDeps {
   readonly db: Kysely<DB>;

@@ -1,6 +1,6 @@
 import { type Forge, ForgeError, type ForgeEvent } from '@whoosh/forge';
-import { hasMarker } from '../comments/domain/status-comment.ts';
-import { type OwnAccount } from './gestures/own-account.ts';
+import { hasMarker } from '../base/domain/marker.ts';
+import { type OwnAccount } from '../repositories/access/own-account.ts';
 
 export interface OwnWritesDeps {
   readonly forge: Forge;

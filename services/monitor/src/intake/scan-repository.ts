@@ -11,11 +11,12 @@ import {
 } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
+import { toReadTexts } from '../tasks/issue-content.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
-import { listIssues, listsAllIssues, toReadTexts } from './issue-content.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
+import { listIssues, listsAllIssues } from './list-issues.ts';
 import { readAhead } from './read-ahead.ts';
 
 export interface ScanDeps extends Omit<

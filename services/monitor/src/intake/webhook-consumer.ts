@@ -10,7 +10,7 @@ import { type EntityOf, type InboxHandler, type InboxMessage, type OutboxWriter 
 import { truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { type Kysely } from 'kysely';
-import { type MonitorMetrics } from '../metrics.ts';
+import { type MonitorMetrics } from '../base/metrics.ts';
 import { isMonitored, type Repository } from '../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../repositories/store.ts';
 import { type ChangeHints } from './change-hints.ts';

@@ -1,9 +1,10 @@
 /** Reads the files and commits of a pull request, and withdraws one with a secret. */
 import { ForgeError, type ForgeRepository, isUnavailableAfter, type PullRequest } from '@whoosh/forge';
-import { secretComment } from '../comments/domain/work-comment.ts';
+import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { checkDiff, type CheckedDiff } from './domain/diff-check.ts';
+import { secretComment } from './domain/issue-comments.ts';
 import { checkSignatures } from './domain/signatures.ts';
-import { type AttemptContext, type PublishDeps } from './publish-results.ts';
+import { type PublishDeps } from './pull-context.ts';
 
 export async function checkCommits(
   { tokens, filesMax }: PublishDeps,

@@ -1,6 +1,6 @@
 import { type ForgeRepository, type Forge, type PullRequest } from '@whoosh/forge';
+import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { isDone } from './domain/evidence.ts';
-import { type AttemptContext } from './publish-results.ts';
 
 /**
  * The branch into which a new pull request goes. A person can rename or delete the planned one while agents work. Then it is the present

@@ -1,16 +1,15 @@
 /** Opens the one pull request of an attempt. */
 import { isForgeError, type PullRequest, type User } from '@whoosh/forge';
-import { findStepBase } from '../briefs/finish/branch/step-base.ts';
-import { code } from '../comments/domain/status-comment.ts';
-import { commentOnFailure } from '../comments/status-comments.ts';
-import { closingPullRequest } from '../intake/triggers/domain/closing-pull-request.ts';
-import { listOpenAsIssues, readClosing } from '../intake/triggers/open-pulls.ts';
+import { code } from '../base/domain/markdown.ts';
 import { findObstacle } from '../repositories/domain/obstacle.ts';
+import { closingPullRequest } from '../repositories/issues/domain/closing-pull-request.ts';
+import { listOpenAsIssues, readClosing } from '../repositories/issues/open-pulls.ts';
+import { commentOnFailure } from '../tasks/comments/status-comments.ts';
 import { pullRequestText } from './domain/description.ts';
 import { collectEvidence } from './domain/evidence.ts';
 import { confirmed, eitherOf } from './domain/own-text.ts';
 import { findPull, presentBranch } from './find-own-pull.ts';
-import { type PublishDeps, type PullContext } from './publish-results.ts';
+import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { requireWanted } from './require-wanted.ts';
 
 /**
@@ -32,7 +31,7 @@ export async function ensurePullRequest(
   if (known !== undefined) return known;
   const [repository, base, others, own] = await Promise.all([
     remote.get(),
-    findStepBase(deps.db, task, baseBranch).then((planned) => presentBranch(remote, planned)),
+    deps.steps.findBase(task, baseBranch).then((planned) => presentBranch(remote, planned)),
     readOthers(context, isFirstTry),
     // An earlier release stores no title, and a restored database has lost it.
     isFirstTry ? remote.pulls.findOwn(due.baseBranch, head) : undefined,

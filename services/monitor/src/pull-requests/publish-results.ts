@@ -2,58 +2,16 @@
  * Shows the results of agents in Gitea: opens the pull request, checks its commits, and writes reviews and the comments of later rounds.
  * Each step looks first, so a repeated one has no further effect.
  */
-import { type Bus } from '@whoosh/bus';
-import { type DB } from '@whoosh/db';
-import { type Forge, type ForgeRepository, type PullRequest } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
-import { type Kysely } from 'kysely';
-import { type StatusComments } from '../comments/status-comments.ts';
-import { type Task } from '../tasks/domain/task.ts';
-import { type TeamState } from '../tasks/domain/team-state.ts';
-import { type Work } from '../tasks/domain/work.ts';
-import { type SetStuck } from '../tasks/set-stuck.ts';
-import { type DueAttempt, type StoredResult, type WorkStore } from '../tasks/work-store.ts';
+import { type PullRequest } from '@whoosh/forge';
+import { type StoredResult } from '../tasks/work-store.ts';
 import { checkCommits, withdraw } from './check-commits.ts';
 import { withPushedSecrets } from './domain/diff-check.ts';
 import { isDone } from './domain/evidence.ts';
 import { answerList, roundComment } from './domain/pull-request-text.ts';
 import { findPull } from './find-own-pull.ts';
 import { ensurePullRequest } from './open-pull-request.ts';
+import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { publishReviews } from './reviews/publish-reviews.ts';
-import { type ShownRecord } from './shown-record.ts';
-
-export interface PublishDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-  readonly comments: StatusComments;
-  readonly setStuck: SetStuck;
-  readonly bus: Bus;
-  readonly log: Log;
-  readonly forge: Forge;
-  /** A second user, who can approve and request changes. Undefined: reviews are comments. */
-  readonly reviewer: Forge | undefined;
-  readonly work: WorkStore;
-  /** The tokens of this installation. They must never be in a diff. */
-  readonly tokens: () => readonly string[];
-  /** The id of this installation. */
-  readonly installation: string;
-  readonly filesMax: number;
-}
-
-export interface AttemptContext {
-  readonly due: DueAttempt;
-  readonly task: Task & { readonly work: Work; readonly number: number };
-  readonly remote: ForgeRepository;
-  /** Oldest first. */
-  readonly results: readonly StoredResult[];
-}
-
-/** An attempt that leads to a pull request of WHOOSH. */
-export interface PullContext extends AttemptContext {
-  readonly team: TeamState;
-  readonly shown: ShownRecord;
-}
 
 /** Undefined while no agent has submitted a commit, or something is in the way of the pull request. Throws `AttemptEnded`. */
 export function findOrOpenPull(deps: PublishDeps, context: PullContext): Promise<PullRequest | undefined> {

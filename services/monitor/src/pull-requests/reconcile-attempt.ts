@@ -1,20 +1,12 @@
 /** Reconciles one attempt with its pull request: publishes results, stores state and feedback, and plans the next reconciliation. */
-import { type EntityWriter } from '@whoosh/entities';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { inTraceOf } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { followStepBase } from '../briefs/finish/branch/step-base.ts';
-import { readDemands } from '../briefs/criteria/order-for-step.ts';
-import { closedComment } from '../comments/domain/work-comment.ts';
-import { type MergeQueue } from '../merge-queue/merge-queue.ts';
-import { type WriteAccess } from '../intake/triggers/write-access.ts';
-import { opensNoPullRequest } from '../requests/domain/request.ts';
-import { reconcileRequest } from '../requests/reconcile-request.ts';
-import { type FeedbackReader } from '../feedback/feedback-reader.ts';
-import { OPEN_INTERVAL_MS } from '../shared/domain/planned-time.ts';
+import { OPEN_INTERVAL_MS } from '../base/domain/planned-time.ts';
+import { type AttemptContext } from '../tasks/attempt-context.ts';
+import { opensNoPullRequest } from '../tasks/domain/request.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { presentTeamState, type TeamState } from '../tasks/domain/team-state.ts';
-import { type TaskType } from '../tasks/entity.ts';
 import { storeFeedback } from '../tasks/store-feedback.ts';
 import { type TaskStore } from '../tasks/store.ts';
 import { readTeamState } from '../tasks/team-state-store.ts';
@@ -23,28 +15,22 @@ import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
 import { readCi } from './ci/read-ci.ts';
 import { readCriteria } from './criteria/read-criteria.ts';
+import { closedComment } from './domain/issue-comments.ts';
 import { type PullState, mergerOf, pullRequestView } from './domain/pull-request-state.ts';
 import { draftReasonOf } from './domain/readiness.ts';
 import { findPull } from './find-own-pull.ts';
 import { type LaterHeadDeps, readLaterHead } from './later-heads/read-later-head.ts';
-import {
-  publishResults,
-  type AttemptContext,
-  type PublishDeps,
-  type PullContext,
-  findOrOpenPull,
-} from './publish-results.ts';
+import { type MergeQueue } from './merge-queue/merge-queue.ts';
+import { publishResults, findOrOpenPull } from './publish-results.ts';
+import { type PullContext } from './pull-context.ts';
 import { type RequestDeps } from './request-review.ts';
+import { reconcileRequest, type RequestAttemptDeps } from './requests/reconcile-request.ts';
 import { AttemptEnded } from './require-wanted.ts';
 import { showReadiness } from './show-readiness.ts';
 import { ShownRecord } from './shown-record.ts';
 
-export interface ReconcileDeps extends PublishDeps, RequestDeps, LaterHeadDeps {
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
+export interface ReconcileDeps extends RequestAttemptDeps, RequestDeps, LaterHeadDeps {
   readonly tasks: TaskStore;
-  readonly access: WriteAccess;
-  readonly feedbackReader: FeedbackReader;
   readonly ci: CiReader;
   readonly ciFeedback: CiFeedback;
   readonly mergeQueue: MergeQueue;
@@ -122,7 +108,7 @@ async function reconcileCurrent(
       ? await traced(deps, context, 'publish results', () => publishResults(deps, context, found))
       : found;
   if (pull?.state === 'open' && !hasEnded) {
-    return reconcileOpen(deps, context, await followStepBase(db, context, pull)).catch(
+    return reconcileOpen(deps, context, await deps.steps.followBase(context, pull)).catch(
       async (error: unknown) => {
         // The task names its new pull request also while a later step fails.
         if (due.pullRequest === null)
@@ -151,7 +137,7 @@ async function reconcileCurrent(
 async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
   const { db, work, clock } = deps;
   const { due, task, remote } = context;
-  const demands = task.step && (await readDemands(db, task.step));
+  const demands = task.step && (await deps.steps.readDemands(task.step));
   const later = await readLaterHead(deps, { ...context, order: demands?.order }, pull);
   const { criteria, found } = await readCriteria(deps, context, { pull, later, demands });
   const checks = await readCi(deps, remote, pull, due);

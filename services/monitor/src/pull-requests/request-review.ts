@@ -1,9 +1,9 @@
 /** Asks the person who has started the work for a review. */
 import { type PullRequest } from '@whoosh/forge';
-import { code } from '../comments/domain/status-comment.ts';
-import { type WriteAccess } from '../intake/triggers/write-access.ts';
+import { code } from '../base/domain/markdown.ts';
+import { type WriteAccess } from '../repositories/access/write-access.ts';
 import { type Evidence } from './domain/evidence.ts';
-import { type PublishDeps, type PullContext } from './publish-results.ts';
+import { type PublishDeps, type PullContext } from './pull-context.ts';
 
 export interface RequestDeps extends Pick<PublishDeps, 'forge'> {
   readonly access: WriteAccess;

@@ -1,21 +1,22 @@
 /** Judges an open pull request, and shows the judgement: in its statuses, text and draft mark, in a request for a review, and on the issue. */
 import { type PullRequest, type Review } from '@whoosh/forge';
 import { sha256Hex } from '@whoosh/stdx';
-import { type PlacedComment, pullRequestComment } from '../comments/domain/work-comment.ts';
-import { type Admission, needsPerson, type Refusal } from '../merge-queue/domain/entry.ts';
-import { type MergeQueue } from '../merge-queue/merge-queue.ts';
+import { type PlacedComment } from '../tasks/domain/status-comment.ts';
 import { costOf } from './cost-of.ts';
 import { commitStatuses } from './domain/commit-statuses.ts';
 import { costText } from './domain/cost-text.ts';
 import { pullRequestText, tableComment } from './domain/description.ts';
 import { isDraftWanted } from './domain/draft.ts';
 import { collectEvidence, type Evidence } from './domain/evidence.ts';
+import { pullRequestComment } from './domain/issue-comments.ts';
 import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
 import { judgeReadiness, type Readiness } from './domain/readiness.ts';
 import { caveatOf } from './domain/verdicts.ts';
-import { type PublishDeps, type PullContext } from './publish-results.ts';
+import { type Admission, needsPerson, type Refusal } from './merge-queue/domain/entry.ts';
+import { type MergeQueue } from './merge-queue/merge-queue.ts';
+import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { type RequestDeps, requestReview } from './request-review.ts';
 import { requireWanted } from './require-wanted.ts';
 import { writeText } from './write-text.ts';

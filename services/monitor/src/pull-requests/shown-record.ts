@@ -1,8 +1,8 @@
 /** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
-import { type ReadySince } from '../feedback/domain/situation.ts';
-import { type AttemptKey } from '../tasks/work-store.ts';
+import { type ReadySince } from '../conversation/domain/situation.ts';
+import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type CheckedDiff } from './domain/diff-check.ts';
 import { type DraftMark } from './domain/draft.ts';
 import { type OwnText } from './domain/own-text.ts';

@@ -2,7 +2,7 @@
 import { type PullRequest } from '@whoosh/forge';
 import { type DraftMark, mustMark } from './domain/draft.ts';
 import { confirmed, eitherOf, isOwn, isOwnByEarlierRelease, isUpToDate } from './domain/own-text.ts';
-import { type PublishDeps, type PullContext } from './publish-results.ts';
+import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { AttemptEnded, requireWanted } from './require-wanted.ts';
 
 export interface WantedText {

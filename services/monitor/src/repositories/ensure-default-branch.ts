@@ -1,6 +1,6 @@
 import { type ForgeRepository, isForgeError } from '@whoosh/forge';
-import { code } from '../comments/domain/status-comment.ts';
-import { Blocked } from '../shared/domain/blocked.ts';
+import { Blocked } from '../base/domain/blocked.ts';
+import { code } from '../base/domain/markdown.ts';
 
 /**
  * Gives an empty repository its first commit. A pull request needs a base, and Gitea makes the first branch that it receives the default

@@ -1,9 +1,9 @@
 /** How repositories are locked, changed, stored and published. */
 import { repositories } from '@whoosh/contracts';
 import { type EntityType } from '@whoosh/entities';
-import { deleteAllSecrets } from '../secrets/store.ts';
-import { byType, changed, unchanged } from '../shared/transitions.ts';
+import { byType, changed, unchanged } from '../base/transitions.ts';
 import { type Repository, type RepositoryInput, stepRepository } from './domain/repository.ts';
+import { deleteAllSecrets } from './secrets/store.ts';
 import { repositoryView, type RepositoryStore } from './store.ts';
 
 export type RepositoryKey = { readonly id: string } | { readonly giteaId: number };

@@ -2,7 +2,7 @@ import { type DB, type AdvisoryLock, type HasWork } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, isForgeError, type Label } from '@whoosh/forge';
 import { type Timers } from '@whoosh/lifecycle';
 import { type Kysely, sql } from 'kysely';
-import { SCHEDULE_INTERVAL_MS } from '../shared/service.ts';
+import { SCHEDULE_INTERVAL_MS } from '../base/service.ts';
 import { findObstacle } from './domain/obstacle.ts';
 import { hasSameNames, REPOSITORY_MISSING, type Repository, toGiteaRepository } from './domain/repository.ts';
 import { ensureWebhook, hasOutdatedSecret, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';

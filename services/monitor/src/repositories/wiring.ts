@@ -1,7 +1,7 @@
 import { repositories as contract } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
+import { SCHEDULE_INTERVAL_MS, type Service, TRIM_INTERVAL_MS } from '../base/service.ts';
 import { type MonitorSettings } from '../config.ts';
-import { SCHEDULE_INTERVAL_MS, type Service, TRIM_INTERVAL_MS } from '../shared/service.ts';
 import { addRepository } from './calls/add-repository.ts';
 import { ensureRepositoryLabels } from './calls/ensure-repository-labels.ts';
 import { getRepositoryImage } from './calls/get-repository-image.ts';
@@ -18,19 +18,23 @@ import { RepositoryChecker } from './repository-checker.ts';
 import { RepositoryStore } from './store.ts';
 import { SyncLogStore } from './sync-log-store.ts';
 
-interface Needs extends Pick<MonitorSettings, 'webhook' | 'checkIntervalMs'> {
-  readonly forge: Forge;
+/** What repositories need of the intake. */
+export interface RepositoryIntake {
   readonly scanNow: () => void;
   readonly beginGestures: (repository: Repository) => Promise<void>;
   /** Ends the tasks of a removed repository. */
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
 }
 
+interface Needs extends RepositoryIntake, Pick<MonitorSettings, 'webhook' | 'checkIntervalMs'> {
+  readonly forge: Forge;
+}
+
 const LOGS_KEPT_MS = 30 * 24 * 3_600_000;
 /** A busy repository writes an entry with each poll. */
 const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
-export function wireRepositories(service: Service, needs: Needs): void {
+export function serveRepositories(service: Service, needs: Needs): void {
   const { bus, db, writer, clock, timers, newId, log, lockFor, every, whileWork } = service;
   const { forge, scanNow, beginGestures, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
   const repositories = new RepositoryStore();

@@ -1,7 +1,9 @@
 /** How tasks are locked, changed, stored and published. */
 import { tasks } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
 import { type EntityType, type UnitOfWork } from '@whoosh/entities';
-import { byType, changed, unchanged } from '../shared/transitions.ts';
+import { type Transaction } from 'kysely';
+import { byType, changed, unchanged } from '../base/transitions.ts';
 import { stepTask } from './domain/step-task.ts';
 import { type Task, type TaskInput } from './domain/task.ts';
 import { taskView, type TaskStore } from './store.ts';
@@ -10,7 +12,13 @@ export type TaskKey = { readonly id: string } | { readonly sourceType: string; r
 export type TaskType = EntityType<Task, TaskInput, TaskKey> &
   Required<Pick<EntityType<Task, TaskInput, TaskKey>, 'insertAll'>>;
 
-export function taskType(store: TaskStore): TaskType {
+/** Lets an upper floor change its own rows in the transaction that changes a task. `before` is undefined for a new task. */
+export type TaskFollower = (trx: Transaction<DB>, before: Task | undefined, task: Task) => Promise<void>;
+
+export function taskType(store: TaskStore, followers: readonly TaskFollower[]): TaskType {
+  const follow: TaskFollower = async (...change) => {
+    for (const follower of followers) await follower(...change);
+  };
   return {
     step: (before, input) => {
       const step = stepTask(before, input);
@@ -18,9 +26,20 @@ export function taskType(store: TaskStore): TaskType {
     },
     lock: (trx, key) =>
       'id' in key ? store.lock(trx, key.id) : store.lockBySource(trx, key.sourceType, key.externalId),
-    insert: (trx, task) => store.insert(trx, task),
-    insertAll: (trx, all) => store.insertAll(trx, all),
-    update: (trx, before, after) => store.update(trx, before, after),
+    async insert(trx, task) {
+      const isNew = await store.insert(trx, task);
+      if (isNew) await follow(trx, undefined, task);
+      return isNew;
+    },
+    async insertAll(trx, all) {
+      const ids = await store.insertAll(trx, all);
+      for (const task of all) if (ids.has(task.id)) await follow(trx, undefined, task);
+      return ids;
+    },
+    async update(trx, before, after) {
+      await store.update(trx, before, after);
+      await follow(trx, before, after);
+    },
     events: byType([
       tasks.taskOpened,
       tasks.taskChanged,

@@ -1,6 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { type Comment, type Forge } from '@whoosh/forge';
-import { type WriteAccess } from '../intake/triggers/write-access.ts';
+import { type WriteAccess } from '../repositories/access/write-access.ts';
 import {
   type Border,
   type DatedComment,

@@ -1,7 +1,7 @@
 import { type EntityWriter } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
+import { type AttemptKey } from './domain/work.ts';
 import { type TaskType } from './entity.ts';
-import { type AttemptKey } from './work-store.ts';
 
 /** Stores why the work of an attempt cannot go on, or null when it goes on again. The page and the CLI show it. */
 export type SetStuck = (key: AttemptKey, reason: string | null) => Promise<void>;

@@ -1,9 +1,9 @@
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
-import { addFeedback } from '../feedback/feedback-store.ts';
-import { type NewFeedback } from '../pull-requests/domain/feedback.ts';
+import { type NewFeedback } from './domain/feedback.ts';
 import { type Task } from './domain/task.ts';
 import { type TaskType } from './entity.ts';
+import { addFeedback } from './feedback-store.ts';
 import { type WorkStore } from './work-store.ts';
 
 export interface StoreFeedbackDeps {

@@ -3,9 +3,6 @@ import { type DB, isInRepositories, type Tasks } from '@whoosh/db';
 import { readPage } from '@whoosh/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
-import { followTask } from '../briefs/store.ts';
-import { GestureCheckStore } from '../intake/gestures/check-store.ts';
-import { isBlocked } from '../intake/triggers/domain/blockers.ts';
 import {
   attemptRow,
   peopleOf,
@@ -16,6 +13,7 @@ import {
   workOf,
   type WorkColumns,
 } from './attempt-store.ts';
+import { isBlocked } from './domain/blockers.ts';
 import { taskState } from './domain/task-state.ts';
 import { isWithoutLabel, type Task } from './domain/task.ts';
 import { insertTaskRows } from './insert-rows.ts';
@@ -35,8 +33,6 @@ export type KnownTask = Pick<
   | 'triggerEntry'
 > & { readonly needsNoLabel: boolean };
 
-const WORKING: ReadonlySet<Task['status']> = new Set(['open', 'forming', 'assigned', 'in_progress']);
-
 /** More open issues than any repository has. */
 const OPEN_NUMBERS_MAX = 100_000;
 
@@ -50,8 +46,6 @@ const IS_UNFINISHED = sql<boolean>`(
 
 /** The tasks. The monitor is the only writer of `tasks`. */
 export class TaskStore {
-  readonly #gestureChecks = new GestureCheckStore();
-
   /** Locks the task until the transaction ends, so that its changes happen one after another. */
   async lockBySource(
     trx: Transaction<DB>,
@@ -122,7 +116,6 @@ export class TaskStore {
       .executeTakeFirst();
     if (inserted === undefined) return false;
     await saveAttempt(trx, task);
-    await followTask(trx, undefined, task);
     return true;
   }
 
@@ -131,7 +124,6 @@ export class TaskStore {
     const ids = await insertTaskRows(trx, tasks.map(toRow));
     const attempts = tasks.flatMap((task) => (ids.has(task.id) ? (attemptRow(task) ?? []) : []));
     if (attempts.length > 0) await trx.insertInto('task_attempts').values(attempts).execute();
-    for (const task of tasks) if (ids.has(task.id)) await followTask(trx, undefined, task);
     return ids;
   }
 
@@ -140,17 +132,6 @@ export class TaskStore {
     await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
     if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
     if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
-    await followTask(trx, before, task);
-    const { repositoryId, number, status, updatedAt } = task;
-    const { stage } = task.brief ?? {};
-    const hasBriefEnded = stage !== before.brief?.stage && (stage === 'done' || stage === 'cancelled');
-    // Gestures can wait for the end of this attempt.
-    if (
-      ((status !== before.status && !WORKING.has(status)) || hasBriefEnded) &&
-      repositoryId !== null &&
-      number !== null
-    )
-      await this.#gestureChecks.wake(trx, { repositoryId, number }, updatedAt);
   }
 
   async list(db: Connection, filter: RequestOf<typeof contract.listTasks>): Promise<Page<Task>> {

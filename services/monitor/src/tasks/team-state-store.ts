@@ -4,7 +4,7 @@ import { type DB } from '@whoosh/db';
 import { canonicalJson } from '@whoosh/stdx';
 import { type Kysely, type Transaction } from 'kysely';
 import { type TeamState, teamStateOf } from './domain/team-state.ts';
-import { type AttemptKey } from './work-store.ts';
+import { type AttemptKey } from './domain/work.ts';
 
 interface Stored {
   readonly id: string;

@@ -2,16 +2,12 @@ import { type acceptance, type proof, type tasks, work as contract } from '@whoo
 import { type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, type Transaction, sql } from 'kysely';
-import { newestFeedback } from '../feedback/feedback-store.ts';
+import { reconcileWaitMs, isRowDue, isInPresentRepository } from '../base/due-rows.ts';
 import { type IssueContext } from './domain/issue-context.ts';
-import { reconcileWaitMs, isRowDue, isInPresentRepository } from '../shared/due-rows.ts';
+import { type AttemptKey } from './domain/work.ts';
+import { newestFeedback } from './feedback-store.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
-
-export interface AttemptKey {
-  readonly taskId: string;
-  readonly attempt: number;
-}
 
 /** What an agent submits at the end of a round. */
 export interface NewResult extends AttemptKey {

@@ -5,6 +5,11 @@ import { type Agent, type AgentInput, stepAgent } from './domain/agent.ts';
 import { type AgentStore } from './store.ts';
 import { agentView } from './view.ts';
 
+/** For a part that may change this entity. */
+export interface AgentEntity {
+  readonly agent: EntityType<Agent, AgentInput>;
+}
+
 export function agentEntity(store: AgentStore, registry: Registry): EntityType<Agent, AgentInput> {
   const transitions = new Counter({
     name: 'whoosh_agent_transitions_total',

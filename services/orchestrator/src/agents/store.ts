@@ -11,11 +11,11 @@ import {
   type RawBuilder,
   type SqlBool,
 } from 'kysely';
-import { type Agent, type ReceivedClaim } from './domain/agent.ts';
-import { isAgentInRepositories } from '../deployments/in-repositories.ts';
+import { type Agent, type LastSeen } from './domain/agent.ts';
+import { isAgentInRepositories } from '../repositories/in-repositories.ts';
 import { CLOCK_DIFFERENCE_MS_MAX } from '../time/domain/limits.ts';
-import { type LastSeen } from '../presence/domain/tracked-agents.ts';
 import { toDate, toInstant, toText } from '../time/convert.ts';
+import { type ReceivedClaim } from './domain/received-claim.ts';
 
 export interface AgentFilter extends PageOptions {
   readonly status?: Agent['status'] | undefined;

@@ -1,7 +1,8 @@
 import { type agents, claimedWork } from '@whoosh/contracts';
-import { type Agent, type ReceivedClaim } from './domain/agent.ts';
+import { type Agent } from './domain/agent.ts';
 import { isAtRest } from './domain/promised-beat.ts';
 import { toText } from '../time/convert.ts';
+import { type ReceivedClaim } from './domain/received-claim.ts';
 
 export function agentView(agent: Agent): agents.AgentView {
   return {

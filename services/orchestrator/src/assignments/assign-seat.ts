@@ -3,8 +3,8 @@ import { assignments, teams } from '@whoosh/contracts';
 import { type Actor, type UnitOfWork } from '@whoosh/entities';
 import { type Instant } from '@whoosh/stdx';
 import { type AssignedSeat, type AssignmentRequest } from './domain/assignment.ts';
-import { runningAgentSeat } from '../seats/domain/seats.ts';
-import { type EntityTypes } from '../entities.ts';
+import { runningAgentSeat } from './domain/current-round.ts';
+import { type AssignmentEntity } from './entity.ts';
 import { type AssignmentStore } from './store.ts';
 
 export interface AssignSeatOptions {
@@ -47,10 +47,7 @@ export async function newAssignment(
 /** Ends the assignments of other rounds, and all when the team needs no running agent. */
 export async function endOtherRounds(
   unit: UnitOfWork,
-  {
-    assignments: store,
-    types,
-  }: { readonly assignments: AssignmentStore; readonly types: EntityTypes<'assignment'> },
+  { assignments: store, types }: { readonly assignments: AssignmentStore; readonly types: AssignmentEntity },
   { team, at, actor }: { readonly team: teams.TeamView; readonly at: Instant; readonly actor: Actor },
 ): Promise<void> {
   const wanted = runningAgentSeat(team)?.round;

@@ -6,8 +6,8 @@ import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
 import { isLeased } from './domain/assignment.ts';
 import { type BrokerInput, brokerInputs } from './domain/broker.ts';
-import { type EntityTypes } from '../entities.ts';
 import { type AgentStore } from '../agents/store.ts';
+import { type AssignmentEntity } from './entity.ts';
 import { LastWaits } from './last-waits.ts';
 import { type AssignmentStore, hasOpenAssignments } from './store.ts';
 
@@ -16,7 +16,7 @@ export interface AssignmentBrokerOptions {
   readonly assignments: AssignmentStore;
   readonly agents: AgentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'assignment'>;
+  readonly types: AssignmentEntity;
   readonly clock: Clock;
   readonly workWatch: WorkWatch;
   readonly beatMs: () => number | undefined;

@@ -5,6 +5,11 @@ import { type Assignment, type AssignmentInput, stepAssignment } from './domain/
 import { type AssignmentStore } from './store.ts';
 import { assignmentView } from './view.ts';
 
+/** For a part that may change this entity. */
+export interface AssignmentEntity {
+  readonly assignment: EntityType<Assignment, AssignmentInput>;
+}
+
 export function assignmentEntity(
   store: AssignmentStore,
   registry: Registry,

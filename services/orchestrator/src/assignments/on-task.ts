@@ -2,13 +2,13 @@ import { type CloudEvent, type tasks } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { type EntityTypes } from '../entities.ts';
+import { type AssignmentEntity } from './entity.ts';
 import { type AssignmentStore } from './store.ts';
 
 export interface TasksOptions {
   readonly assignments: AssignmentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'assignment'>;
+  readonly types: AssignmentEntity;
   readonly clock: Clock;
 }
 

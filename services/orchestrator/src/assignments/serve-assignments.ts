@@ -7,7 +7,7 @@ import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type AgentTokens } from '../credentials/agent-tokens.ts';
 import { type Assignment, type AssignmentInput } from './domain/assignment.ts';
-import { type EntityTypes } from '../entities.ts';
+import { type AssignmentEntity } from './entity.ts';
 import { type AssignmentStore } from './store.ts';
 import { assignmentView } from './view.ts';
 
@@ -15,7 +15,7 @@ export interface ServeAssignmentsOptions {
   readonly db: Kysely<DB>;
   readonly bus: Bus;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'assignment'>;
+  readonly types: AssignmentEntity;
   readonly assignments: AssignmentStore;
   readonly tokens: AgentTokens;
   readonly clock: Clock;

@@ -10,7 +10,7 @@ import {
   vouchedKeyName,
 } from '@whoosh/beat-signatures';
 import { type Secret } from '@whoosh/config';
-import { DEPLOYED_AGENT_PREFIX } from '../seats/domain/seats.ts';
+import { DEPLOYED_AGENT_PREFIX } from '../agents/domain/agent-id.ts';
 
 const VARIABLE = 'WHOOSH_AGENT_VOUCHER_KEY';
 /** Reading a key needs a name. A voucher does not use it. */

@@ -2,10 +2,15 @@ import { deployments } from '@whoosh/contracts';
 import { type Actor, type EntityType, type UnitOfWork } from '@whoosh/entities';
 import { Counter, Histogram, type Registry } from '@whoosh/telemetry';
 import { type Agent, type AgentInput } from '../agents/domain/agent.ts';
-import { type EntityTypes } from '../entities.ts';
+import { type AgentEntity } from '../agents/entity.ts';
 import { type Deployment, type DeploymentInput, stepDeployment } from './domain/deployment.ts';
 import { type DeploymentStore } from './store.ts';
 import { deploymentView } from './view.ts';
+
+/** For a part that may change this entity. */
+export interface DeploymentEntity {
+  readonly deployment: EntityType<Deployment, DeploymentInput>;
+}
 
 export function deploymentEntity(
   store: DeploymentStore,
@@ -55,7 +60,7 @@ export function deploymentEntity(
 /** Changes a deployment. When it is removed, its agent leaves the registry in the same transaction. */
 export async function changeDeployment(
   unit: UnitOfWork,
-  types: EntityTypes<'agent' | 'deployment'>,
+  types: AgentEntity & DeploymentEntity,
   { id, input, actor }: { id: string; input: DeploymentInput; actor: Actor },
 ): Promise<Deployment | undefined> {
   const deployment = await unit.change(types.deployment, id, () => input, actor);

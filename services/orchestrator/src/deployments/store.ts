@@ -6,9 +6,9 @@ import { type Insertable, type Kysely, type Selectable, sql, type Transaction } 
 import { type Agent } from '../agents/domain/agent.ts';
 import { type Deployment } from './domain/deployment.ts';
 import { CLOCK_DIFFERENCE_MS_MAX } from '../time/domain/limits.ts';
-import { type PoolAgent } from '../scaling/domain/pool.ts';
 import { toDate, toInstant } from '../time/convert.ts';
-import { isDeploymentInRepositories } from './in-repositories.ts';
+import { isDeploymentInRepositories } from '../repositories/in-repositories.ts';
+import { type PoolAgent } from './domain/pool-agent.ts';
 
 export interface DeploymentFilter extends PageOptions {
   readonly taskId?: string | undefined;

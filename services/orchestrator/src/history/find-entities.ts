@@ -1,6 +1,6 @@
 import { type Database, isTaskInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
-import { isAgentInRepositories, isDeploymentInRepositories } from '../deployments/in-repositories.ts';
+import { isAgentInRepositories, isDeploymentInRepositories } from '../repositories/in-repositories.ts';
 
 /**
  * Finds an agent, deployment, assignment or scaling operation by its id, for its history. A task, council, team or scaling operation has

@@ -11,7 +11,7 @@ import {
 } from '@whoosh/beat-signatures/claims';
 import { type Instant } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import { type ReceivedClaim } from '../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
 import { type PresenceMetrics } from './metrics.ts';
 
 /** One thread verifies about 10,000 claims a second. 10,000 agents send at most half as many that are worth verifying. */

@@ -2,8 +2,8 @@ import { type Consumer, DeliverPolicy } from '@nats-io/jetstream';
 import { type Bus } from '@whoosh/bus';
 import { backbeat, STREAMS } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
+import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
 import { type ClaimVerifier, type ClaimMessage } from './claim-verifier.ts';
-import { type ReceivedClaim } from '../agents/domain/agent.ts';
 import { readStatusClaim, receivedClaim, withoutFiles } from './status-claim.ts';
 
 /** An agent sends 1,200 claims in ten minutes at 120 BPM. The oldest are read first. */

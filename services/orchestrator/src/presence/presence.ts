@@ -4,20 +4,16 @@ import { type EntityWriter } from '@whoosh/entities';
 import { pause, Semaphore } from '@whoosh/lifecycle';
 import { type Clock, type Instant, LogThrottle } from '@whoosh/stdx';
 import { type Log } from '@whoosh/telemetry';
-import {
-  type Agent,
-  type AgentInput,
-  type ClaimWithFiles,
-  type ReceivedClaim,
-} from '../agents/domain/agent.ts';
+import { type Agent, type AgentInput, type ClaimWithFiles } from '../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
+import { type AgentEntity } from '../agents/entity.ts';
 import { changesAgent } from './domain/claim-age.ts';
 import { CLOCK_DIFFERENCE_MS_MAX, limitMs } from '../time/domain/limits.ts';
 import { FilesInWork } from './domain/files-in-work.ts';
 import { TrackedAgents } from './domain/tracked-agents.ts';
 import { UnknownAgents } from './domain/unknown-agents.ts';
 import { isWorthVerifying } from './domain/worth-verifying.ts';
-import { changeDeployment } from '../deployments/entity.ts';
-import { type EntityTypes } from '../entities.ts';
+import { changeDeployment, type DeploymentEntity } from '../deployments/entity.ts';
 import { type PresenceMetrics } from './metrics.ts';
 import { withoutFiles } from './status-claim.ts';
 import { type AgentStore, hasSilentAgents } from '../agents/store.ts';
@@ -28,7 +24,7 @@ export interface PresenceOptions {
   readonly agents: AgentStore;
   readonly deployments: DeploymentStore;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'agent' | 'deployment'>;
+  readonly types: AgentEntity & DeploymentEntity;
   readonly clock: Clock;
   readonly timeGaps: Pick<TimeGaps, 'hasNew'>;
   readonly workWatch: WorkWatch;

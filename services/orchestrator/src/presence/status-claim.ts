@@ -1,6 +1,7 @@
 import { backbeat, claimedWork } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type ClaimWithFiles, type ReceivedClaim } from '../agents/domain/agent.ts';
+import { type ClaimWithFiles } from '../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
 
 /** Returns undefined for bytes that are no valid StatusClaim. */
 export function readStatusClaim(bytes: Uint8Array): backbeat.StatusClaim | undefined {

@@ -2,16 +2,16 @@ import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
 import { type deployments, type environments, type RequestOf } from '@whoosh/contracts';
 import { type EntityWriter } from '@whoosh/entities';
 import { assert, type Clock } from '@whoosh/stdx';
+import { type AgentEntity } from '../agents/entity.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';
-import { changeDeployment } from '../deployments/entity.ts';
+import { changeDeployment, type DeploymentEntity } from '../deployments/entity.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 import { deploymentView } from '../deployments/view.ts';
-import { type EntityTypes } from '../entities.ts';
 import { agentIdOf } from '../seats/domain/seats.ts';
 
 export interface RunsOptions {
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'agent' | 'deployment'>;
+  readonly types: AgentEntity & DeploymentEntity;
   readonly deployments: DeploymentStore;
   readonly profiles: readonly AgentProfile[];
   readonly clock: Clock;

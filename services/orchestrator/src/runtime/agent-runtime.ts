@@ -1,5 +1,5 @@
 import { type AgentKey } from '../credentials/agent-keys.ts';
-import { type Observed } from '../deployments/domain/plan.ts';
+import { type Observed } from './domain/observed.ts';
 
 /** One agent to start. */
 export interface AgentSpec {

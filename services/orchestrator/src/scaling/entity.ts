@@ -5,6 +5,11 @@ import { type ScalingInput, type ScalingOperation, stepScaling } from './domain/
 import { type ScalingStore } from './store.ts';
 import { scalingView } from './view.ts';
 
+/** For a part that may change this entity. */
+export interface ScalingEntity {
+  readonly scaling: EntityType<ScalingOperation, ScalingInput>;
+}
+
 export function scalingEntity(
   store: ScalingStore,
   registry: Registry,

@@ -1,9 +1,10 @@
 import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
+import { type AgentEntity } from '../agents/entity.ts';
+import { type PoolAgent } from '../deployments/domain/pool-agent.ts';
 import { hasEnded, type ScalingOperation, type ScalingRequest, waveSizes } from './domain/operation.ts';
-import { isGivenUp, type PoolAgent, shortage, surplus } from './domain/pool.ts';
-import { changeDeployment } from '../deployments/entity.ts';
-import { type EntityTypes } from '../entities.ts';
+import { isGivenUp, shortage, surplus } from './domain/pool.ts';
+import { changeDeployment, type DeploymentEntity } from '../deployments/entity.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
 import { type ScalingStore } from './store.ts';
 import { isScaling, type ScalingOperations } from './scaling-operations.ts';
@@ -15,7 +16,7 @@ export interface PoolOptions {
   readonly deployments: DeploymentStore;
   readonly operations: ScalingOperations;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'agent' | 'deployment'>;
+  readonly types: AgentEntity & DeploymentEntity;
   readonly clock: Clock;
   readonly newId: () => string;
 }

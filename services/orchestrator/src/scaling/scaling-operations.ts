@@ -1,6 +1,7 @@
 import { CallError } from '@whoosh/contracts';
 import { type Actor, type UnitOfWork } from '@whoosh/entities';
 import { type Clock } from '@whoosh/stdx';
+import { type AgentEntity } from '../agents/entity.ts';
 import {
   deploymentChange,
   type ScalingInput,
@@ -8,12 +9,12 @@ import {
   type ScalingRequest,
 } from './domain/operation.ts';
 import { waveDeployments, type WaveDeploymentsOptions } from './domain/wave-deployments.ts';
-import { changeDeployment } from '../deployments/entity.ts';
-import { type EntityTypes } from '../entities.ts';
+import { changeDeployment, type DeploymentEntity } from '../deployments/entity.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
+import { type ScalingEntity } from './entity.ts';
 
 export interface ScalingOperationsOptions extends WaveDeploymentsOptions {
-  readonly types: EntityTypes<'agent' | 'deployment' | 'scaling'>;
+  readonly types: AgentEntity & DeploymentEntity & ScalingEntity;
   readonly deployments: DeploymentStore;
   readonly clock: Clock;
 }

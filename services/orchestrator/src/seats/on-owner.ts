@@ -4,7 +4,9 @@ import { type Actor, type EntityWriter } from '@whoosh/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { traceHeaders } from '@whoosh/telemetry';
+import { type AgentEntity } from '../agents/entity.ts';
 import { endOtherRounds, newAssignment } from '../assignments/assign-seat.ts';
+import { type AssignmentEntity } from '../assignments/entity.ts';
 import { seatEnvironment } from './domain/agent-environment.ts';
 import { type AssignmentRequest } from '../assignments/domain/assignment.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';
@@ -17,8 +19,7 @@ import {
   teamOwner,
   teamSeats,
 } from './domain/seats.ts';
-import { changeDeployment } from '../deployments/entity.ts';
-import { type EntityTypes } from '../entities.ts';
+import { changeDeployment, type DeploymentEntity } from '../deployments/entity.ts';
 import { type AgentStore } from '../agents/store.ts';
 import { type AssignmentStore } from '../assignments/store.ts';
 import { type DeploymentStore } from '../deployments/store.ts';
@@ -27,7 +28,7 @@ import { type OwnerStore } from './owner-store.ts';
 export interface OwnersOptions {
   readonly bus: Pick<Bus, 'call'>;
   readonly writer: EntityWriter;
-  readonly types: EntityTypes<'agent' | 'assignment' | 'deployment'>;
+  readonly types: AgentEntity & AssignmentEntity & DeploymentEntity;
   readonly owners: OwnerStore;
   readonly agents: AgentStore;
   readonly deployments: DeploymentStore;

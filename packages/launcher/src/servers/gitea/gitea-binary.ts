@@ -1,6 +1,6 @@
 /** Finds or installs Gitea. */
 import { findOnce, findProgram, type ProgramSearch } from '../find-program.ts';
-import { unprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { unprivilegedUser } from '../../system/unprivileged-user.ts';
 import { giteaFromCondaForge, giteaRelease } from './gitea-sources.ts';
 
 /** No usable Gitea was found and no source could install one. The message says what to do. */

@@ -14,7 +14,7 @@ import {
   substituteDirectory,
 } from '../../files/reachable-folders.ts';
 import { runProgram } from '../../processes/run-program.ts';
-import { unprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { unprivilegedUser } from '../../system/unprivileged-user.ts';
 import { appIni, type GiteaFiles, type GiteaSettings } from './app-ini.ts';
 import { giteaBinary } from './gitea-binary.ts';
 

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { generatedPassword } from '../postgres/embedded-postgres.ts';
 import { freePort } from '../free-port.ts';
 import { OwnedProcess } from '../../processes/owned-process.ts';
-import { type UnprivilegedUser, unprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { type UnprivilegedUser, unprivilegedUser } from '../../system/unprivileged-user.ts';
 import { type GiteaFiles, type GiteaSettings } from './app-ini.ts';
 import {
   ADMIN_LOGIN,

@@ -6,7 +6,7 @@ import { inspectPostgres } from './inspect-postgres.ts';
 import { type FoundPostgres } from './postgres-choice.ts';
 import { type PostgresSource } from './sources/postgres-source.ts';
 import { type SourceContext, thisPlatform } from '../program-source.ts';
-import { type UnprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { type UnprivilegedUser } from '../../system/unprivileged-user.ts';
 
 /** An interrupted installation has no such file. */
 const COMPLETE_FILE = 'installation-complete';

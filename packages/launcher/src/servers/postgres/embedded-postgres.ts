@@ -14,7 +14,7 @@ import { findPostgres } from './postgres-binaries.ts';
 import { initializeData, majorOfData, postgresEnvironment } from './postgres-data.ts';
 import { reachableDataDirectory } from '../../files/reachable-folders.ts';
 import { stopOrphanedPostgres } from './orphaned-postgres.ts';
-import { unprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { unprivilegedUser } from '../../system/unprivileged-user.ts';
 
 const readyTimeoutMs = 60_000;
 const connectTimeoutMs = 2_000;

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { findExecutables } from '../executables.ts';
 import { type FoundPostgres, parsePostgresVersion, type PostgresOrigin } from './postgres-choice.ts';
-import { isReachableByAll, type UnprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { isReachableByAll, type UnprivilegedUser } from '../../system/unprivileged-user.ts';
 
 const VERSION_TIMEOUT_MS = 10_000;
 

@@ -5,7 +5,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { commandLineOf, identityOf, isRunning } from '../../processes/process-identity.ts';
+import { commandLineOf, identityOf, isRunning } from '../../system/process-identity.ts';
 
 const stopTimeoutMs = 20_000;
 const pollEveryMs = 50;

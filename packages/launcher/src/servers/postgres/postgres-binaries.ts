@@ -5,7 +5,7 @@
 import { glob } from 'node:fs/promises';
 import { join } from 'node:path';
 import { POSTGRES_MAJOR_MIN } from '@whoosh/config';
-import { commandLine } from '../../home/command-line.ts';
+import { commandLine } from '../../command-line.ts';
 import { findDownloaded, installPostgres } from './downloaded-postgres.ts';
 import { pathFolders } from '../executables.ts';
 import { withFileLock } from '../../files/file-lock.ts';
@@ -24,7 +24,7 @@ import { type PostgresSource } from './sources/postgres-source.ts';
 import { downloadFolder } from '../../files/reachable-folders.ts';
 import { SourceUnavailable } from '../program-source.ts';
 import { printOnStderr, type PrintLine } from '../../progress.ts';
-import { type UnprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { type UnprivilegedUser } from '../../system/unprivileged-user.ts';
 
 /** Where package managers put PostgreSQL. The programs are in `bin/`. */
 export const INSTALLATIONS = [

@@ -7,7 +7,7 @@ import { type FoundPostgres } from './postgres-choice.ts';
 import { localeArguments } from './postgres-locale.ts';
 import { withProgress } from '../../progress.ts';
 import { removeDataDirectory } from '../../files/reachable-folders.ts';
-import { type UnprivilegedUser } from '../../processes/unprivileged-user.ts';
+import { type UnprivilegedUser } from '../../system/unprivileged-user.ts';
 
 const outputKeptBytes = 8_000;
 

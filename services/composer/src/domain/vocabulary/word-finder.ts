@@ -1,8 +1,6 @@
 /** Finds words of many languages in the text of an issue, whatever their ending, accents and case are. */
-import { type TaskType } from '../task-types.ts';
+import { type TaskType, type Hint } from '../task-types.ts';
 
-/** General words that point to a type only if no specific word does: "not" to a bug, "I would like" to a feature. */
-export type Hint = 'problem' | 'wish' | 'question' | 'service';
 export type Topic = TaskType | Hint;
 
 /**

@@ -1,5 +1,5 @@
 /** The addresses of the page: `#/<place>[/<id> …][?<filters>]`. */
-import type { Task } from './live-data.ts';
+import { type Task } from './views.ts';
 
 export const PLACES = ['inbox', 'projects', 'tasks', 'insights', 'system'] as const;
 /** `new` has a button instead of an entry in the navigation. */

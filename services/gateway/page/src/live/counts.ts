@@ -1,4 +1,4 @@
-import type { Agent, Council, Deployment, Task } from './live-data.ts';
+import { type Agent, type Council, type Deployment, type Task } from './views.ts';
 
 export const isActiveCouncil = ({ status }: Pick<Council, 'status'>): boolean =>
   status === 'forming' || status === 'active';

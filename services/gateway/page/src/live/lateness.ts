@@ -1,5 +1,5 @@
-import type { Agent, Deployment } from './live-data.ts';
 import { duration, plural } from './format.ts';
+import { type Agent, type Deployment } from './views.ts';
 
 export interface Lateness {
   readonly lateMs: number;

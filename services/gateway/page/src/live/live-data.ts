@@ -4,7 +4,6 @@ import type {
   briefs,
   councils,
   deployments,
-  gateway,
   repositories,
   scaling,
   tasks,
@@ -20,23 +19,22 @@ import { Observable } from './observable.ts';
 import { addBeat, type ReceivedBeat } from './received-beats.ts';
 import type { Session } from './rights.ts';
 import { type Part, sourceOf } from './sources.ts';
+import {
+  type Council,
+  type Team,
+  type Task,
+  type Brief,
+  type Agent,
+  type Deployment,
+  type ScalingOperation,
+  type Repository,
+  type Report,
+  type StoredReport,
+  type BackbeatStatus,
+  type DeadLetter,
+  type Health,
+} from './views.ts';
 
-export type Council = councils.CouncilView;
-export type Artifact = councils.ArtifactView;
-export type Team = teams.TeamView;
-export type Task = tasks.TaskView;
-export type Brief = briefs.BriefView;
-export type BriefSummary = NonNullable<Task['brief']>;
-export type Agent = agents.AgentView;
-export type Deployment = deployments.DeploymentView;
-export type ScalingOperation = scaling.ScalingOperationView;
-export type Repository = repositories.RepositoryView;
-export type Report = backbeat.BarReport;
-
-export type StoredReport = Pick<backbeat.StoredReport, 'report' | 'recorded_at'>;
-export type BackbeatStatus = gateway.BackbeatStatus;
-export type DeadLetter = gateway.DeadLetter;
-export type Health = gateway.HealthDetails;
 export type { Part };
 
 const REPORTS_KEPT = 400;

@@ -1,16 +1,48 @@
-/** Where each part of {@link LiveData} comes from. */
+/** Where each part of `LiveData` comes from. */
 import { ApiError } from './api.ts';
 import type { EntityMap, Entity } from './entity-map.ts';
-import type { Agent, BackbeatStatus, DeadLetter, Health, LiveData, StoredReport, Task } from './live-data.ts';
-import { readsAll } from './rights.ts';
+import { type Observable } from './observable.ts';
+import { readsAll, type Session } from './rights.ts';
+import {
+  type Agent,
+  type BackbeatStatus,
+  type DeadLetter,
+  type Health,
+  type StoredReport,
+  type Task,
+  type Council,
+  type Deployment,
+  type Repository,
+  type ScalingOperation,
+  type Team,
+} from './views.ts';
 
 export interface Reader {
   readonly get: <Data>(path: string) => Promise<Data>;
   readonly list: <Item>(path: string, itemsMax?: number) => Promise<{ items: Item[]; isCut: boolean }>;
 }
 
+/** What the sources fill. */
+interface Loaded {
+  readonly session: Observable<Session | undefined>;
+  readonly version: Observable<string>;
+  readonly repositories: EntityMap<Repository>;
+  readonly tasks: EntityMap<Task>;
+  readonly areTasksCut: Observable<boolean>;
+  readonly councils: EntityMap<Council>;
+  readonly teams: EntityMap<Team>;
+  readonly deployments: EntityMap<Deployment>;
+  readonly agents: EntityMap<Agent>;
+  readonly scaling: EntityMap<ScalingOperation>;
+  readonly backbeat: Observable<BackbeatStatus | undefined>;
+  readonly deadLetters: Observable<readonly DeadLetter[] | undefined>;
+  readonly health: Observable<Health | undefined>;
+  setSession(session: Session): void;
+  addReports(reports: readonly StoredReport[]): void;
+}
+
 interface Source {
-  readonly load: (live: LiveData, read: Reader) => Promise<void>;
+  readonly load: (live: Loaded, read: Reader) => Promise<void>;
   /** For what changes without an event. Only visible tabs ask. */
   readonly everyMs?: number;
 }
@@ -86,7 +118,7 @@ export function sourceOf(part: Part): Source {
 
 function listOf<View extends Entity>(
   path: string,
-  mapOf: (live: LiveData) => EntityMap<View>,
+  mapOf: (live: Loaded) => EntityMap<View>,
   itemsMax?: number,
 ): Source {
   return {

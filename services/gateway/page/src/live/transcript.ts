@@ -1,5 +1,5 @@
 import type { transcripts } from '@whoosh/contracts';
-import { finalCodeBlock } from '../parts/markdown.ts';
+import { finalCodeBlock } from './markdown.ts';
 
 /** An entry of a transcript. `at` is the time of its first version, and `changedAt` the time of the newest one. */
 export interface ShownEntry extends transcripts.TranscriptEntry {

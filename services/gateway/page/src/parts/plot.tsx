@@ -1,7 +1,7 @@
 import { useCallback, useMemo } from 'preact/hooks';
 import uPlot from 'uplot';
-import type { StoredReport } from '../live/live-data.ts';
 import { clock, signed } from '../live/format.ts';
+import { type StoredReport } from '../live/views.ts';
 import { axisStyle, themeColour, usePlot } from './use-plot.ts';
 
 export interface Series {

@@ -1,4 +1,4 @@
-import { formatMarkdown } from './markdown.ts';
+import { formatMarkdown } from '../live/markdown.ts';
 
 /** The page shows only the beginning of a longer text, because browsers become slow. */
 const CHARACTERS_MAX = 200_000;

@@ -1,4 +1,4 @@
-import type { Task } from '../live/live-data.ts';
+import { type Task } from '../live/views.ts';
 
 export function PullRequestLink({ number, url, state }: NonNullable<Task['pull_request']>) {
   return (

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { cursorAfter, isAheadOfClock, OVERLAP_MS, planPoll, sinceOf } from './cursor.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
+import { cursorAfter, isAheadOfClock, OVERLAP_MS, planPoll, sinceOf } from './cursor.ts';
 
 const NOW = 1_700_000_000_000;
 const repository = (id: string, lastIssueSync: number | null): Repository =>

@@ -1,7 +1,7 @@
 /** Tells people what became of their gestures. Each step can be repeated after a crash without a second effect. */
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
-import { marker } from '../../comments/domain/status-comment.ts';
+import { marker } from '../../base/domain/marker.ts';
 import { type Sentence } from './domain/gesture-text.ts';
 import { type Discussion } from './read-discussion.ts';
 import { type GestureStore } from './store.ts';

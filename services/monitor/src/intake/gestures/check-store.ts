@@ -1,7 +1,7 @@
 import { type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, sql, type Transaction } from 'kysely';
-import { isRowDue, reconcileWaitMs } from '../../shared/due-rows.ts';
+import { isRowDue, reconcileWaitMs } from '../../base/due-rows.ts';
 import { type IssueKey } from './store.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;

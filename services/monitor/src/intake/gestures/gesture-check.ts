@@ -2,15 +2,15 @@
 import { type Bus } from '@whoosh/bus';
 import { tasks as contract, teams } from '@whoosh/contracts';
 import { type Blocker } from '@whoosh/forge';
+import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
 import { WORK_LABEL } from '../../repositories/domain/labels.ts';
-import { OPEN_INTERVAL_MS } from '../../shared/domain/planned-time.ts';
+import { isBlocked, waitingText } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type GestureAction, isFinal, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
+import { toContent, toReadTexts } from '../../tasks/issue-content.ts';
 import { type TaskStore } from '../../tasks/store.ts';
 import { SETTLED_MS } from '../domain/settling.ts';
-import { toContent, toReadTexts } from '../issue-content.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
-import { isBlocked, waitingText } from '../triggers/domain/blockers.ts';
 import { type AnswerDeps, answerGestures, type Refused } from './answer-gestures.ts';
 import { changeTask, type ChangeTaskDeps, prepareStart } from './change-task.ts';
 import { type NextCheck } from './check-store.ts';

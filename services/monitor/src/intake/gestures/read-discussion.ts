@@ -8,10 +8,10 @@ import {
   type User,
 } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
-import { PROPOSAL_MARKER } from '../../proposals/domain/proposal.ts';
-import { type Repository } from '../../repositories/domain/repository.ts';
+import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
+import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { isChorusLabel } from '../../repositories/domain/labels.ts';
-import { type WriteAccess } from '../triggers/write-access.ts';
+import { type Repository } from '../../repositories/domain/repository.ts';
 import { type GestureFacts } from './domain/gesture.ts';
 import { type GestureStore, type IssueKey } from './store.ts';
 

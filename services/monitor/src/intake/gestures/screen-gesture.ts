@@ -2,12 +2,12 @@
 import { type DB } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
+import { type WriteAccess } from '../../repositories/access/write-access.ts';
+import { isFromBefore } from '../../tasks/domain/issue-text.ts';
 import { type Task } from '../../tasks/domain/task.ts';
-import { toContent, toReading } from '../issue-content.ts';
-import { isFromBefore } from '../triggers/domain/issue-text.ts';
-import { type RefusalReason } from '../triggers/domain/trigger.ts';
+import { toContent, toReading } from '../../tasks/issue-content.ts';
 import { type IssueTextStore } from '../triggers/issue-text-store.ts';
-import { type WriteAccess } from '../triggers/write-access.ts';
 import { type GestureRefusal } from './domain/gesture-text.ts';
 import { type Gesture, type Remark, TEXT_ENTRY } from './domain/gesture.ts';
 import { headAt } from './domain/head.ts';

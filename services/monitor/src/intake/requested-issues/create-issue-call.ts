@@ -4,9 +4,9 @@ import { type EntityWriter } from '@whoosh/entities';
 import { cleanText } from '@whoosh/stdx';
 import { idempotentCall } from '@whoosh/outbox';
 import { isMonitored } from '../../repositories/domain/repository.ts';
+import { type RepositoryStore } from '../../repositories/store.ts';
 import { requesterOf } from '../../tasks/domain/requester.ts';
 import { createIssue, type CreateIssueDeps } from './create-issue.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
 
 interface Dependencies extends CreateIssueDeps {
   readonly writer: EntityWriter;

@@ -4,8 +4,8 @@ import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { ensureLabels } from '../../repositories/ensure-labels.ts';
-import { findOwnIssues } from '../triggers/find-own-issues.ts';
-import { setChorusLabel } from '../triggers/set-chorus-label.ts';
+import { findOwnIssues } from '../../repositories/issues/find-own-issues.ts';
+import { setChorusLabel } from '../../repositories/issues/set-chorus-label.ts';
 import { issueMarker, issueText, labelOf } from './domain/requested-issue.ts';
 import { type RequestedIssueStore, type StoredRequest } from './store.ts';
 

@@ -1,9 +1,9 @@
 import { type DB, type HasWork } from '@whoosh/db';
 import { type Backoff, type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql, type Transaction } from 'kysely';
-import { type RequestedIssue, type RequestedKind } from './domain/requested-issue.ts';
+import { isRowDue, retryWaitMs, timeAfter } from '../../base/due-rows.ts';
 import { type Requester } from '../../tasks/domain/requester.ts';
-import { isRowDue, retryWaitMs, timeAfter } from '../../shared/due-rows.ts';
+import { type RequestedIssue, type RequestedKind } from './domain/requested-issue.ts';
 
 /** Longer than the job needs for one request. */
 const RETRY: Backoff = { baseMs: 120_000, maxMs: 3_600_000 };

@@ -1,8 +1,8 @@
 import { repositories as contract } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
+import { type Service } from '../../base/service.ts';
 import { RepositoryStore } from '../../repositories/store.ts';
-import { type Service } from '../../shared/service.ts';
-import { type OwnTrigger } from '../triggers/trigger-checker.ts';
+import { type OwnTrigger } from '../../tasks/own-trigger.ts';
 import { continueRequestedIssues } from './continue-requested-issues.ts';
 import { createRequestedIssue } from './create-issue-call.ts';
 import { isRequestTrigger } from './domain/requested-issue.ts';

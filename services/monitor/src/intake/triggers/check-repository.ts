@@ -3,19 +3,19 @@ import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type Bus } from '@whoosh/bus';
 import { type Forge, type ForgeRepository, isForgeError, type Issue, type User } from '@whoosh/forge';
 import { readRulesFile } from '@whoosh/repository-rules';
-import { code } from '../../comments/domain/status-comment.ts';
-import { sanitizeLine } from '../../comments/domain/sanitize.ts';
-import { kickoffBranch } from '../../briefs/planning/domain/plan-files.ts';
+import { Blocked } from '../../base/domain/blocked.ts';
+import { branchName } from '../../base/domain/branch-name.ts';
+import { code } from '../../base/domain/markdown.ts';
+import { sanitizeLine } from '../../base/domain/sanitize.ts';
+import { kickoffBranch } from '../../projects/planning/domain/plan-files.ts';
 import { signingWarning } from '../../pull-requests/domain/signatures.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
 import { ensureDefaultBranch } from '../../repositories/ensure-default-branch.ts';
-import { Blocked } from '../../shared/domain/blocked.ts';
+import { closingPullRequest } from '../../repositories/issues/domain/closing-pull-request.ts';
+import { listOpenAsIssues, readClosing } from '../../repositories/issues/open-pulls.ts';
 import { type Content } from '../../tasks/domain/content.ts';
-import { branchName } from '../../tasks/domain/work.ts';
+import { type Trigger } from '../../tasks/domain/trigger.ts';
 import { checkSigningKey } from './check-signing-key.ts';
-import { closingPullRequest } from './domain/closing-pull-request.ts';
-import { type Trigger } from './domain/trigger.ts';
-import { listOpenAsIssues, readClosing } from './open-pulls.ts';
 
 const PROBLEM_CHARACTERS_MAX = 1_000;
 

@@ -1,14 +1,7 @@
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql, type Kysely } from 'kysely';
-import { type KnownText } from './domain/issue-text.ts';
-
-export interface ReadText {
-  readonly number: number;
-  readonly sha256: string;
-  /** The issue's last change, by Gitea's clock. */
-  readonly updatedAt: Instant;
-}
+import { type KnownText, type ReadText } from '../../tasks/domain/issue-text.ts';
 
 /** The newest text of each issue that the monitor has read. The monitor is the only writer of `issue_texts`. */
 export class IssueTextStore {

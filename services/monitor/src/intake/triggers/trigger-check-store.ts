@@ -1,7 +1,7 @@
 import { sql, type Kysely } from 'kysely';
 import { type DB, type HasWork } from '@whoosh/db';
 import { type Backoff, type Instant } from '@whoosh/stdx';
-import { isRowDue, retryWaitMs, timeAfter } from '../../shared/due-rows.ts';
+import { isRowDue, retryWaitMs, timeAfter } from '../../base/due-rows.ts';
 
 export interface DueCheck {
   readonly repositoryId: string;

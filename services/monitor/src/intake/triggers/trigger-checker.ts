@@ -4,13 +4,19 @@ import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { isTrialIssue } from '../../briefs/finish/trial/store.ts';
+import { isTrialIssue } from '../../projects/finish/trial/store.ts';
+import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
+import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
+import { waitingText } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
+import { type KnownText } from '../../tasks/domain/issue-text.ts';
 import { loginOf } from '../../tasks/domain/requester.ts';
+import { type Trigger } from '../../tasks/domain/trigger.ts';
+import { type IssueReading } from '../../tasks/issue-content.ts';
+import { type OwnTrigger } from '../../tasks/own-trigger.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
-import { type IssueReading } from '../issue-content.ts';
 import { type IssueProblem } from '../issue-problems.ts';
 import { findRequester } from '../requested-issues/store.ts';
 import {
@@ -20,8 +26,6 @@ import {
   prefetch,
   readOnce,
 } from './check-repository.ts';
-import { waitingText } from './domain/blockers.ts';
-import { type KnownText } from './domain/issue-text.ts';
 import {
   checkTrigger,
   checkText,
@@ -29,18 +33,12 @@ import {
   isRunning,
   needsTriggerCheck,
   triggeringUsers,
-  type Trigger,
-  type RefusalReason,
-} from './domain/trigger.ts';
+} from './domain/check-trigger.ts';
 import { type IssueTextStore } from './issue-text-store.ts';
 import { type TriggerCheckStore } from './trigger-check-store.ts';
-import { type WriteAccess } from './write-access.ts';
 
 /** Results are remembered for this many issues. Older ones are checked again with their next reading. */
 const REMEMBERED_MAX = 10_000;
-
-/** Whether a label that WHOOSH's own user has set starts work, as for the step of a merged plan. Its other labels start nothing. */
-export type OwnTrigger = (repositoryId: string, content: Content, user: string) => Promise<boolean>;
 
 export interface TriggerCheckerDeps extends ReaderDeps {
   readonly db: Kysely<DB>;

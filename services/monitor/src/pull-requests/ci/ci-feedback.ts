@@ -1,12 +1,12 @@
 import { type work } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { type Instant, isoTime } from '@whoosh/stdx';
-import { failedRepairsComment } from '../../comments/domain/work-comment.ts';
-import { type StatusComments } from '../../comments/status-comments.ts';
-import { OPEN_INTERVAL_MS } from '../../shared/domain/planned-time.ts';
-import { type NewFeedback } from '../domain/feedback.ts';
+import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
+import { type AttemptContext } from '../../tasks/attempt-context.ts';
+import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import { type NewFeedback } from '../../tasks/domain/feedback.ts';
+import { failedRepairsComment } from '../domain/issue-comments.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
-import { type AttemptContext } from '../publish-results.ts';
 import { type CiReader } from './ci-reader.ts';
 import { type ConflictReader } from './conflict-reader.ts';
 import { feedbackOfConflict, planConflictRepair } from './domain/conflicts.ts';

@@ -2,7 +2,7 @@ import { type DB } from '@whoosh/db';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { type AttemptKey } from '../../tasks/work-store.ts';
+import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
 import { FIRST_REPORT_MS, judgeCi, needsWaiting } from './domain/judge-ci.ts';

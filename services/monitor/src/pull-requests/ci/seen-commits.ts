@@ -3,7 +3,7 @@ import { type DB } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, sql } from 'kysely';
-import { type AttemptKey } from '../../tasks/work-store.ts';
+import { type AttemptKey } from '../../tasks/domain/work.ts';
 
 /** The condition of the index `idx_task_attempts_open`. */
 const IS_OPEN = sql<boolean>`pull_request_state in ('draft', 'open')`;

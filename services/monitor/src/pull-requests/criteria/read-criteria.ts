@@ -2,14 +2,13 @@
 import { type PullRequest } from '@whoosh/forge';
 import { isPlanFile } from '@whoosh/plans';
 import { isoTime } from '@whoosh/stdx';
-import { type Demands } from '../../briefs/criteria/order-for-step.ts';
+import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { repairState } from '../ci/domain/failed-checks.ts';
-import { isDone } from '../domain/evidence.ts';
-import { type NewFeedback } from '../domain/feedback.ts';
+import { feedbackOfCriteria } from '../domain/criteria-text.ts';
+import { isDone, type StepCriteria } from '../domain/evidence.ts';
 import { type LaterHead } from '../domain/later-head.ts';
-import { type PublishDeps, type PullContext } from '../publish-results.ts';
-import { feedbackOfCriteria } from './domain/criteria-text.ts';
-import { newlyUnmet, type StepCriteria } from './domain/step-criteria.ts';
+import { newlyUnmet, type Demands } from '../domain/step-criteria.ts';
+import { type PublishDeps, type PullContext } from '../pull-context.ts';
 
 interface Head {
   readonly pull: PullRequest;

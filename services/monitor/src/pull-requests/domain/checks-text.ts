@@ -1,7 +1,7 @@
 /** What a pull request says about the checks that the agent host has run: what a person can rely on, and what not. */
 import { type work } from '@whoosh/contracts';
 import { spaceClosingPhrases } from '@whoosh/stdx';
-import { codeBlock, codeSpan, sanitizeLine } from '../../comments/domain/sanitize.ts';
+import { codeBlock, codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
 import { foldedSection, names, type Style } from './inline-text.ts';
 
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */

@@ -1,9 +1,9 @@
 /** The commit statuses that a branch protection can require. */
 import { type CommitStatus } from '@whoosh/forge';
-import { sanitizeLine } from '../../comments/domain/sanitize.ts';
-import { criteriaVerdict } from '../criteria/domain/step-criteria.ts';
+import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { type Evidence } from './evidence.ts';
 import { countOf, PLAIN } from './inline-text.ts';
+import { criteriaVerdict } from './step-criteria.ts';
 import { checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict, worstOf } from './verdicts.ts';
 
 const DESCRIPTION_CHARACTERS_MAX = 250;

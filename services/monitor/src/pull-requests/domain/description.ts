@@ -1,15 +1,15 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
 import { type proof } from '@whoosh/contracts';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
-import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
+import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
-import { criteriaDetails } from '../criteria/domain/criteria-text.ts';
-import { criteriaVerdict } from '../criteria/domain/step-criteria.ts';
 import { checkDetails } from './checks-text.ts';
+import { criteriaDetails } from './criteria-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
 import { CELL, foldedSection, NAMES_MAX, shortCommit } from './inline-text.ts';
 import { folded, type ResultText, warningList } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
+import { criteriaVerdict } from './step-criteria.ts';
 import { caveatOf, checksVerdict, proofVerdict, reviewVerdict, weakenedVerdict } from './verdicts.ts';
 
 const TITLE_CHARACTERS_MAX = 200;

@@ -1,10 +1,21 @@
 /** What is known about the present head of a pull request. The judgement, the table and the commit statuses all read this. */
-import { type proof, type work } from '@whoosh/contracts';
+import { type proof, type work, type acceptance } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { type TeamState } from '../../tasks/domain/team-state.ts';
-import { type StepCriteria } from '../criteria/domain/step-criteria.ts';
 import { type LaterHead } from './later-head.ts';
 import { type CiState } from './pull-request-state.ts';
+
+export interface StepCriteria {
+  /** The criteria of the plan. 0 when it has no tests. */
+  readonly count: number;
+  /** Those with a test that the step serves. */
+  readonly own: readonly string[];
+  readonly required: readonly string[];
+  /** `running`: the head has no outcome yet. `missing`: it has been checked, but not by these tests. */
+  readonly results: readonly acceptance.CriterionResult[] | 'running' | 'missing';
+  /** The files of plans that the pull request changes. */
+  readonly planFiles: readonly string[];
+}
 
 export interface SubmittedResult {
   readonly round: number;

@@ -1,7 +1,7 @@
 import { type acceptance, type environments, type work } from '@whoosh/contracts';
 import { type CommitNode } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Run } from '../../environments/domain/run.ts';
+import { type Run } from '../../tasks/environments/domain/run.ts';
 
 /** A head of a pull request that no agent has submitted: a person or the merge queue has pushed it. */
 export interface LaterHead {

@@ -1,10 +1,10 @@
 /** What the results of agents look like in a pull request and its comments. */
 import { type work } from '@whoosh/contracts';
-import { findCode } from '../../comments/domain/find-code.ts';
-import { sanitizeLine, sanitizeMarkdown } from '../../comments/domain/sanitize.ts';
-import { ANSWER_WORDS, isThreadAnswer } from '../reviews/domain/replies.ts';
+import { findCode } from '../../base/domain/find-code.ts';
+import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { checkGroups, code } from './checks-text.ts';
 import { CELL } from './inline-text.ts';
+import { ANSWER_WORDS, isThreadAnswer } from './review-replies.ts';
 
 /** What the texts need of a submitted result. */
 export interface ResultText {

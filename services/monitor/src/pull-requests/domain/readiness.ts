@@ -1,11 +1,11 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
 import { type work } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { criteriaReasons } from '../criteria/domain/step-criteria.ts';
+import { askedAt } from '../../tasks/domain/feedback.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
-import { askedAt } from './feedback.ts';
 import { CELL, names } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
+import { criteriaReasons } from './step-criteria.ts';
 
 /** Reasons are Markdown for one line, also in a table. */
 export type Readiness =

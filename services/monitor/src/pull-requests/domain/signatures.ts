@@ -1,7 +1,7 @@
 /** What people read when a branch may reject commits for their signatures. */
 import { tasks } from '@whoosh/contracts';
 import { type CommitSignature, type SignatureRule } from '@whoosh/forge';
-import { code } from '../../comments/domain/status-comment.ts';
+import { code } from '../../base/domain/markdown.ts';
 import { type CheckedDiff } from './diff-check.ts';
 
 /** `foreign`: the account of WHOOSH in Gitea lacks the key. `unknown`: the gateway did not answer. */

@@ -4,9 +4,10 @@ import { type DB, transaction } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { newHeadRun } from '../../environments/new-head-run.ts';
-import { RunStore } from '../../environments/run-store.ts';
-import { type AttemptKey } from '../../tasks/work-store.ts';
+import { type AttemptContext } from '../../tasks/attempt-context.ts';
+import { type AttemptKey } from '../../tasks/domain/work.ts';
+import { newHeadRun } from '../../tasks/environments/new-head-run.ts';
+import { RunStore } from '../../tasks/environments/run-store.ts';
 import { isDone } from '../domain/evidence.ts';
 import {
   guessMergedInto,
@@ -16,7 +17,6 @@ import {
   PUSHED_COMMITS_MAX,
   type StoredHead,
 } from '../domain/later-head.ts';
-import { type AttemptContext } from '../publish-results.ts';
 import { LaterHeadStore } from './store.ts';
 
 export interface LaterHeadDeps {

@@ -1,6 +1,6 @@
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
-import { type AttemptKey } from '../../tasks/work-store.ts';
+import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type StoredHead } from '../domain/later-head.ts';
 
 /** The table `later_heads`, with one row per attempt. Only the reconciliation of that attempt writes it. */

@@ -1,8 +1,9 @@
 import { type PullRequest } from '@whoosh/forge';
+import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
-import { type AttemptContext, type PublishDeps } from '../publish-results.ts';
+import { answeredPoints } from '../domain/review-replies.ts';
+import { type PublishDeps } from '../pull-context.ts';
 import { requireWanted } from '../require-wanted.ts';
-import { answeredPoints } from './domain/replies.ts';
 import { type ReviewOptions, writeReplies, writeReview } from './write-review.ts';
 
 /** Writes the reviews of agents and the executor's replies that the pull request does not show yet, in the order of their rounds. */

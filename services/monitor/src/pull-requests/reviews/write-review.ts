@@ -1,9 +1,9 @@
 /** Writes reviews and replies of agents to a pull request. Each has a marker, so a repetition writes nothing twice. */
 import { type Forge, type ForgeRepository, isForgeError, type NewReview, type Review } from '@whoosh/forge';
-import { marker } from '../../comments/domain/status-comment.ts';
+import { marker } from '../../base/domain/marker.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
-import { placeOf } from './domain/place.ts';
-import { type AnsweredPoint, replyTexts } from './domain/replies.ts';
+import { placeOf } from '../domain/review-place.ts';
+import { type AnsweredPoint, replyTexts } from '../domain/review-replies.ts';
 import { reviewTexts } from './domain/review-text.ts';
 
 export interface WriteReviewDeps {

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { kindOf } from '../../intake/triggers/domain/trigger.ts';
-import { priorityOf } from './content.ts';
+import { priorityOf, kindOf } from './content.ts';
 
 test.each([
   ['Design Brief: x', ['chorus-entrypoint'], 'brief'],

@@ -1,6 +1,6 @@
-import { type tasks, type Priority, tasks as contract } from '@whoosh/contracts';
+import { tasks, type Priority, tasks as contract } from '@whoosh/contracts';
 import { canonicalJson, sha256Hex, truncateUtf8 } from '@whoosh/stdx';
-import { kindOf, type TriggerFacts } from '../../intake/triggers/domain/trigger.ts';
+import { BRIEF_LABEL, WORK_LABEL } from '../../repositories/domain/labels.ts';
 
 export type TaskKind = tasks.TaskView['kind'];
 
@@ -79,4 +79,16 @@ const PRIORITY_WORDS: readonly [Priority, RegExp][] = [
 
 export function priorityOf(labels: readonly string[]): Priority {
   return PRIORITY_WORDS.find(([, word]) => labels.some((label) => word.test(label)))?.[0] ?? 'medium';
+}
+
+/** The part of an issue that says which work it asks for. */
+export interface TriggerFacts {
+  readonly title: string;
+  readonly labels: readonly string[];
+}
+
+/** A brief needs its label and "Design Brief" in the title. With both labels, the brief has priority. Case does not matter. */
+export function kindOf({ title, labels }: TriggerFacts): TaskKind {
+  if (tasks.hasLabel(labels, BRIEF_LABEL) && tasks.isBriefTitle(title)) return 'brief';
+  return tasks.hasLabel(labels, WORK_LABEL) ? 'work' : 'other';
 }

@@ -1,7 +1,8 @@
 /** What agents read besides the text: comments of users with write access, and files. Both are from before the gesture. */
 import { tasks, work } from '@whoosh/contracts';
 import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
-import { hasMarker, type StatusComment } from '../../comments/domain/status-comment.ts';
+import { hasMarker } from '../../base/domain/marker.ts';
+import { type StatusComment } from './status-comment.ts';
 
 export interface DatedComment {
   readonly id: number;

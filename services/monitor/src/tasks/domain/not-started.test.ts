@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { RAW_ISSUE } from '../../../test/raw-issue.ts';
 import { normalise, type RawContent } from './content.ts';
-import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { stepTask } from './step-task.ts';
 import { type Task, type TaskInput } from './task.ts';
+import { type Trigger } from './trigger.ts';
 
 const BRIEF = 'Design Brief: order tracking';
 const WORK = { labels: ['bzzz-task'], title: 'Fix it' };

@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RAW_ISSUE } from '../../../test/raw-issue.ts';
 import { normalise, type Content, type RawContent } from './content.ts';
-import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { stepTask } from './step-task.ts';
 import { type Task, type TaskInput } from './task.ts';
+import { type Trigger } from './trigger.ts';
 
 const RAW: RawContent = {
   ...RAW_ISSUE,

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { type tasks } from '@whoosh/contracts';
 import { RAW_ISSUE } from '../../../test/raw-issue.ts';
-import { waitingText } from '../../intake/triggers/domain/blockers.ts';
-import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
+import { waitingText } from './blockers.ts';
 import { normalise, type RawContent } from './content.ts';
 import { stepTask } from './step-task.ts';
 import { type GestureAction, hasEnded, type Task, type TaskInput } from './task.ts';
+import { type Trigger } from './trigger.ts';
 
 const common = (patch: Partial<RawContent>) => ({
   content: normalise({ ...RAW_ISSUE, title: 'Fix it', labels: [], ...patch }),

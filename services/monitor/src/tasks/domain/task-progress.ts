@@ -1,8 +1,7 @@
 /** What councils, teams, agents and pull requests change: rules T3, T6 and T7 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
 import { canonicalJson, unreachable } from '@whoosh/stdx';
-import { describeWait } from '../../provider-waits/domain/wait-text.ts';
-import { goalOf, opensNoPullRequest } from '../../requests/domain/request.ts';
+import { goalOf, opensNoPullRequest } from './request.ts';
 import {
   changeTask,
   type CouncilHappened,
@@ -17,6 +16,7 @@ import {
   isFinal,
   isOpenForWork,
 } from './task.ts';
+import { describeWait } from './wait-text.ts';
 import { type Work } from './work.ts';
 
 export function onWork(task: Task, input: WorkInput): TaskStep | undefined {

@@ -1,9 +1,7 @@
 /** What a reading of the issue changes: rules T1, T2, T4, T5 and T8 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
-import { isBlocked } from '../../intake/triggers/domain/blockers.ts';
-import { labelComment, reasonToStop } from '../../intake/triggers/domain/trigger-text.ts';
-import { asksForWork, isNewTrigger, type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { BRIEF_LABEL } from '../../repositories/domain/labels.ts';
+import { isBlocked } from './blockers.ts';
 import { type Content, type TaskKind } from './content.ts';
 import { userOf } from './requester.ts';
 import {
@@ -15,6 +13,8 @@ import {
   type TaskStatus,
   type TaskStep,
 } from './task.ts';
+import { labelComment, reasonToStop } from './trigger-text.ts';
+import { asksForWork, isNewTrigger, type Trigger } from './trigger.ts';
 import { newWork } from './work.ts';
 
 type Seen = Extract<TaskInput, { type: 'seen' }>;

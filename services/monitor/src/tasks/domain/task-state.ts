@@ -1,6 +1,6 @@
 /** The state of a task in a person's terms. `search.ts` has the same rule in SQL, and a test compares the two. */
 import { type project, type tasks } from '@whoosh/contracts';
-import { isBlocked } from '../../intake/triggers/domain/blockers.ts';
+import { isBlocked } from './blockers.ts';
 import { type Task } from './task.ts';
 
 export const STAGE_STATES: Record<project.BriefStage, tasks.TaskState> = {

@@ -1,9 +1,9 @@
 import { type Change, type EventContract, type project, tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type Trigger } from '../../intake/triggers/domain/trigger.ts';
 import { type Content } from './content.ts';
 import { type Requester } from './requester.ts';
 import { type TeamState } from './team-state.ts';
+import { type Trigger } from './trigger.ts';
 import { type Work } from './work.ts';
 
 export type TaskStatus = tasks.TaskView['status'];

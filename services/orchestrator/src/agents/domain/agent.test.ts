@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { newAgent, noDeployment, profile, registration } from '../../../test/domain-fixtures.ts';
-import { type Agent, type AgentInput, type Origin, type ReceivedClaim, stepAgent } from './agent.ts';
+import { type Agent, type AgentInput, type Origin, stepAgent } from './agent.ts';
+import { type ReceivedClaim } from './received-claim.ts';
 
 const fresh = newAgent();
 const origin: Origin = { ...noDeployment, source: 'deployed', deploymentId: 'd', generation: 1, teamId: 't' };

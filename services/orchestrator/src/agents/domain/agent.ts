@@ -5,25 +5,10 @@
 import { type backbeat } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { withPromise } from './promised-beat.ts';
+import { type ReceivedClaim } from './received-claim.ts';
 
 /** The ids of all profiles begin with this, and those of no agent. */
 export const PROFILE_PREFIX = 'profile:';
-
-/** What the registry keeps of a StatusClaim. */
-export interface ReceivedClaim {
-  readonly beatIndex: number;
-  readonly state: backbeat.ClaimState;
-  readonly taskId: string | null;
-  readonly beatsLeft: number | null;
-  /** The beat by which the agent promised its result. {@link withPromise} adds it. */
-  readonly dueBeat?: number | null;
-  /** From `metadata.due_beat`. */
-  readonly statedDueBeat?: number;
-  readonly progress: number | null;
-  readonly quietSeconds?: number;
-  readonly filesChanged?: number;
-  readonly at: Instant;
-}
 
 /** A claim with the names of its files. They must not reach a row or the history, which agents of other repositories may read. */
 export interface ClaimWithFiles extends ReceivedClaim {
@@ -235,4 +220,11 @@ const WORKING_STATES: ReadonlySet<backbeat.ClaimState> = new Set([
 export function activityOf(claim: ReceivedClaim, before: Agent['activity']): Agent['activity'] {
   if (claim.state === 'blocked') return before;
   return claim.taskId !== null && WORKING_STATES.has(claim.state) ? 'working' : 'idle';
+}
+
+/** The newest StatusClaim of an agent and what follows from it, for its row. */
+export interface LastSeen {
+  readonly agentId: string;
+  readonly claim: ReceivedClaim;
+  readonly activity: Agent['activity'];
 }

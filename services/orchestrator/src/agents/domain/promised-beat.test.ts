@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type ReceivedClaim } from './agent.ts';
 import { withPromise } from './promised-beat.ts';
+import { type ReceivedClaim } from './received-claim.ts';
 
 const claim = (change: Partial<ReceivedClaim>): ReceivedClaim => ({
   beatIndex: 100,

@@ -1,5 +1,5 @@
 import { type backbeat } from '@whoosh/contracts';
-import { type ReceivedClaim } from './agent.ts';
+import { type ReceivedClaim } from './received-claim.ts';
 
 /** In these states an agent owes no result. */
 const AT_REST: ReadonlySet<backbeat.ClaimState> = new Set(['idle', 'completed', 'failed']);

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { begun, newDeployment } from '../../../test/domain-fixtures.ts';
+import { type Observed } from '../../runtime/domain/observed.ts';
 import { type Deployment, type DeploymentInput, stepDeployment } from './deployment.ts';
 import { POSTPONED_MS } from '../../time/domain/limits.ts';
 import { isExcused, type Outage, relevantOutage } from './outage.ts';
-import { type Observed, plan, type PlanStep } from './plan.ts';
+import { plan, type PlanStep } from './plan.ts';
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60_000;

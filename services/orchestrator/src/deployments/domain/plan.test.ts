@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyDeploymentInput, begun, newDeployment, wantedSeat } from '../../../test/domain-fixtures.ts';
+import { type Observed } from '../../runtime/domain/observed.ts';
 import { type Deployment, type DeploymentInput, stepDeployment } from './deployment.ts';
 import { type Outage } from './outage.ts';
-import { type DeploymentSteps, type Observed, plan, type PlanStep } from './plan.ts';
+import { type DeploymentSteps, plan, type PlanStep } from './plan.ts';
 
 const NOW = 100_000;
 

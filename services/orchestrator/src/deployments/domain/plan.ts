@@ -12,22 +12,11 @@
  * P6  One pass converges: after the plan has been carried out, the next plan is empty.
  */
 import { type Instant } from '@whoosh/stdx';
+import { type Observed } from '../../runtime/domain/observed.ts';
 import { Capacity } from './capacity.ts';
 import { type Deployment, isBeginnable, isUnderWay, isWaiting, wantsSlot } from './deployment.ts';
 import { isExcused, type Outage } from './outage.ts';
 import { Queue } from './queue.ts';
-
-/** One agent as the runtime reports it. */
-export interface Observed {
-  readonly ref: string;
-  readonly deploymentId: string;
-  readonly generation: number;
-  readonly state: 'starting' | 'running' | 'ended';
-  /** Why it ended or has not started yet, as far as the runtime knows. */
-  readonly reason?: string;
-  /** It cannot start because something outside of it is missing: a free place, its image or its network. */
-  readonly isBlocked?: boolean;
-}
 
 export type PlanStep =
   | { readonly type: 'remove'; readonly ref: string; readonly why: RemovalReason }

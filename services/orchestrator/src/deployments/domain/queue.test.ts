@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { begun, newDeployment, wantedSeat } from '../../../test/domain-fixtures.ts';
+import { type Observed } from '../../runtime/domain/observed.ts';
 import { type Deployment, type DeploymentInput, stepDeployment } from './deployment.ts';
-import { type Observed, plan, type PlanInput } from './plan.ts';
+import { plan, type PlanInput } from './plan.ts';
 
 const CLAUDE = 'profile:claude';
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { newAgent, noDeployment } from '../../../test/domain-fixtures.ts';
-import { type Agent, type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type Agent } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { changesAgent, claimTime, isCurrent, isOlderClaim } from './claim-age.ts';
 
 describe('a claim is current', () => {

@@ -1,6 +1,7 @@
 import { agents } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type Agent, type ReceivedClaim, stepAgent } from '../../agents/domain/agent.ts';
+import { type Agent, stepAgent } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { limitMs } from '../../time/domain/limits.ts';
 
 /** A claim may be this many beats ahead of the current beat. */

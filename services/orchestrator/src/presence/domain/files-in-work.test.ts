@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { AGENTS_WITH_FILES_MAX, FilesInWork } from './files-in-work.ts';
 
 const claim = (taskId: string, at: number, state: ReceivedClaim['state'] = 'executing'): ReceivedClaim => ({

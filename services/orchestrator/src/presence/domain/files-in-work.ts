@@ -1,7 +1,7 @@
 import { type claimedWork } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
 import { isAtRest } from '../../agents/domain/promised-beat.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 
 /** Beyond this number, the agent with the oldest claim is forgotten. A list needs at most about 20 kB. */
 export const AGENTS_WITH_FILES_MAX = 2_000;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { newAgent } from '../../../test/domain-fixtures.ts';
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { TrackedAgents } from './tracked-agents.ts';
 
 const agent = newAgent({ at: 1_000 });

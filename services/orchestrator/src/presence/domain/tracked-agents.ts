@@ -1,5 +1,6 @@
 import { type Instant } from '@whoosh/stdx';
-import { activityOf, type Agent, type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { activityOf, type Agent, type LastSeen } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { changesAgent, isOlderClaim } from './claim-age.ts';
 import { withPromise } from '../../agents/domain/promised-beat.ts';
 import { isWorthVerifying } from './worth-verifying.ts';
@@ -10,13 +11,6 @@ interface TrackedAgent {
   activity: Agent['activity'];
   /** Newer than the row. */
   unsaved: ReceivedClaim | undefined;
-}
-
-/** The newest StatusClaim of an agent and what follows from it, for its row. */
-export interface LastSeen {
-  readonly agentId: string;
-  readonly claim: ReceivedClaim;
-  readonly activity: Agent['activity'];
 }
 
 /**

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { LOOKUP_INTERVAL_MS, UnknownAgents } from './unknown-agents.ts';
 
 const said = (at: number): ReceivedClaim => ({

@@ -1,5 +1,5 @@
 import { type Instant } from '@whoosh/stdx';
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 
 /** The agent may have registered with another replica since the last lookup. */
 export const LOOKUP_INTERVAL_MS = 5_000;

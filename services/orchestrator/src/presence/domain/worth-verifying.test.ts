@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 import { isWorthVerifying } from './worth-verifying.ts';
 
 const accepted: ReceivedClaim = {

@@ -1,4 +1,4 @@
-import { type ReceivedClaim } from '../../agents/domain/agent.ts';
+import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 
 /** A repeated claim is verified again after this time. Rows are saved less often. */
 const REPEAT_AFTER_MS = 5_000;

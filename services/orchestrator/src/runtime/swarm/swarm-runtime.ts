@@ -7,7 +7,7 @@ import { type DockerMetrics } from '../../docker/docker-metrics.ts';
 import { findNetwork } from '../../docker/find-network.ts';
 import { logLines } from '../../docker/log-lines.ts';
 import { type DockerProblem, isEngineProblem } from '../../docker/domain/docker-problem.ts';
-import { type Observed } from '../../deployments/domain/plan.ts';
+import { type Observed } from '../domain/observed.ts';
 import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { isFromRegistry } from './domain/image-registry.ts';
 import { hasStoppingTask, type SwarmAgent, swarmAgents, type SwarmState } from './domain/swarm-agents.ts';

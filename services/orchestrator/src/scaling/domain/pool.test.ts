@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type PoolAgent, shortage, surplus } from './pool.ts';
+import { type PoolAgent } from '../../deployments/domain/pool-agent.ts';
+import { shortage, surplus } from './pool.ts';
 
 function agent(
   id: string,

@@ -1,18 +1,10 @@
 /** Which agents of a role are ready for work, how many the pool lacks, and which ones scale-down removes first. */
 import { type Instant } from '@whoosh/stdx';
-import { type Agent } from '../../agents/domain/agent.ts';
-import { type Deployment } from '../../deployments/domain/deployment.ts';
+import { type PoolAgent } from '../../deployments/domain/pool-agent.ts';
 import { hasEnded, type ScalingOperation } from './operation.ts';
 
 /** After a failed wave or a cancel, the pool waits this long before it starts agents of this role again. */
 const RETRY_AFTER_MS = 300_000;
-
-/** An agent that scale-up or the pool has started, with what it does. */
-export interface PoolAgent {
-  readonly deployment: Pick<Deployment, 'id' | 'role' | 'status' | 'retryAt'>;
-  /** Undefined before it has registered. */
-  readonly activity: Agent['activity'] | undefined;
-}
 
 /** No further attempt follows. The pool replaces such an agent. */
 export function isGivenUp({ deployment: { status, retryAt } }: PoolAgent): boolean {

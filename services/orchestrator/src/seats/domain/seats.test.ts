@@ -1,6 +1,7 @@
 import { type councils, type teams } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
-import { councilSeats, hasRoundDeployment, runningAgentSeat, teamSeats } from './seats.ts';
+import { runningAgentSeat } from '../../assignments/domain/current-round.ts';
+import { councilSeats, hasRoundDeployment, teamSeats } from './seats.ts';
 
 const councilId = '0190f3a0-0000-7000-8000-0123456789ab';
 

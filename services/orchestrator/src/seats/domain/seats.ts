@@ -1,12 +1,7 @@
 /** Decides from the newest view of a council or team which agents it needs. Pure: the same view gives the same seats. */
 import { type councils, type teams } from '@whoosh/contracts';
-import { PROFILE_PREFIX } from '../../agents/domain/agent.ts';
-
-/**
- * The ids of all agents that the orchestrator starts begin with this, and no others. So one line in the list of trusted keys covers
- * them.
- */
-export const DEPLOYED_AGENT_PREFIX = 'whoosh-';
+import { DEPLOYED_AGENT_PREFIX } from '../../agents/domain/agent-id.ts';
+import { currentRound, isRunningAgent } from '../../assignments/domain/current-round.ts';
 
 export interface Owner {
   readonly kind: 'council' | 'team';
@@ -66,8 +61,6 @@ export function councilSeats(view: councils.CouncilView): Seat[] {
     .map(({ seat, agentId }) => ({ role: seat.role, slot: 0, agentId, profileAgentId: null }));
 }
 
-const TEAM_WANTS_AGENTS = new Set<teams.TeamView['status']>(['composed', 'deployed', 'working']);
-
 /**
  * One agent for the current round, unless a running agent works in it. Its slot is the number of the round, because an agent that was
  * removed never returns.
@@ -83,30 +76,6 @@ export function teamSeats(view: teams.TeamView): Seat[] {
 export function hasRoundDeployment(view: teams.TeamView): boolean {
   const role = currentRound(view)?.role;
   return view.members.some((member) => member.role === role && member.deployment_id !== null);
-}
-
-/** The seat of the current round, when the team has chosen a running agent for it. */
-export interface RunningAgentSeat {
-  readonly role: string;
-  readonly round: number;
-  readonly agentId: string;
-}
-
-export function runningAgentSeat(view: teams.TeamView): RunningAgentSeat | undefined {
-  const current = currentRound(view);
-  if (current === undefined || !isRunningAgent(current.holder)) return undefined;
-  return { role: current.role, round: current.number, agentId: current.holder };
-}
-
-function currentRound({ status, round, members }: teams.TeamView) {
-  if (!TEAM_WANTS_AGENTS.has(status) || round == null) return undefined;
-  const holder = members.find((member) => member.role === round.role)?.agent_id ?? null;
-  return { ...round, holder };
-}
-
-/** The other holders of seats are profiles, with which an agent is started. */
-function isRunningAgent(holder: string | null): holder is string {
-  return holder !== null && !holder.startsWith(PROFILE_PREFIX);
 }
 
 /** Uses the end of the owner's id, which is random. Its beginning is a time and can be the same for two owners. */

@@ -1,10 +1,11 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Page } from '../../live/api.ts';
-import type { Agent, LiveData } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { isAdmin, mayWriteSomewhere, readsAll } from '../../live/rights.ts';
 import { useResource } from '../../live/use-resource.ts';
+import { type Agent } from '../../live/views.ts';
 import { Empty, EmptyList, LinkButton, Unloaded } from '../../parts/bits.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { AddRepository } from '../system/settings/add-repository.tsx';

@@ -1,4 +1,4 @@
-import type { DeadLetter, Task } from '../../live/live-data.ts';
+import { type DeadLetter, type Task } from '../../live/views.ts';
 import type { IconName } from '../../parts/icon.tsx';
 
 /** The most urgent comes first. `broken`: WHOOSH itself cannot work. `question`: an agent waits. `stopped`: the work has ended too early. */

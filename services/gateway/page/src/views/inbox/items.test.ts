@@ -1,9 +1,10 @@
 import { agentView, deploymentView, taskView } from '@whoosh/contracts/testing';
 import { expect, test } from 'vitest';
 import { Api } from '../../live/api.ts';
-import { type Health, LiveData, type Task } from '../../live/live-data.ts';
+import { LiveData } from '../../live/live-data.ts';
 import type { ReceivedBeat } from '../../live/received-beats.ts';
 import type { Session } from '../../live/rights.ts';
+import { type Health, type Task } from '../../live/views.ts';
 import { systemItems } from './system-items.ts';
 import { workItems } from './work-items.ts';
 

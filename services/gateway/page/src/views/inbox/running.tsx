@@ -1,7 +1,8 @@
 import { workAddress } from '../../live/address.ts';
 import { issueName } from '../../live/format.ts';
-import type { LiveData, Task } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
+import { type Task } from '../../live/views.ts';
 import { Chip } from '../../parts/chip.tsx';
 
 const SHOWN_MAX = 8;

@@ -1,14 +1,14 @@
 import { addressOf } from '../../live/address.ts';
 import { capitalized, plain } from '../../live/format.ts';
-import type {
-  DeadLetter,
-  Deployment,
-  Health,
-  LiveData,
-  Repository,
-  ScalingOperation,
-} from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { isSilent } from '../../live/received-beats.ts';
+import {
+  type DeadLetter,
+  type Deployment,
+  type Health,
+  type Repository,
+  type ScalingOperation,
+} from '../../live/views.ts';
 import type { InboxItem } from './item.ts';
 
 const HEALTH = addressOf('system', 'health');

@@ -1,8 +1,8 @@
 import { workAddress } from '../../live/address.ts';
 import { capitalized, issueName, withoutEscapes } from '../../live/format.ts';
 import { quietText } from '../../live/lateness.ts';
-import type { Agent, BriefSummary, Task } from '../../live/live-data.ts';
 import { mayWrite, readsAll, type Session } from '../../live/rights.ts';
+import { type Agent, type BriefSummary, type Task } from '../../live/views.ts';
 import type { InboxItem, Link } from './item.ts';
 
 /** As in the contracts, whose code the page does not load. */

@@ -1,10 +1,11 @@
 import { useEffect } from 'preact/hooks';
 import { workAddress } from '../../live/address.ts';
 import type { Page } from '../../live/api.ts';
-import type { LiveData, Task } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { replaceAddress } from '../../live/use-address.ts';
 import { useResource } from '../../live/use-resource.ts';
+import { type Task } from '../../live/views.ts';
 import { Empty, Unloaded } from '../../parts/bits.tsx';
 
 /**

@@ -1,7 +1,8 @@
 import { useRef, useState } from 'preact/hooks';
 import { issueAddress, parseAddress } from '../../live/address.ts';
 import { messageOf, newIdempotencyKey } from '../../live/api.ts';
-import type { LiveData, Repository } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
+import { type Repository } from '../../live/views.ts';
 import { TEMPLATES, type Template } from './templates.ts';
 
 const [FIRST] = TEMPLATES as [Template];

@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { Artifact, Council, LiveData } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { messageOf } from '../../live/api.ts';
 import { bytes, clock, plain } from '../../live/format.ts';
+import { type Artifact, type Council } from '../../live/views.ts';
 import { Dialog } from '../../parts/dialog.tsx';
 import { Prose } from '../../parts/prose.tsx';
 import { Votes } from './council-parts.tsx';

@@ -1,5 +1,5 @@
-import type { Artifact, Council } from '../../live/live-data.ts';
 import { bytes, plain } from '../../live/format.ts';
+import { type Artifact, type Council } from '../../live/views.ts';
 import { AgentLink } from '../../parts/agent-link.tsx';
 import { Chip } from '../../parts/chip.tsx';
 

@@ -1,9 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import { isActiveCouncil } from '../../live/counts.ts';
 import { capitalized } from '../../live/format.ts';
-import type { Artifact, Brief, Council, LiveData } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { useResource } from '../../live/use-resource.ts';
+import { type Artifact, type Brief, type Council } from '../../live/views.ts';
 import { Chip } from '../../parts/chip.tsx';
 import { StopCouncil } from './stop-council.tsx';
 import { ArtifactReader } from './artifact-reader.tsx';

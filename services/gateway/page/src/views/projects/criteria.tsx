@@ -1,6 +1,6 @@
-import type { Brief } from '../../live/live-data.ts';
+import { type Brief } from '../../live/views.ts';
 import { Chip } from '../../parts/chip.tsx';
-import { inline } from '../../parts/markdown.ts';
+import { inline } from '../../live/markdown.ts';
 
 const STATES = {
   passed: 'passed',

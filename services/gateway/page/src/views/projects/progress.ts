@@ -1,5 +1,5 @@
 import { capitalized } from '../../live/format.ts';
-import type { Brief } from '../../live/live-data.ts';
+import { type Brief } from '../../live/views.ts';
 import type { Tone } from '../../parts/chip.tsx';
 
 export type Step = Brief['steps'][number];

@@ -1,5 +1,5 @@
 import { dollars } from '../../live/format.ts';
-import type { Brief } from '../../live/live-data.ts';
+import { type Brief } from '../../live/views.ts';
 import { Meter } from '../../parts/bits.tsx';
 import { countSteps, type Step, STEP_TONES } from './progress.ts';
 

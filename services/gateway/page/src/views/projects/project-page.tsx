@@ -1,12 +1,13 @@
 import { addressOf } from '../../live/address.ts';
 import { capitalized, dayAndTime, issueName, withoutEscapes } from '../../live/format.ts';
-import type { Brief, LiveData } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable, useTick } from '../../live/observable.ts';
 import { mayWrite } from '../../live/rights.ts';
 import { useResource } from '../../live/use-resource.ts';
+import { type Brief } from '../../live/views.ts';
 import { Empty, ExternalLink, LinkButton, Unloaded } from '../../parts/bits.tsx';
 import { Chip } from '../../parts/chip.tsx';
-import { inline } from '../../parts/markdown.ts';
+import { inline } from '../../live/markdown.ts';
 import { PageHeader } from '../../parts/page-header.tsx';
 import { Prose } from '../../parts/prose.tsx';
 import { RetryButton } from '../tasks/actions.tsx';

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
 import { messageOf } from '../../live/api.ts';
 import { isActiveCouncil } from '../../live/counts.ts';
-import type { Council, LiveData } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { mayWrite } from '../../live/rights.ts';
+import { type Council } from '../../live/views.ts';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
 
 export function StopCouncil({

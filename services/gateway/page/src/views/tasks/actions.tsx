@@ -1,9 +1,10 @@
 /** What a person with write access does to a task. Each part is absent for others. */
 import { useRef, useState } from 'preact/hooks';
 import { messageOf, newIdempotencyKey } from '../../live/api.ts';
-import type { LiveData, Task } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { mayWrite } from '../../live/rights.ts';
+import { type Task } from '../../live/views.ts';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
 
 interface ActionProps {

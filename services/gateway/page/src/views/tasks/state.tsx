@@ -1,5 +1,5 @@
 import type { tasks } from '@whoosh/contracts';
-import type { Task } from '../../live/live-data.ts';
+import { type Task } from '../../live/views.ts';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 
 export const STATES: Readonly<Record<tasks.TaskState, { readonly name: string; readonly tone: Tone }>> = {

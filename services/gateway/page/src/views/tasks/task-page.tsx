@@ -1,11 +1,12 @@
 import type { taskDetails } from '@whoosh/contracts';
 import { addressOf } from '../../live/address.ts';
 import { compact, withoutEscapes } from '../../live/format.ts';
-import type { LiveData, Task } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useNow, useObservable } from '../../live/observable.ts';
 import { setFilters, useAddress } from '../../live/use-address.ts';
 import { useResource } from '../../live/use-resource.ts';
 import { tokensOf, useUsage } from '../../live/usage.ts';
+import { type Task } from '../../live/views.ts';
 import { Empty } from '../../parts/bits.tsx';
 import { Cost } from '../../parts/cost.tsx';
 import { PageHeader } from '../../parts/page-header.tsx';

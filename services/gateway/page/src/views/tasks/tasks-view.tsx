@@ -1,11 +1,12 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { addressOf, workAddress } from '../../live/address.ts';
 import { dollars, plural } from '../../live/format.ts';
-import type { LiveData, Task } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { setFilters, useAddress } from '../../live/use-address.ts';
 import { useParts, useResource } from '../../live/use-resource.ts';
 import { type Usage, usagePath, type UsageSummary } from '../../live/usage.ts';
+import { type Task } from '../../live/views.ts';
 import { Ago, Empty } from '../../parts/bits.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { useKeys, useRowKeys } from '../../parts/keys.ts';

@@ -1,8 +1,9 @@
 import type { teams } from '@whoosh/contracts';
 import { useState } from 'preact/hooks';
 import { percent, plain, profileName } from '../../live/format.ts';
-import type { LiveData, Team } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useResource } from '../../live/use-resource.ts';
+import { type Team } from '../../live/views.ts';
 
 type Decision = teams.CompositionDecision;
 

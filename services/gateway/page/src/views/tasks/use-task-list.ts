@@ -1,8 +1,9 @@
 import { useMemo, useState } from 'preact/hooks';
 import { messageOf, type Page } from '../../live/api.ts';
-import type { LiveData, Task } from '../../live/live-data.ts';
+import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { useResource } from '../../live/use-resource.ts';
+import { type Task } from '../../live/views.ts';
 
 export interface TaskFilters {
   readonly q: string;

@@ -1,8 +1,9 @@
 /** The sentences that say why a gesture starts nothing. */
-import { code } from '../../../comments/domain/status-comment.ts';
+import { code } from '../../../base/domain/markdown.ts';
+import { type RefusalReason } from '../../../repositories/access/domain/refusal.ts';
 import { BRIEF_LABEL, WORK_LABEL } from '../../../repositories/domain/labels.ts';
-import { describeObstacle, UNKNOWN_ACCESS } from '../../triggers/domain/trigger-text.ts';
-import { type RefusalReason, type Trigger } from '../../triggers/domain/trigger.ts';
+import { describeObstacle, UNKNOWN_ACCESS } from '../../../tasks/domain/trigger-text.ts';
+import { type Trigger } from '../../../tasks/domain/trigger.ts';
 import { type Gesture } from './gesture.ts';
 
 export type GestureRefusal =

@@ -2,7 +2,7 @@
 import { tasks } from '@whoosh/contracts';
 import { type Activity, type Issue, type LineComment, type Timeline, type User } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { hasMarker } from '../../../comments/domain/status-comment.ts';
+import { hasMarker } from '../../../base/domain/marker.ts';
 import { isChorusLabel, WORK_LABEL } from '../../../repositories/domain/labels.ts';
 
 export type GestureKind = tasks.TaskRequest['gesture'];

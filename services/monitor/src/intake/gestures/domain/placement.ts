@@ -1,7 +1,7 @@
 /** Decides whether a wish starts an attempt, belongs to the present one, or waits for its end. */
 import { type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { goalOf } from '../../../requests/domain/request.ts';
+import { goalOf } from '../../../tasks/domain/request.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type GestureKind } from './gesture.ts';
 import { type Wish } from './wish.ts';

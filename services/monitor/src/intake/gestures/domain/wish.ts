@@ -2,7 +2,7 @@
 import { type tasks } from '@whoosh/contracts';
 import { type ReactionTarget } from '@whoosh/forge';
 import { truncateUtf8 } from '@whoosh/stdx';
-import { isOnlyPraise, mentions, ownWords } from '../../../feedback/domain/own-words.ts';
+import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
 import { type Gesture, type Remark } from './gesture.ts';
 import { type Intent, intentOf } from './intent.ts';
 

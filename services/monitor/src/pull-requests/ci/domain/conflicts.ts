@@ -1,8 +1,9 @@
 /** Whether a pull request conflicts with its base, and what follows from it. */
 import { type work } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
-import { code, LIST_ITEMS_MAX, type StatusComment } from '../../../comments/domain/status-comment.ts';
-import { type NewFeedback } from '../../domain/feedback.ts';
+import { code } from '../../../base/domain/markdown.ts';
+import { type NewFeedback } from '../../../tasks/domain/feedback.ts';
+import { LIST_ITEMS_MAX, type StatusComment } from '../../../tasks/domain/status-comment.ts';
 
 /** After a push, Gitea's `mergeable` is first out of date, and then false while Gitea searches for conflicts. Both mostly end by then. */
 export const SEARCH_MS = 30_000;

@@ -2,15 +2,12 @@
 import { type work } from '@whoosh/contracts';
 import { type Checks } from '@whoosh/forge';
 import { delimit, maskSecrets, withoutControls } from '@whoosh/stdx';
-import { type NewFeedback } from '../../domain/feedback.ts';
+import { type NewFeedback } from '../../../tasks/domain/feedback.ts';
+import { REPAIRS_MAX, CHECKS_CHARACTERS_MAX } from '../../domain/repair-limits.ts';
 import { type JobLog } from './job-log.ts';
 
-/** After this many rounds for failed checks in a row, a person has to look. */
-export const REPAIRS_MAX = 2;
 /** Further checks are only named: their share of the text would be too small to help. */
 export const LOGS_MAX = 6;
-/** Every released agent host passes on 10,000 characters of one feedback. A cut there would remove the closing mark. */
-export const CHECKS_CHARACTERS_MAX = 9_800;
 const FIELD_CHARACTERS_MAX = 200;
 const OTHER_NAMES_CHARACTERS_MAX = 600;
 

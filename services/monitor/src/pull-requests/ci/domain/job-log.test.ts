@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { CHECKS_CHARACTERS_MAX, feedbackOfChecks, repairState } from './failed-checks.ts';
+import { CHECKS_CHARACTERS_MAX } from '../../domain/repair-limits.ts';
+import { feedbackOfChecks, repairState } from './failed-checks.ts';
 import { JobLog } from './job-log.ts';
 
 const FAILURE = '  ❌  Failure - Main make test';

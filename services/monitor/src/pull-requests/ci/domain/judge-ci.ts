@@ -1,7 +1,7 @@
 /** What the checks of a head mean: whether CI has ended, what the agent must repair, and when to look again. */
 import { type Check, type CheckList, type CiEvent, type MissingChecks } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { OPEN_INTERVAL_MS } from '../../../shared/domain/planned-time.ts';
+import { OPEN_INTERVAL_MS } from '../../../base/domain/planned-time.ts';
 import { type CiState } from '../../domain/pull-request-state.ts';
 
 /** CI that is to be expected has this long after a push for its first report. */

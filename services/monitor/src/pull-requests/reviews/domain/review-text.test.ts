@@ -1,7 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { type LineComment } from '@whoosh/forge';
 import { expect, test } from 'vitest';
-import { answeredPoints, replyTexts } from './replies.ts';
+import { answeredPoints, replyTexts } from '../../domain/review-replies.ts';
 import { reviewTexts } from './review-text.ts';
 
 const FILES = new Map([

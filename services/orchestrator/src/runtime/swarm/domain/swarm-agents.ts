@@ -1,7 +1,7 @@
 /** Reads from the services and tasks of a swarm which agents exist. Each attempt of a deployment is one service with one task. */
 import { type Instant } from '@whoosh/stdx';
 import { type DockerProblem, problemOfTask } from '../../../docker/domain/docker-problem.ts';
-import { type Observed } from '../../../deployments/domain/plan.ts';
+import { type Observed } from '../../domain/observed.ts';
 
 export interface SwarmService {
   readonly id: string;

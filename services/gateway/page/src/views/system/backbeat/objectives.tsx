@@ -1,5 +1,5 @@
-import type { BackbeatStatus } from '../../../live/live-data.ts';
 import { signed } from '../../../live/format.ts';
+import { type BackbeatStatus } from '../../../live/views.ts';
 import { Chip } from '../../../parts/chip.tsx';
 
 /** What each objective means. The page shows an unknown objective by its name only. */

@@ -1,6 +1,7 @@
 import { useObservable } from '../../../live/observable.ts';
-import type { StoredReport, LiveData } from '../../../live/live-data.ts';
+import type { LiveData } from '../../../live/live-data.ts';
 import { clock, plain, signed } from '../../../live/format.ts';
+import { type StoredReport } from '../../../live/views.ts';
 import { EmptyList } from '../../../parts/bits.tsx';
 import { Plot, type Series } from '../../../parts/plot.tsx';
 

@@ -1,10 +1,11 @@
 import { isActiveDeployment } from '../../../live/counts.ts';
 import { lateStart } from '../../../live/lateness.ts';
 import { useNow, useObservable } from '../../../live/observable.ts';
-import type { Deployment, LiveData } from '../../../live/live-data.ts';
+import type { LiveData } from '../../../live/live-data.ts';
 import { short } from '../../../live/format.ts';
 import { RECENT_MAX } from '../../../live/sources.ts';
 import { useParts } from '../../../live/use-resource.ts';
+import { type Deployment } from '../../../live/views.ts';
 import { AgentLink } from '../../../parts/agent-link.tsx';
 import { Ago, EmptyList, LoadError } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';

@@ -1,8 +1,9 @@
 import { useState } from 'preact/hooks';
 import { messageOf } from '../../../live/api.ts';
 import { plain } from '../../../live/format.ts';
-import type { LiveData, ScalingOperation } from '../../../live/live-data.ts';
+import type { LiveData } from '../../../live/live-data.ts';
 import { isAdmin } from '../../../live/rights.ts';
+import { type ScalingOperation } from '../../../live/views.ts';
 import { ConfirmButton } from '../../../parts/confirm-button.tsx';
 
 const CLASSES = { open: 'now', passed: 'done', rolled_back: 'round' } as const;

@@ -1,9 +1,10 @@
 import type { gateway } from '@whoosh/contracts';
 import { clock, plain } from '../../../live/format.ts';
-import type { Health, LiveData } from '../../../live/live-data.ts';
+import type { LiveData } from '../../../live/live-data.ts';
 import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
 import { useParts } from '../../../live/use-resource.ts';
+import { type Health } from '../../../live/views.ts';
 import { Ago } from '../../../parts/bits.tsx';
 import { Chip, type Tone } from '../../../parts/chip.tsx';
 

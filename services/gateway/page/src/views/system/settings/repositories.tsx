@@ -1,10 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { repositories } from '@whoosh/contracts';
 import { messageOf } from '../../../live/api.ts';
-import type { LiveData, Repository } from '../../../live/live-data.ts';
+import type { LiveData } from '../../../live/live-data.ts';
 import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
 import { useParts } from '../../../live/use-resource.ts';
+import { type Repository } from '../../../live/views.ts';
 import { EmptyList } from '../../../parts/bits.tsx';
 import { AddRepository } from './add-repository.tsx';
 import { Connection } from './connection.tsx';

@@ -1,4 +1,4 @@
-import type { Repository } from '../../../live/live-data.ts';
+import { type Repository } from '../../../live/views.ts';
 import { Ago } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
 

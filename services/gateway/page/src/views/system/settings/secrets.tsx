@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
 import type { secrets } from '@whoosh/contracts';
 import { type Api, messageOf } from '../../../live/api.ts';
-import type { Repository } from '../../../live/live-data.ts';
+import { type Repository } from '../../../live/views.ts';
 import { Ago } from '../../../parts/bits.tsx';
 import { ConfirmButton } from '../../../parts/confirm-button.tsx';
 import { Dialog } from '../../../parts/dialog.tsx';

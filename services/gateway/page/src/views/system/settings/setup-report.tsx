@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { environments, work } from '@whoosh/contracts';
 import { Chip, type Tone } from '../../../parts/chip.tsx';
-import { inline } from '../../../parts/markdown.ts';
+import { inline } from '../../../live/markdown.ts';
 
 /** What a setup run has recognised and run. The output of a failure is open. */
 export function SetupReport({ report }: { report: environments.RunReport }) {

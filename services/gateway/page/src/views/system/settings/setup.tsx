@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { environments } from '@whoosh/contracts';
 import { type Api, messageOf } from '../../../live/api.ts';
-import type { Repository } from '../../../live/live-data.ts';
+import { type Repository } from '../../../live/views.ts';
 import { Ago } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
 import { Dialog } from '../../../parts/dialog.tsx';
-import { inline } from '../../../parts/markdown.ts';
+import { inline } from '../../../live/markdown.ts';
 import { SetupReport } from './setup-report.tsx';
 
 type Run = environments.RunView;

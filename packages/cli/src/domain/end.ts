@@ -1,0 +1,4 @@
+export interface End {
+  readonly isSuccess: boolean;
+  readonly text: string;
+}

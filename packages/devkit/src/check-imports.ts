@@ -1,0 +1,29 @@
+/** A step of `make check`: no package or service in this folder has a circle of imports, and the floors of the monitor import only downwards. */
+import { globSync, readFileSync } from 'node:fs';
+import { findViolations, type Floors, relativeImports } from './checks/import-graph.ts';
+
+const FLOORS: Floors = {
+  'services/monitor/src': [
+    'main.ts',
+    'monitor.ts',
+    'health.ts',
+    'api',
+    'intake',
+    'projects',
+    'pull-requests',
+    'conversation',
+    'tasks',
+    'repositories',
+    'config.ts',
+    'base',
+  ],
+};
+
+const files = globSync('{packages,services}/*/{src,page/src}/**/*.{ts,tsx}').filter(
+  (file) => !/\.test\.tsx?$/.test(file),
+);
+const imports = files.flatMap((file) => relativeImports(file, readFileSync(file, 'utf8')));
+const violations = findViolations(imports, FLOORS);
+for (const violation of violations) console.error(violation);
+console.log(`Checked ${imports.length} imports of ${files.length} files`);
+process.exitCode = violations.length === 0 ? 0 : 1;

@@ -1,0 +1,15 @@
+import { AgentSession } from '@whoosh/deployed-agent';
+import { type Log } from '@whoosh/telemetry';
+import { type Env } from './config.ts';
+import { type Activity } from './domain/activity.ts';
+import { PollTimer } from './poll-timer.ts';
+
+/** What every kind of work needs. */
+export interface HostWork {
+  readonly env: Readonly<Env>;
+  readonly session: AgentSession;
+  readonly report: (activity: Activity) => void;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+  readonly polls: PollTimer;
+}

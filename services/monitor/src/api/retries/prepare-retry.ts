@@ -1,0 +1,147 @@
+/** Reads the issue again, and makes the checks that a gesture in Gitea gets. */
+import { CallError, type tasks } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type ForgeRepository, type Issue } from '@whoosh/forge';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { pullNotes } from '../../intake/gestures/domain/gesture-text.ts';
+import { checkRepository, type ReaderDeps, readOnce } from '../../intake/triggers/check-repository.ts';
+import { type IssueTextStore } from '../../intake/triggers/issue-text-store.ts';
+import { type WriteAccess } from '../../repositories/access/write-access.ts';
+import { isMonitored, type Repository } from '../../repositories/domain/repository.ts';
+import { type RepositoryStore } from '../../repositories/store.ts';
+import { waitingText } from '../../tasks/domain/blockers.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { type Requester } from '../../tasks/domain/requester.ts';
+import { plainReason } from '../../tasks/domain/task-reading.ts';
+import { type Task } from '../../tasks/domain/task.ts';
+import { describeObstacle } from '../../tasks/domain/trigger-text.ts';
+import { type Trigger } from '../../tasks/domain/trigger.ts';
+import { type IssueReading, toReading } from '../../tasks/issue-content.ts';
+import { type WorkStore } from '../../tasks/work-store.ts';
+import {
+  BRIEF_WITHOUT_LABEL,
+  isSameOrder,
+  ISSUE_CLOSED,
+  repeatedRequest,
+  TEXT_CHANGED,
+} from './domain/retry.ts';
+
+export interface PrepareDeps extends ReaderDeps {
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly access: WriteAccess;
+  readonly repositories: RepositoryStore;
+  readonly issueTexts: IssueTextStore;
+  readonly work: WorkStore;
+}
+
+export interface PreparedRetry {
+  readonly content: Content;
+  readonly trigger: Trigger;
+}
+
+export function refused(reason: string): CallError {
+  return new CallError('failed_precondition', `No new attempt starts. ${reason}`);
+}
+
+/** Rejects with `failed_precondition` when no attempt may start. */
+export async function prepareRetry(
+  deps: PrepareDeps,
+  task: Task,
+  requester: Requester,
+): Promise<PreparedRetry> {
+  const repository = await deps.repositories.get(deps.db, task.repositoryId ?? '');
+  if (!isMonitored(repository))
+    throw refused(`WHOOSH does not monitor ${repository.fullName}. An administrator can enable it.`);
+  const read = readOnce(deps, repository.giteaId);
+  const { remote } = read;
+  const issue = await remote.issues.find(task.number ?? 0);
+  if (issue === undefined) throw refused('Its issue was deleted. Open a new one.');
+  if (issue.state === 'closed') throw refused(ISSUE_CLOSED);
+  const reading = toReading(issue, repository);
+  const { content, text } = reading;
+  const kind = task.kind === 'brief' ? 'brief' : 'work';
+  if ((content.kind === 'brief') !== (kind === 'brief'))
+    throw refused(kind === 'brief' ? BRIEF_WITHOUT_LABEL : 'Its issue is a Design Brief now.');
+  const isAuthorTrusted = await isTrusted(deps, repository, issue);
+  if (!isAuthorTrusted && !(await hasSameText(deps, repository, task, reading))) throw refused(TEXT_CHANGED);
+  const timeline = await remote.issues.getTimeline(issue.number);
+  // Earlier labels and comments belong to this attempt, and start no further one.
+  const entry = Math.max(timeline.newestEntry, task.triggerEntry ?? 0);
+  const request = repeatedRequest(task, content, requester);
+  const given = { label: '', entry, at: deps.clock.now() };
+  const trigger: Trigger = { kind, refused: null, given, text, request, requester };
+  if (request.pull !== undefined) return onPull(remote, { content, trigger }, request, isAuthorTrusted);
+  if (request.goal !== 'change') return { content, trigger };
+  const blockers = timeline.hasDependencies ? await remote.issues.listBlockers(issue.number) : [];
+  if (blockers.length > 0)
+    throw refused(
+      `${plainReason(waitingText(blockers, repository.giteaId)).split('. ')[0]}. Close each blocker first.`,
+    );
+  const checked = await checkRepository(read, trigger, content, timeline.closedBy);
+  if (checked.kind !== 'other') return { content, trigger: checked };
+  throw refused(
+    describeObstacle(checked) ??
+      `#${checked.otherPullRequest} already closes this issue. Close that pull request first.`,
+  );
+}
+
+/** Only users with write access and the author can edit an issue. */
+async function isTrusted(
+  { access }: PrepareDeps,
+  { giteaId }: Repository,
+  { author }: Issue,
+): Promise<boolean> {
+  const refusal = author === null ? undefined : await access.refusalOf(giteaId, author.login);
+  return refusal === undefined || refusal === 'own_user';
+}
+
+/** Whether agents would get the text that a user with write access has accepted for the last attempt. */
+async function hasSameText(
+  { db, work, issueTexts }: PrepareDeps,
+  repository: Repository,
+  task: Task,
+  { content, text }: IssueReading,
+): Promise<boolean> {
+  const order = await work.instructions(db, { taskId: task.id, attempt: task.attempt });
+  if (order === undefined) return false;
+  const known = await issueTexts.get(db, repository.id, content.number ?? 0);
+  const isEdited = await issueTexts.isEdited(db, {
+    repositoryId: repository.id,
+    number: content.number ?? 0,
+  });
+  if (known?.sha256 === text.sha256 && !isEdited) return true;
+  const { files = [], baseBranch = repository.defaultBranch, request } = task.work ?? {};
+  // A pull request has a base of its own, and the attempt of a brief stores neither files nor a branch.
+  const before = { ...order, files, baseBranch: request?.pull ? content.baseBranch : baseBranch };
+  return isSameOrder(before, { ...content, files: text.files });
+}
+
+/** Nobody has accepted the later commits of an author without write access, so the agent gets the same commit again. */
+async function onPull(
+  remote: ForgeRepository,
+  { content, trigger }: PreparedRetry,
+  request: tasks.TaskRequest,
+  isAuthorTrusted: boolean,
+): Promise<PreparedRetry> {
+  const pull = await remote.pulls.find(content.number ?? 0);
+  if (pull === undefined || request.pull === undefined) throw refused('Its pull request was deleted.');
+  const isTrustedCode = request.pull.is_trusted && isAuthorTrusted;
+  const isFix = request.goal === 'fix';
+  if (isFix && (!isTrustedCode || pull.headBranch === null))
+    throw refused(
+      'WHOOSH may no longer push to this pull request. Mention WHOOSH there to get a suggestion.',
+    );
+  const head = isTrustedCode ? pull.headCommit : request.pull.head_commit;
+  const warning = pullNotes({ withoutText: false, olderHead: head === pull.headCommit ? undefined : head });
+  return {
+    content: { ...content, baseBranch: pull.baseBranch },
+    trigger: {
+      ...trigger,
+      request: { ...request, pull: { head_commit: head, is_trusted: isTrustedCode } },
+      ...(warning !== undefined && { warning }),
+      ...(isFix && pull.headBranch !== null && { branch: pull.headBranch }),
+    },
+  };
+}

@@ -1,0 +1,60 @@
+/**
+ * Screenshots become attachments of one comment of WHOOSH on the issue, because the pull request may not exist yet. An attachment of the
+ * issue itself would count as an edit of its text, and would reach the next agent as a part of its order.
+ */
+import { type CallContext } from '@whoosh/bus';
+import { CallError, proof, type ReplyOf, type RequestOf } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Forge } from '@whoosh/forge';
+import { Semaphore } from '@whoosh/lifecycle';
+import { type Kysely } from 'kysely';
+import { marker } from '../../base/domain/marker.ts';
+import { RepositoryStore } from '../../repositories/store.ts';
+import { TaskStore } from '../../tasks/store.ts';
+import { screenshotName } from './domain/screenshot-name.ts';
+
+export interface ScreenshotDeps {
+  readonly db: Kysely<DB>;
+  readonly forge: Forge;
+  readonly installation: string;
+  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
+  readonly mayComment: boolean;
+}
+
+type Call = typeof proof.attachScreenshot;
+
+export function attachScreenshot({ db, forge, installation, mayComment }: ScreenshotDeps) {
+  // A repeated request must see what the first one has stored.
+  const oneAtATime = new Semaphore(1);
+  return async (request: RequestOf<Call>, { principal, signal }: CallContext): Promise<ReplyOf<Call>> => {
+    if (principal?.kind !== 'service')
+      throw new CallError('permission_denied', 'Agents upload screenshots through the git relay.');
+    const content = Buffer.from(request.content, 'base64');
+    const file = screenshotName(request.name, content);
+    if (file === undefined) throw new CallError('invalid_argument', 'It is no PNG, JPEG, GIF or WebP image.');
+    if (!mayComment)
+      throw new CallError('failed_precondition', 'It needs a comment, and WHOOSH_GITEA_COMMENTS is false.');
+    const { attempt, work, repositoryId, number } = await new TaskStore().get(db, request.id);
+    if (work === null || repositoryId === null || number === null)
+      throw new CallError('failed_precondition', 'No agent works on this task.');
+    const { giteaId } = await new RepositoryStore().get(db, repositoryId);
+    const { issues } = forge.within(signal).repository(giteaId);
+    const mark = marker(installation, attempt, 'screenshots');
+    return await oneAtATime.run(async () => {
+      // Everybody can write the marker, so the author must match too.
+      const own = await forge.getOwnUser();
+      const comment = (await issues.listComments(number)).find(
+        ({ body, author }) => own !== undefined && author?.id === own.id && body.includes(mark),
+      );
+      const attached = comment?.attachments ?? [];
+      const known = attached.find(({ name }) => name.endsWith(file.suffix));
+      if (known !== undefined) return { id: known.id };
+      if (attached.length >= proof.SCREENSHOTS_PER_ATTEMPT_MAX)
+        throw new CallError('failed_precondition', `This work has ${attached.length} screenshots already.`);
+      const id =
+        comment?.id ??
+        (await issues.createComment(number, `The agent has saved these screenshots.\n\n${mark}`));
+      return { id: await issues.attachToComment(id, { name: file.name, content }) };
+    });
+  };
+}

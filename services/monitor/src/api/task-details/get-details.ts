@@ -1,0 +1,86 @@
+import { type Bus } from '@whoosh/bus';
+import { assignments, CallError, deployments, taskDetails, teams } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Clock, isoTime } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { whyNoAgent } from '../../conversation/domain/reply.ts';
+import { LaterHeadStore } from '../../pull-requests/later-heads/store.ts';
+import { whyNoStop } from '../../tasks/domain/stop.ts';
+import { type Task } from '../../tasks/domain/task.ts';
+import { type TaskStore, taskView } from '../../tasks/store.ts';
+import { type WorkStore } from '../../tasks/work-store.ts';
+import { whyNoRetry } from '../retries/domain/retry.ts';
+import { agentsOf, type AgentSources } from './domain/agents.ts';
+import { evidenceOf } from './domain/evidence.ts';
+import { describeNow, endOfWork } from './domain/now.ts';
+import { timelineOf } from './domain/timeline.ts';
+import { readRecord } from './read-record.ts';
+
+interface Dependencies {
+  readonly bus: Bus;
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly tasks: TaskStore;
+  readonly work: WorkStore;
+}
+
+/** Shorter than the deadline of this call, so that it has an answer also while another service hangs. */
+const OTHERS = { timeoutMs: 2_000 };
+
+/** Makes no request to Gitea. */
+export function getDetails({ bus, db, clock, tasks, work }: Dependencies) {
+  const laterHeads = new LaterHeadStore();
+  return async ({ id }: { id: string }): Promise<taskDetails.TaskDetails> => {
+    const task = await tasks.get(db, id);
+    const key = { taskId: id, attempt: task.attempt };
+    const [record, order, results, later, agents, teamWaitsFor] = await Promise.all([
+      readRecord(db, id),
+      work.instructions(db, key),
+      work.results(db, key),
+      laterHeads.find(db, key),
+      listAgents(bus, id).catch(unanswered),
+      readTeamWait(bus, task).catch(unanswered),
+    ]);
+    const startedAt = record.attempts.find(({ attempt }) => attempt === task.attempt)?.at;
+    const changes = record.changes.filter(({ at }) => at >= (startedAt ?? 0));
+    const endedAt = startedAt && endOfWork(task, changes, results.at(-1)?.at);
+    const attemptOf = (time: string): number | null =>
+      record.attempts.findLast(({ at }) => isoTime(at) <= time)?.attempt ?? null;
+    return {
+      task: { ...taskView(task), body: task.body, ...(order && { order }) },
+      now: describeNow(task, teamWaitsFor),
+      started_at: startedAt === undefined ? null : isoTime(startedAt),
+      ended_at: endedAt === undefined ? null : isoTime(endedAt),
+      ...timelineOf(task, record),
+      agents: agents === undefined ? null : agentsOf({ ...agents, attemptOf }, clock.now()),
+      evidence: evidenceOf(task, results, later),
+      refusals: {
+        stop: whyNoStop(task) ?? null,
+        retry: whyNoRetry(task) ?? null,
+        reply: whyNoAgent(task, task.team) ?? null,
+      },
+    };
+  };
+}
+
+async function listAgents(bus: Bus, id: string): Promise<Omit<AgentSources, 'attemptOf'>> {
+  const request = { task_id: id, limit: taskDetails.TASK_AGENTS_MAX };
+  const [started, assigned] = await Promise.all([
+    bus.call(deployments.listDeployments, request, OTHERS),
+    bus.call(assignments.listAssignments, request, OTHERS).catch((error: unknown) => {
+      if (error instanceof CallError && error.code === 'disabled') return { items: [] };
+      throw error;
+    }),
+  ]);
+  return { deployments: started.items, assignments: assigned.items };
+}
+
+async function readTeamWait(bus: Bus, { status, assignedTeamId: id }: Task): Promise<string | undefined> {
+  if (status !== 'waiting' || id === null) return undefined;
+  return (await bus.call(teams.getTeam, { id }, OTHERS)).waiting_for ?? undefined;
+}
+
+function unanswered(error: unknown): undefined {
+  if (error instanceof CallError) return undefined;
+  throw error;
+}

@@ -1,0 +1,137 @@
+import { type Bus, type CallContext } from '@whoosh/bus';
+import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { ForgeError } from '@whoosh/forge';
+import { assert, type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { findStepBase } from '../../projects/branch/step-base.ts';
+import { readProjectWork } from '../../projects/steps/project-work.ts';
+import { withConversation } from '../../pull-requests/requests/read-conversation.ts';
+import { readGitFacts } from '../../repositories/git-facts.ts';
+import { type RepositoryStore } from '../../repositories/store.ts';
+import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import { isTruncatedBody } from '../../tasks/domain/content.ts';
+import { shortenEarlier } from '../../tasks/domain/earlier-rounds.ts';
+import { leftOutComment } from '../../tasks/domain/issue-context.ts';
+import { type IssueContextDeps, readIssueContext } from '../../tasks/read-issue-context.ts';
+import { beginRound } from '../../tasks/rounds/begin-round.ts';
+import { type TaskStore } from '../../tasks/store.ts';
+import { type StoredResult, type WorkStore } from '../../tasks/work-store.ts';
+
+interface Dependencies extends IssueContextDeps {
+  readonly bus: Bus;
+  readonly db: Kysely<DB>;
+  readonly clock: Clock;
+  readonly repositories: RepositoryStore;
+  readonly tasks: TaskStore;
+  readonly work: WorkStore;
+  readonly comments: StatusComments;
+  readonly filesMax: number;
+}
+
+/** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt needs Gitea. */
+export function getWork(deps: Dependencies) {
+  const { bus, db, forge, access, repositories, tasks, work, comments: statusComments, filesMax } = deps;
+  return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
+    const seat = principal?.kind === 'agent' ? await seatOf(bus, principal) : undefined;
+    if (principal?.kind === 'agent' && seat?.task_id !== id)
+      throw new CallError('permission_denied', 'This agent works on another task.');
+    const task = await tasks.get(db, id);
+    const { attempt, work: current, repository, repositoryId, number } = task;
+    if (current === null || repository === null || repositoryId === null || number === null)
+      throw new CallError(
+        'failed_precondition',
+        `No agent may work on task ${id}: it has no open issue with the label for a team.`,
+      );
+    const key = { taskId: id, attempt };
+    const [instructions, stored, feedback, results, project, claims] = await Promise.all([
+      work.instructions(db, key),
+      work.context(db, key),
+      work.feedback(db, key),
+      work.results(db, key),
+      task.step && readProjectWork(db, task.step),
+      beginRound(deps, { ...key, repositoryId, request: current.request, step: task.step }, seat),
+    ]);
+    assert(instructions, 'stored together with the work');
+    const home = await repositories.get(db, repositoryId);
+    const readGit = () => readGitFacts(forge.within(signal), home, number);
+    let { context } = stored;
+    if (context === null) {
+      // A review takes no feedback, so its context has all comments until now.
+      const entry = current.request?.goal === 'review' ? Number.MAX_SAFE_INTEGER : task.triggerEntry;
+      const border = { entry, beganAt: stored.beganAt, request: current.request?.comment };
+      const issue = { giteaId: home.giteaId, number, files: current.files, border };
+      const reading = readIssueContext({ forge: forge.within(signal), access }, issue);
+      const [{ context: read, leftOut }, git] = await Promise.all([reading, readGit()]);
+      const pull = current.request?.pull && issue;
+      const comments = await withConversation(
+        { db, forge: forge.within(signal), access },
+        key,
+        pull,
+        read.comments,
+      );
+      const notice = leftOutComment(isTruncatedBody(instructions.body), leftOut);
+      if (notice !== undefined) await statusComments.ensure(key, notice);
+      context = { ...read, comments, git };
+      await work.saveContext(db, key, context);
+    } else if (context.git?.author === undefined && forge.state === 'ok') {
+      // Some tokens learn their user only from their first comment.
+      const git = await readGit().catch(ignoreForgeError);
+      if (git !== undefined) await work.saveContext(db, key, (context = { ...context, git }));
+    }
+    return {
+      task_id: id,
+      attempt,
+      repository,
+      number,
+      url: task.url,
+      ...instructions,
+      labels: [...task.labels],
+      ...(current.request && { request: current.request }),
+      comments: [...context.comments],
+      ...(context.allComments !== undefined && { all_comments: context.allComments }),
+      attachments: [...context.attachments],
+      base_branch: current.pullRequest
+        ? current.baseBranch
+        : await findStepBase(db, task, current.baseBranch),
+      branch: current.branch,
+      ...(context.git && { git: { ...context.git, default_branch: home.defaultBranch } }),
+      ...(claims && { claims }),
+      files_max: filesMax,
+      ...(project && { project }),
+      pull_request: current.pullRequest,
+      feedback,
+      rounds: shortenEarlier(results.map(roundRecord)),
+    };
+  };
+}
+
+function roundRecord(result: StoredResult): contract.RoundRecord {
+  const { round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at } = result;
+  return {
+    round,
+    outcome,
+    head,
+    ...(title !== null && { title }),
+    summary,
+    checks: [...checks],
+    ...(proof && { proof }),
+    ...(acceptance && { acceptance: [...acceptance] }),
+    findings: [...findings],
+    ...(answers.length > 0 && {
+      answers: answers.filter((one) => contract.findingIndex(one.feedback) >= 0),
+    }),
+    submitted_at: new Date(at).toISOString(),
+  };
+}
+
+function ignoreForgeError(error: unknown): undefined {
+  if (error instanceof ForgeError) return undefined;
+  throw error;
+}
+
+/** Undefined for agents without a seat in a council or team. */
+async function seatOf(bus: Bus, principal: Principal): Promise<agents.AgentSeat | undefined> {
+  const id = seatIdOf(principal);
+  return id === undefined ? undefined : await bus.call(agents.getSeat, { id });
+}

@@ -1,0 +1,52 @@
+/** The branch that collects the steps of a brief, and the label that asks for it. */
+import { type tasks } from '@whoosh/contracts';
+import { BRANCH_PREFIX_DEFAULT } from '../../../base/domain/branch-name.ts';
+import { type RefusalReason } from '../../../repositories/access/domain/refusal.ts';
+
+/** `entry` is the place in the timeline where the label was set. */
+export type ProjectLabel =
+  | { readonly state: 'granted'; readonly by: string; readonly entry: number }
+  | {
+      readonly state: 'refused';
+      readonly by: string | null;
+      readonly entry: number;
+      readonly reason: RefusalReason;
+    }
+  | { readonly state: 'removed' };
+
+export interface ProjectBranch {
+  readonly name: string;
+  readonly baseBranch: string;
+  /** The commit of the base that it starts from. */
+  readonly start: string;
+  /**
+   * `planned`: it is not created yet. `merged`: the base has its commits. `abandoned`: a person has deleted it and removed the label.
+   * In the last two states, the base gets the steps again.
+   */
+  readonly state: 'planned' | 'open' | 'merged' | 'abandoned';
+  /** Set while the branch is deleted: the newest entry of the brief's timeline when WHOOSH noticed it. */
+  readonly missingSince?: number | undefined;
+  /** Its pull request into the base. */
+  readonly result?: ResultPull | undefined;
+}
+
+export interface ResultPull {
+  readonly view: tasks.PullRequestView;
+  /** The digest of what WHOOSH has written last. */
+  readonly digest: string;
+  /** The texts of the criteria that it asks a person to judge. */
+  readonly toJudge: readonly string[];
+  readonly merge?: { readonly commit: string | null; readonly by: string | null } | undefined;
+}
+
+/** No digit in it comes before `-`, `.` or the end, so `isBranchOf` takes it for the branch of no issue. */
+export function projectBranchName(issue: number, attempt: number, prefix = BRANCH_PREFIX_DEFAULT): string {
+  return `${prefix}brief_${issue}${attempt === 1 ? '' : `_${attempt}`}/project`;
+}
+
+/** Where a step goes that was begun for the branch `planned`, before the project branch began or ended. */
+export function presentBase(planned: string, branch: ProjectBranch | null): string {
+  if (branch === null || branch.state === 'planned') return planned;
+  if (branch.state === 'open') return planned === branch.baseBranch ? branch.name : planned;
+  return planned === branch.name ? branch.baseBranch : planned;
+}

@@ -1,0 +1,42 @@
+import { type acceptance, type project } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { type Demands } from '../../pull-requests/domain/step-criteria.ts';
+import { readSteps } from '../progress/read-steps.ts';
+import { criteriaOf, requiredCriteria, type StepState } from './domain/required.ts';
+import { presentResults } from './domain/tested.ts';
+import { findTestedPlan } from './store.ts';
+
+/**
+ * The order changes with each merge, so it must be read again for each request. Returns undefined for a trial, and when the plan has no tests.
+ *
+ * @param steps all steps of the brief
+ */
+export async function orderForStep(
+  db: Kysely<DB>,
+  link: project.StepLink,
+  steps: readonly StepState[],
+): Promise<acceptance.AcceptanceOrder | undefined> {
+  return (await findDemands(db, link, steps))?.order;
+}
+
+export async function readDemands(db: Kysely<DB>, link: project.StepLink): Promise<Demands | undefined> {
+  return findDemands(db, link, await readSteps(db, { taskId: link.brief_id, attempt: link.brief_attempt }));
+}
+
+async function findDemands(
+  db: Kysely<DB>,
+  { brief_id: taskId, brief_attempt: attempt, step, kind }: project.StepLink,
+  steps: readonly StepState[],
+): Promise<Demands | undefined> {
+  const found = kind === 'trial' ? undefined : await findTestedPlan(db, { taskId, attempt });
+  if (found === undefined) return undefined;
+  const { plan, folder, tested } = found;
+  const own = steps.find((each) => each.step === step);
+  const required = requiredCriteria(plan, own, steps, presentResults(plan, tested?.results));
+  return {
+    order: { folder, tests: [...plan.tests], required },
+    criteria: plan.criteria,
+    own: own === undefined ? [] : criteriaOf(plan, own),
+  };
+}

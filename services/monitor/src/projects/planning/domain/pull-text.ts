@@ -1,0 +1,179 @@
+/** The text of the pull request with a plan or an amendment. Its merge is a person's consent, so it names everything that follows. */
+import { briefs } from '@whoosh/contracts';
+import { FILE_NAMES, layersOf, type Plan, type Problem, type Step } from '@whoosh/plans';
+import { canonicalJson, spaceClosingPhrases } from '@whoosh/stdx';
+import { code } from '../../../base/domain/markdown.ts';
+import { codeBlock, codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';
+import { type CostFacts, estimateText } from './estimate.ts';
+import { projectName } from './plan-files.ts';
+import { type Objection } from './planning.ts';
+
+const TITLE_CHARACTERS_MAX = 200;
+const NOTE_CHARACTERS_MAX = 2_000;
+const RULES_FILE = '`.whoosh.yaml`';
+
+export interface PullFacts {
+  readonly issue: number;
+  readonly title: string;
+  readonly folder: string;
+  readonly baseBranch: string;
+  readonly plan: Plan;
+  readonly problems: readonly string[];
+  readonly objections: readonly Objection[];
+  readonly question: briefs.Question | null;
+  readonly cost: CostFacts;
+  /** The texts of `.whoosh.yaml`. */
+  readonly rules: { readonly head: string | undefined; readonly base: string | undefined };
+  /** Only for an amendment: the merged steps of the plan before it, and the ids of those that are built. */
+  readonly amends: { readonly steps: readonly Step[]; readonly built: readonly string[] } | undefined;
+  /** Off by `WHOOSH_COUNCIL_CREATE_ISSUES=false`. */
+  readonly createsIssues: boolean;
+  /** The brief is closed, has lost its label, or has a newer attempt. */
+  readonly isWithdrawn: boolean;
+}
+
+/** One line of plain text for each reason why WHOOSH cannot execute the plan. */
+export function problemLines(plan: Plan, problems: readonly Problem[]): string[] {
+  const lines = problems.map(({ kind, text }) => `${FILE_NAMES[kind][0]}: ${text}`);
+  return lines.length === 0 && plan.steps.length === 0 ? ['The plan has no steps.'] : lines;
+}
+
+export function bullets(lines: readonly string[]): string {
+  return lines.map((line) => `- ${note(line)}`).join('\n');
+}
+
+export function objectionLine({ role, documents, reason, isVote }: Objection): string {
+  const subject = documents.map((kind) => `the ${kind.replaceAll('_', ' ')}`).join(' and ') || 'the plan';
+  const act = isVote ? `voted against ${subject}, and was outvoted` : `objects to ${subject}`;
+  return `The ${role} ${act}: ${reason.trim() || 'no reason given.'}`;
+}
+
+export function pullText(facts: PullFacts): { readonly title: string; readonly body: string } {
+  const { plan, problems, objections, amends } = facts;
+  const toBuild = plan.steps.filter(({ id }) => amends?.built.includes(id) !== true).length;
+  const parts = [
+    problems.length > 0 && `**This plan is invalid, and WHOOSH cannot build it.**\n\n${bullets(problems)}`,
+    '## Assumptions',
+    bullets([...heldProposal(facts.question), ...plan.assumptions]) || 'The plan names none.',
+    '## Open questions',
+    bullets(plan.openQuestions) || 'The plan names none.',
+    '## Dissent',
+    bullets(objections.map(objectionLine)) || 'No member of the council has a standing objection.',
+    '## Estimated cost',
+    estimateText(facts.cost, toBuild),
+    ...scopeText(facts),
+    ...(plan.steps.length === 0 ? [] : ['## Steps', stepsText(facts), '## Criteria', criteriaText(plan)]),
+    '## Commands that a merge allows',
+    ...commandsText(facts),
+    '## What a merge starts',
+    mergeText(facts),
+    !facts.isWithdrawn &&
+      'To change the plan, request changes or comment here: the council revises it, and answers each point. The text of an approval starts no revision. You can also push to this branch. To start nothing, close the pull request.',
+    `The council wrote these documents for #${facts.issue}. They are in ${code(facts.folder)}, and ${code(FILE_NAMES.seminal_decision_record[0])} has the design.`,
+  ];
+  const name = sanitizeLine(projectName(facts.title), TITLE_CHARACTERS_MAX);
+  return {
+    title: amends === undefined ? `Plan for ${name}` : `Amend the plan for ${name}`,
+    body: spaceClosingPhrases(parts.filter((part) => part !== false).join('\n\n')),
+  };
+}
+
+function note(text: string): string {
+  return sanitizeLine(text, NOTE_CHARACTERS_MAX);
+}
+
+/** Without a reply, the proposal is an assumption. */
+function heldProposal(question: briefs.Question | null): string[] {
+  if (question === null || question.answer !== null) return [];
+  return [
+    `The council asked: ${question.text}`,
+    `Nobody replied in time, so its proposal holds: ${question.proposal}`,
+  ];
+}
+
+function scopeText({ plan: { summary, outOfScope = [] }, question }: PullFacts): string[] {
+  const decided =
+    question?.answer == null
+      ? []
+      : [
+          `The council asked: ${question.text} It proposed: ${question.proposal}`,
+          `The reply: ${question.answer}`,
+        ];
+  return [
+    ...(summary === undefined ? [] : ['## Summary', bullets([summary])]),
+    ...(decided.length === 0 ? [] : ['## Your decision', bullets(decided)]),
+    ...(outOfScope.length === 0 ? [] : ['## Out of scope', bullets(outOfScope)]),
+  ];
+}
+
+function stepsText({ plan: { steps }, amends }: PullFacts): string {
+  const numberOf = (id: string): number => steps.findIndex((step) => step.id === id) + 1;
+  const lines = steps.map((step, at) => {
+    const before = amends?.steps.find(({ id }) => id === step.id);
+    const notes = [
+      amends !== undefined && before === undefined && '**new**',
+      before !== undefined && canonicalJson(before) !== canonicalJson(step) && '**changed**',
+      amends?.built.includes(step.id) === true && 'already built',
+      step.dependsOn.length > 0 && `after ${step.dependsOn.map((id) => numberOf(id) || code(id)).join(', ')}`,
+      step.criteria.length > 0 && `serves ${step.criteria.map(code).join(', ')}`,
+    ].filter((text) => text !== false);
+    return `${at + 1}. ${sanitizeLine(step.title, TITLE_CHARACTERS_MAX)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
+  });
+  const dropped = amends?.steps.filter(({ id }) => !steps.some((step) => step.id === id)) ?? [];
+  const width = Math.max(...layersOf(steps).map(({ length }) => length));
+  return [
+    lines.join('\n'),
+    ...(width > 1 ? ['Steps that do not depend on each other run at the same time.'] : []),
+    ...(dropped.length > 0 ? ['The plan no longer has:', bullets(dropped.map(({ title }) => title))] : []),
+  ].join('\n\n');
+}
+
+function criteriaText({ criteria, tests }: Plan): string {
+  if (criteria.length === 0) return 'The plan names no criteria, so no acceptance test verifies its result.';
+  return criteria
+    .map(({ id, text, by_person: isByPerson }) => {
+      const untested = tests.some(({ criterion }) => criterion === id) ? '' : ' (**has no test**)';
+      return `- ${code(id)} ${note(text)}${isByPerson ? ' (**only a person can judge this**)' : untested}`;
+    })
+    .join('\n');
+}
+
+function commandsText({
+  plan: { tests, rulesFile },
+  rules: { head, base },
+  baseBranch,
+}: PullFacts): string[] {
+  const commands = tests.map(({ criterion, run }) => `# ${criterion}\n${run.trim()}`).join('\n');
+  const parts =
+    tests.length === 0
+      ? ['The plan has no acceptance tests that WHOOSH can run.']
+      : ['WHOOSH runs these acceptance tests for each step and after each merge:', codeBlock(commands, 'sh')];
+  const branch = codeSpan(baseBranch, TITLE_CHARACTERS_MAX);
+  if (head !== undefined && head !== base) {
+    const change = base === undefined ? `adds ${RULES_FILE}` : `has another ${RULES_FILE} than ${branch}`;
+    parts.push(
+      `This pull request ${change}. WHOOSH runs its commands to prepare and check the code:`,
+      codeBlock(head, 'yaml'),
+    );
+  } else if (base !== undefined) parts.push(`The existing ${RULES_FILE} of ${branch} stays as it is.`);
+  if (rulesFile !== null && rulesFile.trim() !== (head ?? base)?.trim())
+    parts.push(
+      'The council proposes this environment, which a merge does **not** apply:',
+      codeBlock(rulesFile, 'yaml'),
+    );
+  return parts;
+}
+
+function mergeText({ issue, plan, problems, amends, createsIssues, isWithdrawn }: PullFacts): string {
+  if (!createsIssues)
+    return 'Merging it starts no further work, because `WHOOSH_COUNCIL_CREATE_ISSUES` is off.';
+  if (problems.length > 0)
+    return amends === undefined
+      ? 'Merging it starts no step until the plan is valid.'
+      : 'While the plan is invalid, the work goes on with the last valid one.';
+  if (isWithdrawn && plan.form === 'graph')
+    return `Merging it starts no further work, because #${issue} was closed, lost its label, or was started again.`;
+  if (amends !== undefined)
+    return '**If you merge this pull request**, WHOOSH builds the project by this plan from then on. New steps become issues, and what is merged stays.';
+  return `**If you merge this pull request**, WHOOSH creates an issue for each step, and agents work on every step whose dependencies are merged. You merge one pull request for each step. To merge only the finished product instead, set the label ${code(briefs.PROJECT_BRANCH_LABEL)} on #${issue}: WHOOSH then collects the checked and reviewed steps in a branch of the project.`;
+}

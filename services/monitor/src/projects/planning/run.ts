@@ -1,0 +1,51 @@
+import { type Service } from '../../base/service.ts';
+import { type CommentTopic } from '../../tasks/domain/status-comment.ts';
+import { type Task } from '../../tasks/domain/task.ts';
+import { type BriefContext, type PartNeeds } from '../parts.ts';
+import { type BriefKey } from '../store.ts';
+import { type StoredQuestion } from './domain/planning.ts';
+import { type Kickoff } from './kickoff-store.ts';
+import { type PlanningRecord } from './store.ts';
+
+export type PlanningDeps = Pick<Service, 'bus' | 'db' | 'clock' | 'log' | 'newId' | 'writer'> & PartNeeds;
+
+/** One reconciliation of the planning. Its steps replace the mutable fields when they store a change. */
+export interface Run extends PlanningDeps, BriefContext {
+  readonly record: PlanningRecord;
+  readonly isLive: boolean;
+  kickoff: Kickoff | undefined;
+  folder: string;
+  question: StoredQuestion | null;
+}
+
+/** False when the issue is closed, its label is gone, or a newer attempt has begun. */
+export function isLive(task: Task, { attempt }: Pick<BriefKey, 'attempt'>): boolean {
+  return task.attempt === attempt && task.kind === 'brief' && task.issueState === 'open';
+}
+
+/**
+ * Writes one comment for each topic.
+ *
+ * @param number an issue or pull request. Null stands for the brief
+ */
+export async function reply(
+  { comments, due }: Run,
+  number: number | null,
+  topic: CommentTopic,
+  body: string,
+): Promise<void> {
+  await comments.ensure(due, {
+    topic,
+    body,
+    ...(number !== null && number !== due.issue && { pullRequest: number }),
+  });
+}
+
+/** Whether the first council is over, and no pull request will follow. */
+export function hasEndedWithoutPlan({ kickoff, record, task }: Run): boolean {
+  if (kickoff !== undefined) return record.state.withoutPull !== null;
+  return (
+    task.councilId !== null &&
+    (task.status === 'cancelled' || (task.status === 'waiting' && task.stuck === null))
+  );
+}

@@ -1,0 +1,85 @@
+/** Which comments a brief has. Gitea notifies people of a new comment, and not of an edit. */
+import { type tasks } from '@whoosh/contracts';
+import { isSettled, settled, type StatusComment } from '../../../tasks/domain/status-comment.ts';
+import { type Need } from '../../domain/facts.ts';
+import { type Content } from './brief.ts';
+import { resultText } from './result-text.ts';
+import { statusText } from './status-text.ts';
+
+/** The bodies of the comments that the attempt has, by topic. */
+export type Written = ReadonlyMap<string, string>;
+
+export interface Shown {
+  readonly brief: Content;
+  readonly needs: readonly Need[];
+  /** The keys of the needs that share the final comment, when WHOOSH has done all it can. */
+  readonly finalKeys: readonly string[];
+  /** Says who merges the steps. */
+  readonly label?: string | undefined;
+  /** False after a failed reconciliation: other needs may still exist. */
+  readonly isComplete: boolean;
+  readonly wait: tasks.TaskWait | null;
+}
+
+/** Earlier releases wrote them. The status comment replaces them. */
+const FORMER_TOPIC = /^(council_(forming|formed|finished)|kickoff|provider_wait_\d+)$/;
+const STUCK_TOPIC = /^need_stuck_\d+$/;
+const FINAL_MARK = '**The agents have finished.**';
+
+/** Returns the comments that are new or changed. */
+export function changedComments(shown: Shown, written: Written): StatusComment[] {
+  const { brief, finalKeys, wait, isComplete } = shown;
+  const statusTopic = written.has('kickoff_steps') ? 'kickoff_steps' : 'brief_status';
+  const hasStatus = written.has(statusTopic) || brief.stage !== 'cancelled';
+  const isDone = brief.stage === 'done';
+  const wanted: StatusComment[] = [
+    ...(hasStatus
+      ? [
+          {
+            topic: statusTopic,
+            body: statusText(brief, wait, isDone || finalKeys.length > 0, shown.label),
+          } as const,
+        ]
+      : []),
+    ...needComments(shown, written),
+    ...(isDone ? [doneComment(brief)] : []),
+  ];
+  const outdated = [...written].flatMap(([topic, body]) => {
+    if (isSettled(body) || wanted.some((comment) => comment.topic === topic)) return [];
+    const former = topic as StatusComment['topic'];
+    if (hasStatus && FORMER_TOPIC.test(topic))
+      return [{ topic: former, body: settled('The status comment of this issue has replaced this one.') }];
+    return isComplete && topic.startsWith('need_') ? [{ topic: former, body: settledNeed(body) }] : [];
+  });
+  return [...wanted, ...outdated].filter(({ topic, body }) => written.get(topic) !== body);
+}
+
+/** One lasting failure has one comment, also when its reason changes. A later failure gets a new one. */
+export function stuckKey(written: Written): string {
+  const past = [...written].filter(([topic, body]) => STUCK_TOPIC.test(topic) && isSettled(body));
+  return `stuck_${past.length + 1}`;
+}
+
+function needComments({ brief, needs, finalKeys }: Shown, written: Written): StatusComment[] {
+  const shared = needs.filter(({ key }) => finalKeys.includes(key));
+  const single = needs.filter((need) => !shared.includes(need));
+  const comments = single.map(({ key, text }) => ({ topic: `need_${key}`, body: text }) as const);
+  const [first] = shared;
+  if (first === undefined) return comments;
+  const { key } = shared.find((need) => written.has(`need_${need.key}`)) ?? first;
+  const body = [FINAL_MARK, ...shared.map(({ text }) => text), resultText(brief)].join('\n\n');
+  return [...comments, { topic: `need_${key}`, body }];
+}
+
+function doneComment(brief: Content): StatusComment {
+  const isAccepted = brief.criteria.some(({ status }) => status === 'for_person');
+  return {
+    topic: 'brief_done',
+    body: `**The project is done.**\n\n${resultText(brief, isAccepted)}\n\nIf this issue is still open, you can close it.`,
+  };
+}
+
+/** The former text stays readable, because replies below it can refer to it. */
+function settledNeed(body: string): string {
+  return settled(`<details><summary>What WHOOSH asked for</summary>\n\n${body}\n\n</details>`);
+}

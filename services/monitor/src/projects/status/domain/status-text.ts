@@ -1,0 +1,116 @@
+/** The one comment on a brief that is kept current. */
+import { type briefs, type project, type tasks } from '@whoosh/contracts';
+import { CELL, foldedSection } from '../../../pull-requests/domain/inline-text.ts';
+import { waitComment } from '../../../tasks/domain/wait-text.ts';
+import { type Content } from './brief.ts';
+import { isRunning } from './progress-text.ts';
+import { costLine, criterionLine, LIST_BYTES_MAX, openList, TOO_LONG } from './result-text.ts';
+import { type Cut, fit } from './shorten.ts';
+
+const STAGES: Record<project.BriefStage, string> = {
+  planning: 'Planning',
+  plan_in_review: 'Plan in review',
+  building: 'Building',
+  verifying: 'Verifying',
+  done: 'Done',
+  needs_you: 'Needs you',
+  cancelled: 'Cancelled',
+};
+
+const STEP_STATES: Record<project.StepStatus, string> = {
+  waiting: 'waiting',
+  in_work: '🔨 in work',
+  in_review: '👀 in review',
+  merged: '✅ merged',
+  unchanged: '☑️ finished without a change',
+  skipped: '⏭️ skipped',
+  failed: '❌ no result',
+  dropped: 'dropped from the plan',
+};
+
+const PULL_STATES = {
+  draft: 'is a draft',
+  open: 'is open',
+  merged: 'is merged',
+  closed: 'is closed',
+} as const;
+const AFTER_CANCEL =
+  'No further step starts. A new plan starts when the issue is reopened, or gets its label again.';
+const NEEDS_BYTES_MAX = 4_000;
+
+/** @param hasFinalComment whether another comment lists the criteria */
+export function statusText(
+  brief: Content,
+  wait: tasks.TaskWait | null,
+  hasFinalComment: boolean,
+  label = '',
+): string {
+  const { stage, text, council_activity: activity } = brief;
+  const lists = (cut: Cut) =>
+    [stepTable(brief.steps, cut), hasFinalComment ? '' : criteriaSection(brief, cut)].join('\n\n');
+  const isCancelled = stage === 'cancelled';
+  const parts = [
+    `**${STAGES[stage]}**: ${CELL.text(text).replace(/\.$/, '')}.`,
+    activity === null || activity === text ? '' : `${CELL.text(activity).replace(/\.$/, '')}.`,
+    wait === null ? '' : waitComment(0, wait).body,
+    needsList(brief.needs),
+    links(brief),
+    isCancelled || stage === 'done' ? '' : label,
+    (fit(LIST_BYTES_MAX, lists) ?? TOO_LONG).trim(),
+    isCancelled ? openList(brief.open) : '',
+    isCancelled && brief.needs.length === 0 ? AFTER_CANCEL : '',
+    (brief.cost_usd ?? 0) > 0 ? costLine(brief) : '',
+  ];
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+/** Each need has a comment of its own, so its first paragraph is enough here, with the list that follows it. */
+function needsList(needs: readonly string[]): string {
+  if (needs.length === 0) return '';
+  const list = needs.map(
+    (need) => `- ${need.split(/\n\n(?!- )|\n(?= *(?:```|~~~))/, 1)[0]?.replaceAll('\n', '\n  ')}`,
+  );
+  return `**For you**\n\n${fit(NEEDS_BYTES_MAX, () => list.join('\n')) ?? 'The comments below say what to do.'}`;
+}
+
+function links({ plan, amendment, result, milestone_url: milestone }: Content): string {
+  const pull = (what: string, view: tasks.PullRequestView | null) =>
+    view && `${what} #${view.number} ${PULL_STATES[view.state]}.`;
+  return [
+    pull('The plan', plan),
+    pull('The amendment', amendment),
+    pull('The result', result),
+    milestone && `[Milestone](${encodeURI(milestone).replaceAll(')', '%29')})`,
+  ]
+    .filter((part) => part !== null)
+    .join(' ');
+}
+
+function stepTable(steps: readonly briefs.StepView[], cut: Cut): string {
+  if (steps.length === 0) return '';
+  const rows = steps.map(
+    ({ step, kind, title, depends_on: after, status, reason, issue, pull_request: pull }) => {
+      const state = [
+        kind === 'trial' && status === 'unchanged' ? '☑️ tried' : STEP_STATES[status],
+        pull === null ? '' : ` (#${pull.number})`,
+        reason === null ? '' : `: ${CELL.text(cut(reason))}`,
+      ].join('');
+      const cells = [step, CELL.text(cut(title)), issue === null ? '' : `#${issue}`, after.join(', '), state];
+      return `| ${cells.join(' | ')} |`;
+    },
+  );
+  return ['| | Step | Issue | After | State |', '|---|---|---|---|---|', ...rows].join('\n');
+}
+
+function criteriaSection({ criteria, steps }: Content, cut: Cut): string {
+  if (criteria.length === 0) return '';
+  // A test fails until its steps are built, which is no reason for alarm.
+  const unbuilt = steps
+    .filter((step) => step.kind === 'planned' && (step.status === 'waiting' || isRunning(step)))
+    .flatMap((step) => step.criteria);
+  const line = (one: briefs.CriterionView) =>
+    one.status === 'failed' && unbuilt.includes(one.id)
+      ? `- ⏳ **${CELL.text(one.id)}** does not pass yet: ${CELL.text(cut(one.text))}`
+      : criterionLine(one, cut);
+  return foldedSection('Criteria', criteria.map(line).join('\n'));
+}

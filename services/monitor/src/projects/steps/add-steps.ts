@@ -1,0 +1,36 @@
+import { type DB } from '@whoosh/db';
+import { type Kysely, type Transaction } from 'kysely';
+import { type StepDefinition } from '../progress/domain/step.ts';
+import { definitionColumns } from './store.ts';
+
+export type NewStep = Omit<StepDefinition, 'dependsOn'> & Partial<Pick<StepDefinition, 'dependsOn'>>;
+
+/**
+ * Adds the steps that the brief does not have yet, by kind and id. The next reconciliation of the steps gives them their issues and starts
+ * them. Returns how many are new.
+ *
+ * @param councilId as in `MergedPlan`
+ */
+export async function addSteps(
+  db: Kysely<DB> | Transaction<DB>,
+  councilId: string,
+  steps: readonly NewStep[],
+): Promise<number> {
+  const known = await db
+    .selectFrom('kickoff_steps')
+    .select(['step', 'step_id', 'kind'])
+    .where('council_id', '=', councilId)
+    .execute();
+  const last = Math.max(0, ...known.map(({ step }) => step));
+  const rows = steps
+    .filter(
+      ({ id, kind }) => !known.some((row) => row.kind === kind && (row.step_id ?? `${row.step}`) === id),
+    )
+    .map((step, index) => ({
+      council_id: councilId,
+      step: last + index + 1,
+      ...definitionColumns({ dependsOn: [], ...step }),
+    }));
+  if (rows.length > 0) await db.insertInto('kickoff_steps').values(rows).execute();
+  return rows.length;
+}

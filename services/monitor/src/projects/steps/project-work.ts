@@ -1,0 +1,103 @@
+/** What the agents of a step learn about their project. It needs only the database. */
+import { type project } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { readBriefText } from '../brief-text.ts';
+import { orderForStep } from '../criteria/order-for-step.ts';
+import { readWishes } from '../planning/read-wishes.ts';
+import { type JudgedStep } from '../progress/domain/progress.ts';
+import { readJudgedSteps } from '../progress/read-steps.ts';
+import { type BriefKey, findPlan } from '../store.ts';
+
+/** Together with the texts of the task itself, they fit into one message of the bus. */
+const BRIEF_CHARACTERS_MAX = 48_000;
+const DECISIONS_CHARACTERS_MAX = 24_000;
+const SUMMARY_CHARACTERS_MAX = 1_200;
+const DESCRIPTION_CHARACTERS_MAX = 600;
+const NOTES_CHARACTERS_MAX = 8_000;
+
+export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): Promise<project.ProjectWork> {
+  const key = { taskId: link.brief_id, attempt: link.brief_attempt };
+  const [{ plan }, steps, { folder, number }, { title, body }, { question, comments }] = await Promise.all([
+    findPlan(db, key),
+    readJudgedSteps(db, key),
+    readBrief(db, key),
+    readBriefText(db, key),
+    readWishes(db, key, 'merged'),
+  ]);
+  const others = steps.filter(({ step, kind }) => step !== link.step && kind !== 'trial');
+  const [summaries, acceptance] = await Promise.all([
+    readSummaries(db, link.kind === 'trial' ? [] : others),
+    orderForStep(
+      db,
+      link,
+      steps.map((each) => ({ ...each, criteria: [...each.criteria] })),
+    ),
+  ]);
+  return {
+    ...link,
+    brief: { number: number ?? 0, title, body: truncate(body, BRIEF_CHARACTERS_MAX) },
+    ...(question && { question }),
+    ...(comments.length > 0 && { comments }),
+    assumptions: shorten(plan?.assumptions),
+    out_of_scope: shorten(plan?.outOfScope),
+    folder: folder ?? '',
+    decisions: truncate(plan?.decisions ?? '', DECISIONS_CHARACTERS_MAX),
+    criteria: [...(plan?.criteria ?? [])],
+    own_criteria: [...(steps.find(({ step }) => step === link.step)?.criteria ?? [])],
+    steps: others.map((each) => {
+      const summary = summaries.get(each.task?.id ?? '');
+      const { step, kind, status, criteria } = each;
+      const isParallel = status === 'in_work' || status === 'in_review';
+      const isDescribed = link.kind === 'trial' ? kind === 'gap' : isParallel;
+      const description = isDescribed && truncate(each.description, DESCRIPTION_CHARACTERS_MAX);
+      const texts = { ...(summary && { summary }), ...(description && { description }) };
+      return { step, kind, title: each.title, status, criteria: [...criteria], ...texts };
+    }),
+    ...(acceptance && { acceptance }),
+  };
+}
+
+function readBrief(db: Kysely<DB>, { taskId, attempt }: BriefKey) {
+  return db
+    .selectFrom('briefs as brief')
+    .innerJoin('tasks as task', 'task.id', 'brief.task_id')
+    .select(['brief.folder', 'task.number'])
+    .where('brief.task_id', '=', taskId)
+    .where('brief.attempt', '=', attempt)
+    .executeTakeFirstOrThrow();
+}
+
+/** By task. The summary of a later round only tells what that round has changed, so a description of the whole change has priority. */
+async function readSummaries(db: Kysely<DB>, steps: readonly JudgedStep[]): Promise<Map<string, string>> {
+  const attempts = steps.flatMap(({ task, work, merged, status }) => {
+    const attempt = (status === 'merged' ? merged : work)?.attempt;
+    const isTold = status !== 'skipped' && status !== 'dropped';
+    return isTold && task !== undefined && attempt !== undefined ? [{ task_id: task.id, attempt }] : [];
+  });
+  if (attempts.length === 0) return new Map();
+  const rows = await db
+    .selectFrom('task_results')
+    .select(['task_id', 'outcome', 'summary', 'description'])
+    .where((row) => row.or(attempts.map((attempt) => row.and(attempt))))
+    .where('outcome', 'in', ['done', 'no_change'])
+    .orderBy('round')
+    .execute();
+  const texts = Map.groupBy(rows, ({ task_id: id }) => id)
+    .entries()
+    .map(([id, results]) => {
+      const first = results.find(({ outcome }) => outcome === 'done') ?? results.at(-1);
+      const text = results.findLast(({ description }) => description !== null)?.description ?? first?.summary;
+      return [id, truncate(text ?? '', SUMMARY_CHARACTERS_MAX)] as const;
+    });
+  return new Map(texts);
+}
+
+function shorten(notes: readonly string[] = []): string[] {
+  return notes.map((note) => truncate(note, Math.floor(NOTES_CHARACTERS_MAX / notes.length)));
+}
+
+function truncate(text: string, charactersMax: number): string {
+  if (text.length <= charactersMax) return text;
+  return `${text.slice(0, charactersMax).toWellFormed()}\n[${text.length - charactersMax} more characters are not shown]`;
+}

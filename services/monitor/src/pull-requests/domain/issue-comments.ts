@@ -1,0 +1,143 @@
+/** The comments on an issue about the results of its agents and about its pull request. */
+import { code } from '../../base/domain/markdown.ts';
+import { tasks, type work } from '@whoosh/contracts';
+import { answerList, type ResultText, warningList } from './pull-request-text.ts';
+import { type Readiness } from './readiness.ts';
+import { WORK_LABEL } from '../../repositories/domain/labels.ts';
+import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
+import { type StatusComment, LIST_ITEMS_MAX } from '../../tasks/domain/status-comment.ts';
+import { REPAIRS_MAX } from './repair-limits.ts';
+
+/** Whether WHOOSH merges a ready step into its project branch, or why it does not. */
+type OwnMerge = { readonly into: string } | { readonly refusal: string };
+
+/** Undefined when the pull request or a review shows the result. */
+export function resultComment(
+  {
+    round,
+    outcome,
+    agent,
+    summary,
+    notices,
+    answers,
+    head,
+  }: Pick<ResultText, 'round' | 'outcome' | 'agent' | 'summary' | 'notices' | 'answers'> & {
+    readonly head?: string | null;
+  },
+  feedback: readonly work.Feedback[],
+): StatusComment | undefined {
+  const text = [warningList(notices), sanitizeMarkdown(summary), answerList(answers, feedback)]
+    .filter((part) => part !== '')
+    .join('\n\n');
+  const topic = `round_${round}` as const;
+  const saved = `Its work so far is kept in commit ${head}. `;
+  switch (outcome) {
+    case 'question':
+      return {
+        topic,
+        body: `**Question** from ${code(agent)}:\n\n${text}\n\nAnswer in a comment, and the work continues.`,
+      };
+    case 'no_change':
+      return {
+        topic,
+        // Changes that only a person may make are among the notices.
+        body: `${notices.length > 0 ? '**No pull request**' : '**Nothing to change**'}, says ${code(agent)}:\n\n${text}\n\nClose the issue if you agree. Otherwise write a comment that begins with \`@whoosh\`.`,
+      };
+    case 'failed':
+      return {
+        topic,
+        body: `**The work of ${code(agent)} failed:**\n\n${text}\n\n${head ? saved : ''}To try again, write a comment that begins with \`@whoosh\`.`,
+      };
+    default:
+      return undefined;
+  }
+}
+
+/**
+ * @param isDraft what Gitea shows
+ * @param isByPerson whether a person has set or removed the draft mark
+ * @param note a further sentence
+ */
+export function pullRequestComment(
+  number: number,
+  readiness: Readiness,
+  {
+    isDraft,
+    isByPerson,
+    note,
+    ownMerge,
+    caveat = '',
+  }: {
+    isDraft: boolean;
+    isByPerson: boolean;
+    note?: string | undefined;
+    ownMerge?: OwnMerge | undefined;
+    caveat?: string;
+  },
+): StatusComment {
+  const isReady = readiness.state === 'ready' && !isDraft;
+  const heading = `**Pull request #${number}**`;
+  if (isReady && ownMerge !== undefined && 'into' in ownMerge)
+    return {
+      topic: 'pull_request',
+      body: `${heading} is ready${caveat}. WHOOSH merges it into ${code(ownMerge.into)}.`,
+    };
+  const state = describeState(readiness, isDraft, isByPerson) + (isReady ? caveat : '');
+  const refusal =
+    isReady && ownMerge !== undefined && 'refusal' in ownMerge
+      ? ` WHOOSH does not merge it, because ${ownMerge.refusal}.`
+      : '';
+  return { topic: 'pull_request', body: `${heading} ${state}.${refusal}${note ? ` ${note}` : ''}` };
+}
+
+function describeState(readiness: Readiness, isDraft: boolean, isByPerson: boolean): string {
+  if (readiness.state === 'ready') {
+    if (!isDraft) return 'is ready for review';
+    return isByPerson
+      ? 'is a draft, because a person has marked it as one. WHOOSH has finished its work'
+      : 'is ready for review, but Gitea still shows it as a draft. Remove the prefix of its title';
+  }
+  const { state, reason } = readiness;
+  const why = state === 'waiting' ? ` while ${reason}` : `, because ${reason}`;
+  if (isDraft) return `is a draft${why}`;
+  if (isByPerson) return `is marked as ready, although ${reason}`;
+  return `is not ready${why}. Do not merge it yet: this Gitea has other prefixes for drafts, so WHOOSH cannot mark it as one`;
+}
+
+/**
+ * People need this comment also after the attempt has ended.
+ *
+ * @param secrets the kinds of secrets in the change
+ * @param remaining the branch, when Gitea has refused to delete it
+ */
+export function secretComment(
+  pullRequest: number,
+  secrets: readonly string[],
+  remaining?: string,
+): StatusComment {
+  const branch =
+    remaining === undefined
+      ? 'and deletes its branch'
+      : `but may not delete its branch. **Delete the branch ${code(remaining)} by hand**`;
+  return {
+    topic: 'secret_found',
+    body: `**Revoke the secret** (${secrets.join(', ')}) in pull request #${pullRequest}, because Gitea may still show the commit. WHOOSH closes the pull request ${branch}. To start a new attempt, remove the label and set it again. ${tasks.NO_LABEL_HINT}`,
+  };
+}
+
+/** The answer to a comment on work whose pull request a person has closed. */
+export function closedComment(pullRequest: number, issue: number): StatusComment {
+  return {
+    topic: 'pull_request_closed',
+    body: `**No agent works on this any more**, because pull request #${pullRequest} is closed. Reopen it, and your comment counts. To start again with a new branch, remove the label ${code(WORK_LABEL)} from issue #${issue} and set it again. ${tasks.NO_LABEL_HINT}`,
+  };
+}
+
+/** @param failed the names of the checks */
+export function failedRepairsComment(round: number, failed: readonly string[]): StatusComment {
+  const names = failed.slice(0, LIST_ITEMS_MAX).map(code).join(', ');
+  return {
+    topic: `checks_${round}`,
+    body: `**A person has to look:** checks still fail after ${REPAIRS_MAX} repairs: ${names}. To let the agent try again, write a comment that begins with \`@whoosh\`.`,
+  };
+}

@@ -1,0 +1,68 @@
+/** The rule of `merge: approved`: a maintainer has approved the head. */
+import { RULES_FILE } from '@whoosh/agent-profiles';
+import { type Forge, type Review } from '@whoosh/forge';
+import { readRulesFile } from '@whoosh/repository-rules';
+import { hasMarker } from '../../../base/domain/marker.ts';
+import { type WriteAccess } from '../../../repositories/access/write-access.ts';
+import { type StatusComments } from '../../../tasks/comments/status-comments.ts';
+import { approvalId, judgeApprovals, type Vote } from './domain/approvals.ts';
+import { type AdmissionRule, type Candidate } from './rule.ts';
+
+export interface ApprovalDeps {
+  readonly forge: Forge;
+  /** The second user, who writes the reviews of agents. */
+  readonly reviewer: Forge | undefined;
+  readonly access: WriteAccess;
+  readonly comments: StatusComments;
+}
+
+export function admitApproved(deps: ApprovalDeps): AdmissionRule {
+  return async (candidate) => {
+    const { context, pull, commits, spent, isQueued } = candidate;
+    const { pulls, branches, merging } = context.remote;
+    const listed = isQueued ? await pulls.listReviews(pull.number) : candidate.reviews;
+    // A review with the marker is that of an agent. It neither counts nor needs an answer.
+    const reviews = listed.filter(({ verdict, body }) => verdict !== 'commented' && !hasMarker(body));
+    const isNew = (review: Review): boolean =>
+      review.verdict === 'approved' && !review.isDismissed && !spent.includes(approvalId(review));
+    if (!isQueued && !reviews.some(isNew)) return { refusal: 'nobody has approved it' };
+    const rules = readRulesFile(await branches.findFile(RULES_FILE, pull.baseBranch));
+    if (typeof rules === 'string') return { refusal: `\`${RULES_FILE}\` on its base branch is invalid` };
+    if (rules.merge !== 'approved') return { refusal: 'its base branch does not have `merge: approved`' };
+    const { admission, ignored } = judgeApprovals({
+      votes: await readVotes(deps, context.due.giteaId, reviews),
+      commits,
+      spent,
+      // The queue notices both by itself.
+      baseChangedAt: isQueued ? undefined : await merging.findBaseChange(pull.number),
+      feedbackAt: isQueued ? undefined : await findFeedbackTime(candidate),
+    });
+    // One comment per user, because every reader can approve any number of times.
+    for (const [login, sentence] of new Map(ignored.map((each) => [each.login, each.sentence]))) {
+      const comment = { topic: `approval_${login}`, body: sentence, pullRequest: pull.number } as const;
+      await deps.comments.ensure(context.due, comment);
+    }
+    return admission;
+  };
+}
+
+export async function readVotes(
+  { forge, reviewer, access }: ApprovalDeps,
+  giteaId: number,
+  reviews: readonly Review[],
+): Promise<Vote[]> {
+  const own = [await forge.getOwnUser(), await reviewer?.getOwnUser()];
+  const votes: Vote[] = [];
+  for (const { author, ...review } of reviews) {
+    if (author === null) continue;
+    const isOwn = own.some((user) => user?.id === author.id);
+    const refusal = isOwn ? 'own_user' : await access.refusalOf(giteaId, author.login);
+    votes.push({ ...review, login: author.login, refusal });
+  }
+  return votes;
+}
+
+async function findFeedbackTime({ readFeedback }: Candidate): Promise<number | undefined> {
+  const newest = (await readFeedback()).findLast(({ author }) => author !== null);
+  return newest && Date.parse(newest.created_at);
+}

@@ -1,0 +1,318 @@
+/** Moves the pull request of an attempt through the merge queue. The reconciliation of the attempt calls it, after it has read the feedback. */
+import { type DB } from '@whoosh/db';
+import { ForgeError, type MergeOutcome, type PullRequest, type Review } from '@whoosh/forge';
+import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { type MonitorMetrics } from '../../base/metrics.ts';
+import { type AttemptContext } from '../../tasks/attempt-context.ts';
+import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import { storeFeedback, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
+import { type DueAttempt } from '../../tasks/work-store.ts';
+import { feedbackOfConflict } from '../ci/domain/conflicts.ts';
+import { repeatChecks } from '../later-heads/read-later-head.ts';
+import { requireWanted } from '../require-wanted.ts';
+import { type AdmissionRule, type Candidate, type StepAdmission } from './admission/rule.ts';
+import {
+  type Admission,
+  type Entry,
+  hasEnded,
+  hasTurn,
+  headOf,
+  isOwnAdmission,
+  needsPerson,
+  OWN_ADMISSION,
+  type Refusal,
+  spentBy,
+} from './domain/entry.ts';
+import { type Judged, type Look, lookOf } from './domain/look.ts';
+import { feedbackOfFailure, queueComment } from './domain/queue-text.ts';
+import { enter, type Facts, removed, type Step, stepAfter, stepEntry } from './domain/step-entry.ts';
+import { QueueStore } from './store.ts';
+
+export interface MergeQueueDeps extends StoreFeedbackDeps {
+  readonly db: Kysely<DB>;
+  readonly admit: AdmissionRule;
+  readonly steps: StepAdmission;
+  readonly ciStartMs: number;
+  readonly comments: StatusComments;
+  readonly metrics: Pick<MonitorMetrics, 'mergeQueue'>;
+  readonly reconcileNow: () => void;
+}
+
+/** Without a webhook, nothing tells when CI ends, and all other entries wait for it. */
+const TURN_INTERVAL_MS = 10_000;
+/** Gitea is mostly busy for less than a second after a push. Later pauses are a share of the time that it has been busy. */
+const BUSY_PAUSE = { msMin: 200, share: 0.25 };
+
+export class MergeQueue {
+  readonly #deps: MergeQueueDeps;
+  readonly #store = new QueueStore();
+
+  constructor(deps: MergeQueueDeps) {
+    this.#deps = deps;
+  }
+
+  /** Whether WHOOSH itself admits this step to its project branch. Undefined while it is not ready, and when nobody has asked for that. */
+  async judgeOwn(
+    context: AttemptContext,
+    judged: Judged,
+    reviews: readonly Review[],
+  ): Promise<Judged['own']> {
+    const { db, steps } = this.#deps;
+    const { task, due } = context;
+    if (task.step === undefined) return undefined;
+    const stored = await this.#store.find(db, due);
+    const candidate = this.#candidate(context, judged, reviews, stored);
+    const { isQueued } = candidate;
+    const own = await steps.admit(
+      candidate,
+      isQueued && stored && isOwnAdmission(stored.admission) ? stored.admission : undefined,
+    );
+    const refusal = isQueued || !needsPerson(own) ? null : own.refusal;
+    await steps.noteRefusal(due, task.step, refusal);
+    return own;
+  }
+
+  /** Returns when the queue needs the next look at this pull request. */
+  async follow(
+    context: AttemptContext,
+    judged: Judged,
+    reviews: readonly Review[],
+  ): Promise<Instant | undefined> {
+    const { db, ciStartMs, clock, reconcileNow } = this.#deps;
+    const look = lookOf(judged);
+    const { pull } = look;
+    const stored = await this.#store.find(db, context.due);
+    let entry = stored === undefined || hasEnded(stored) ? undefined : stored;
+    const candidate = this.#candidate(context, judged, reviews, stored);
+    const admission = await this.#admit(candidate, judged.own);
+    if (entry === undefined) {
+      if ('refusal' in admission)
+        return admission.isPassing === true ? clock.now() + TURN_INTERVAL_MS : undefined;
+      const added = await this.#add(context, look, admission, stored);
+      // No approval can be on its way that should come before a step, so a step needs no further look.
+      entry = isOwnAdmission(admission) ? added : undefined;
+    }
+    const feedback = (await candidate.readFeedback()).at(-1);
+    while (entry !== undefined) {
+      // This comes before the line: the earlier entry can move into it between the two readings.
+      const hasEarlierAdmission =
+        entry.state === 'waiting' && (await this.#store.hasEarlierAdmission(db, entry));
+      const line = await this.#store.line(db, entry);
+      const base = hasTurn(entry) ? await readBase(context, pull) : undefined;
+      const admittedCi = await readAdmittedCi(context, entry);
+      const read = { admission, feedback, line, hasEarlierAdmission, base, admittedCi, ciStartMs };
+      const step = await this.#step(entry, { ...look, ...read, now: clock.now() }, candidate);
+      const saved: Entry | undefined = await this.#apply(context, look, step, entry);
+      if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
+      if (saved?.state === entry.state) return hasTurn(saved) ? clock.now() + TURN_INTERVAL_MS : undefined;
+      const goesOn: boolean =
+        saved !== undefined &&
+        (hasTurn(saved) || (saved.state === 'waiting' && isOwnAdmission(saved.admission)));
+      entry = goesOn ? saved : undefined;
+    }
+    reconcileNow();
+    return clock.now();
+  }
+
+  /** Nothing follows the pull request any more. The reason can follow the word "because". */
+  async remove(due: DueAttempt, reason: string): Promise<void> {
+    const entry = await this.#find(due);
+    if (entry === undefined || hasEnded(entry)) return;
+    // The queue has found no fault in a step, so its admission is not used up: it counts again after a reopening or an outage.
+    const admission = isOwnAdmission(entry.admission)
+      ? { ...entry.admission, ids: [`${OWN_ADMISSION}:`] }
+      : entry.admission;
+    await this.#save(removed({ ...entry, admission }, reason, this.#deps.clock.now()), entry);
+  }
+
+  /** The pull request or its task has ended. */
+  async end(due: DueAttempt, { isMerged, state }: PullRequest): Promise<void> {
+    if (!isMerged) return this.remove(due, state === 'closed' ? 'it was closed' : 'its task was cancelled');
+    const entry = await this.#find(due);
+    if (entry && entry.state !== 'merged')
+      await this.#save(enter(entry, 'merged', this.#deps.clock.now()), entry);
+  }
+
+  #candidate(
+    context: AttemptContext,
+    judged: Judged,
+    reviews: readonly Review[],
+    stored: Entry | undefined,
+  ): Candidate {
+    const { db, work } = this.#deps;
+    const { pull, notReady } = lookOf(judged);
+    const isQueued = stored !== undefined && !hasEnded(stored);
+    return {
+      context,
+      pull,
+      reviews,
+      commits: [...new Set([...(isQueued ? stored.commits : []), pull.headCommit])],
+      spent: spentBy(stored),
+      removal: stored?.state === 'removed' ? stored.reason : null,
+      isQueued,
+      isReady: notReady === undefined,
+      evidence: judged.evidence,
+      laterHeadAt: judged.later?.at,
+      readFeedback: () => work.feedback(db, context.due),
+    };
+  }
+
+  /** A step keeps its admission in the queue without a request to Gitea. Directly before its merge, Gitea is asked again. */
+  async #step(entry: Entry, facts: Facts, candidate: Candidate): Promise<Step> {
+    const step = stepEntry(entry, facts);
+    if (step.action !== 'merge' || !isOwnAdmission(step.entry.admission)) return step;
+    const queued = { ...candidate, isQueued: true };
+    return stepEntry(entry, {
+      ...facts,
+      admission: await this.#admit(queued, await this.#deps.steps.admit(queued)),
+    });
+  }
+
+  /** With `merge: approved`, a maintainer's approval also admits a step that WHOOSH would not merge by itself. */
+  async #admit(candidate: Candidate, own: Judged['own']): Promise<Admission | Refusal> {
+    if (own !== undefined && !('refusal' in own)) return own;
+    const approved = await this.#deps.admit(candidate);
+    return 'refusal' in approved ? (own ?? approved) : approved;
+  }
+
+  async #find(due: DueAttempt): Promise<Entry | undefined> {
+    return due.pullRequest === null ? undefined : this.#store.find(this.#deps.db, due);
+  }
+
+  /**
+   * The hint of an earlier approval can still be on its way. So all pull requests of the base get a look now. This entry needs two more
+   * looks until its turn, and by then they are admitted.
+   */
+  async #add(
+    { due, task: { repositoryId } }: AttemptContext,
+    { pull, checks = [], notReady }: Look,
+    admission: Admission,
+    before: Entry | undefined,
+  ): Promise<Entry | undefined> {
+    const { db, work, clock } = this.#deps;
+    assert(repositoryId, 'a task with a pull request has a repository');
+    const { baseBranch, headCommit } = pull;
+    // A test can fail at random, and the cause of a broken run can be gone.
+    if (checks.some(({ status }) => status === 'failed' || status === 'could_not_run'))
+      await repeatChecks(db, due, headCommit);
+    if (!isOwnAdmission(admission) && (await this.#store.line(db, { repositoryId, baseBranch })).length === 0)
+      await work.pullRequestsDue(db, repositoryId, baseBranch, clock.now());
+    const entry: Entry = {
+      taskId: due.taskId,
+      attempt: due.attempt,
+      repositoryId,
+      baseBranch,
+      pullRequest: pull.number,
+      state: 'admitted',
+      reason: notReady ?? null,
+      admission,
+      spent: spentBy(before),
+      commits: [headCommit],
+      baseCommit: null,
+      feedback: (await work.feedback(db, due)).at(-1)?.number ?? 0,
+      tries: 0,
+      revision: before?.revision ?? 0,
+      changedAt: clock.now(),
+    };
+    return this.#save(entry, undefined);
+  }
+
+  async #act(context: AttemptContext, look: Look, entry: Entry): Promise<Instant | undefined> {
+    const { clock, reconcileNow } = this.#deps;
+    await requireWanted(this.#deps, context.task);
+    const outcome = await (entry.state === 'updating' ? update(context, entry) : merge(context, entry));
+    await this.#apply(context, look, stepAfter(entry, outcome, clock.now()), entry);
+    if (outcome.state !== 'busy') {
+      reconcileNow();
+      return clock.now();
+    }
+    const busyMs = clock.now() - entry.changedAt;
+    const pauseMs = Math.round(
+      Math.min(Math.max(BUSY_PAUSE.msMin, busyMs * BUSY_PAUSE.share), TURN_INTERVAL_MS),
+    );
+    const nextAt = clock.now() + pauseMs;
+    // The job itself looks for due rows only once a second. A timer can fire a millisecond early.
+    setTimeout(reconcileNow, pauseMs + 2).unref();
+    return nextAt;
+  }
+
+  /** The feedback comes first: after a crash, it removes the entry by itself. */
+  async #apply(
+    { task }: AttemptContext,
+    { checks = [] }: Look,
+    { entry, repair }: Step,
+    before: Entry,
+  ): Promise<Entry | undefined> {
+    const now = this.#deps.clock.now();
+    if (repair === 'checks') await storeFeedback(this.#deps, task, [feedbackOfFailure(entry, checks, now)]);
+    if (repair === 'conflict')
+      await storeFeedback(this.#deps, task, [
+        feedbackOfConflict(headOf(entry), entry.baseBranch, new Date(now).toISOString()),
+      ]);
+    return canonicalJson(entry) === canonicalJson(before) ? before : this.#save(entry, before);
+  }
+
+  /** Also stores the comments of the whole line, and makes its first entry due. Returns undefined when another monitor was faster. */
+  async #save(changed: Entry, before: Entry | undefined): Promise<Entry | undefined> {
+    const { writer, comments, work, metrics, clock, reconcileNow } = this.#deps;
+    const entry = { ...changed, revision: changed.revision + 1 };
+    return writer.transaction(async (unit) => {
+      await this.#store.lock(unit.trx, entry);
+      const others = (await this.#store.line(unit.trx, entry)).filter(
+        ({ taskId }) => taskId !== entry.taskId,
+      );
+      if (hasTurn(entry) && others.some(hasTurn)) return undefined;
+      if (!(await this.#store.save(unit.trx, entry))) return undefined;
+      const line = await this.#store.line(unit.trx, entry);
+      for (const each of [entry, ...others]) await comments.ensureIn(unit, each, queueComment(each, line));
+      const [first] = line;
+      if (first?.state === 'waiting' && first.taskId !== entry.taskId) {
+        await work.dueNow(unit.trx, first, clock.now());
+        unit.afterCommit(reconcileNow);
+      }
+      if (entry.state !== before?.state)
+        unit.afterCommit(() => metrics.mergeQueue.inc({ state: entry.state }));
+      return entry;
+    });
+  }
+}
+
+async function readBase(
+  { remote: { branches, merging } }: AttemptContext,
+  pull: PullRequest,
+): Promise<Facts['base']> {
+  const commit = await branches.findCommit(pull.baseBranch);
+  if (commit === undefined)
+    throw new ForgeError('not_found', `The branch ${pull.baseBranch} does not exist.`);
+  return { commit, isInHead: (await merging.listCommits(commit, pull.headCommit, 1)).length === 0 };
+}
+
+async function readAdmittedCi({ remote }: AttemptContext, { commits }: Entry): Promise<Facts['admittedCi']> {
+  const [admitted, ...merges] = commits;
+  return admitted === undefined || merges.length === 0 ? [] : (await remote.ci.listChecks(admitted)).checks;
+}
+
+/** An unsigned merge commit would keep everybody from merging the pull request. */
+async function update(
+  { remote: { branches, merging } }: AttemptContext,
+  entry: Entry,
+): Promise<MergeOutcome> {
+  if ((await branches.getSignatureRule(entry.baseBranch)) === 'required' && !(await merging.canSign()))
+    return { state: 'refused', reason: 'The branch requires signed commits, and Gitea has no signing key' };
+  return merging.updateBranch(entry.pullRequest);
+}
+
+async function merge(
+  { remote: { branches, issues, pulls, merging } }: AttemptContext,
+  entry: Entry,
+): Promise<MergeOutcome> {
+  // Gitea would refuse without a reason.
+  if ((await issues.listBlockers(entry.pullRequest)).some((blocker) => blocker !== 'hidden'))
+    return { state: 'refused', reason: 'It depends on an open issue or pull request' };
+  // Gitea takes neither a name nor a commit for the base, so these are the last requests before the merge.
+  const isRetargeted = (await pulls.find(entry.pullRequest))?.baseBranch !== entry.baseBranch;
+  if (isRetargeted || (await branches.findCommit(entry.baseBranch)) !== entry.baseCommit)
+    return { state: 'busy', reason: 'The base has moved' };
+  return merging.merge(entry.pullRequest, headOf(entry));
+}

@@ -1,0 +1,27 @@
+/** The comment with the findings on the issue of a trial. */
+import { acceptance } from '@whoosh/contracts';
+import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
+
+/** The brief's final comment has the whole evidence. */
+const EVIDENCE_CHARACTERS_MAX = 400;
+const DESCRIPTION_CHARACTERS_MAX = 2_000;
+const VERDICTS = { met: 'met', not_met: '**not met**', not_tried: 'not tried' } as const;
+
+export const TRIAL_AGAIN = 'To try again, reopen this issue after WHOOSH has closed it.';
+
+export function findingsText({ criteria, gaps }: acceptance.TrialReport): string[] {
+  const verdicts = criteria.map(({ criterion, verdict, evidence }) =>
+    `- ${codeSpan(criterion, 20)}: ${VERDICTS[verdict]}. ${sanitizeLine(evidence, EVIDENCE_CHARACTERS_MAX)}`.trim(),
+  );
+  const found = gaps.flatMap(({ title, description }) => [
+    `#### Gap: ${sanitizeLine(title, acceptance.STEP_TITLE_CHARACTERS_MAX)}`,
+    sanitizeMarkdown(shorten(description)),
+  ]);
+  return [verdicts.join('\n'), ...(gaps.length === 0 ? ['The agent reports no gap.'] : found)];
+}
+
+function shorten(text: string): string {
+  return text.length <= DESCRIPTION_CHARACTERS_MAX
+    ? text
+    : `${text.slice(0, DESCRIPTION_CHARACTERS_MAX).toWellFormed()}…`;
+}

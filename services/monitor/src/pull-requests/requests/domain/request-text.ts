@@ -1,0 +1,136 @@
+/** The comments about work that opens no pull request. They appear where the person has asked. */
+import { type acceptance, type proof, work } from '@whoosh/contracts';
+import { code } from '../../../base/domain/markdown.ts';
+import { codeBlock, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
+import { isQueuedText } from '../../../conversation/domain/seat-comment.ts';
+import { endReason } from '../../../conversation/domain/team-comment.ts';
+import { goalOf, isTrial } from '../../../tasks/domain/request.ts';
+import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
+import { isFinal, type Task, type TeamHappened } from '../../../tasks/domain/task.ts';
+import { type Work } from '../../../tasks/domain/work.ts';
+import { checkDetails } from '../../domain/checks-text.ts';
+import { type DescribedResult, screenshotList } from '../../domain/description.ts';
+import { CELL } from '../../domain/inline-text.ts';
+import { answerList, warningList } from '../../domain/pull-request-text.ts';
+import { checksVerdict, proofVerdict, weakenedVerdict } from '../../domain/verdicts.ts';
+import { findingsText, TRIAL_AGAIN } from './findings-text.ts';
+
+const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
+
+export interface RequestResult extends DescribedResult {
+  readonly proof?: proof.Proof | undefined;
+  readonly hasChecks: boolean;
+  readonly trial?: acceptance.TrialReport | undefined;
+  readonly is_answer?: boolean | undefined;
+  readonly suggestion?: work.Suggestion | undefined;
+}
+
+/** Undefined for a review, which is no comment, and for the results of the goal `change` other than an answer. */
+export function requestComment(
+  attempt: Pick<Work, 'request' | 'branch' | 'pullRequest'>,
+  result: RequestResult,
+  feedback: readonly work.Feedback[],
+): StatusComment | undefined {
+  if (goalOf(attempt) === 'change' && result.is_answer !== true) return undefined;
+  const parts = partsOf(attempt, result, [
+    warningList(result.notices),
+    sanitizeMarkdown(result.summary),
+    answerList(result.answers, feedback),
+  ]);
+  return parts && { topic: `result_${result.round}`, body: parts.filter((part) => part !== '').join('\n\n') };
+}
+
+function partsOf(
+  { request, branch, pullRequest }: Pick<Work, 'request' | 'branch' | 'pullRequest'>,
+  result: RequestResult,
+  text: readonly string[],
+): string[] | undefined {
+  const { outcome, head, summary, suggestion } = result;
+  const agent = code(result.agent);
+  if (suggestion !== undefined) {
+    return [
+      `**Suggestion** from ${agent} for commit ${suggestion.commit}. Nothing was pushed.`,
+      ...text,
+      ...evidence(result),
+      'Save this as a file, and run `git apply FILE` on that commit:',
+      codeBlock(suggestion.diff, 'diff'),
+    ];
+  }
+  if (result.trial !== undefined)
+    return [
+      `**Trial** by ${agent} on commit ${result.trial.commit}:`,
+      ...text,
+      ...findingsText(result.trial),
+    ];
+  if (result.is_answer === true && !isTrial(request)) {
+    const isAlone = request?.pull === undefined && pullRequest === null;
+    const next =
+      'No pull request follows. To ask more, or for a change, write a comment that begins with `@whoosh`.';
+    return [`**Answer** from ${agent}:`, ...text, isAlone ? next : ''];
+  }
+  switch (outcome) {
+    case 'done':
+      return [
+        `**Fix** by ${agent}: commit ${head} is pushed to ${code(branch)}.`,
+        ...text,
+        ...evidence(result),
+      ];
+    case 'question':
+      return [`**Question** from ${agent}:`, ...text, 'Answer in a comment, and the work continues.'];
+    case 'no_change':
+      return [`**Nothing to change**, says ${agent}:`, ...text];
+    case 'failed':
+      return summary === work.NEEDS_CONTAINER
+        ? [`**Not started:** ${summary}`]
+        : [`**The work of ${agent} failed:**`, ...text, isTrial(request) ? TRIAL_AGAIN : AGAIN];
+    default:
+      return undefined;
+  }
+}
+
+/** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
+function evidence(result: RequestResult): string[] {
+  const about = { proof: result.proof, change: '', submitted: '' };
+  const rows = [
+    ['Checks', checksVerdict({ ...result, ci: undefined }, CELL)],
+    ['Proof', proofVerdict(about, CELL)],
+    ['Tests removed or weakened', weakenedVerdict(about, CELL)],
+  ] as const;
+  const table = [
+    "| The agent's change | |",
+    '|:--|:--|',
+    ...rows.map(([name, { lines }]) => `| ${name} | ${lines.join('<br>')} |`),
+  ];
+  return [table.join('\n'), screenshotList(result.screenshots ?? []), checkDetails(result.checks)];
+}
+
+/** Adapts a comment about the team to a task without a label. After the end of the task, its team has nothing more to say. */
+export function forRequest(
+  { work: attempt, status }: Pick<Task, 'work' | 'status'>,
+  {
+    happened,
+    reason,
+    person,
+  }: {
+    readonly happened: TeamHappened;
+    readonly reason: string | null;
+    readonly person?: string | undefined;
+  },
+  comment: StatusComment | undefined,
+): StatusComment | undefined {
+  if (comment === undefined || goalOf(attempt) === 'change') return comment;
+  if (isFinal(status)) return undefined;
+  // Only the agent's host knows whether it has a container for untrusted code. Without one, no agent starts.
+  const mayBeRefused = goalOf(attempt) === 'suggestion' && attempt?.request?.pull?.is_trusted === false;
+  if (comment.topic === 'team' && mayBeRefused && happened !== 'waiting' && !isQueuedText(comment.body))
+    return undefined;
+  if (comment.topic === 'team')
+    return attempt?.request?.pull
+      ? { ...comment, body: comment.body.replace('this issue', 'this pull request') }
+      : comment;
+  const why = endReason(reason, person).replace(/\.$/, '');
+  return {
+    topic: 'team_finished',
+    body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${isTrial(attempt?.request) ? TRIAL_AGAIN : AGAIN}`,
+  };
+}

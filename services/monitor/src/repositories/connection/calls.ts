@@ -1,0 +1,147 @@
+/** The calls about the connection to Gitea. */
+import { type CallContext } from '@whoosh/bus';
+import { Secret } from '@whoosh/config';
+import {
+  CallError,
+  type gitea as contract,
+  principalName,
+  type ReplyOf,
+  type RequestOf,
+} from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Connection, type Forge, ForgeError, isForgeError } from '@whoosh/forge';
+import { type Clock } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { type Kysely } from 'kysely';
+import { type MonitorSettings } from '../../config.ts';
+import { readAccount } from '../access/own-account.ts';
+import { type RepositoryStore } from '../store.ts';
+import { type GiteaConnection } from './gitea-connection.ts';
+
+interface Dependencies {
+  readonly db: Kysely<DB>;
+  readonly log: Log;
+  readonly clock: Clock;
+  readonly connection: GiteaConnection;
+  readonly repositories: RepositoryStore;
+  readonly webhook: MonitorSettings['webhook'];
+  readonly triggers: MonitorSettings['triggers'];
+  readonly open: (connection: Connection) => Forge;
+  /** People also enter the address of the API. */
+  readonly rootAddress: (baseUrl: string) => string;
+}
+
+export function getConnection(deps: Dependencies) {
+  return async (_request: unknown, ctx: CallContext): Promise<contract.GiteaConnectionView> => {
+    await deps.connection.reload();
+    const { current } = deps.connection;
+    if (current === undefined) return view(deps, { user: null, checks: [] });
+    const rights = checkRights(deps, deps.open(current).within(ctx.signal));
+    return view(deps, await rights.catch(withoutRights));
+  };
+}
+
+/** Stores the connection only when Gitea accepts the token. Missing rights are in the reply. */
+export function setConnection(deps: Dependencies) {
+  const { connection, clock, log } = deps;
+  return async (
+    { base_url: baseUrl, token }: RequestOf<typeof contract.setConnection>,
+    ctx: CallContext,
+  ): Promise<contract.GiteaConnectionView> => {
+    if (connection.changeProblem !== undefined) {
+      throw new CallError('failed_precondition', connection.changeProblem);
+    }
+    const access = { baseUrl: deps.rootAddress(baseUrl), token: new Secret(token) };
+    const forge = deps.open(access).within(ctx.signal);
+    const checkingRights = checkRights(deps, forge);
+    const checkingServer = checkServer(deps, forge, access.baseUrl);
+    // At the same time, because the caller waits only seconds.
+    await Promise.allSettled([checkingRights, checkingServer]);
+    // The rights first: where no Gitea answers, they have the reason, and the other check only misses a repository.
+    const rights = await checkingRights;
+    await checkingServer;
+    const by = principalName(ctx);
+    await connection.save(access, by, clock.now());
+    log.info({ by, address: access.baseUrl }, 'gitea connection changed');
+    return view(deps, rights);
+  };
+}
+
+export function readCredentials({ connection, rootAddress }: Dependencies) {
+  return async (): Promise<ReplyOf<typeof contract.readCredentials>> => {
+    await connection.reload();
+    const { current } = connection;
+    if (current === undefined) {
+      throw new CallError(
+        'disabled',
+        'WHOOSH is not connected to Gitea. Connect it on the page, under System → Settings.',
+      );
+    }
+    return { base_url: rootAddress(current.baseUrl), token: current.token.reveal() };
+  };
+}
+
+/** Repositories of another server have the same ids, so their tasks would get mixed up. */
+async function checkServer({ db, repositories }: Dependencies, forge: Forge, baseUrl: string): Promise<void> {
+  const [known] = await repositories.monitored(db);
+  if (known === undefined) {
+    await forge.getOwnUser();
+    return;
+  }
+  const found = await forge.getRepository(known.giteaId).catch((error: unknown) => {
+    if (isForgeError(error, 'not_found')) return undefined;
+    throw error;
+  });
+  if (found?.fullName === known.fullName) return;
+  throw new CallError(
+    'failed_precondition',
+    `WHOOSH has tasks of ${known.fullName}, and this user does not find it in ${baseUrl}. Give the user access to it. For another Gitea server, start WHOOSH with an empty database.`,
+  );
+}
+
+type Rights = Pick<contract.GiteaConnectionView, 'user' | 'account' | 'checks'>;
+
+async function view(
+  { db, connection, webhook }: Dependencies,
+  rights: Rights,
+): Promise<contract.GiteaConnectionView> {
+  const received = await db
+    .selectFrom('monitor_inbox')
+    .select((select) => select.fn.max('received_at').as('at'))
+    .where('consumer', '=', 'monitor-inbox')
+    .executeTakeFirst();
+  return {
+    source: connection.source,
+    base_url: connection.current?.baseUrl ?? null,
+    ...rights,
+    change_problem: connection.changeProblem ?? null,
+    webhook_url: webhook?.url ?? null,
+    webhook_received_at: received?.at?.toISOString() ?? null,
+  };
+}
+
+/** The view of a connection that does not work at all. */
+function withoutRights(error: unknown): Rights {
+  if (!(error instanceof ForgeError)) throw error;
+  return {
+    user: null,
+    checks: [
+      { name: 'Use Gitea', problem: error.message, is_token_rejected: error.code === 'permission_denied' },
+    ],
+  };
+}
+
+/** Throws when the server or the whole token does not work. */
+async function checkRights({ triggers }: Dependencies, forge: Forge): Promise<Rights> {
+  const { login, checks } = await forge.checkToken();
+  return {
+    user: login,
+    account: await readAccount(forge, login ?? undefined, { ...triggers, setting: triggers.account }),
+    checks: checks.map(({ name, isOptional, problem, isTokenRejected }) => ({
+      name,
+      is_optional: isOptional,
+      problem,
+      ...(problem !== null && { is_token_rejected: isTokenRejected }),
+    })),
+  };
+}

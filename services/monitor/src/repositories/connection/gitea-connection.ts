@@ -1,0 +1,95 @@
+import { Secret } from '@whoosh/config';
+import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
+import { type Log } from '@whoosh/telemetry';
+import { type Kysely } from 'kysely';
+import { seal, unsealWithAny } from '../../base/seal.ts';
+import * as z from 'zod';
+
+interface Options {
+  readonly db: Kysely<DB>;
+  readonly log: Log;
+  /** Has priority over the stored connection. */
+  readonly fromEnvironment: Connection | undefined;
+  /** The first one encrypts. A connection that another one has encrypted is encrypted again. Empty: nothing can be stored. */
+  readonly secretKeys: readonly Secret[];
+}
+
+const Stored = z.object({ base_url: z.string(), token: z.string() });
+
+/**
+ * Where Gitea is, and the token for it. An administrator can change both on the page, and the monitor stores them encrypted. Every replica
+ * reads the change within a few seconds. The monitor is the only writer of `gitea_connection`.
+ */
+export class GiteaConnection {
+  readonly #options: Options;
+  #stored: Connection | undefined;
+  #changedAt: Instant | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  get source(): 'environment' | 'page' | 'none' {
+    if (this.#options.fromEnvironment !== undefined) return 'environment';
+    return this.#stored === undefined ? 'none' : 'page';
+  }
+
+  /** Another object after each change. */
+  get current(): Connection | undefined {
+    return this.#options.fromEnvironment ?? this.#stored;
+  }
+
+  /** Why an administrator cannot change the connection on the page. */
+  get changeProblem(): string | undefined {
+    if (this.#options.fromEnvironment !== undefined) {
+      return 'The environment of WHOOSH sets this connection. To change it, set WHOOSH_GITEA_BASE_URL and WHOOSH_GITEA_TOKEN there, or run `whoosh up` with --gitea and --gitea-token-file.';
+    }
+    if (this.#options.secretKeys.length > 0) return undefined;
+    return 'WHOOSH has no key to encrypt the token. Set WHOOSH_SECRET_KEY_FILE for the monitor, with at least 32 random characters in this file.';
+  }
+
+  /** Reads the connection that any replica has stored. Without a readable one, WHOOSH stays disconnected. */
+  async reload(): Promise<void> {
+    const { db, log, fromEnvironment, secretKeys } = this.#options;
+    const [key, ...formerKeys] = secretKeys;
+    if (fromEnvironment !== undefined || key === undefined) return;
+    const row = await db.selectFrom('gitea_connection').selectAll().executeTakeFirst();
+    if (row === undefined || row.changed_at.getTime() === this.#changedAt) return;
+    let sealed: Buffer | undefined;
+    try {
+      const { text, isCurrent } = unsealWithAny(row.sealed, key, formerKeys);
+      const { base_url: baseUrl, token } = Stored.parse(JSON.parse(text));
+      this.#stored = { baseUrl, token: new Secret(token) };
+      sealed = isCurrent ? undefined : seal(text, key);
+    } catch (err) {
+      log.error(
+        { err },
+        'stored gitea connection not readable, connect gitea again or restore WHOOSH_SECRET_KEY',
+      );
+    }
+    if (sealed !== undefined) await this.#replaceSealed(row.sealed, sealed);
+    this.#changedAt = row.changed_at.getTime();
+  }
+
+  /** Keeps the time of the change, because the connection is the same. Does nothing when another replica was faster. */
+  async #replaceSealed(former: Buffer, sealed: Buffer): Promise<void> {
+    const update = this.#options.db.updateTable('gitea_connection').set({ sealed });
+    await update.where('sealed', '=', former).execute();
+  }
+
+  async save({ baseUrl, token }: Connection, changedBy: string, at: Instant): Promise<void> {
+    const { db, secretKeys } = this.#options;
+    const [key] = secretKeys;
+    if (key === undefined) throw new Error('There is no key to encrypt the connection.');
+    const sealed = seal(JSON.stringify({ base_url: baseUrl, token: token.reveal() }), key);
+    const row = { sealed, changed_by: changedBy, changed_at: new Date(at) };
+    await db
+      .insertInto('gitea_connection')
+      .values(row)
+      .onConflict((conflict) => conflict.column('id').doUpdateSet(row))
+      .execute();
+    await this.reload();
+  }
+}

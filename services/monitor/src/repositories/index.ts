@@ -1,0 +1,32 @@
+/**
+ * The floor of repositories: the connection to Gitea, the watched repositories with their labels, webhooks and secrets, and who may start
+ * work in them.
+ */
+import { type Forge } from '@whoosh/forge';
+import { type Service } from '../base/service.ts';
+import { type MonitorSettings } from '../config.ts';
+import { WriteAccess } from './access/write-access.ts';
+import { type ConnectionSubject, wireConnection } from './connection/wiring.ts';
+import { type SecretStore } from './secrets/store.ts';
+import { wireSecrets } from './secrets/wiring.ts';
+
+export { type RepositoryIntake, serveRepositories } from './wiring.ts';
+
+export interface Repositories extends ConnectionSubject {
+  readonly access: WriteAccess;
+  readonly secrets: Pick<SecretStore, 'read'>;
+}
+
+/** `serveRepositories` follows when the intake runs, because a new repository starts a scan. */
+export async function openRepositories(
+  service: Service,
+  settings: MonitorSettings,
+  given: { readonly forge?: Forge; readonly reviewer?: Forge },
+): Promise<Repositories> {
+  const connected = await wireConnection(service, settings, given);
+  return {
+    ...connected,
+    access: new WriteAccess({ forge: connected.forge, clock: service.clock, ...settings.triggers }),
+    secrets: wireSecrets(service, settings.gitea.secretKeys),
+  };
+}

@@ -1,0 +1,86 @@
+import { type DB } from '@whoosh/db';
+import { type UnitOfWork } from '@whoosh/entities';
+import { ForgeError } from '@whoosh/forge';
+import { type Clock } from '@whoosh/stdx';
+import { type Kysely } from 'kysely';
+import { Blocked, isLasting } from '../../base/domain/blocked.ts';
+import { escape } from '../../base/domain/markdown.ts';
+import { type StatusComment, type PlacedComment } from '../domain/status-comment.ts';
+import { type AttemptKey } from '../domain/work.ts';
+import { type CommentStore } from './store.ts';
+
+/** Most agents start within this time. Then one request posts the later text, and none edits it. */
+const PASSING_WAIT_MS = 1_000;
+
+interface Options {
+  readonly db: Kysely<DB>;
+  readonly store: CommentStore;
+  readonly clock: Clock;
+  /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
+  readonly isEnabled: boolean;
+  readonly postNow: () => void;
+}
+
+/** Stores the comments that other subjects want on issues and pull requests. The job `postComments` posts them. */
+export class StatusComments {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Stores the comment in the transaction of the change that it reports. */
+  async ensureIn(
+    unit: UnitOfWork,
+    { taskId, attempt }: AttemptKey,
+    comment: PlacedComment | undefined,
+  ): Promise<void> {
+    const { store, clock, isEnabled, postNow } = this.#options;
+    if (!isEnabled || comment === undefined) return;
+    const at = clock.now();
+    const wait = comment.isPassing && { notBefore: at + PASSING_WAIT_MS };
+    if (!(await store.want(unit.trx, { taskId, attempt, ...comment, ...wait, at }))) return;
+    unit.afterCommit(postNow);
+    // A timer can fire a millisecond early.
+    if (wait) unit.afterCommit(() => void setTimeout(postNow, PASSING_WAIT_MS + 2).unref());
+  }
+
+  /** The bodies of the stored comments of an attempt, by topic. */
+  listIn(unit: UnitOfWork, key: AttemptKey): Promise<ReadonlyMap<string, string>> {
+    return this.#options.store.listBodies(unit.trx, key);
+  }
+
+  /** As `ensureIn`, but only changes a comment that exists. */
+  async editIn(
+    unit: UnitOfWork,
+    key: AttemptKey,
+    topic: StatusComment['topic'],
+    edit: (body: string) => string,
+  ): Promise<void> {
+    const body = await this.#options.store.findBody(unit.trx, key, topic);
+    const edited = body === undefined ? body : edit(body);
+    if (edited !== undefined && edited !== body) await this.ensureIn(unit, key, { topic, body: edited });
+  }
+
+  async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {
+    const { db, store, clock, isEnabled, postNow } = this.#options;
+    if (!isEnabled) return;
+    await db
+      .transaction()
+      .execute((trx) => store.want(trx, { taskId, attempt, ...comment, at: clock.now() }));
+    postNow();
+  }
+}
+
+/** Adds the reason to a comment that there is no pull request yet. */
+export async function commentOnFailure(
+  { comments }: { readonly comments: StatusComments },
+  due: AttemptKey & { readonly failures: number },
+  error: unknown,
+  { topic, body }: StatusComment,
+): Promise<void> {
+  if (!isLasting(error, due)) return;
+  if (error instanceof Blocked) await comments.ensure(due, { topic, body: `${body}: ${error.message}` });
+  else if (error instanceof ForgeError)
+    await comments.ensure(due, { topic, body: `${body}: ${escape(error.message)} WHOOSH tries again.` });
+}

@@ -1,0 +1,63 @@
+/**
+ * The comments that the monitor writes on issues. There is one comment per task, attempt and topic. A later event of the same
+ * topic edits it. Text from users is escaped for Markdown.
+ */
+
+export type CommentTopic =
+  | 'order_refused'
+  | 'title_missing'
+  | 'work_stopped'
+  | 'retry'
+  | 'blocked'
+  | 'warning'
+  | 'brief_status'
+  | 'brief_done'
+  | `need_${string}`
+  | 'team'
+  | 'team_finished'
+  | 'pull_request'
+  | 'pull_request_closed'
+  | 'pull_request_table'
+  | 'secret_found'
+  | 'merge_queue'
+  | `approval_${string}`
+  | 'kickoff_steps'
+  | `plan_${string}`
+  | 'step_closed'
+  | `step_changed_${string}`
+  | `provider_wait_${number}`
+  | `long_${string}`
+  | `reply_${string}`
+  | `refused_${string}`
+  | `checks_${number}`
+  | `conflict_${string}`
+  | `result_${number}`
+  | `round_${number}`;
+
+export interface StatusComment {
+  readonly topic: CommentTopic;
+  readonly body: string;
+  /** Another text will probably replace this one in a moment, so a new comment waits for it. */
+  readonly isPassing?: true;
+}
+
+/** Longer lists are cut, so that a comment stays readable. */
+export const LIST_ITEMS_MAX = 12;
+
+const SETTLED = '✅ **Settled.**';
+
+/** The text of a comment that asks for nothing any more. It only replaces a comment that Gitea has, and notifies nobody. */
+export function settled(rest: string): string {
+  return `${SETTLED}\n\n${rest}`;
+}
+
+export function isSettled(body: string): boolean {
+  return body.startsWith(SETTLED);
+}
+
+/** Belongs to the pull request instead of the issue. */
+export interface PlacedComment extends StatusComment {
+  readonly pullRequest?: number;
+}
+
+export const NO_LONGER_QUEUED: StatusComment = { topic: 'team', body: 'This task is no longer queued.' };

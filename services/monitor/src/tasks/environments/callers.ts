@@ -1,0 +1,69 @@
+/** Who calls. A token stays valid for an hour, so each call compares it with the present seat. */
+import { type Bus } from '@whoosh/bus';
+import { agents, CallError, type Principal, seatIdOf } from '@whoosh/contracts';
+import { type DB } from '@whoosh/db';
+import { type Kysely } from 'kysely';
+import { holdsSeat, isWorkedOn } from '../provider-waits/domain/wait.ts';
+import { type TaskStore } from '../store.ts';
+import { type Run } from './domain/run.ts';
+import { type RunStore } from './run-store.ts';
+
+export interface CallerDeps {
+  readonly bus: Pick<Bus, 'call'>;
+  readonly db: Kysely<DB>;
+  readonly runs: RunStore;
+  readonly tasks: TaskStore;
+}
+
+/** An agent that may use the installs of a repository. */
+export type Requester = Pick<Run, 'repositoryId' | 'taskId'> & { readonly seatId: string };
+
+/** The open run whose agent host calls. */
+export async function readOwnRun(
+  deps: CallerDeps,
+  principal: Principal | undefined,
+  id: string,
+): Promise<Run> {
+  const { seat } = await readSeat(deps, principal);
+  if (seat.owner_kind !== 'run' || seat.owner_id !== id)
+    throw denied('This token does not belong to this run.');
+  return await readOpenRun(deps, id);
+}
+
+/** The agent of a task, or the agent host of a run of the kind `setup`. */
+export async function readRequester(deps: CallerDeps, principal: Principal | undefined): Promise<Requester> {
+  const { seat, seatId } = await readSeat(deps, principal);
+  if (seat.owner_kind === 'run') {
+    const { kind, repositoryId } = await readOpenRun(deps, seat.owner_id);
+    if (kind !== 'setup') throw denied('An install cannot use another install.');
+    return { repositoryId, taskId: null, seatId };
+  }
+  const task = seat.task_id === null ? undefined : await deps.tasks.get(deps.db, seat.task_id);
+  if (task?.repositoryId == null || !isWorkedOn(task, seat))
+    throw denied('This agent works in no repository.');
+  if (task.work?.request?.pull?.is_trusted === false)
+    throw denied('An agent that runs untrusted code gets no install that was made with secrets.');
+  return { repositoryId: task.repositoryId, taskId: task.id, seatId };
+}
+
+async function readSeat(
+  { bus }: CallerDeps,
+  principal: Principal | undefined,
+): Promise<{ readonly seat: agents.AgentSeat; readonly seatId: string }> {
+  const seatId = principal?.kind === 'agent' ? seatIdOf(principal) : undefined;
+  if (principal === undefined || seatId === undefined)
+    throw denied('This token belongs to no task and no run.');
+  const seat = await bus.call(agents.getSeat, { id: seatId });
+  if (!holdsSeat(principal, seat)) throw denied('The work of this agent has ended.');
+  return { seat, seatId };
+}
+
+async function readOpenRun({ db, runs }: CallerDeps, id: string): Promise<Run> {
+  const run = await runs.find(db, id);
+  if (run === undefined || run.endedAt !== null) throw denied('This run has ended.');
+  return run;
+}
+
+export function denied(reason: string): CallError {
+  return new CallError('permission_denied', reason);
+}

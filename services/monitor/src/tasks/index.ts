@@ -1,0 +1,34 @@
+/**
+ * The floor of tasks: the state of each task and its attempts, the comments that WHOOSH wants on its issue, the waits for a model provider,
+ * and the runs without a coding agent.
+ */
+import { type Service } from '../base/service.ts';
+import { type StatusComments } from './comments/status-comments.ts';
+import { wireComments } from './comments/wiring.ts';
+import { type TaskFollower, taskType, type TaskType } from './entity.ts';
+import { type RunNeeds, wireEnvironments } from './environments/wiring.ts';
+import { wireProviderWaits } from './provider-waits/wiring.ts';
+import { TaskStore } from './store.ts';
+
+interface Needs extends RunNeeds {
+  readonly installation: string;
+  readonly isCommenting: boolean;
+  readonly followers: readonly TaskFollower[];
+}
+
+export interface Tasks {
+  /** Every change of a task goes through it. */
+  readonly taskType: TaskType;
+  readonly comments: StatusComments;
+  /** Starts the job that deploys new runs. */
+  readonly deployRuns: () => void;
+}
+
+export function wireTasks(service: Service, needs: Needs): Tasks {
+  const offered = {
+    taskType: taskType(new TaskStore(), needs.followers),
+    comments: wireComments(service, { ...needs, isEnabled: needs.isCommenting }),
+  };
+  wireProviderWaits(service, offered);
+  return { ...offered, deployRuns: wireEnvironments(service, needs) };
+}

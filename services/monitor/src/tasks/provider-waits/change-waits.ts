@@ -1,0 +1,45 @@
+import { type EntityWriter } from '@whoosh/entities';
+import { canonicalJson, type Clock } from '@whoosh/stdx';
+import { type StatusComments } from '../comments/status-comments.ts';
+import { hasNoAgents, type Task } from '../domain/task.ts';
+import { endedWaitComment, waitComment } from '../domain/wait-text.ts';
+import { type TaskType } from '../entity.ts';
+import { summarize, type Wait } from './domain/wait.ts';
+import { type WaitStore } from './store.ts';
+
+export interface ChangeWaitsDeps {
+  readonly writer: EntityWriter;
+  readonly taskType: TaskType;
+  readonly waits: WaitStore;
+  readonly comments: StatusComments;
+  readonly clock: Clock;
+}
+
+/** Stores the waits that `change` returns, with the task and the comments that show them. Drops those of work that has ended. */
+export async function changeWaits(
+  { writer, taskType, waits, comments, clock }: ChangeWaitsDeps,
+  taskId: string,
+  change: (before: readonly Wait[], task: Task) => readonly Wait[],
+): Promise<void> {
+  await writer.transaction(async (unit) => {
+    const task = await taskType.lock(unit.trx, { id: taskId });
+    if (task === undefined) return;
+    const at = clock.now();
+    const before = await waits.ofTask(unit.trx, taskId);
+    const after = change(before, task).filter(
+      ({ attempt }) => attempt === task.attempt && !hasNoAgents(task),
+    );
+    await waits.replace(unit.trx, taskId, after);
+    const input = { type: 'provider_wait', attempt: task.attempt, wait: summarize(after), at } as const;
+    await unit.change(taskType, { id: taskId }, () => input, { by: 'monitor' });
+    // The status comment of a brief shows the wait.
+    if (task.number === null || task.kind === 'brief' || task.brief !== undefined) return;
+    for (const { attempt, round } of [...before, ...after]) {
+      const isShared = (wait: Wait): boolean => wait.attempt === attempt && wait.round === round;
+      const [former, present] = [summarize(before.filter(isShared)), summarize(after.filter(isShared))];
+      if (canonicalJson(former) === canonicalJson(present)) continue;
+      const comment = present ? waitComment(round, present) : former && endedWaitComment(round, former, at);
+      await comments.ensureIn(unit, { taskId, attempt }, comment ?? undefined);
+    }
+  });
+}
