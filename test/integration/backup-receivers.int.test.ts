@@ -24,7 +24,7 @@ import {
   repositoryRoot,
   restoreBackup,
 } from '@whoosh/devkit';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, startNats, startServiceProcess, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 

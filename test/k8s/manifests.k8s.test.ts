@@ -3,7 +3,7 @@ import { cp, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@nats-io/transport-node';
-import * as config from '@whoosh/config';
+import * as config from '@whoosh/lifecycle/config';
 import { IMAGES, natsServerBinary, repositoryRoot } from '@whoosh/devkit';
 import { freePort } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -3,7 +3,7 @@
  * `DOCKER_HOST` names an engine that runs already, `TESTS=main-workflow` selects tests, `KEEP=true` leaves the stack for more tests.
  */
 import { lookup } from 'node:dns/promises';
-import { readSwitch } from '@whoosh/config';
+import { readSwitch } from '@whoosh/lifecycle/config';
 import {
   buildImages,
   dockerCommand,

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { VARIABLE_NAMES } from '@whoosh/config';
+import { VARIABLE_NAMES } from '@whoosh/lifecycle/config';
 import { ROOT, trackedFiles } from './repository.ts';
 
 const NAME =
@@ -18,7 +18,7 @@ function keysOf(name: string): string[] {
 
 const CODE = [
   ...trackedFiles().filter((name) => /^services\/[^/]+\/src\/config\.ts$/.test(name)),
-  'packages/config/src/variable-groups.ts',
+  'packages/lifecycle/src/config/variable-groups.ts',
   'packages/deployed-agent/src/agent-env.ts',
   'services/orchestrator/src/docker/docker-env.ts',
 ];

@@ -50,8 +50,8 @@ describe('a planted violation is caught', () => {
     {
       name: 'a pure package that uses an adapter',
       file: 'packages/stdx/src/planted.ts',
-      text: "import '@whoosh/config';\n",
-      says: '@whoosh/config',
+      text: "import '@whoosh/lifecycle/config';\n",
+      says: '@whoosh/lifecycle',
     },
     {
       name: 'an import that reaches into another package',
@@ -118,9 +118,9 @@ describe('a planted violation is caught', () => {
       encoding: 'utf8',
     });
     const changed = JSON.parse(before) as { dependencies?: Record<string, string> };
-    changed.dependencies = { ...changed.dependencies, '@whoosh/config': '*' };
+    changed.dependencies = { ...changed.dependencies, '@whoosh/lifecycle': '*' };
     writeFileSync(manifest, JSON.stringify(changed));
-    const result = planted('packages/stdx/src/planted.ts', "import '@whoosh/config';\n", () =>
+    const result = planted('packages/stdx/src/planted.ts', "import '@whoosh/lifecycle/config';\n", () =>
       boundaries(copy),
     );
     writeFileSync(manifest, before);

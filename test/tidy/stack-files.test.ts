@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { adminEnv, loggingEnv, tracingEnv, VARIABLE_NAMES } from '@whoosh/config';
+import { adminEnv, loggingEnv, tracingEnv, VARIABLE_NAMES } from '@whoosh/lifecycle/config';
 import { IMAGES, SECRET_NAMES, STACK_SECRETS } from '@whoosh/devkit';
 import { ROOT, trackedFiles } from './repository.ts';
 

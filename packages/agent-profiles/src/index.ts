@@ -4,6 +4,4 @@ export { missingProgram } from './missing-program.ts';
 export { matchesAny } from './path-patterns.ts';
 export { PROTECTED_FILES } from './protected-files.ts';
 export { AgentProfile, profileAgentId, RULES_FILE, TURN_MINUTES_DEFAULT } from './profile.ts';
-/** @deprecated Import it from `@whoosh/model-providers`. */
-export { providerUrl } from '@whoosh/model-providers';
 export { OPERATOR_PATH_FILE } from './operator-path.ts';

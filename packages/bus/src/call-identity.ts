@@ -1,7 +1,7 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import { CallError, HEADERS, Principal } from '@whoosh/contracts';
 
-/** Masked when printed; a `Secret` of `@whoosh/config`. */
+/** Masked when printed; a `Secret` of `@whoosh/lifecycle/config`. */
 interface Revealed {
   reveal(): string;
 }

@@ -1,6 +1,6 @@
 import { type Msg, type NatsConnection, type Subscription } from '@nats-io/transport-node';
 import { type CallContract, CallError, ERRORS, HEADERS, type Principal } from '@whoosh/contracts';
-import { inSpan, type Log, withRemoteTrace } from '@whoosh/telemetry';
+import { inSpan, type Log, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { identityOf } from './call-identity.ts';
 import { callSpan, TIMEOUT_HEADER } from './caller.ts';
 import { type BusOptions } from './connect.ts';

@@ -1,7 +1,7 @@
 import { errors, type NatsConnection } from '@nats-io/transport-node';
 import { type CallContract, CallError, ERRORS, HEADERS, type Principal } from '@whoosh/contracts';
 import { assertNoTransaction } from '@whoosh/lifecycle';
-import { inSpan, type SpanOptions } from '@whoosh/telemetry';
+import { inSpan, type SpanOptions } from '@whoosh/lifecycle/telemetry';
 import { identityHeaders } from './call-identity.ts';
 import { type BusOptions } from './connect.ts';
 import { decodeReply, toWireError } from './envelope.ts';

@@ -8,9 +8,9 @@ import {
   NATS_CHECK,
   type ReadinessChecks,
 } from '@whoosh/nats-connect';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 
-/** A value that is masked when printed: a `Secret` of `@whoosh/config`. */
+/** A value that is masked when printed: a `Secret` of `@whoosh/lifecycle/config`. */
 interface Revealed {
   reveal(): string;
 }

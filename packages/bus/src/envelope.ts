@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { CallError, type CallContract, ERROR_CODES } from '@whoosh/contracts';
-import { classifyFailure } from '@whoosh/failures';
+import { classifyFailure } from '@whoosh/contracts/failures';
 
 const WireError = z.object({
   code: z.enum(ERROR_CODES),

@@ -1,5 +1,5 @@
 import { headers, type MsgHdrs } from '@nats-io/transport-node';
-import { traceHeaders } from '@whoosh/telemetry';
+import { traceHeaders } from '@whoosh/lifecycle/telemetry';
 
 /** Headers as a plain object, with the first value of each name. */
 export function recordOf(from: MsgHdrs | undefined): Record<string, string> {

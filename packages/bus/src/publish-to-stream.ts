@@ -7,7 +7,7 @@ import {
 } from '@nats-io/jetstream';
 import { errors } from '@nats-io/transport-node';
 import { CallError } from '@whoosh/contracts';
-import { type ClassifiedError, type Failure } from '@whoosh/failures';
+import { type ClassifiedError, type Failure } from '@whoosh/contracts/failures';
 import { type BusMetrics } from './metrics.ts';
 import { headersOf } from './nats-headers.ts';
 

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { JetStreamApiError, type JetStreamManager } from '@nats-io/jetstream';
 import { type NatsConnection } from '@nats-io/transport-node';
 import { type StreamName } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { isPermissionViolation } from './permission-violation.ts';
 
 const REPLICAS_MAX = 3;

@@ -11,7 +11,7 @@ import {
 import { nanos, type NatsConnection } from '@nats-io/transport-node';
 import { type StreamDecl, type StreamName, STREAMS } from '@whoosh/contracts';
 import { backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { isPermissionViolation } from './permission-violation.ts';
 import { CODE_STREAM_NOT_FOUND, replicasRefused, replicasWanted } from './replica-updater.ts';
 import { canChangeLimit, MIB, streamLimit } from './stream-limits.ts';

@@ -1,4 +1,4 @@
-import { type Log, openLog } from '@whoosh/telemetry';
+import { type Log, openLog } from '@whoosh/lifecycle/telemetry';
 
 interface Line {
   readonly level: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { startNats, until } from '@whoosh/testkit';
 import { type BusOptions, connectBus } from '../src/index.ts';
 import { capturedLog } from './captured-log.ts';

@@ -1,6 +1,6 @@
 import { headers } from '@nats-io/transport-node';
 import { ById, call, HEADERS, type Principal } from '@whoosh/contracts';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, type TestNats } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import * as z from 'zod';

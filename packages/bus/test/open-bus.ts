@@ -1,4 +1,4 @@
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 import { type Bus, type BusOptions, connectBus } from '../src/index.ts';
 

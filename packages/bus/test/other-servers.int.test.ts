@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { nkeys } from '@nats-io/transport-node';
 import { STREAMS, type StreamName } from '@whoosh/contracts';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, startTcpProxy } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type Bus, type BusOptions, connectBus } from '../src/index.ts';

@@ -1,6 +1,6 @@
 import { describe, test } from 'vitest';
 import { jetstreamManager } from '@nats-io/jetstream';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { freePort, startNats, until } from '@whoosh/testkit';
 import { connectBus } from '../src/index.ts';
 import { capturedLog } from './captured-log.ts';

@@ -1,5 +1,5 @@
 /** Services whose user may not create streams wait for the job that does. */
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type Bus, connectBus } from '../src/index.ts';

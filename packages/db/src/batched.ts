@@ -1,4 +1,4 @@
-import { outsideTrace, traceHeaders, withRemoteTrace } from '@whoosh/telemetry';
+import { outsideTrace, traceHeaders, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 
 const BATCH_MAX = 50;
 /** A batch can wait for a lock or a broken connection. The next one starts beside it after this time. */

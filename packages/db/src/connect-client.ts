@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { sslConfig, sslMode } from './ssl-config.ts';
 
-/** Masked when printed. A `DatabaseAddress` of `@whoosh/config` can have two passwords. */
+/** Masked when printed. A `DatabaseAddress` of `@whoosh/lifecycle/config` can have two passwords. */
 export interface Address {
   reveal(): string;
   reject?(url: string): boolean;

@@ -1,5 +1,5 @@
-import { type DatabaseConfig } from '@whoosh/config';
-import { type Log, isRecording, recordEnded, type Registry } from '@whoosh/telemetry';
+import { type DatabaseConfig } from '@whoosh/lifecycle/config';
+import { type Log, isRecording, recordEnded, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Kysely, type LogEvent, PostgresDialect } from 'kysely';
 import pg from 'pg';
 import { type Address, Connector } from './connect-client.ts';

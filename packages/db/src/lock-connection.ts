@@ -1,4 +1,4 @@
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import type pg from 'pg';
 import { type Address, connectClient } from './connect-client.ts';
 

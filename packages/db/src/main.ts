@@ -1,5 +1,5 @@
 /** The migration command: `up [version]`, `down [version]`, `version`, `force <version>`, `create <name>`. */
-import { ConfigError, databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
+import { ConfigError, databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/lifecycle/config';
 import { MIGRATIONS_DIRECTORY } from './migration-files.ts';
 import { createMigration } from './migration-template.ts';
 import { forceVersion, migrate, MigrationError, migrationState } from './migrations.ts';

@@ -1,4 +1,4 @@
-import { Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 
 /** The counters of the driver's pool. */
 interface PoolCounts {

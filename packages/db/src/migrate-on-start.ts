@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { type DatabaseConfig } from '@whoosh/config';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { type DatabaseConfig } from '@whoosh/lifecycle/config';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { migrate, MigrationError } from './migrations.ts';
 
 const CHECK = 'database';

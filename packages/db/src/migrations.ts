@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { POSTGRES_MAJOR_MIN, type Secret } from '@whoosh/config';
-import { type Log } from '@whoosh/telemetry';
+import { POSTGRES_MAJOR_MIN, type Secret } from '@whoosh/lifecycle/config';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import type pg from 'pg';
 import { AdvisoryLock } from './advisory-lock.ts';
 import { connectClient } from './connect-client.ts';

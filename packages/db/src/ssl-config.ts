@@ -1,7 +1,7 @@
 /** `sslmode` with the meaning that libpq gives it. The driver has no `allow`, no fallback, and takes `require` for `verify-full`. */
 import { decodeFile } from '@whoosh/stdx';
 import { readFileSync } from 'node:fs';
-import { SSL_MODES } from '@whoosh/config';
+import { SSL_MODES } from '@whoosh/lifecycle/config';
 import type pg from 'pg';
 
 /** Undefined when the address has no mode of libpq. A Unix socket is never encrypted. */

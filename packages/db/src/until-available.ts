@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { backoffMs } from '@whoosh/stdx';
 
 const RETRY = { baseMs: 250, maxMs: 5_000 };

@@ -1,7 +1,7 @@
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { systemTimers, type Timers, WakeSignal } from '@whoosh/lifecycle';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Expression, type Kysely, sql, type SqlBool } from 'kysely';
 import { type DB } from './schema.ts';
 

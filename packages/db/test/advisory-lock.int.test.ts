@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { cloneDatabase, quietLog, startTcpProxy, type TestDatabase, until } from '@whoosh/testkit';
 import pg from 'pg';
 import { afterEach, beforeEach, expect, test } from 'vitest';

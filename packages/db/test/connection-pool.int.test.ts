@@ -1,5 +1,5 @@
 import { quietLog, cloneDatabase, startTcpProxy, type TcpProxy, type TestDatabase } from '@whoosh/testkit';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { Kysely, PostgresDialect, sql } from 'kysely';
 import pg from 'pg';
 import { afterEach, beforeEach, expect, test } from 'vitest';

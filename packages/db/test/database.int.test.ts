@@ -1,5 +1,5 @@
-import { type DatabaseConfig, Secret } from '@whoosh/config';
-import { Registry } from '@whoosh/telemetry';
+import { type DatabaseConfig, Secret } from '@whoosh/lifecycle/config';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, type TestDatabase, until } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';

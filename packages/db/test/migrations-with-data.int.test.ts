@@ -5,7 +5,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,5 +1,5 @@
-import { Secret } from '@whoosh/config';
-import { Registry } from '@whoosh/telemetry';
+import { Secret } from '@whoosh/lifecycle/config';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import {
   cloneDatabase,
   quietLog,

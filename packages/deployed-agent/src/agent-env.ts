@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { signerFrom, type Signer } from '@whoosh/beat-signatures';
-import { backbeatEnv, type EnvOfShape, natsEnv, secret, trustEnv } from '@whoosh/config';
+import { backbeatEnv, type EnvOfShape, natsEnv, secret, trustEnv } from '@whoosh/lifecycle/config';
 import { AgentId } from '@whoosh/contracts';
 
 const text = () => z.string().optional();

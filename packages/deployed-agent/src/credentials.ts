@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type agents, type RequestOf } from '@whoosh/contracts';
 import { ElapsedTime } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { tokenValidityMs } from './domain/token-validity.ts';
 import { type Rest, RestError } from './rest.ts';
 

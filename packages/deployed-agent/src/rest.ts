@@ -14,7 +14,7 @@ import {
   type work,
 } from '@whoosh/contracts';
 import { cleanText } from '@whoosh/stdx';
-import { inSpan, traceHeaders } from '@whoosh/telemetry';
+import { inSpan, traceHeaders } from '@whoosh/lifecycle/telemetry';
 import { sendRequest } from './send-request.ts';
 
 const REQUEST_TIMEOUT_MS = 10_000;

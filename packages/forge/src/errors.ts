@@ -1,5 +1,5 @@
 import { CallError, type CallErrorOptions, type ErrorCode } from '@whoosh/contracts';
-import { type ClassifiedError, classifyFailure, type Failure } from '@whoosh/failures';
+import { type ClassifiedError, classifyFailure, type Failure } from '@whoosh/contracts/failures';
 import { type Forge } from './forge.ts';
 
 /** The name of this dependency in failures and in the health report. Operators' alerts use it, so it is the same for every forge. */

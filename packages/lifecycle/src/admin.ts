@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { ConfigError } from '@whoosh/config';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { ConfigError } from './config/index.ts';
+import { type Log, type Registry } from './telemetry/index.ts';
 import { hasBearerToken } from './bearer-token.ts';
 import { sendJson } from './json-http.ts';
 import { type Readiness } from './readiness.ts';

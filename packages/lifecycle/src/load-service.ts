@@ -1,4 +1,4 @@
-import { type EnvSchema } from '@whoosh/config';
+import { type EnvSchema } from './config/index.ts';
 import { type ServiceSpec } from './service.ts';
 
 /** Set while {@link loadService} imports a program. */

@@ -1,5 +1,5 @@
 import { flushCompileCache } from 'node:module';
-import { bypassProxyForLoopback, ConfigError, type EnvSchema } from '@whoosh/config';
+import { bypassProxyForLoopback, ConfigError, type EnvSchema } from './config/index.ts';
 import { offerToLoader } from './load-service.ts';
 import { onUncaught, stopSignals } from './process-events.ts';
 import { Service, type ServiceSpec } from './service.ts';

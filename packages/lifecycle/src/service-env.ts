@@ -7,7 +7,7 @@ import {
   PORT_MAX,
   requiredInteger,
   tracingEnv,
-} from '@whoosh/config';
+} from './config/index.ts';
 
 /** The default admin ports. */
 const ADMIN_PORTS: Readonly<Record<string, number>> = {

@@ -14,8 +14,15 @@ import {
   unknownVariables,
   unknownVariableWarnings,
   VARIABLE_NAMES,
-} from '@whoosh/config';
-import { type Log, newRegistry, openLog, type Registry, startTracing, type Tracing } from '@whoosh/telemetry';
+} from './config/index.ts';
+import {
+  type Log,
+  newRegistry,
+  openLog,
+  type Registry,
+  startTracing,
+  type Tracing,
+} from './telemetry/index.ts';
 import { AdminServer } from './admin.ts';
 import { Readiness } from './readiness.ts';
 import { type RouteHandler } from './routes.ts';

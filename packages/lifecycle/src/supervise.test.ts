@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { openLog } from '@whoosh/telemetry';
+import { openLog } from './telemetry/index.ts';
 import { supervise } from './supervise.ts';
 
 const log = openLog({ service: 'sample', level: 'silent', pretty: false });

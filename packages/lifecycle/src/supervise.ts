@@ -1,5 +1,5 @@
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log, outsideTrace } from '@whoosh/telemetry';
+import { type Log, outsideTrace } from './telemetry/index.ts';
 import { pause } from './pause.ts';
 
 export interface SuperviseOptions {

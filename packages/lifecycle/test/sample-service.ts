@@ -1,5 +1,5 @@
 /** A service for tests. Prints its steps, and fails when its environment says so. */
-import { envSchema, flag, integer, natsEnv, secret } from '@whoosh/config';
+import { envSchema, flag, integer, natsEnv, secret } from '../src/config/index.ts';
 import { runService } from '../src/index.ts';
 
 const print = (word: string) => process.stdout.write(`${word}\n`);

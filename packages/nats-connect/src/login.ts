@@ -2,7 +2,7 @@ import { type Authenticator, credsAuthenticator, usernamePasswordAuthenticator }
 import { type NodeConnectionOptions } from '@nats-io/transport-node';
 import { inboxPrefix } from '@whoosh/contracts';
 
-/** A text, or a `Secret` of `@whoosh/config`. */
+/** A text, or a `Secret` of `@whoosh/lifecycle/config`. */
 type SecretText = string | { reveal(): string };
 
 /** A server gets both the password and the credentials if there are both. An auth callout behind credentials needs that. */

@@ -1,4 +1,4 @@
-import { inSpan, isTracingOn, withRemoteTrace, type WorkKind } from '@whoosh/telemetry';
+import { inSpan, isTracingOn, withRemoteTrace, type WorkKind } from '@whoosh/lifecycle/telemetry';
 import { type RecordedChange } from './entity-change.ts';
 import { type Executor, historyTable, type OutboxService } from './tables.ts';
 

@@ -1,4 +1,4 @@
-import { Counter, Gauge, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, type Registry } from '@whoosh/lifecycle/telemetry';
 
 export class OutboxMetrics {
   readonly published: Counter<'outcome'>;

@@ -1,9 +1,9 @@
 import { type Bus, type SharedWakeUps } from '@whoosh/bus';
 import { AdvisoryLock, type DB, type LockConnection } from '@whoosh/db';
-import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
+import { classifyFailure, isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { backoffMs } from '@whoosh/stdx';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Kysely, sql } from 'kysely';
 import { OutboxMetrics } from './metrics.ts';
 import { OutboxLag } from './outbox-lag.ts';

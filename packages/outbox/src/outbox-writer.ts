@@ -5,7 +5,7 @@ import {
   type EventContract,
 } from '@whoosh/contracts';
 import { type Clock, sha256Hex, uuidFromHash } from '@whoosh/stdx';
-import { messageTrace, withRemoteTrace } from '@whoosh/telemetry';
+import { messageTrace, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { encodeFull, type Hlc } from 'hlc-ts';
 import { sql } from 'kysely';
 import * as z from 'zod';

@@ -1,5 +1,5 @@
 import { type DB } from '@whoosh/db';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely, type RawBuilder, sql } from 'kysely';
 import { pause } from '@whoosh/lifecycle';
 import { historyTable, inboxTable, type OutboxService, outboxTable, processedTable } from './tables.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { CONSUMERS, type EventContract, tasks } from '@whoosh/contracts';
 import { cloudEventOf, taskView } from '@whoosh/contracts/testing';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 import { Inbox, type InboxConsumeOptions, type InboxHandler, type InboxOptions } from '../src/index.ts';
 import {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { CONSUMERS, INBOX_PREFIX } from '@whoosh/contracts';
-import { startTracing, traceHeaders, withRemoteTrace } from '@whoosh/telemetry';
+import { startTracing, traceHeaders, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type InboxMessage } from '../src/index.ts';

@@ -6,7 +6,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { connectBus } from '@whoosh/bus';
 import { CONSUMERS } from '@whoosh/contracts';
 import { openDatabase, transaction } from '@whoosh/db';
-import { openLog, Registry } from '@whoosh/telemetry';
+import { openLog, Registry } from '@whoosh/lifecycle/telemetry';
 import { sql } from 'kysely';
 import { Inbox, inboxEvent } from '../src/index.ts';
 

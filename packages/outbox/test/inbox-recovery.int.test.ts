@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { CONSUMERS, tasks } from '@whoosh/contracts';
 import { taskView } from '@whoosh/contracts/testing';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { deleteOldRows, Inbox, inboxEvent } from '../src/index.ts';

@@ -3,7 +3,7 @@ import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
 import { taskView } from '@whoosh/contracts/testing';
 import { type DB, LockConnection, transaction } from '@whoosh/db';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, type TestNats } from '@whoosh/testkit';
 import { Hlc } from 'hlc-ts';
 import { type Kysely } from 'kysely';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { getDeadLetter } from '@whoosh/bus';
 import { CallError } from '@whoosh/contracts';
 import { transaction } from '@whoosh/db';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { until } from '@whoosh/testkit';
 import { sql } from 'kysely';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';

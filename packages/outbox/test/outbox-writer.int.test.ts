@@ -4,7 +4,7 @@ import { transaction } from '@whoosh/db';
 import { decodeFull } from 'hlc-ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '@whoosh/testkit';
-import { startTracing, withRemoteTrace } from '@whoosh/telemetry';
+import { startTracing, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { readHistory } from '../src/history.ts';
 import { OutboxEnvironment } from './outbox-environment.ts';
 

@@ -1,5 +1,5 @@
 import { type Address, connectClient } from '@whoosh/db';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { scramVerifier } from './scram-verifier.ts';
 
 const CONNECT_TIMEOUT_MS = 15_000;

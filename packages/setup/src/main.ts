@@ -15,9 +15,9 @@ import {
   natsServers,
   readEnv,
   setupEnv,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { installationId, migrate, MigrationError, openDatabase, untilAvailable } from '@whoosh/db';
-import { type Log, newRegistry, openLog } from '@whoosh/telemetry';
+import { type Log, newRegistry, openLog } from '@whoosh/lifecycle/telemetry';
 import { changePassword } from './change-password.ts';
 import { prepareStreams } from './prepare-streams.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Bus } from '@whoosh/bus';
 import { type StreamName, STREAMS } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 
 /** Missing servers of a cluster may need longer. Then run the job again when they have joined. */
 const REPLICAS_WAIT_MS = 30_000;

@@ -1,8 +1,8 @@
 /** The password of the database changes while services use it. */
 import { randomBytes } from 'node:crypto';
-import { DatabaseAddress } from '@whoosh/config';
+import { DatabaseAddress } from '@whoosh/lifecycle/config';
 import { AdvisoryLock, openDatabase } from '@whoosh/db';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, type TestDatabase, until } from '@whoosh/testkit';
 import { sql } from 'kysely';
 import pg from 'pg';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { STREAMS } from '@whoosh/contracts';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, type TestNats } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { prepareStreams } from '../src/prepare-streams.ts';

@@ -13,7 +13,7 @@ import {
   natsEnv,
   requiredInteger,
   trustEnv,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { agentEnv, agentProblems, isPoolAgent, poolAgentProblems } from '@whoosh/deployed-agent';
 
 const ROUNDS_MAX = 1_000;

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Agent } from '@whoosh/backbeat-sdk';
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from './domain/activity.ts';
 
 /** An agent counts as silent after 15 s. */

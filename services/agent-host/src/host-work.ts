@@ -1,5 +1,5 @@
 import { AgentSession } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from './config.ts';
 import { type Activity } from './domain/activity.ts';
 import { PollTimer } from './poll-timer.ts';

@@ -1,5 +1,5 @@
 import { runService } from '@whoosh/lifecycle';
-import { withRemoteTrace } from '@whoosh/telemetry';
+import { withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { startAgentHost } from './agent-host.ts';
 import { problems, StartEnv } from './config.ts';
 

@@ -3,7 +3,7 @@ import { type work } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { killProcessesWith } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
-import { inSpan, type Log } from '@whoosh/telemetry';
+import { inSpan, type Log } from '@whoosh/lifecycle/telemetry';
 import { openCache } from './cache/cache.ts';
 import { endAgentPrograms } from './coding-agent/environment.ts';
 import { startAgent } from './coding-agent/start-agent.ts';

@@ -1,5 +1,5 @@
 import { type Agent } from '@whoosh/backbeat-sdk';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity, type BeatPromise, claimOf, promiseOf } from './domain/activity.ts';
 
 /** Reverb accepts 16 claims of an agent in one beat. */

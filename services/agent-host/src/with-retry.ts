@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { RestError } from '@whoosh/deployed-agent';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 
 const RETRY: Backoff = { baseMs: 250, maxMs: 10_000 };
 

@@ -1,7 +1,7 @@
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { startHost } from './start-host.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { councils } from '@whoosh/contracts';
-import { planFiles, readGateTests, writeGateTests } from '@whoosh/plans';
+import { planFiles, readGateTests, writeGateTests } from '@whoosh/repository-rules/plans';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { scriptedProfile, startHost } from './start-host.ts';

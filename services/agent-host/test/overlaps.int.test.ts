@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { connectBus } from '@whoosh/bus';
 import { backbeat, claimedWork } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, startServiceProcess, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DONE } from './play-round.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { agents, briefs, councils, type RequestOf } from '@whoosh/contracts';
-import { type Documents } from '@whoosh/plans';
+import { type Documents } from '@whoosh/repository-rules/plans';
 import { AUTHORS } from '../src/domain/council/documents.ts';
 
 type NewArtifact = RequestOf<typeof councils.addArtifact>;

@@ -15,7 +15,7 @@ import {
   transcripts,
   work,
 } from '@whoosh/contracts';
-import { RELAY_HEADERS } from '@whoosh/model-providers';
+import { RELAY_HEADERS } from '@whoosh/agent-profiles/providers';
 import { type TestCouncil } from './test-council.ts';
 
 export const AGENT_TOKEN = 'agent-token';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { feedback, record } from './earlier-work.ts';

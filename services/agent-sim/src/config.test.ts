@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/beat-signatures';
-import { clusterName } from '@whoosh/config';
-import { settingsReader } from '@whoosh/config/testing';
+import { clusterName } from '@whoosh/lifecycle/config';
+import { settingsReader } from '@whoosh/lifecycle/config/testing';
 import { expect, test } from 'vitest';
 import { Env, problems, signerOf } from './config.ts';
 

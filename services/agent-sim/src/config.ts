@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { type Signer, signerFrom, signingProblems, trustProblems } from '@whoosh/beat-signatures';
-import { backbeatEnv, clusterProblems, duration, integer } from '@whoosh/config';
-import { natsAddressProblems, natsEnv, number, secret, trustEnv } from '@whoosh/config';
+import { backbeatEnv, clusterProblems, duration, integer } from '@whoosh/lifecycle/config';
+import { natsAddressProblems, natsEnv, number, secret, trustEnv } from '@whoosh/lifecycle/config';
 import { agentEnv, agentProblems } from '@whoosh/deployed-agent';
 import { fleetProfile } from './domain/fleet-profiles.ts';
 

@@ -1,6 +1,6 @@
 import { type Beat } from '@whoosh/backbeat-sdk';
 import { type councils } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Brief } from './domain/brief.ts';
 import { type CouncilAction, type CouncilMemberState, nextActions } from './domain/council-member.ts';
 import { isPollDue, type LastPoll } from './domain/poll-schedule.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { expect, test } from 'vitest';
 import { type FleetFigures } from './fleet-figures.ts';
 import { FleetMetrics } from './fleet-metrics.ts';

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type FleetFigures } from './fleet-figures.ts';
 import { type SimMetrics } from './metrics.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type FleetProfile } from './domain/fleet-profiles.ts';
 import { type Rest, RestError } from '@whoosh/deployed-agent';
 

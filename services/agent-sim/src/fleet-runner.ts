@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Beat, CLAIM_RETRY_MAX_MS, type Fleet } from '@whoosh/backbeat-sdk';
 import { claimSlot } from '@whoosh/beat-rules';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { FleetSimulation, isEnd } from './domain/fleet-simulation.ts';
 import { joinedAgents } from './domain/joining.ts';
 import { claimBody } from './domain/claim-body.ts';

@@ -1,6 +1,6 @@
 import { type Fleet, startFleetLink } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
-import { clusterName, natsAuth, natsServers } from '@whoosh/config';
+import { clusterName, natsAuth, natsServers } from '@whoosh/lifecycle/config';
 import { type ServiceContext, supervise } from '@whoosh/lifecycle';
 import { loginOptions } from '@whoosh/nats-connect';
 import { type Env, signerOf } from './config.ts';

@@ -1,5 +1,5 @@
 import { runService } from '@whoosh/lifecycle';
-import { withRemoteTrace } from '@whoosh/telemetry';
+import { withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { Env, problems } from './config.ts';
 import { startFleet } from './fleet.ts';
 import { startSingleAgent } from './single-agent.ts';

@@ -1,4 +1,4 @@
-import { Counter, Gauge, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, type Registry } from '@whoosh/lifecycle/telemetry';
 
 /** Metrics of a single agent and of a fleet. */
 export class SimMetrics {

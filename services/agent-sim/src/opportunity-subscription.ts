@@ -1,6 +1,6 @@
 import { type Msg, type NatsConnection } from '@nats-io/nats-core';
 import { councils } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Offer } from './domain/offered-seat.ts';
 
 /** Subscribes to open seats, which councils announce to all agents once a bar. The returned function unsubscribes. */

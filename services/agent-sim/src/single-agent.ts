@@ -3,7 +3,7 @@ import { type Agent, type Beat } from '@whoosh/backbeat-sdk';
 import { AgentSession, type Rest, RestError } from '@whoosh/deployed-agent';
 import { type ServiceContext } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from './config.ts';
 import { CouncilSeat } from './council-seat.ts';
 import { type Brief, readBrief } from './domain/brief.ts';

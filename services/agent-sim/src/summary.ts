@@ -1,6 +1,6 @@
 /** Prints one line about the fleet: rewritten in place on a terminal, otherwise a log line per bar. */
 import { type Beat } from '@whoosh/backbeat-sdk';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type FleetFigures } from './fleet-figures.ts';
 
 export function showSummary(

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { ConfigError } from '@whoosh/config';
+import { ConfigError } from '@whoosh/lifecycle/config';
 import { expect, test } from 'vitest';
 import { workloadKeys } from './domain/workload.ts';
 import { parseWorkload } from './workload-file.ts';

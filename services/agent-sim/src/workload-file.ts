@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { ConfigError, readTextFile } from '@whoosh/config';
+import { ConfigError, readTextFile } from '@whoosh/lifecycle/config';
 import { readYaml } from '@whoosh/yaml-files';
 import { Workload } from './domain/workload.ts';
 import { workloadProblems } from './domain/workload-problems.ts';

@@ -2,7 +2,7 @@ import { startFleetLink } from '@whoosh/backbeat-sdk';
 import { claimSlot } from '@whoosh/beat-rules';
 import { ManualClock, TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CLAIMS_WAITING_MAX, FleetRunner } from '../src/fleet-runner.ts';

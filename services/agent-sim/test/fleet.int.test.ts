@@ -14,7 +14,7 @@ import {
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { compiledProgram, INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { assert, expect, test } from 'vitest';
 

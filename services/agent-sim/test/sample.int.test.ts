@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { layersOf, planFiles, readPlan } from '@whoosh/plans';
+import { layersOf, planFiles, readPlan } from '@whoosh/repository-rules/plans';
 import { sampleBrief } from '@whoosh/sample-gitea/brief';
 import { fencedBlocks } from '@whoosh/stdx';
 import { expect, test } from 'vitest';

@@ -1,11 +1,11 @@
 import { type Bus, type HealthReport } from '@whoosh/bus';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { CONSUMERS, history, teams } from '@whoosh/contracts';
 import { type DB, databaseHealth, LockConnection } from '@whoosh/db';
-import { EntityWriter, listHistory } from '@whoosh/entities';
+import { EntityWriter, listHistory } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
 import { TeamComposer } from './team-composer.ts';

@@ -1,4 +1,4 @@
-import { ConfigError, readEnv } from '@whoosh/config';
+import { ConfigError, readEnv } from '@whoosh/lifecycle/config';
 import { expect, test } from 'vitest';
 import { ComposerEnv, composerProblems, composerSettings } from './config.ts';
 

@@ -10,7 +10,7 @@ import {
   number,
   secret,
   tableRetention,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { teams } from '@whoosh/contracts';
 import { type Retention } from '@whoosh/outbox';
 import * as z from 'zod';

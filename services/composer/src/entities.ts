@@ -1,5 +1,5 @@
 import { teams } from '@whoosh/contracts';
-import { type EntityType } from '@whoosh/entities';
+import { type EntityType } from '@whoosh/outbox/entities';
 import { type Team } from './domain/team.ts';
 import { type TeamInput } from './domain/team-input.ts';
 import { step, type TeamTransitionName } from './domain/team-step.ts';

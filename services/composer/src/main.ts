@@ -1,5 +1,5 @@
 import { connectBus } from '@whoosh/bus';
-import { callSecrets, databaseConfig, natsAuth, natsServers } from '@whoosh/config';
+import { callSecrets, databaseConfig, natsAuth, natsServers } from '@whoosh/lifecycle/config';
 import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
 import { startComposer } from './composer.ts';

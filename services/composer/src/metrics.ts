@@ -1,7 +1,7 @@
 import { teams } from '@whoosh/contracts';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Decision } from './domain/match.ts';
-import { type Transition } from '@whoosh/entities';
+import { type Transition } from '@whoosh/outbox/entities';
 import { type Team } from './domain/team.ts';
 
 /** The metrics of the composer. */

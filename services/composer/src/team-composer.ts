@@ -1,9 +1,9 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type tasks, work } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Clock, isoTime, truncateUtf8 } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { announceSeats } from './announce-seats.ts';
 import { type ComposerSettings } from './config.ts';

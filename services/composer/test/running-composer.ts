@@ -1,6 +1,6 @@
 /** Starts composers with their own NATS server and database. The test takes the place of the other services. */
 import { randomUUID } from 'node:crypto';
-import { readEnv, Secret } from '@whoosh/config';
+import { readEnv, Secret } from '@whoosh/lifecycle/config';
 import { agents, CallError, deployments, type Principal, tasks, teams } from '@whoosh/contracts';
 import { agentView, deploymentView, taskWithBody } from '@whoosh/contracts/testing';
 import { newId } from '@whoosh/lifecycle';
@@ -11,7 +11,7 @@ import {
   openTestDatabase,
   type TestEnvironment,
 } from '@whoosh/outbox/testing';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 import { startComposer } from '../src/composer.ts';
 import { ComposerEnv, composerSettings } from '../src/config.ts';

@@ -1,4 +1,4 @@
-import { isNetwork, type Network, parseNetwork } from '@whoosh/allowed-addresses';
+import { isNetwork, type Network, parseNetwork } from '@whoosh/lifecycle/allowed-addresses';
 import { trustProblems } from '@whoosh/beat-signatures';
 import {
   backbeatEnv,
@@ -15,7 +15,7 @@ import {
   secret,
   tableRetention,
   trustEnv,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { type Retention } from '@whoosh/outbox';
 import { type Backoff } from '@whoosh/stdx';
 import * as z from 'zod';

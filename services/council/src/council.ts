@@ -1,12 +1,12 @@
 import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { type Bus, type HealthReport } from '@whoosh/bus';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { CONSUMERS, councils, history, slurp } from '@whoosh/contracts';
 import { AdvisoryLock, type DB, databaseHealth, LockConnection } from '@whoosh/db';
-import { EntityWriter, listHistory } from '@whoosh/entities';
+import { EntityWriter, listHistory } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
 import { BeatSource } from './backbeat/beat-source.ts';

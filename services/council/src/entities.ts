@@ -1,5 +1,5 @@
 import { councils } from '@whoosh/contracts';
-import { type EntityType } from '@whoosh/entities';
+import { type EntityType } from '@whoosh/outbox/entities';
 import { type Council } from './domain/council.ts';
 import { type CouncilInput } from './domain/input.ts';
 import { step } from './domain/step.ts';

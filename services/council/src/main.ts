@@ -1,7 +1,7 @@
 import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
 import { connectBus } from '@whoosh/bus';
-import { callSecrets, clusterName, databaseConfig, natsAuth, natsServers } from '@whoosh/config';
+import { callSecrets, clusterName, databaseConfig, natsAuth, natsServers } from '@whoosh/lifecycle/config';
 import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
 import { CouncilEnv, councilProblems, councilSettings } from './config.ts';

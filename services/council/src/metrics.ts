@@ -1,5 +1,5 @@
 import { councils } from '@whoosh/contracts';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type CouncilTransition } from './domain/transitions.ts';
 import { type Council, NO_VOTE } from './domain/council.ts';
 

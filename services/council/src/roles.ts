@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readRoleFile, type Role } from '@whoosh/agent-profiles/read';
-import { ConfigError, readTextFile } from '@whoosh/config';
+import { ConfigError, readTextFile } from '@whoosh/lifecycle/config';
 import { type councils } from '@whoosh/contracts';
 import { CORE_ROLES } from './domain/core-seats.ts';
 import { OPTIONAL_ROLES } from './domain/optional-seats.ts';

@@ -1,7 +1,7 @@
 import { newPrivateKey, readSigner, type Signer } from '@whoosh/beat-signatures';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { councils, tasks } from '@whoosh/contracts';
-import { startTracing } from '@whoosh/telemetry';
+import { startTracing } from '@whoosh/lifecycle/telemetry';
 import { OtlpReceiver, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type Council } from '../src/domain/council.ts';

@@ -1,5 +1,5 @@
 /** Starts council services with their own NATS server and database. The test takes the place of the other services. */
-import { parseNetwork } from '@whoosh/allowed-addresses';
+import { parseNetwork } from '@whoosh/lifecycle/allowed-addresses';
 import { randomUUID } from 'node:crypto';
 import { type BeatListener, listenToBeats } from '@whoosh/backbeat-sdk';
 import {
@@ -10,7 +10,7 @@ import {
   trustedKeyLine,
 } from '@whoosh/beat-signatures';
 import { ManualClock, TestPulse } from '@whoosh/backbeat-sdk/testing';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import {
   type agents,
   councils,
@@ -28,7 +28,7 @@ import {
   openTestDatabase,
   type TestEnvironment,
 } from '@whoosh/outbox/testing';
-import { newRegistry, type Registry } from '@whoosh/telemetry';
+import { newRegistry, type Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
 import { type CouncilSettings } from '../src/config.ts';
 import { startCouncil } from '../src/council.ts';

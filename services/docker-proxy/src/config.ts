@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { flag, port } from '@whoosh/config';
+import { flag, port } from '@whoosh/lifecycle/config';
 
 export const Env = z.object({
   WHOOSH_DOCKER_PROXY_ENGINE: z

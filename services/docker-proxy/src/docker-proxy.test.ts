@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { connect, type AddressInfo } from 'node:net';
-import { openLog } from '@whoosh/telemetry';
+import { openLog } from '@whoosh/lifecycle/telemetry';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DockerProxy } from './docker-proxy.ts';
 

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type AgentSpec, checkAgent, checkSecret, isAgentNetwork, isManaged } from './domain/agent-spec.ts';
 import { withoutEnvironment } from './domain/clean-answer.ts';
 import { type Route, routeOf, type Rule } from './domain/route.ts';

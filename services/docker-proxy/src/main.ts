@@ -1,5 +1,5 @@
 import { runService } from '@whoosh/lifecycle';
-import { Counter } from '@whoosh/telemetry';
+import { Counter } from '@whoosh/lifecycle/telemetry';
 import { Env } from './config.ts';
 import { DockerProxy } from './docker-proxy.ts';
 

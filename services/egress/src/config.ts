@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { isNetwork, parseNetwork } from '@whoosh/allowed-addresses';
-import { readTextFile, list, port } from '@whoosh/config';
+import { isNetwork, parseNetwork } from '@whoosh/lifecycle/allowed-addresses';
+import { readTextFile, list, port } from '@whoosh/lifecycle/config';
 import { EGRESS_MODES, parseHostList, parseHostRule } from './domain/egress-rules.ts';
 import { type EgressProxyOptions } from './egress-proxy.ts';
 

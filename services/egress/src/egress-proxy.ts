@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { type Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type AddressPolicy, allowedTarget } from '@whoosh/allowed-addresses';
-import { type Log } from '@whoosh/telemetry';
+import { type AddressPolicy, allowedTarget } from '@whoosh/lifecycle/allowed-addresses';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { agentName } from './agent-name.ts';
 import { decideEgress, type EgressRules } from './domain/egress-rules.ts';
 import { RefusedHosts } from './domain/refused-hosts.ts';

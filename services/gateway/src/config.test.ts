@@ -1,6 +1,6 @@
 import express from 'express';
 import { describe, expect, test } from 'vitest';
-import { ConfigError, readEnv } from '@whoosh/config';
+import { ConfigError, readEnv } from '@whoosh/lifecycle/config';
 import { Env, gatewayConfig, problems as settingProblems } from './config.ts';
 
 const GOOD = {

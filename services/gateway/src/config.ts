@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { trustProblems } from '@whoosh/beat-signatures';
-import { backbeatEnv, clusterProblems, duration, integer } from '@whoosh/config';
-import { list, natsEnv, secret, Secret, trustEnv } from '@whoosh/config';
+import { backbeatEnv, clusterProblems, duration, integer } from '@whoosh/lifecycle/config';
+import { list, natsEnv, secret, Secret, trustEnv } from '@whoosh/lifecycle/config';
 import { WEBHOOKS_PER_SECOND_MAX } from './domain/rate-class.ts';
 import { tokenProblem } from './domain/identity.ts';
 import { allEndpoints, type Endpoint, endpointEntries, secretsOf } from './model/endpoints.ts';

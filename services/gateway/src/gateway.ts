@@ -3,7 +3,7 @@ import { type BeatListener } from '@whoosh/backbeat-sdk';
 import { type Bus } from '@whoosh/bus';
 import { giteaContent, giteaWebhooks } from '@whoosh/forge/gitea';
 import { LogThrottle } from '@whoosh/stdx';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { serveArchives } from './archives/serve-archives.ts';
 import { type GatewayConfig, knownSecrets } from './config.ts';
 import { DeadLetters } from './dead-letters/dead-letters.ts';

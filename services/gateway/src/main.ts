@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
 import { connectBus } from '@whoosh/bus';
-import { callSecrets, clusterName, natsAuth, natsServers } from '@whoosh/config';
+import { callSecrets, clusterName, natsAuth, natsServers } from '@whoosh/lifecycle/config';
 import { runService, supervise } from '@whoosh/lifecycle';
 import { Env, gatewayConfig, problems } from './config.ts';
 import { DiscardedEvents } from './events/discarded-events.ts';

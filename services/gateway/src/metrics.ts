@@ -1,5 +1,5 @@
 import { type LinkCounters } from '@whoosh/backbeat-sdk';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 
 /** The metrics of the gateway. The bus and the process add their own. */
 export class GatewayMetrics {

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import * as z from 'zod';
-import { ConfigError, duration, readEnv, secret } from '@whoosh/config';
+import { ConfigError, duration, readEnv, secret } from '@whoosh/lifecycle/config';
 import { gateway, Id } from '@whoosh/contracts';
 import { signToken } from './sign-in/sign-token.ts';
 

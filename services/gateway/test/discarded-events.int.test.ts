@@ -1,6 +1,6 @@
 import { AckPolicy } from '@nats-io/jetstream';
 import { CONSUMERS, STREAMS } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { DiscardedEvents } from '../src/events/discarded-events.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { connectBus, type HealthReport } from '@whoosh/bus';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 import { runGateway, token, type RunningGateway } from './running-gateway.ts';
 

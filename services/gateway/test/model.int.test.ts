@@ -1,7 +1,7 @@
 import { createServer, request as requestHttp, type Server } from 'node:http';
 import { type AddressInfo, Socket } from 'node:net';
 import { agents, CallError, type RequestOf, usage } from '@whoosh/contracts';
-import { RELAY_HEADERS } from '@whoosh/model-providers';
+import { RELAY_HEADERS } from '@whoosh/agent-profiles/providers';
 import { type Answer, freePort, startTestProvider, type TestProvider, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { agentToken, type AgentWork, serveAgentWork } from './agent-work.ts';

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/beat-signatures';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { connectBus } from '@whoosh/bus';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { compiledProgram, INHERITED_VARIABLES, quietLog, startNats, until } from '@whoosh/testkit';
 import { SERVICE_TOKEN, token } from './running-gateway.ts';
 

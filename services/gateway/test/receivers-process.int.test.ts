@@ -6,7 +6,7 @@ import { type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { connectBus } from '@whoosh/bus';
 import { natsUserConfig, natsUsers, passwordVariable } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, startServiceProcess, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { token } from './running-gateway.ts';

@@ -6,7 +6,7 @@ import { type AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { connectBus } from '@whoosh/bus';
-import { newRegistry, openLog } from '@whoosh/telemetry';
+import { newRegistry, openLog } from '@whoosh/lifecycle/telemetry';
 import { until } from '@whoosh/testkit';
 import { type Receiver } from '../src/domain/webhook-request.ts';
 import { sendEvents } from '../src/receivers/send-events.ts';

@@ -9,7 +9,7 @@ import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { connectBus, type Bus } from '@whoosh/bus';
 import { repositories } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
-import { type Log, newRegistry, type Registry } from '@whoosh/telemetry';
+import { type Log, newRegistry, type Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import { type GatewayConfig } from '../src/config.ts';
 import { limitClaims } from '../src/domain/identity.ts';

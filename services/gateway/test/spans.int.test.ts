@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { inSpan, startTracing } from '@whoosh/telemetry';
+import { inSpan, startTracing } from '@whoosh/lifecycle/telemetry';
 import { OtlpReceiver, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { SPAN_REQUESTS_PER_MINUTE_MAX } from '../src/domain/rate-class.ts';

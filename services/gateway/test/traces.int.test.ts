@@ -1,7 +1,7 @@
 /** The span of each request, and its trace in the log. */
 import { randomUUID } from 'node:crypto';
 import { CallError, tasks } from '@whoosh/contracts';
-import { openLog, startTracing, type Tracing } from '@whoosh/telemetry';
+import { openLog, startTracing, type Tracing } from '@whoosh/lifecycle/telemetry';
 import { OtlpReceiver, type Span, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { signatureOf } from '@whoosh/forge/gitea';

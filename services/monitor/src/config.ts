@@ -11,7 +11,7 @@ import {
   secret,
   type Secret,
   tableRetention,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { work } from '@whoosh/contracts';
 import { type Application, type Connection } from '@whoosh/forge';
 import { type Retention } from '@whoosh/outbox';

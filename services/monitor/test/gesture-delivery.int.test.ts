@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { gitea as connection, INBOX_PREFIX, repositories } from '@whoosh/contracts';
 import { giteaWebhooks } from '@whoosh/forge/gitea';
 import { ON_GITEA, type Person, until } from '@whoosh/testkit';

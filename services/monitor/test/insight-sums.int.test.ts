@@ -1,5 +1,5 @@
 /** The periods, groups and unknown facts of the insights, from stored rows. It begins with the rows of the release before. */
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { type DB, migrate } from '@whoosh/db';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { cloneDatabase } from '@whoosh/testkit';

@@ -1,6 +1,6 @@
 /** The insights from a real Gitea, in the REST call and in the metrics of two replicas. The tests build on each other. */
 import { CallError, insights, type RequestOf, usage } from '@whoosh/contracts';
-import { newRegistry, type Registry } from '@whoosh/telemetry';
+import { newRegistry, type Registry } from '@whoosh/lifecycle/telemetry';
 import { until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type GiteaEnvironment, openGiteaEnvironment, REPO, untilInForge } from './running-monitor.ts';

@@ -1,7 +1,7 @@
 /** The monitor in the process of a test. */
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { connectTestBus, openTestDatabase } from '@whoosh/outbox/testing';
-import { newRegistry, type Registry } from '@whoosh/telemetry';
+import { newRegistry, type Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, type TestClock, timed } from '@whoosh/testkit';
 import { type MonitorSettings } from '../src/config.ts';
 import { startMonitor, type Monitor, type MonitorOptions } from '../src/monitor.ts';

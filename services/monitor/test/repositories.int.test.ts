@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { repositories, tasks } from '@whoosh/contracts';
 import { freePort, until } from '@whoosh/testkit';
 import { type MonitorTestOptions } from './monitor-options.ts';

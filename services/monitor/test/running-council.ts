@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { agents, CallError, councils, type tasks, usage } from '@whoosh/contracts';
 import { agentView, cloudEventOf, councilView } from '@whoosh/contracts/testing';
-import { type Documents } from '@whoosh/plans';
+import { type Documents } from '@whoosh/repository-rules/plans';
 import { sha256Hex } from '@whoosh/stdx';
 import { until } from '@whoosh/testkit';
 import { REPO } from './running-monitor.ts';

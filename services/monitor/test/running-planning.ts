@@ -1,6 +1,6 @@
 import { briefs, type Principal } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
-import { type Documents, writeGateTests } from '@whoosh/plans';
+import { type Documents, writeGateTests } from '@whoosh/repository-rules/plans';
 import { type GiteaPull, until } from '@whoosh/testkit';
 import { playCouncil, type PlayedCouncil } from './running-council.ts';
 import { type EnvironmentOptions, REPO, untilInForge } from './running-monitor.ts';

@@ -1,4 +1,4 @@
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { type Principal, repositories, secrets as contract } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { openTestDatabase } from '@whoosh/outbox/testing';

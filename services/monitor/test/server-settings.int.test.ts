@@ -1,5 +1,5 @@
 /** Servers differ in version and settings. The proxy plays those that the test server does not have. */
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { work } from '@whoosh/contracts';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';

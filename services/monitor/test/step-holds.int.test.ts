@@ -1,5 +1,5 @@
 /** Runs only the part for the steps, so that a test decides what the planning and the target say. */
-import { readPlan } from '@whoosh/plans';
+import { readPlan } from '@whoosh/repository-rules/plans';
 import { ForgeWatch, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { openService } from '../src/base/index.ts';

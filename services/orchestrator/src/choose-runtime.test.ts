@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readEnv } from '@whoosh/config';
-import { newRegistry } from '@whoosh/telemetry';
+import { readEnv } from '@whoosh/lifecycle/config';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { Env } from './config.ts';

@@ -1,5 +1,5 @@
-import { clusterName, natsServers } from '@whoosh/config';
-import { type Log } from '@whoosh/telemetry';
+import { clusterName, natsServers } from '@whoosh/lifecycle/config';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import {
   agentContainerEnvironment,
   agentCredentialProblems,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { nkeys } from '@nats-io/nats-core';
 import { newPrivateKey, readSigner, trustedKeyLine } from '@whoosh/beat-signatures';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { expect, test } from 'vitest';
 import { agentProcessEnvironment, problems } from './config.ts';
 

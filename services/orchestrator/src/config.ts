@@ -20,7 +20,7 @@ import {
   secret,
   tracingEnv,
   trustEnv,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { RoleId } from '@whoosh/contracts';
 import { voucherProblems } from './credentials/agent-keys.ts';
 import { DISCOVERY_METHODS, type DiscoverySettings } from './discovery/agent-discovery.ts';

@@ -10,7 +10,7 @@ import {
   natsServers,
   type Secret,
   tableRetention,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
 import { agentProfiles, discoverySettings, Env, problems, workDirectory } from './config.ts';

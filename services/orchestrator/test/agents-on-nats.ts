@@ -1,14 +1,14 @@
 /** A nats-server with the permissions of this repository, and an orchestrator that admits agents. */
 import { nkeys } from '@nats-io/nats-core';
 import { type Bus, connectBus } from '@whoosh/bus';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { ISSUER_VARIABLE, natsUserConfig, natsUsers, passwordVariable } from '@whoosh/contracts';
 import { taskWithBody } from '@whoosh/contracts/testing';
 import { type Database, openDatabase } from '@whoosh/db';
 import { newId } from '@whoosh/lifecycle';
 import { insertTask } from '@whoosh/outbox/testing';
 import { sha256Hex } from '@whoosh/stdx';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, startNats } from '@whoosh/testkit';
 import { type Kysely } from 'kysely';
 import { AccountKey } from '../src/nats-auth/account-key.ts';

@@ -2,7 +2,7 @@
 import { type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { newId } from '@whoosh/lifecycle';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startTcpProxy, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { agentContainerEnvironment } from '../src/config.ts';

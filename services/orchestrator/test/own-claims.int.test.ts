@@ -4,7 +4,7 @@ import { AdvisoryLock } from '@whoosh/db';
 import { backbeat, councils } from '@whoosh/contracts';
 import { cloudEventOf, councilView } from '@whoosh/contracts/testing';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { OwnClaims } from '../src/own-claims/own-claims.ts';

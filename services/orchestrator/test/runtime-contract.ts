@@ -1,6 +1,6 @@
 /** What every runtime must do. The tests of each runtime call this with their own way to open it. */
 import { newPrivateKey } from '@whoosh/beat-signatures';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { newId } from '@whoosh/lifecycle';
 import { until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';

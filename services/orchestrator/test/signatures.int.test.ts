@@ -17,9 +17,9 @@ import {
 } from '@whoosh/beat-signatures';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { TestSigner } from '@whoosh/beat-signatures/testing';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { agents, backbeat, deployments } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { compiledProgram, INHERITED_VARIABLES, quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { AgentKeys } from '../src/credentials/agent-keys.ts';

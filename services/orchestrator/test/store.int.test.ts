@@ -1,8 +1,8 @@
 /** The statements that run several times a second, on tables that grow. */
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { type DB, openDatabase } from '@whoosh/db';
 import { newId } from '@whoosh/lifecycle';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';

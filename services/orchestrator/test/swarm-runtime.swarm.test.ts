@@ -1,5 +1,5 @@
 import { newId } from '@whoosh/lifecycle';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { until } from '@whoosh/testkit';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { DockerClient } from '../src/docker/docker-client.ts';

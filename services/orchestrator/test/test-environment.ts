@@ -2,13 +2,13 @@
 import { type Signer } from '@whoosh/beat-signatures';
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { type councils, type EventContract, tasks, type teams } from '@whoosh/contracts';
 import { cloudEventOf, councilView, taskWithBody, teamView } from '@whoosh/contracts/testing';
 import { type Database, openDatabase } from '@whoosh/db';
 import { newId } from '@whoosh/lifecycle';
 import { insertTask } from '@whoosh/outbox/testing';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, startNats } from '@whoosh/testkit';
 import { type Kysely } from 'kysely';
 

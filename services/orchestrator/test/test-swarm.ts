@@ -3,7 +3,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { newId } from '@whoosh/lifecycle';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { freePort, quietLog, type ServiceProcess, startServiceProcess, until } from '@whoosh/testkit';
 import { DockerClient } from '../src/docker/docker-client.ts';
 import { DockerMetrics } from '../src/docker/docker-metrics.ts';

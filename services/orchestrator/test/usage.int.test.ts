@@ -1,10 +1,10 @@
 /** The budgets of model calls, on a real database. */
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { CallError, type usage } from '@whoosh/contracts';
 import { type DB, openDatabase } from '@whoosh/db';
 import { newId } from '@whoosh/lifecycle';
 import { Random } from '@whoosh/stdx';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog } from '@whoosh/testkit';
 import { type Kysely } from 'kysely';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

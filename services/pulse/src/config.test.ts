@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { settingsReader } from '@whoosh/config/testing';
+import { settingsReader } from '@whoosh/lifecycle/config/testing';
 import { newPrivateKey } from '@whoosh/beat-signatures';
 import { describe, expect, test } from 'vitest';
 import { driverSettings, PulseEnv, pulseProblems } from './config.ts';

@@ -12,7 +12,7 @@ import {
   number,
   requiredNumber,
   secret,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { signingProblems } from '@whoosh/beat-signatures';
 import { backbeat } from '@whoosh/contracts';
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type DriverEvent, type DriverSnapshot } from './beat-driver/messages.ts';
 
 /** Logs once when the leader changes. Operators look for this when a beat is missing. */

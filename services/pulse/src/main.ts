@@ -1,5 +1,5 @@
 import { connectBus } from '@whoosh/bus';
-import { callSecrets, natsAuth } from '@whoosh/config';
+import { callSecrets, natsAuth } from '@whoosh/lifecycle/config';
 import { runService, supervise } from '@whoosh/lifecycle';
 import { readLogOwner } from 'raft-ts/node';
 import { addAdminRoutes } from './admin.ts';

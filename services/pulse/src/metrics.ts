@@ -1,5 +1,5 @@
 import { unreachable } from '@whoosh/stdx';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Objectives, SLOS } from './domain/objectives.ts';
 import { type DriverEvent, type DriverSnapshot } from './beat-driver/messages.ts';
 

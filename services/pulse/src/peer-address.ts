@@ -1,4 +1,4 @@
-import { PORT_MAX } from '@whoosh/config';
+import { PORT_MAX } from '@whoosh/lifecycle/config';
 
 export interface Address {
   readonly host: string;

@@ -1,6 +1,6 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { backbeat, CallError, type Principal, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { requireAdmin } from './domain/may-conduct.ts';
 import { type Slo } from './domain/objectives.ts';
 import { type TempoRange } from './domain/tempo.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { settingsReader } from '@whoosh/config/testing';
+import { settingsReader } from '@whoosh/lifecycle/config/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { makeCertificates } from '../test/certificates.ts';
 import { driverSettings, PulseEnv, pulseProblems } from './config.ts';

@@ -1,5 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { type DriverSettings } from './beat-driver/messages.ts';
 import { addressOf, isLoopback, peerOf } from './peer-address.ts';
 import { rotationProblems } from './rotation-problems.ts';

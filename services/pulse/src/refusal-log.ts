@@ -1,5 +1,5 @@
 import { LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { checkFor } from './domain/raft-refusal.ts';
 import { type DriverEvent } from './beat-driver/messages.ts';
 

@@ -1,4 +1,4 @@
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 
 /**
  * Problems of a secret and `<NAME>_PREVIOUS`, which is valid too during a rotation. The former secret needs a

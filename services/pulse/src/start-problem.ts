@@ -1,4 +1,4 @@
-import { ConfigError } from '@whoosh/config';
+import { ConfigError } from '@whoosh/lifecycle/config';
 import { readLogOwner } from 'raft-ts/node';
 import { type DriverSettings } from './beat-driver/messages.ts';
 

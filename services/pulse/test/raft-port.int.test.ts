@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { settingsReader } from '@whoosh/config/testing';
+import { settingsReader } from '@whoosh/lifecycle/config/testing';
 import { freePort, until } from '@whoosh/testkit';
 import { type Raft, startRaft } from 'raft-ts/node';
 import { afterAll, beforeAll, expect, test } from 'vitest';

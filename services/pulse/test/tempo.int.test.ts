@@ -1,6 +1,6 @@
 import { connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, until } from '@whoosh/testkit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { leaderOf, PulseProcess, startPulses } from './pulse-process.ts';

@@ -9,7 +9,7 @@
 import { parseArgs } from 'node:util';
 import { type JsMsg } from '@nats-io/jetstream';
 import { connectBus } from '@whoosh/bus';
-import { newRegistry, openLog } from '@whoosh/telemetry';
+import { newRegistry, openLog } from '@whoosh/lifecycle/telemetry';
 import { readEntry } from '../src/claim-decoder.ts';
 import { ClaimsReader } from '../src/claims-reader.ts';
 import { WindowAggregator } from '../src/domain/window-aggregator.ts';

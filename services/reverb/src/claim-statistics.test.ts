@@ -1,5 +1,5 @@
 import { windowClose } from '@whoosh/contracts/testing';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { expect, test } from 'vitest';
 import { type StreamEntry } from './domain/entry.ts';
 import { WindowAggregator } from './domain/window-aggregator.ts';

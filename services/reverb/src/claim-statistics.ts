@@ -1,4 +1,4 @@
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type InvalidMessage, INVALID_REASONS, type InvalidReason } from './domain/entry.ts';
 import { type Applied } from './domain/window-aggregator.ts';
 import { type ReverbMetrics } from './metrics.ts';

@@ -1,6 +1,6 @@
 import { SIGNATURE_BYTES } from '@whoosh/beat-signatures/claims';
 import { newPrivateKey, readSigner, signaturePolicy, trustedKeyLine } from '@whoosh/beat-signatures';
-import { settingsReader } from '@whoosh/config/testing';
+import { settingsReader } from '@whoosh/lifecycle/config/testing';
 import { describe, expect, test } from 'vitest';
 import { Env, problems, signatureSettings } from './config.ts';
 import { askEntry } from './entry-signature.ts';

@@ -1,7 +1,14 @@
 import { hostname } from 'node:os';
 import { claimSignatures, type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { signaturePolicy, trustProblems } from '@whoosh/beat-signatures';
-import { backbeatEnv, clusterProblems, databaseEnv, integer, natsEnv, trustEnv } from '@whoosh/config';
+import {
+  backbeatEnv,
+  clusterProblems,
+  databaseEnv,
+  integer,
+  natsEnv,
+  trustEnv,
+} from '@whoosh/lifecycle/config';
 import * as z from 'zod';
 
 /**

@@ -1,6 +1,6 @@
 import { type JsMsg } from '@nats-io/jetstream';
 import { SignatureQueue, type SignatureSettings, type VerifierPool } from '@whoosh/beat-signatures/claims';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { readEntry } from './claim-decoder.ts';
 import { type StreamPosition } from './control-decoder.ts';
 import { type StreamEntry } from './domain/entry.ts';

@@ -1,6 +1,6 @@
 import { type JsMsg } from '@nats-io/jetstream';
 import { LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type StreamPosition } from './control-decoder.ts';
 import { wrongFields } from './wrong-fields.ts';
 

@@ -8,7 +8,7 @@ import {
   isDatabaseConfigured,
   natsAuth,
   natsServers,
-} from '@whoosh/config';
+} from '@whoosh/lifecycle/config';
 import { migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
 import { loginOptions } from '@whoosh/nats-connect';

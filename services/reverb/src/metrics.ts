@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { INVALID_MESSAGE_REASONS, type InvalidMessageKind, INVALID_REASONS } from './domain/entry.ts';
 
 export const SLOS = ['rollup', 'drift'] as const;

@@ -3,7 +3,7 @@ import { type Bus, readConsumer } from '@whoosh/bus';
 import { backbeat, reportsConsumer, STREAMS } from '@whoosh/contracts';
 import { pause } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type InvalidMessage } from './domain/entry.ts';
 import { NO_PROMISES, type PromiseList, readPromiseList } from './domain/promise-list.ts';
 import { EPOCH_HEADER, epochOf, PROMISES_HEADER } from './report-writer.ts';

@@ -1,4 +1,4 @@
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { keptSince, type ReportStore } from './store/reports.ts';
 
 /** Rows per step, so that a report does not have to wait. */

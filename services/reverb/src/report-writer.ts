@@ -2,7 +2,7 @@ import { type Bus, PublishRejected } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
 import { pause } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { listPromises } from './domain/promise-list.ts';
 import { type OpenPromise } from './domain/promise-tracker.ts';
 import { type ClosedWindow } from './domain/window-aggregator.ts';

@@ -3,7 +3,7 @@ import { type SignaturePolicy } from '@whoosh/beat-signatures';
 import { type SignatureSettings, VerifierPool } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
 import { supervise } from '@whoosh/lifecycle';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { subscribeToBeats } from './beat-subscription.ts';
 import { InvalidMessageLog } from './invalid-message-log.ts';
 import { INVALID_MESSAGE_REASONS } from './domain/entry.ts';

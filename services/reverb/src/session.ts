@@ -1,7 +1,7 @@
 import { type MonotonicClock } from '@whoosh/backbeat-sdk';
 import { type Bus } from '@whoosh/bus';
 import { type backbeat } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { CHECKPOINT_EVERY_MS, Checkpoints } from './checkpoints.ts';
 import { ClaimsReader } from './claims-reader.ts';
 import { WindowCloser } from './window-closer.ts';

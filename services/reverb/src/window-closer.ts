@@ -2,7 +2,7 @@ import { type Bus, PublishRejected } from '@whoosh/bus';
 import { backbeat, CallError, STREAMS } from '@whoosh/contracts';
 import { type MonotonicClock } from '@whoosh/backbeat-sdk';
 import { windowIdOf } from '@whoosh/beat-rules';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type WindowAggregator } from './domain/window-aggregator.ts';
 import {
   gapBefore,

@@ -1,7 +1,7 @@
 import { windowIdOf } from '@whoosh/beat-rules';
 import { backbeat } from '@whoosh/contracts';
 import { rotation as sampleRotation, windowClose } from '@whoosh/contracts/testing';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { ReverbMetrics } from '../src/metrics.ts';

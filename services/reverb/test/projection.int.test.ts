@@ -1,7 +1,7 @@
-import { databaseConfig, databaseEnv, Secret } from '@whoosh/config';
+import { databaseConfig, databaseEnv, Secret } from '@whoosh/lifecycle/config';
 import { backbeat } from '@whoosh/contracts';
 import { migrateOnStart, openDatabase } from '@whoosh/db';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import * as z from 'zod';

@@ -4,7 +4,7 @@ import { type Fleet, listenToBeats, startFleetLink } from '@whoosh/backbeat-sdk'
 import { TestPulse } from '@whoosh/backbeat-sdk/testing';
 import { type Bus, connectBus } from '@whoosh/bus';
 import { backbeat } from '@whoosh/contracts';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, startNats, type TestNats, until } from '@whoosh/testkit';
 import {
   numbersOf,

@@ -1,5 +1,5 @@
 import { type Bus, connectBus } from '@whoosh/bus';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog } from '@whoosh/testkit';
 
 /**

@@ -7,7 +7,7 @@ import { connectBus } from '@whoosh/bus';
 import { CONSUMERS } from '@whoosh/contracts';
 import { openDatabase } from '@whoosh/db';
 import { Inbox } from '@whoosh/outbox';
-import { openLog, Registry } from '@whoosh/telemetry';
+import { openLog, Registry } from '@whoosh/lifecycle/telemetry';
 
 const { DATABASE_URL = '', NATS_URL = '', FAILING_ENTITY, FAILS_UNTIL = '0' } = process.env;
 const HANDLER_MS = 20;

@@ -1,4 +1,4 @@
-import { layersOf } from '@whoosh/plans';
+import { layersOf } from '@whoosh/repository-rules/plans';
 import { startWhoosh } from '../../main-workflow/running-whoosh.ts';
 import { type ScriptStep } from '../../projects/script.ts';
 import { SCRIPTED_AGENT, ScriptedProject } from '../../projects/scripted-project.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { expect, test, vi } from 'vitest';
-import { unknownVariableWarnings } from '@whoosh/config';
+import { unknownVariableWarnings } from '@whoosh/lifecycle/config';
 import { ROOT, trackedFiles } from '../repository.ts';
 import { BLOCKS, CODE_SPANS, read } from './markdown.ts';
 

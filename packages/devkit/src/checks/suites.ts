@@ -6,11 +6,11 @@
 const integration = (folder: string, names: string) => `${folder}/test/${names}.int.test.ts`;
 
 export const MAIN_TESTS: readonly string[] = [
-  integration('packages/{bus,entities,nats-connect,setup}', '*'),
+  integration('packages/{bus,nats-connect,setup}', '*'),
   integration('packages/backbeat-sdk', '{beats,claims}'),
   integration('packages/db', '{database,schema,work-watch}'),
   integration('packages/forge', 'people'),
-  integration('packages/outbox', '{idempotent,inbox-messages,inbox-recovery,outbox-*}'),
+  integration('packages/outbox', '{entity-writer,idempotent,inbox-messages,inbox-recovery,outbox-*}'),
   integration('services/agent-host', '{acp-agent,agent-host,executor}'),
   integration('services/agent-sim', '{fleet,process}'),
   integration('services/{composer,council}', '*'),

@@ -38,7 +38,7 @@ const SEPARATE_BUNDLES = [
   ['services/agent-sim/src/builtin-agent.ts'],
 ];
 /** Nothing but the use of a constant of these modules has an effect. */
-const PURE_MODULES = /^packages\/(?:contracts|plans)\/src\/.*\.ts$/;
+const PURE_MODULES = /^packages\/(?:contracts\/src|repository-rules\/src\/plans)\/.*\.ts$/;
 
 export interface Bundled {
   /** The folders of the dependencies whose code is in the bundle. */

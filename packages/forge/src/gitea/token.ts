@@ -1,6 +1,6 @@
 /** Finds out which scopes a token has. Gitea checks the scope before it looks for the object, so "not found" means that it is there. */
 import * as z from 'zod';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { ForgeError } from '../errors.ts';
 import { type Forge } from '../forge.ts';
 import { type TokenCheck } from '../model.ts';

@@ -1,6 +1,6 @@
 /** The WHOOSH on this machine: with its own servers or with those that the environment names. */
 import { join } from 'node:path';
-import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
+import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/lifecycle/config';
 import { startBacking } from '../run/backing-processes.ts';
 import { lastDataDirectory } from '../run/data-directory.ts';
 import { type DevFile, readDevFile } from '../run/dev-file.ts';

@@ -1,7 +1,7 @@
 /** The WHOOSH in a Docker Swarm. Its databases are reached through their containers, so run this on a machine that has them. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/config';
+import { databaseConfig, databaseEnv, envSchema, readEnv } from '@whoosh/lifecycle/config';
 import { decodeValue } from '@whoosh/stdx';
 import { type Env } from '../run/dev-settings.ts';
 import { stateDirectory } from '../paths.ts';

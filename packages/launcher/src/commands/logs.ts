@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
-import { readSwitch } from '@whoosh/config';
+import { readSwitch } from '@whoosh/lifecycle/config';
 import { commandLine } from '../command-line.ts';
 import { findRunningHome, type HomeOptions } from '../home/home.ts';
 

@@ -1,7 +1,7 @@
 /** Replaces the data of a stopped WHOOSH with a backup. A trial only checks that this is possible. */
 import { resolve } from 'node:path';
 import { CliError, EXIT } from '@whoosh/cli/error';
-import { readSwitch } from '@whoosh/config';
+import { readSwitch } from '@whoosh/lifecycle/config';
 import { describeData } from '../backup/describe-data.ts';
 import { newestMigration } from '../backup/newest-migration.ts';
 import { openInstallation } from '../backup/open-installation.ts';

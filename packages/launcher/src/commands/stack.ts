@@ -1,7 +1,7 @@
 /** `whoosh stack`: WHOOSH in a Docker Swarm. Each flag replaces a variable. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readPathOrContent, readSwitch, readTextFile } from '@whoosh/config';
+import { readPathOrContent, readSwitch, readTextFile } from '@whoosh/lifecycle/config';
 import { flagOrVariable } from '../command-line.ts';
 import { createHome, findHome, loadSettings } from '../home/home.ts';
 import { repositoryRoot } from '../paths.ts';

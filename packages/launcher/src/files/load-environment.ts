@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { bypassProxyForLoopback, loadEnvFiles } from '@whoosh/config';
+import { bypassProxyForLoopback, loadEnvFiles } from '@whoosh/lifecycle/config';
 import { repositoryRoot } from '../paths.ts';
 
 /**

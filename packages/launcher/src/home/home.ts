@@ -4,7 +4,7 @@ import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { dataFolder, SAMPLE_DATA } from '@whoosh/cli/data-folder';
-import { readTextFile } from '@whoosh/config';
+import { readTextFile } from '@whoosh/lifecycle/config';
 import { loadEnvironment } from '../files/load-environment.ts';
 import { inCheckout, repositoryRoot, stateDirectory } from '../paths.ts';
 import { runningSupervisor, runStateFile } from '../processes/run-state.ts';

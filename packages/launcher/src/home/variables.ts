@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { isYamlContent } from '@whoosh/config';
+import { isYamlContent } from '@whoosh/lifecycle/config';
 import { type Env } from '../run/dev-settings.ts';
 
 /** The sample must not write to the servers of the real WHOOSH. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type Role, readRoleFile } from '@whoosh/agent-profiles/read';
-import { ConfigError, readTextFile } from '@whoosh/config';
+import { ConfigError, readTextFile } from '@whoosh/lifecycle/config';
 import { repositoryRoot } from '../paths.ts';
 
 const SHIPPED_ROLES = join(repositoryRoot, 'deploy', 'roles', 'human-roles.yaml');

@@ -1,7 +1,7 @@
 /** The user's coding agents, and what would stop them: a missing program. */
 import { programProblem } from '@whoosh/agent-profiles/program';
 import { type ProfilesRead, readProfiles } from '@whoosh/agent-profiles/read';
-import { readTextFile } from '@whoosh/config';
+import { readTextFile } from '@whoosh/lifecycle/config';
 import { isInstalled } from '@whoosh/lifecycle';
 import { checkRoleFiles } from './read-role-files.ts';
 import { type Env } from './dev-settings.ts';

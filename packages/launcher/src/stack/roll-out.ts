@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { envSchema, flag, readEnv } from '@whoosh/config';
+import { envSchema, flag, readEnv } from '@whoosh/lifecycle/config';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type DeployOptions, deployStack } from './deploy-stack.ts';
 import { natsConfigurations } from './nats-configuration.ts';

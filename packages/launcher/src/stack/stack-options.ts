@@ -1,6 +1,6 @@
 /** What `make stack-deploy` deploys, from its environment. */
 import { parseDurationMs } from '@whoosh/stdx';
-import { readSwitch } from '@whoosh/config';
+import { readSwitch } from '@whoosh/lifecycle/config';
 import { imageReference, type ImageOptions, IMAGES } from './images.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;

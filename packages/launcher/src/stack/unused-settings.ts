@@ -1,4 +1,4 @@
-import { VARIABLE_NAMES } from '@whoosh/config';
+import { VARIABLE_NAMES } from '@whoosh/lifecycle/config';
 import { STACK_SECRETS } from './secrets.ts';
 import { type StackFile } from './stack-file.ts';
 

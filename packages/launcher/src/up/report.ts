@@ -1,6 +1,6 @@
 /** What a start prints when WHOOSH is ready. */
 import { join } from 'node:path';
-import { readSwitch } from '@whoosh/config';
+import { readSwitch } from '@whoosh/lifecycle/config';
 import { type Home } from '../home/home.ts';
 import { type PrintLine } from '../progress.ts';
 import { adminLink, type DevFile, giteaSignIn } from '../run/dev-file.ts';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { readEnvFile } from '@whoosh/config';
+import { readEnvFile } from '@whoosh/lifecycle/config';
 import { readIfExists } from '../files/read-if-exists.ts';
 import { type Home, isAtWork } from '../home/home.ts';
 import { isSourceCheckout } from '../paths.ts';

@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { type EventContract, readEvent } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely, sql } from 'kysely';
 import { inboxEntitiesTable, inboxTable, type OutboxService } from '../tables.ts';
 import { type StoredMessage } from './inbox-store.ts';

@@ -1,4 +1,4 @@
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { expect, test } from 'vitest';
 import { InboxMetrics } from './inbox-metrics.ts';
 

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { DeprecatedMetrics } from './deprecated-metrics.ts';
 
 // Most handlers change a few rows; some call another service or Gitea first.

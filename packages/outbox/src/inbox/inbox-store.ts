@@ -1,5 +1,5 @@
 import { type DB, transaction } from '@whoosh/db';
-import { type FailureClass } from '@whoosh/failures';
+import { type FailureClass } from '@whoosh/contracts/failures';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { jsonText, storableText } from '../json-text.ts';
 import { storedError } from '../stored-error.ts';

@@ -1,8 +1,8 @@
 import { type Bus, type SharedWakeUps } from '@whoosh/bus';
 import { type ConsumerDecl, type EventContract, readEvent } from '@whoosh/contracts';
-import { classifyFailure, type Failure } from '@whoosh/failures';
+import { classifyFailure, type Failure } from '@whoosh/contracts/failures';
 import { backoffCeilingMs } from '@whoosh/stdx';
-import { inSpan, type Log, withRemoteTrace } from '@whoosh/telemetry';
+import { inSpan, type Log, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { DueTime } from './due-time.ts';
 import { type InboxHandler, type InboxMessage, isEventSubject, LeaseLostError } from './inbox-message.ts';
 import { type InboxMetrics } from './inbox-metrics.ts';

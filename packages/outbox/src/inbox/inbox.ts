@@ -9,9 +9,9 @@ import {
   type tasks,
 } from '@whoosh/contracts';
 import { type DB, untilAvailable } from '@whoosh/db';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause } from '@whoosh/lifecycle';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type OutboxService } from '../tables.ts';
 import { contractVersion } from './contract-version.ts';

@@ -1,4 +1,4 @@
-import { type FailureClass } from '@whoosh/failures';
+import { type FailureClass } from '@whoosh/contracts/failures';
 import { describe, expect, test } from 'vitest';
 import { ATTEMPTS_MAX, type FailureRecord, nextStep, FAILING_MAX_MS } from './next-step.ts';
 

@@ -1,4 +1,4 @@
-import { type Failure, type FailureClass } from '@whoosh/failures';
+import { type Failure, type FailureClass } from '@whoosh/contracts/failures';
 import { type Backoff } from '@whoosh/stdx';
 
 /** How often the present message of an entity has failed, and since when. */

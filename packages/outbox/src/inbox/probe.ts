@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { type DB } from '@whoosh/db';
-import { type Failure } from '@whoosh/failures';
+import { type Failure } from '@whoosh/contracts/failures';
 import { type Kysely, sql } from 'kysely';
 
 /** Asks a dependency something simple. Rejects, or takes longer than {@link PROBE_TIMEOUT_MS}, when it is unavailable. */

@@ -1,7 +1,7 @@
 import { type Bus, type BusOptions, connectBus } from '@whoosh/bus';
 import { type StreamName } from '@whoosh/contracts';
 import { type DB, openDatabase } from '@whoosh/db';
-import { Registry } from '@whoosh/telemetry';
+import { Registry } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, quietLog, startNats, type TestNats } from '@whoosh/testkit';
 import { type Kysely } from 'kysely';
 

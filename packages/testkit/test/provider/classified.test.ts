@@ -1,6 +1,6 @@
 /** WHOOSH classifies each failure of the test provider as its kind. */
 import { usage } from '@whoosh/contracts';
-import { AnswerReader } from '@whoosh/model-providers';
+import { AnswerReader } from '@whoosh/agent-profiles/providers';
 import { describe, expect, test } from 'vitest';
 import { FAILURE_KINDS, type FailureName, providerFailure } from '../../src/provider/index.ts';
 

@@ -1,7 +1,7 @@
 import { type ReplyOf, type assignments } from '@whoosh/contracts';
 import { type AgentSession, type Rest, RestError, tokenValidityMs } from '@whoosh/deployed-agent';
 import { ElapsedTime, pause } from '@whoosh/lifecycle';
-import { type Log, outsideTrace } from '@whoosh/telemetry';
+import { type Log, outsideTrace } from '@whoosh/lifecycle/telemetry';
 import { type WorkSession } from '../run-round.ts';
 import { withRetry } from '../with-retry.ts';
 

@@ -1,7 +1,7 @@
 import { rmdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 
 /** An agent that works on one task after another keeps only the files of its last task. Otherwise checkouts would fill its disk. */
 export class LastWorkFolder {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { sha256Hex } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from '../config.ts';
 import { sizeMib } from './size-mib.ts';
 

@@ -1,7 +1,7 @@
 import { type acceptance, type work } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type CheckoutSource, type Environment, type Workspace, type Step } from '../environment/types.ts';
 import { type Outcome } from './domain/outcome.ts';

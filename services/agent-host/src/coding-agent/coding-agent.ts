@@ -1,7 +1,7 @@
 import { type SessionUpdate } from '@agentclientprotocol/sdk';
 import { type AgentProfile } from '@whoosh/agent-profiles';
-import { type Failure } from '@whoosh/model-providers';
-import { type Log } from '@whoosh/telemetry';
+import { type Failure } from '@whoosh/agent-profiles/providers';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Workspace } from '../environment/types.ts';
 
 /** How a turn ended. The text is the agent's last message. */

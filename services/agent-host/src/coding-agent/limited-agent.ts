@@ -1,4 +1,4 @@
-import { classifyAgentError, type Failure } from '@whoosh/model-providers';
+import { classifyAgentError, type Failure } from '@whoosh/agent-profiles/providers';
 import { isPassing } from '../domain/failed-call.ts';
 import { AgentUnusable, type CodingAgent, ProviderUnavailable, type TurnEnd } from './coding-agent.ts';
 import { type ModelCalls } from './model-calls.ts';

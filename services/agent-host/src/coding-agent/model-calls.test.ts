@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { RELAY_HEADERS } from '@whoosh/model-providers';
+import { RELAY_HEADERS } from '@whoosh/agent-profiles/providers';
 import { quietLog } from '@whoosh/testkit';
 import { type FailureName, providerFailure } from '@whoosh/testkit/provider';
 import { afterEach, expect, test, vi } from 'vitest';

@@ -8,7 +8,7 @@ import {
 import { request as requestHttps } from 'node:https';
 import { pipeline } from 'node:stream/promises';
 import { type usage } from '@whoosh/contracts';
-import { AnswerReader, type Failure } from '@whoosh/model-providers';
+import { AnswerReader, type Failure } from '@whoosh/agent-profiles/providers';
 
 /** Models think for minutes before their first word, and agents limit their wait for the headers. */
 const BEGINNING_MS_MAX = 10_000;

@@ -1,6 +1,6 @@
 import { type AgentSession } from '@whoosh/deployed-agent';
 import { assert } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from '../config.ts';
 import { type Transcript } from '../transcript/transcript.ts';
 import { AcpAgent } from './acp-agent.ts';

@@ -1,7 +1,7 @@
 import { type councils } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
-import { type Documents } from '@whoosh/plans';
-import { type Log } from '@whoosh/telemetry';
+import { type Documents } from '@whoosh/repository-rules/plans';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type Assignment, holdsSeat, isVoter, nextAssignment } from '../domain/council/assignment.ts';
 import { type ArtifactKind, artifactOf } from '../domain/council/documents.ts';

@@ -13,7 +13,7 @@ import {
   TEST_FILES_MAX,
   TESTS_FOLDER,
   writeGateTests,
-} from '@whoosh/plans';
+} from '@whoosh/repository-rules/plans';
 import { decodeFile, encodingOf } from '@whoosh/stdx';
 import { type ArtifactKind, fileOf } from '../domain/council/documents.ts';
 

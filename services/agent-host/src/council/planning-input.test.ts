@@ -1,6 +1,6 @@
 import { type councils } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { expect, test } from 'vitest';
 import { readInput } from './planning-input.ts';
 

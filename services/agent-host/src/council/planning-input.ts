@@ -1,7 +1,7 @@
 import { type briefs, type councils } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
-import { PLANS_FOLDER } from '@whoosh/plans';
-import { type Log } from '@whoosh/telemetry';
+import { PLANS_FOLDER } from '@whoosh/repository-rules/plans';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { withRetry } from '../with-retry.ts';
 
 /** A monitor without the call looks like one that is away. These attempts last longer than the gap between two replicas. */

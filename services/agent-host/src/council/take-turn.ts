@@ -1,6 +1,6 @@
 /** One turn of a member with its coding agent. The result is not submitted yet. */
 import { councils } from '@whoosh/contracts';
-import { type Documents, type Problem } from '@whoosh/plans';
+import { type Documents, type Problem } from '@whoosh/repository-rules/plans';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { type ArtifactKind } from '../domain/council/documents.ts';
 import {

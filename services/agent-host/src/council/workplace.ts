@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { type Documents, type Problem, readPlan } from '@whoosh/plans';
+import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
 import { planEnvironment, readRulesFile } from '@whoosh/repository-rules';
 import { openCache } from '../cache/cache.ts';
 import { endAgentPrograms } from '../coding-agent/environment.ts';

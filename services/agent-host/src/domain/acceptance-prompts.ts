@@ -1,6 +1,6 @@
 /** What the agent of a step reads about the acceptance tests and the folder of the plan. */
 import { type acceptance, type project, type work } from '@whoosh/contracts';
-import { PLANS_FOLDER } from '@whoosh/plans';
+import { PLANS_FOLDER } from '@whoosh/repository-rules/plans';
 import { limited, marked } from './marked.ts';
 import { pathList } from './path-list.ts';
 

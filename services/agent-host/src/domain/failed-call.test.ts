@@ -1,4 +1,4 @@
-import { type Failure } from '@whoosh/model-providers';
+import { type Failure } from '@whoosh/agent-profiles/providers';
 import { expect, test } from 'vitest';
 import { isAnswerOfProxy, isWorthShowing, pauseAfter, repeatAfterMs } from './failed-call.ts';
 

@@ -1,5 +1,5 @@
 /** What the host does after a model call has failed: repeat it, let the agent wait, or give up. */
-import { type Failure } from '@whoosh/model-providers';
+import { type Failure } from '@whoosh/agent-profiles/providers';
 import { type Backoff, backoffCeilingMs, type Instant } from '@whoosh/stdx';
 
 const MINUTE_MS = 60_000;

@@ -1,5 +1,5 @@
 import { matchesAny, PROTECTED_FILES } from '@whoosh/agent-profiles';
-import { isPlanFile } from '@whoosh/plans';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { type RepositoryRules } from './repository-rules.ts';
 
 /** Instructions, hooks and tool servers that coding agents load by themselves. */

@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { environments } from '@whoosh/contracts';
 import { type Rest, RestError } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { withRetry } from '../with-retry.ts';
 
 const { ARCHIVE_DIGEST_HEADER } = environments;

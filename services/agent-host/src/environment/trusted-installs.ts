@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type environments } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type ArchiveSession, downloadArchive } from './archive-transfer.ts';
 import { withRetry } from '../with-retry.ts';
 import { type TrustedInstall, type TrustedInstalls } from './types.ts';

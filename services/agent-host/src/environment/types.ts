@@ -1,6 +1,6 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cache } from '../cache/cache.ts';
 import { type Activity } from '../domain/activity.ts';
 import { type Transcript } from '../transcript/transcript.ts';

@@ -1,6 +1,6 @@
 /** Files of an issue, through the git relay. Each function rejects with a {@link RestError} that says why the transfer has failed. */
 import { RestError } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { withRetry } from '../with-retry.ts';
 import { relayLogin, relayUrl, type RemoteAccess } from './local-relay.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { AwakeTime } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { isWorthRepeating } from './domain/transfer-problem.ts';
 import { git, GitError, type GitOptions, type GitResult } from './git.ts';
 

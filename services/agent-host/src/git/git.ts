@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { buffer, text } from 'node:stream/consumers';
-import { inSpan } from '@whoosh/telemetry';
+import { inSpan } from '@whoosh/lifecycle/telemetry';
 import { decodeFile } from '@whoosh/stdx';
 import { decodePaths, encodePaths } from './domain/path-bytes.ts';
 

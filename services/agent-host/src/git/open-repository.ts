@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cache } from '../cache/cache.ts';
 import { findProgram } from '../environment/programs.ts';
 import { type CheckoutSource } from '../environment/types.ts';

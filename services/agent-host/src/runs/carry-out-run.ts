@@ -5,7 +5,7 @@ import { type environments } from '@whoosh/contracts';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { deleteFolder, killProcessesWith, newId } from '@whoosh/lifecycle';
 import { assert } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { openCache } from '../cache/cache.ts';
 import { type StartEnv } from '../config.ts';
 import { type Activity } from '../domain/activity.ts';

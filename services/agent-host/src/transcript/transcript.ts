@@ -5,7 +5,7 @@ import { type transcripts } from '@whoosh/contracts';
 import { type Rest, RestError, withinTime } from '@whoosh/deployed-agent';
 import { pause } from '@whoosh/lifecycle';
 import { type Backoff, backoffMs } from '@whoosh/stdx';
-import { type Log, outsideTrace } from '@whoosh/telemetry';
+import { type Log, outsideTrace } from '@whoosh/lifecycle/telemetry';
 import { type NewEntry } from './domain/entry.ts';
 import { EntryBuffer } from './domain/entry-buffer.ts';
 import { UpdateReader } from './domain/update-reader.ts';

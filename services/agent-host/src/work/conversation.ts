@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type ExecutorAnswer, readExecutorAnswer } from '../domain/answer.ts';
 import { incompletePrompt } from '../domain/follow-ups.ts';
 import { noResult } from '../domain/no-result.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { pause } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { sizeMib } from '../cache/size-mib.ts';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 

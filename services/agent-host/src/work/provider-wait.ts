@@ -1,6 +1,6 @@
 import { type tasks } from '@whoosh/contracts';
 import { AwakeTime } from '@whoosh/lifecycle';
-import { type Failure } from '@whoosh/model-providers';
+import { type Failure } from '@whoosh/agent-profiles/providers';
 import { isoTime } from '@whoosh/stdx';
 import { type ProviderWatcher } from '../coding-agent/coding-agent.ts';
 import { isPassing, isWorthShowing } from '../domain/failed-call.ts';

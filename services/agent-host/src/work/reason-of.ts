@@ -1,4 +1,4 @@
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';

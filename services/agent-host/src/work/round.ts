@@ -1,7 +1,7 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type work } from '@whoosh/contracts';
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cache } from '../cache/cache.ts';
 import { type AgentStart, type CodingAgent } from '../coding-agent/coding-agent.ts';
 import { type Env } from '../config.ts';

@@ -1,5 +1,5 @@
 import { pause } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type work } from '@whoosh/contracts';
 import { steeringPrompt } from '../domain/follow-ups.ts';
 import { type Points } from './points.ts';

@@ -1,7 +1,7 @@
 import { AwakeTime, ElapsedTime } from '@whoosh/lifecycle';
-import { type Failure } from '@whoosh/model-providers';
+import { type Failure } from '@whoosh/agent-profiles/providers';
 import { isoTime } from '@whoosh/stdx';
-import { inSpan } from '@whoosh/telemetry';
+import { inSpan } from '@whoosh/lifecycle/telemetry';
 import {
   type AgentEvent,
   AgentUnusable,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type claimedWork } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Transcript } from '../transcript/transcript.ts';
 import { type Turns } from './turns.ts';
 import { type ChangedFiles } from '../overlaps/changed-files.ts';

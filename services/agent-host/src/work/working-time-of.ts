@@ -1,5 +1,5 @@
 import { type AgentSession } from '@whoosh/deployed-agent';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { withRetry } from '../with-retry.ts';
 import { WorkingTime } from './working-time.ts';
 

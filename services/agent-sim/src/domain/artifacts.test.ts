@@ -1,5 +1,5 @@
 import { councils } from '@whoosh/contracts';
-import { readPlan } from '@whoosh/plans';
+import { readPlan } from '@whoosh/repository-rules/plans';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ArtifactKind, draft, kindsOf } from './artifacts.ts';

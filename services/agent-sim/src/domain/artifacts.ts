@@ -1,6 +1,6 @@
 /** The plan that an agent without a model can write for any brief. It builds no product, so it claims no test. */
 import { acceptance, type councils } from '@whoosh/contracts';
-import { type Documents, readPlan, writeGateTests } from '@whoosh/plans';
+import { type Documents, readPlan, writeGateTests } from '@whoosh/repository-rules/plans';
 import { stringify } from 'yaml';
 import { type Brief, ITEM_CHARACTERS_MAX } from './brief.ts';
 

@@ -3,7 +3,7 @@
  * on the next beat.
  */
 import { type councils, type RequestOf } from '@whoosh/contracts';
-import { type Documents, planFiles } from '@whoosh/plans';
+import { type Documents, planFiles } from '@whoosh/repository-rules/plans';
 import { type ArtifactKind, draft, kindsOf } from './artifacts.ts';
 import { type Brief } from './brief.ts';
 import { review, type Verdict } from './review.ts';

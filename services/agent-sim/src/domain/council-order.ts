@@ -1,6 +1,6 @@
 /** What the built-in agent does as a member of a council. The prompts of the agent host contain the state of the council as JSON. */
 import { councils } from '@whoosh/contracts';
-import { type Documents, planFiles } from '@whoosh/plans';
+import { type Documents, planFiles } from '@whoosh/repository-rules/plans';
 import * as z from 'zod';
 import { draft } from './artifacts.ts';
 import { type Brief, readBrief } from './brief.ts';

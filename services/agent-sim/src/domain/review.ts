@@ -1,6 +1,6 @@
 /** What an agent without a model says about a plan, and about the points of people. */
 import { type briefs, type councils } from '@whoosh/contracts';
-import { type Documents, readPlan } from '@whoosh/plans';
+import { type Documents, readPlan } from '@whoosh/repository-rules/plans';
 import { type ArtifactKind } from './artifacts.ts';
 
 export interface Verdict {

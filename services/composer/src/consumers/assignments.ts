@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, type assignments, teams } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';

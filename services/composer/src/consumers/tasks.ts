@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';

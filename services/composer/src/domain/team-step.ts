@@ -1,5 +1,5 @@
 import { CallError, tasks } from '@whoosh/contracts';
-import { type StepResult, type Transition } from '@whoosh/entities';
+import { type StepResult, type Transition } from '@whoosh/outbox/entities';
 import { assert, type Instant, unreachable } from '@whoosh/stdx';
 import { type TeamRole } from './match.ts';
 import { afterFeedback, afterResult, firstRound, type Next, withResult } from './rounds.ts';

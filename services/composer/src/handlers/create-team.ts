@@ -1,6 +1,6 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { CallError, principalName, type RequestOf, tasks, teams } from '@whoosh/contracts';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { assert } from '@whoosh/stdx';
 import { type TeamStore } from '../store/teams.ts';

@@ -1,6 +1,6 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, principalName, type RequestOf, teams } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type TeamType } from '../entities.ts';

@@ -1,9 +1,9 @@
 import { type Bus } from '@whoosh/bus';
 import { type agents, CallError, tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { announceSeats } from '../announce-seats.ts';
 import { type TeamComposer } from '../team-composer.ts';

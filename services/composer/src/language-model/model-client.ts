@@ -1,4 +1,4 @@
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { assertNoTransaction } from '@whoosh/lifecycle';
 import { type ChatReply, type ChatRequest, type ModelApi, PROTOCOLS } from './protocols.ts';
 

@@ -1,6 +1,6 @@
 import { Semaphore } from '@whoosh/lifecycle';
 import { type Clock, type Instant, sha256Hex } from '@whoosh/stdx';
-import { inSpan, type Log } from '@whoosh/telemetry';
+import { inSpan, type Log } from '@whoosh/lifecycle/telemetry';
 import { type TaskAnalysis } from '../domain/analysis.ts';
 import { type Judgement, judgementError, type ModelStep, type StepReport } from '../domain/judgement.ts';
 import {

@@ -1,5 +1,5 @@
 import { CallError, type Page, type teams } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type DB, isTaskInRepositories, readSnapshot } from '@whoosh/db';
 import { type Kysely, type Transaction } from 'kysely';
 import { type Decision } from '../domain/match.ts';

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { ForbiddenAddressError, parseNetwork } from '@whoosh/allowed-addresses';
+import { ForbiddenAddressError, parseNetwork } from '@whoosh/lifecycle/allowed-addresses';
 import { expect, test } from 'vitest';
 import { postToAgent } from './post-to-agent.ts';
 

@@ -1,6 +1,6 @@
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import { allowedTarget, type Network } from '@whoosh/allowed-addresses';
+import { allowedTarget, type Network } from '@whoosh/lifecycle/allowed-addresses';
 
 interface PostOptions {
   readonly body: unknown;

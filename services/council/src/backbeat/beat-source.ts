@@ -1,7 +1,7 @@
 import { type Beat, type BeatListener } from '@whoosh/backbeat-sdk';
 import { pause } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { localBeat, type LocalGrid, msUntilNextBar, type CouncilBeat } from '../domain/local-grid.ts';
 
 /** Without a beat in this time after the start, the council uses the local grid until the first beat arrives. */

@@ -1,5 +1,5 @@
 import { agents, type CloudEvent, type deployments } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type CouncilSettings } from '../config.ts';

@@ -1,9 +1,9 @@
 import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type CouncilSettings } from '../config.ts';
 import { CORE_ROLES } from '../domain/core-seats.ts';

@@ -1,5 +1,5 @@
 import { councils } from '@whoosh/contracts';
-import { type Documents, readPlan } from '@whoosh/plans';
+import { type Documents, readPlan } from '@whoosh/repository-rules/plans';
 import { cleanText } from '@whoosh/stdx';
 import { type ArtifactKind } from './council.ts';
 import { shortened } from './objections.ts';

@@ -1,7 +1,7 @@
 import { CallError, type KeyedCallContract } from '@whoosh/contracts';
 import { type CallContext } from '@whoosh/bus';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Transaction } from 'kysely';
 import { type Council } from '../domain/council.ts';

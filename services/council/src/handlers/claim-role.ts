@@ -1,6 +1,6 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { classifyFailure } from '@whoosh/failures';
+import { classifyFailure } from '@whoosh/contracts/failures';
 import { type Clock } from '@whoosh/stdx';
 import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type InputOf } from '../domain/input.ts';

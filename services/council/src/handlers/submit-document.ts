@@ -7,7 +7,7 @@ import {
   type RequestOf,
   slurp,
 } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock, isoTime, sha256Hex } from '@whoosh/stdx';
 import { type SlurpStore } from '../store/slurp.ts';

@@ -1,9 +1,9 @@
 import { CallError } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { type EntityWriter } from '@whoosh/outbox/entities';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { inTraceOf } from '@whoosh/outbox';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type Council } from '../domain/council.ts';
 import { type CouncilInput } from '../domain/input.ts';

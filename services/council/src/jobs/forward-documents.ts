@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type Bus, type NewDeadLetter } from '@whoosh/bus';
 import { type AdvisoryLock } from '@whoosh/db';
 import { type Backoff, backoffCeilingMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type SlurpServer } from '../config.ts';
 import { ATTEMPTS_MAX, FailingDocuments } from '../domain/failing-documents.ts';
 import { type CouncilMetrics } from '../metrics.ts';

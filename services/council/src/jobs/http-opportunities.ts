@@ -1,8 +1,8 @@
-import { ForbiddenAddressError, type Network } from '@whoosh/allowed-addresses';
+import { ForbiddenAddressError, type Network } from '@whoosh/lifecycle/allowed-addresses';
 import { type Bus } from '@whoosh/bus';
 import { agents, LIST_ITEMS_MAX } from '@whoosh/contracts';
 import { LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { postToAgent } from '../agents/post-to-agent.ts';
 import { opportunityUrl } from '../domain/agent-endpoint.ts';
 import { type CouncilMetrics } from '../metrics.ts';

@@ -1,5 +1,5 @@
 import { tasks } from '@whoosh/contracts';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause } from '@whoosh/lifecycle';
 import { followTask, lacksCouncil, type TaskDependencies } from '../consumers/tasks.ts';
 

@@ -1,5 +1,5 @@
 import { type Page } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type DB, isTaskInRepositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql } from 'kysely';

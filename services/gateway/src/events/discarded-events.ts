@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { type ConsumerInfo, JetStreamApiError } from '@nats-io/jetstream';
 import { type Bus } from '@whoosh/bus';
 import { CONSUMERS, STREAMS } from '@whoosh/contracts';
-import { Counter, type Log, type Registry } from '@whoosh/telemetry';
+import { Counter, type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type ConsumerProgress, discardedUnread } from '../domain/discarded-events.ts';
 
 const STREAM = STREAMS.WHOOSH_EVENTS.name;

@@ -1,5 +1,5 @@
 import { type Bus } from '@whoosh/bus';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { gitea } from '@whoosh/contracts';
 import { type Connection } from '@whoosh/forge';
 import { GATEWAY } from '../domain/identity.ts';

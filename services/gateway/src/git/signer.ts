@@ -1,6 +1,6 @@
 /** Signs commits with the operator's key. The libraries load only when there is one. */
 import { createHash } from 'node:crypto';
-import { ConfigError } from '@whoosh/config';
+import { ConfigError } from '@whoosh/lifecycle/config';
 import { type git } from '@whoosh/contracts';
 
 export interface Signer {

@@ -1,6 +1,6 @@
 import { type RequestHandler } from 'express';
 import { principalName } from '@whoosh/contracts';
-import { type Log, traceHeaders, withRemoteTrace } from '@whoosh/telemetry';
+import { type Log, traceHeaders, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { type GatewayMetrics } from '../metrics.ts';
 import { stateOf } from './request-state.ts';
 

@@ -1,5 +1,5 @@
 import { type RequestHandler } from 'express';
-import { serveInSpan } from '@whoosh/telemetry';
+import { serveInSpan } from '@whoosh/lifecycle/telemetry';
 import { SPANS_PATH } from '../routes/spans.ts';
 import { NO_ROUTE, stateOf } from './request-state.ts';
 

@@ -1,7 +1,12 @@
 /** The one way to a provider, for the calls of agents and for checks. */
 import { Agent as HttpAgent, type IncomingMessage, type ProxyEnv } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import { classifyConnectionError, type Failure, keyHeaders, providerUrl } from '@whoosh/model-providers';
+import {
+  classifyConnectionError,
+  type Failure,
+  keyHeaders,
+  providerUrl,
+} from '@whoosh/agent-profiles/providers';
 import { forward, NoData } from '../relay/forward.ts';
 import { type Endpoint, secretsOf } from './endpoints.ts';
 

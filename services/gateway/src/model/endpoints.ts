@@ -1,8 +1,8 @@
 /** The servers to which model calls go. */
 import * as z from 'zod';
-import { secret } from '@whoosh/config';
+import { secret } from '@whoosh/lifecycle/config';
 import { CallError, usage } from '@whoosh/contracts';
-import { PROVIDER_URLS } from '@whoosh/model-providers';
+import { PROVIDER_URLS } from '@whoosh/agent-profiles/providers';
 import { nearestName } from '@whoosh/stdx';
 import { problemText, readYaml } from '@whoosh/yaml-files';
 

@@ -1,7 +1,7 @@
 /** Finds out before the work whether model calls can succeed. */
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type gateway, type Principal, usage } from '@whoosh/contracts';
-import { AnswerReader, type Failure, MODEL_LISTS } from '@whoosh/model-providers';
+import { AnswerReader, type Failure, MODEL_LISTS } from '@whoosh/agent-profiles/providers';
 import { callProvider, ConnectionFailed, readErrorBody } from './call-provider.ts';
 import { smallestCall } from './domain/smallest-call.ts';
 import { type Endpoint, findEndpoint, publicUrl } from './endpoints.ts';

@@ -12,7 +12,7 @@ import {
   type ModelRoute,
   parseJson,
   RELAY_HEADERS,
-} from '@whoosh/model-providers';
+} from '@whoosh/agent-profiles/providers';
 import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
 import { type Authenticator } from '../http/authenticate.ts';

@@ -2,7 +2,7 @@ import { AckPolicy, type Consumer, DeliverPolicy, JetStreamApiError, type JsMsg 
 import { headersOfMessage, type Bus, ORIGINAL_SUBJECT_HEADER } from '@whoosh/bus';
 import { eventReceiver, retrySubject, STREAMS } from '@whoosh/contracts';
 import { type Backoff, backoffMs, LogThrottle } from '@whoosh/stdx';
-import { type Counter, type Log } from '@whoosh/telemetry';
+import { type Counter, type Log } from '@whoosh/lifecycle/telemetry';
 import { eventNameOf, type Receiver, webhookRequest } from '../domain/webhook-request.ts';
 import { type NextStep, nextStep, PAUSE, RETRY } from '../domain/webhook-result.ts';
 import { postEvent } from './post-event.ts';

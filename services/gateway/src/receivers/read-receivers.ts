@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { secret } from '@whoosh/config';
+import { secret } from '@whoosh/lifecycle/config';
 import { type Receiver } from '../domain/webhook-request.ts';
 
 export const N8N = 'n8n';

@@ -1,5 +1,5 @@
 import { supervise } from '@whoosh/lifecycle';
-import { Counter, type Registry } from '@whoosh/telemetry';
+import { Counter, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Receiver } from '../domain/webhook-request.ts';
 import { EventSender, type EventSenderOptions } from './event-sender.ts';
 

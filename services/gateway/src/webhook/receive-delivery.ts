@@ -2,7 +2,7 @@ import { type RequestHandler } from 'express';
 import { CallError, INBOX_PREFIX } from '@whoosh/contracts';
 import { PublishRejected, type Bus } from '@whoosh/bus';
 import { type Delivery, type WebhookFormat } from '@whoosh/forge';
-import { describeSpan, inSpan } from '@whoosh/telemetry';
+import { describeSpan, inSpan } from '@whoosh/lifecycle/telemetry';
 import { HttpError } from '../domain/failure.ts';
 
 export interface WebhookOptions {

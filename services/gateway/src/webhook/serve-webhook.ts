@@ -2,7 +2,7 @@ import { type ErrorRequestHandler, type RequestHandler, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
 import { type WebhookFormat } from '@whoosh/forge';
 import { LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { readRawBody } from '../http/read-body.ts';
 import { noStore } from '../http/security-headers.ts';
 import { methodNotAllowed, setRouteName } from '../http/serve-routes.ts';

@@ -3,7 +3,7 @@
  * insights, which listen to it.
  */
 import { history, proof } from '@whoosh/contracts';
-import { listHistory } from '@whoosh/entities';
+import { listHistory } from '@whoosh/outbox/entities';
 import { type Service } from '../base/service.ts';
 import { type MonitorSettings } from '../config.ts';
 import { type Intake } from '../intake/index.ts';

@@ -1,12 +1,12 @@
 /** The bottom floor: what the process offers to all others, such as the database, the bus, locks and repeated jobs. It knows no subject. */
 import { type Bus } from '@whoosh/bus';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { AdvisoryLock, LockConnection, WorkWatch, type DB } from '@whoosh/db';
-import { EntityWriter } from '@whoosh/entities';
+import { EntityWriter } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock, systemTimers, WakeSignal, type Timers } from '@whoosh/lifecycle';
 import { OutboxRelay, OutboxWriter, type Retention } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
 import { type Kysely } from 'kysely';
 import { MonitorMetrics } from './metrics.ts';

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 
 /** The monitor's own metrics. */
 export class MonitorMetrics {

@@ -1,10 +1,10 @@
 import { type AdvisoryLock } from '@whoosh/db';
-import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
+import { classifyFailure, isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { FORGE, type Forge, isUnavailableAfter } from '@whoosh/forge';
 import { type WakeSignal } from '@whoosh/lifecycle';
 import { storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { Blocked, isLasting } from './domain/blocked.ts';
 import { RETRY_DELAY } from './domain/planned-time.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { seal, unseal } from './seal.ts';
 
 const key = new Secret('k'.repeat(32));

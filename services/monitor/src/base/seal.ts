@@ -1,6 +1,6 @@
 /** Encrypts texts for the database with AES-256-GCM. */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 
 const ALGORITHM = 'aes-256-gcm';
 const KEY_BYTES = 32;

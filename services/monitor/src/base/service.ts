@@ -1,9 +1,9 @@
 import { type Bus } from '@whoosh/bus';
 import { type AdvisoryLock, type DB, type HasWork } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Timers, type WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from './metrics.ts';
 

@@ -1,6 +1,6 @@
 /** Turns the steps of the rules into what the entity writer stores. */
 import { type EventContract } from '@whoosh/contracts';
-import { type StepResult } from '@whoosh/entities';
+import { type StepResult } from '@whoosh/outbox/entities';
 
 /** The event of a transition is named by its type. */
 export function byType(events: readonly EventContract[]): Readonly<Record<string, EventContract>> {

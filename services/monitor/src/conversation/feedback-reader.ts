@@ -1,7 +1,7 @@
 /** Gives the agents of an attempt what people say on its issue and pull request, and shows each author that it has arrived. */
 import { type DB } from '@whoosh/db';
 import { type Emoji, type Forge, isUnavailableAfter, type PullRequest, type Review } from '@whoosh/forge';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type WriteAccess } from '../repositories/access/write-access.ts';
 import { type AttemptContext } from '../tasks/attempt-context.ts';

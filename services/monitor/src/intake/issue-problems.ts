@@ -1,4 +1,4 @@
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type RepositoryType } from '../repositories/entity.ts';
 

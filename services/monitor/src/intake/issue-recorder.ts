@@ -1,10 +1,10 @@
 import { type DB } from '@whoosh/db';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { type Forge, type ForgeRepository, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type InboxMessage } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../base/metrics.ts';
 import { type Repository } from '../repositories/domain/repository.ts';

@@ -1,5 +1,5 @@
 import { type AdvisoryLock } from '@whoosh/db';
-import { classifyFailure } from '@whoosh/failures';
+import { classifyFailure } from '@whoosh/contracts/failures';
 import { ForgeError, type Issue, type IssuePage } from '@whoosh/forge';
 import { type Timers } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';

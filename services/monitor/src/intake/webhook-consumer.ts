@@ -4,11 +4,11 @@
  */
 import { repositories as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type ForgeEvent, type WebhookFormat } from '@whoosh/forge';
 import { type EntityOf, type InboxHandler, type InboxMessage, type OutboxWriter } from '@whoosh/outbox';
 import { truncateUtf8 } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../base/metrics.ts';
 import { isMonitored, type Repository } from '../repositories/domain/repository.ts';

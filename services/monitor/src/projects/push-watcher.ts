@@ -1,7 +1,7 @@
 import { type DB } from '@whoosh/db';
 import { type Forge, ForgeError } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { listBuildingRepositories } from './store.ts';
 

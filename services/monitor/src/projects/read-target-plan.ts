@@ -1,7 +1,13 @@
 /** The plan is what the branch of the steps has, because people can change it before and after its merge. */
 import { councils } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type DocumentKind, type Documents, FILE_NAMES, type Plan, readPlan } from '@whoosh/plans';
+import {
+  type DocumentKind,
+  type Documents,
+  FILE_NAMES,
+  type Plan,
+  readPlan,
+} from '@whoosh/repository-rules/plans';
 import { type Kysely } from 'kysely';
 import { type MergedPlan } from './domain/facts.ts';
 import { type BriefContext } from './parts.ts';

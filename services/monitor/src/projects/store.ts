@@ -1,6 +1,6 @@
 /** When each brief is due, and its plan. The monitor is the only writer of `briefs`. */
 import { type DB, type HasWork } from '@whoosh/db';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type NotNull, type Transaction, sql } from 'kysely';
 import { isRowDue, reconcileWaitMs, isInPresentRepository } from '../base/due-rows.ts';

@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { usage } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type TaskCost } from './domain/cost-text.ts';
 
 /** What the agents of a task have spent on models. A pull request without its cost is better than none, so this does not throw. */

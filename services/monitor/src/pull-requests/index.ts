@@ -5,7 +5,7 @@
 import { type Forge } from '@whoosh/forge';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { traceOf } from '@whoosh/outbox';
-import { linkToTrace } from '@whoosh/telemetry';
+import { linkToTrace } from '@whoosh/lifecycle/telemetry';
 import { withRecheckBudget } from '../base/recheck-budget.ts';
 import { type Reconciler, reconcileDue } from '../base/reconcile-due.ts';
 import { type Service } from '../base/service.ts';

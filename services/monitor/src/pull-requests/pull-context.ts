@@ -2,7 +2,7 @@ import { type Bus } from '@whoosh/bus';
 import { type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { type StatusComments } from '../tasks/comments/status-comments.ts';

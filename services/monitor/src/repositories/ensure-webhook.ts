@@ -1,7 +1,7 @@
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Forge, ForgeError, type Webhook } from '@whoosh/forge';
 import { sha256Hex, type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type MonitorSettings } from '../config.ts';
 import { type Repository, type RepositoryInput } from './domain/repository.ts';
 import { type RepositoryType } from './entity.ts';

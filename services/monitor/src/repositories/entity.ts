@@ -1,6 +1,6 @@
 /** How repositories are locked, changed, stored and published. */
 import { repositories } from '@whoosh/contracts';
-import { type EntityType } from '@whoosh/entities';
+import { type EntityType } from '@whoosh/outbox/entities';
 import { byType, changed, unchanged } from '../base/transitions.ts';
 import { type Repository, type RepositoryInput, stepRepository } from './domain/repository.ts';
 import { deleteAllSecrets } from './secrets/store.ts';

@@ -7,7 +7,7 @@ import {
   type Transaction,
 } from 'kysely';
 import { CallError, type Page, type repositories } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type DB, isInRepositories, type Repositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { isMonitored, type Repository, type Scan } from './domain/repository.ts';

@@ -1,6 +1,6 @@
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { type Page, type repositories } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 

@@ -1,7 +1,7 @@
 /** How tasks are locked, changed, stored and published. */
 import { tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityType, type UnitOfWork } from '@whoosh/entities';
+import { type EntityType, type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Transaction } from 'kysely';
 import { byType, changed, unchanged } from '../base/transitions.ts';
 import { stepTask } from './domain/step-task.ts';

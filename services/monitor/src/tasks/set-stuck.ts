@@ -1,4 +1,4 @@
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type AttemptKey } from './domain/work.ts';
 import { type TaskType } from './entity.ts';

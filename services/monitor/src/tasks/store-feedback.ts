@@ -1,4 +1,4 @@
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type NewFeedback } from './domain/feedback.ts';
 import { type Task } from './domain/task.ts';

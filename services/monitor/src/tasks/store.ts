@@ -1,6 +1,6 @@
 import { CallError, type Page, type RequestOf, tasks as contract, type tasks } from '@whoosh/contracts';
 import { type DB, isInRepositories, type Tasks } from '@whoosh/db';
-import { readPage } from '@whoosh/entities';
+import { readPage } from '@whoosh/outbox/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import {

@@ -1,6 +1,6 @@
 import { agents } from '@whoosh/contracts';
-import { type EntityType } from '@whoosh/entities';
-import { Counter, type Registry } from '@whoosh/telemetry';
+import { type EntityType } from '@whoosh/outbox/entities';
+import { Counter, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Agent, type AgentInput, stepAgent } from './domain/agent.ts';
 import { type AgentStore } from './store.ts';
 import { agentView } from './view.ts';

@@ -1,5 +1,5 @@
 import { type Page } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type Agents, type Database } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import {

@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { assignments, teams } from '@whoosh/contracts';
-import { type Actor, type UnitOfWork } from '@whoosh/entities';
+import { type Actor, type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Instant } from '@whoosh/stdx';
 import { type AssignedSeat, type AssignmentRequest } from './domain/assignment.ts';
 import { runningAgentSeat } from './domain/current-round.ts';

@@ -1,9 +1,9 @@
 import { type Bus } from '@whoosh/bus';
 import { isUniqueViolation, type WatchedJob, type WorkWatch } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { isLeased } from './domain/assignment.ts';
 import { type BrokerInput, brokerInputs } from './domain/broker.ts';
 import { type AgentStore } from '../agents/store.ts';

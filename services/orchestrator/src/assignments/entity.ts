@@ -1,6 +1,6 @@
 import { assignments } from '@whoosh/contracts';
-import { type EntityType } from '@whoosh/entities';
-import { Counter, type Registry } from '@whoosh/telemetry';
+import { type EntityType } from '@whoosh/outbox/entities';
+import { Counter, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Assignment, type AssignmentInput, stepAssignment } from './domain/assignment.ts';
 import { type AssignmentStore } from './store.ts';
 import { assignmentView } from './view.ts';

@@ -1,5 +1,5 @@
 import { type CloudEvent, type tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type AssignmentEntity } from './entity.ts';

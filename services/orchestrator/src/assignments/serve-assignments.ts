@@ -1,7 +1,7 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { assignments, CallError, principalName, type Principal } from '@whoosh/contracts';
 import { type DB, isForeignKeyViolation } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall, traceOf } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';

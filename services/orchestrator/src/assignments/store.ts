@@ -1,5 +1,5 @@
 import { type Page } from '@whoosh/contracts';
-import { type PageOptions, readPage } from '@whoosh/entities';
+import { type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type Assignments, type Database, type HasWork } from '@whoosh/db';
 import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
 import { type AssignedSeat, type Assignment } from './domain/assignment.ts';

@@ -6,7 +6,7 @@ import {
   readVouchedKeyName,
   trustedKeyLine,
 } from '@whoosh/beat-signatures';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { VOUCHED_KEY, voucherText } from '@whoosh/contracts';
 import { describe, expect, test } from 'vitest';
 import { AgentKeys, voucherProblems } from './agent-keys.ts';

@@ -9,7 +9,7 @@ import {
   type Signer,
   vouchedKeyName,
 } from '@whoosh/beat-signatures';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { DEPLOYED_AGENT_PREFIX } from '../agents/domain/agent-id.ts';
 
 const VARIABLE = 'WHOOSH_AGENT_VOUCHER_KEY';

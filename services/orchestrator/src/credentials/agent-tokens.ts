@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { type Instant, sha256Hex } from '@whoosh/stdx';
 import { SignJWT } from 'jose';
 import { type Agent } from '../agents/domain/agent.ts';

@@ -1,6 +1,6 @@
 import { deployments } from '@whoosh/contracts';
-import { type Actor, type EntityType, type UnitOfWork } from '@whoosh/entities';
-import { Counter, Histogram, type Registry } from '@whoosh/telemetry';
+import { type Actor, type EntityType, type UnitOfWork } from '@whoosh/outbox/entities';
+import { Counter, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Agent, type AgentInput } from '../agents/domain/agent.ts';
 import { type AgentEntity } from '../agents/entity.ts';
 import { type Deployment, type DeploymentInput, stepDeployment } from './domain/deployment.ts';

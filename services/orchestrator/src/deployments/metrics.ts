@@ -1,4 +1,4 @@
-import { Counter, Histogram, type Registry } from '@whoosh/telemetry';
+import { Counter, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 
 export class ReconcilerMetrics {
   readonly passes: Counter<'result'>;

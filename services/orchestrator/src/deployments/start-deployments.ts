@@ -3,7 +3,7 @@ import { type Bus } from '@whoosh/bus';
 import { deployments } from '@whoosh/contracts';
 import { type WorkWatch } from '@whoosh/db';
 import { supervise } from '@whoosh/lifecycle';
-import { type Registry } from '@whoosh/telemetry';
+import { type Registry } from '@whoosh/lifecycle/telemetry';
 import { type AgentRuntime } from '../runtime/agent-runtime.ts';
 import { getDeployment } from './get-deployment.ts';
 import { listDeployments } from './list-deployments.ts';

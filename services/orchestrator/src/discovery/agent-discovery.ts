@@ -1,6 +1,6 @@
 import { pause } from '@whoosh/lifecycle';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { Gauge, type Log, type Registry } from '@whoosh/telemetry';
+import { Gauge, type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type DockerClient } from '../docker/docker-client.ts';
 import { DockerError } from '../docker/docker-error.ts';
 import { agentsOfAddresses, agentsOfTasks, type FoundAgent } from './domain/found-agents.ts';

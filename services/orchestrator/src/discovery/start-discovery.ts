@@ -2,7 +2,7 @@ import { type Bus } from '@whoosh/bus';
 import { agents as calls } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type DockerClient } from '../docker/docker-client.ts';
 import { type Agent } from '../agents/domain/agent.ts';
 import { getAgent } from './get-agent.ts';

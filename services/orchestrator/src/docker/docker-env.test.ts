@@ -1,4 +1,4 @@
-import { readEnv } from '@whoosh/config';
+import { readEnv } from '@whoosh/lifecycle/config';
 import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { dockerAddress, dockerEnv, registryProblems, swarmSettings } from './docker-env.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { flag, integer, list, number, secret } from '@whoosh/config';
+import { flag, integer, list, number, secret } from '@whoosh/lifecycle/config';
 import { isImageListEntry } from '@whoosh/repository-rules';
 
 const MIB = 1_024 * 1_024;

@@ -1,4 +1,4 @@
-import { Gauge, type Registry } from '@whoosh/telemetry';
+import { Gauge, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type DockerProblem } from './domain/docker-problem.ts';
 
 /** What keeps agents from starting in the swarm. */

@@ -1,8 +1,8 @@
 import { type Bus } from '@whoosh/bus';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { type Database } from '@whoosh/db';
 import { supervise, systemClock } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { AccountKey } from './account-key.ts';
 import { closeEndedAgents } from './agent-connections.ts';

@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { AGENT_CONNECTIONS } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import * as z from 'zod';
 import { pause } from '@whoosh/lifecycle';
 import { type WantedAgents } from './wanted-agents.ts';

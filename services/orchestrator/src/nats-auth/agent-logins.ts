@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { AGENT_CONNECTIONS } from '@whoosh/contracts';
 import { type Clock, LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type AccountKey } from './account-key.ts';
 import { admission, type Login, readLogin, rejection } from './login.ts';
 import { type WantedAgents } from './wanted-agents.ts';

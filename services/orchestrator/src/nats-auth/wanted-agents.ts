@@ -1,4 +1,4 @@
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { type Database } from '@whoosh/db';
 import { sha256Hex } from '@whoosh/stdx';
 import { jwtVerify } from 'jose';

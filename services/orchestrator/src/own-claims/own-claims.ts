@@ -3,7 +3,7 @@ import { type Agent } from '@whoosh/backbeat-sdk';
 import { type Bus, readConsumer } from '@whoosh/bus';
 import { backbeat, readEvent, STREAMS } from '@whoosh/contracts';
 import { type Clock, LogThrottle, truncateUtf8 } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Operation, toOperation, OwnOperations } from './domain/own-operations.ts';
 
 export interface OwnClaimsOptions {

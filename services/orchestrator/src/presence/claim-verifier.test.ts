@@ -1,7 +1,7 @@
 import { claimSignatures, type HeaderSource } from '@whoosh/beat-signatures/claims';
 import { readTrustedKeys } from '@whoosh/beat-signatures';
 import { TestSigner } from '@whoosh/beat-signatures/testing';
-import { newRegistry } from '@whoosh/telemetry';
+import { newRegistry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { type VerificationQueueOptions, type ClaimMessage, ClaimVerifier } from './claim-verifier.ts';

@@ -10,7 +10,7 @@ import {
   VerifierPool,
 } from '@whoosh/beat-signatures/claims';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
 import { type PresenceMetrics } from './metrics.ts';
 

@@ -1,9 +1,9 @@
 import { agents as contract, type claimedWork } from '@whoosh/contracts';
 import { type WatchedJob, type WorkWatch } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { pause, Semaphore } from '@whoosh/lifecycle';
 import { type Clock, type Instant, LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Agent, type AgentInput, type ClaimWithFiles } from '../agents/domain/agent.ts';
 import { type ReceivedClaim } from '../agents/domain/received-claim.ts';
 import { type AgentEntity } from '../agents/entity.ts';

@@ -4,7 +4,7 @@ import { type SignatureSettings } from '@whoosh/beat-signatures/claims';
 import { type Bus } from '@whoosh/bus';
 import { claimedWork } from '@whoosh/contracts';
 import { supervise } from '@whoosh/lifecycle';
-import { type Registry } from '@whoosh/telemetry';
+import { type Registry } from '@whoosh/lifecycle/telemetry';
 import { TimeGaps } from '../time/time-gaps.ts';
 import { ClaimSubscriber } from './claim-subscriber.ts';
 import { ClaimVerifier } from './claim-verifier.ts';

@@ -1,6 +1,6 @@
 import { type agents, CallError, principalName, type ReplyOf, type RequestOf } from '@whoosh/contracts';
 import { type CallContext } from '@whoosh/bus';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock, type Instant } from '@whoosh/stdx';
 import { type AgentEntity } from '../agents/entity.ts';
 import { type AgentTokens } from '../credentials/agent-tokens.ts';

@@ -1,5 +1,5 @@
 import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type Agent, type AgentInput } from '../agents/domain/agent.ts';
 import { type AgentEntity } from '../agents/entity.ts';

@@ -1,6 +1,6 @@
 import { type agents, CallError, principalName, type RequestOf } from '@whoosh/contracts';
 import { type CallContext } from '@whoosh/bus';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type Agent, type AgentInput } from '../agents/domain/agent.ts';
 import { type AgentEntity } from '../agents/entity.ts';

@@ -1,6 +1,6 @@
 import { type AgentProfile, profileAgentId } from '@whoosh/agent-profiles';
 import { type deployments, type environments, type RequestOf } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { assert, type Clock } from '@whoosh/stdx';
 import { type AgentEntity } from '../agents/entity.ts';
 import { type Deployment, type Want } from '../deployments/domain/deployment.ts';

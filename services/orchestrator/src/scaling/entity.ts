@@ -1,6 +1,6 @@
 import { scaling } from '@whoosh/contracts';
-import { type EntityType } from '@whoosh/entities';
-import { Counter, Histogram, type Registry } from '@whoosh/telemetry';
+import { type EntityType } from '@whoosh/outbox/entities';
+import { Counter, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type ScalingInput, type ScalingOperation, stepScaling } from './domain/operation.ts';
 import { type ScalingStore } from './store.ts';
 import { scalingView } from './view.ts';

@@ -1,4 +1,4 @@
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type AgentEntity } from '../agents/entity.ts';
 import { type PoolAgent } from '../deployments/domain/pool-agent.ts';

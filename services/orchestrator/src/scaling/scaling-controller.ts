@@ -1,8 +1,8 @@
 import { type WatchedJob } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { inputOfGates, nextInput } from './domain/next-input.ts';
 import { openWave, type ScalingInput, type ScalingOperation } from './domain/operation.ts';
 import { type HealthGates } from './health-gates.ts';

@@ -1,5 +1,5 @@
 import { CallError } from '@whoosh/contracts';
-import { type Actor, type UnitOfWork } from '@whoosh/entities';
+import { type Actor, type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type AgentEntity } from '../agents/entity.ts';
 import {

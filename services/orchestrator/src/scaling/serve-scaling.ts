@@ -1,7 +1,7 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { CallError, principalName, type ReplyOf, scaling } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { hasEnded, type ScalingInput, type ScalingOperation, waveSizes } from './domain/operation.ts';

@@ -1,9 +1,9 @@
 import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, type councils, tasks, type teams } from '@whoosh/contracts';
-import { type Actor, type EntityWriter } from '@whoosh/entities';
+import { type Actor, type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { traceHeaders } from '@whoosh/telemetry';
+import { traceHeaders } from '@whoosh/lifecycle/telemetry';
 import { type AgentEntity } from '../agents/entity.ts';
 import { endOtherRounds, newAssignment } from '../assignments/assign-seat.ts';
 import { type AssignmentEntity } from '../assignments/entity.ts';

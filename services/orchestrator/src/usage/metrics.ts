@@ -1,5 +1,5 @@
 import { usage } from '@whoosh/contracts';
-import { Counter, type Registry } from '@whoosh/telemetry';
+import { Counter, type Registry } from '@whoosh/lifecycle/telemetry';
 import { toUsd } from './domain/budgets.ts';
 import { type Spent } from './ledger.ts';
 

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { ConfigError, isYamlContent, readPathOrContent } from '@whoosh/config';
+import { ConfigError, isYamlContent, readPathOrContent } from '@whoosh/lifecycle/config';
 import { usage } from '@whoosh/contracts';
 import { problemText, readYaml } from '@whoosh/yaml-files';
 import * as z from 'zod';

@@ -5,7 +5,7 @@ import { type DB } from '@whoosh/db';
 import { pause, supervise } from '@whoosh/lifecycle';
 import { RETENTION_DEFAULT, type Retention } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { type Log, type Registry } from '@whoosh/telemetry';
+import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { toUsd } from './domain/budgets.ts';
 import { priceAdvice } from './domain/price-overrides.ts';

@@ -1,5 +1,5 @@
 import { type backbeat, CallError } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type AgentDetail, rollUp } from '../domain/roll-up.ts';
 import { PromiseTracker } from '../domain/promise-tracker.ts';
 import { type RecentWindow } from '../domain/recent-windows.ts';

@@ -46,7 +46,7 @@ export async function extractSettings(checkout: Checkout): Promise<Surface> {
   const { serviceSchema, adminPortVariable } = await checkout.import<ServiceEnv>(
     'packages/lifecycle/src/service-env.ts',
   );
-  const { parseFlags } = await checkout.import<Flags>('packages/config/src/flags.ts');
+  const { parseFlags } = await checkout.import<Flags>('packages/lifecycle/src/config/flags.ts');
   const surface: Record<string, Entry> = {};
   for (const { service, env, flagPrefixes = ['BACKBEAT_'], adminPortVar } of await loadServices(checkout)) {
     const schema = serviceSchema(env, adminPortVar ?? adminPortVariable(service));

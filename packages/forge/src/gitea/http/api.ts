@@ -1,7 +1,7 @@
 /** Typed requests: checks the form of responses, and reads lists page by page. */
 import * as z from 'zod';
 import { LogThrottle } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { giteaError, recover } from './errors.ts';
 import { isLastPage, PAGE_ITEMS } from './paging.ts';
 import { type GiteaRequests, type GiteaResponse, type RequestLimits } from './requests.ts';

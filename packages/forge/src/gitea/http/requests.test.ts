@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
-import { openLog } from '@whoosh/telemetry';
+import { openLog } from '@whoosh/lifecycle/telemetry';
 import { GiteaRequests } from './requests.ts';
 
 /** A server that responds with the statuses in `answers`, and with 200 after the last one. `cut` closes the connection. */

@@ -7,7 +7,7 @@ import { Octokit } from '@octokit/core';
 import { setTimeout as delay } from 'node:timers/promises';
 import { assertNoTransaction, Semaphore } from '@whoosh/lifecycle';
 import { cleanText, type Instant } from '@whoosh/stdx';
-import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/telemetry';
+import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@whoosh/lifecycle/telemetry';
 import { ForgeError } from '../../errors.ts';
 import { type Connection } from '../../forge.ts';
 import { giteaAddress } from '../domain/address.ts';

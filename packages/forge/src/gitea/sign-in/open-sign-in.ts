@@ -1,4 +1,4 @@
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Connection } from '../../forge.ts';
 import { type PersonTokens, type SignIn } from '../../sign-in.ts';
 import { giteaAddress } from '../domain/address.ts';

@@ -4,7 +4,7 @@
  */
 import { glob } from 'node:fs/promises';
 import { join } from 'node:path';
-import { POSTGRES_MAJOR_MIN } from '@whoosh/config';
+import { POSTGRES_MAJOR_MIN } from '@whoosh/lifecycle/config';
 import { commandLine } from '../../command-line.ts';
 import { findDownloaded, installPostgres } from './downloaded-postgres.ts';
 import { pathFolders } from '../executables.ts';

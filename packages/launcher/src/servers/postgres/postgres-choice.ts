@@ -2,7 +2,7 @@
  * Decides which of the found PostgreSQL servers runs. An installed one comes before those that this project downloads,
  * and the build of a distribution before a copy in an npm package. A server reads only the data of its own major version.
  */
-import { POSTGRES_MAJOR_MIN } from '@whoosh/config';
+import { POSTGRES_MAJOR_MIN } from '@whoosh/lifecycle/config';
 
 /** In the order of preference. */
 const ORIGINS = ['installed', 'conda-forge', 'npm'] as const;

@@ -1,8 +1,8 @@
 /** Asks for the Gitea server, its token and the first repository. */
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { type Forge, isForgeError, type Repository } from '@whoosh/forge';
 import { giteaAddress, networkProblem, openGitea, openGiteaSignIn } from '@whoosh/forge/gitea';
-import { openLog } from '@whoosh/telemetry';
+import { openLog } from '@whoosh/lifecycle/telemetry';
 import { lastDataDirectory, readGiteaServer } from '../../run/data-directory.ts';
 import { givenValue } from '../../run/given-secrets.ts';
 import { repositoryName, webAddress } from '../domain/addresses.ts';

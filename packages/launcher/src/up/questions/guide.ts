@@ -1,6 +1,6 @@
 /** What all questions of `whoosh up` share. A value comes from its flag, or from the user, and passes the same check. */
 import { CliError, EXIT } from '@whoosh/cli/error';
-import { readValueFile } from '@whoosh/config';
+import { readValueFile } from '@whoosh/lifecycle/config';
 import { type Home } from '../../home/home.ts';
 import { messageOf } from '../../run/print-error.ts';
 import { type Dialog } from '../dialog.ts';

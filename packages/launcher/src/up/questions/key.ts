@@ -2,7 +2,7 @@
 import { knownAgent } from '@whoosh/agent-profiles/read';
 import { CliError, EXIT } from '@whoosh/cli/error';
 import { usage } from '@whoosh/contracts';
-import { keyHeaders, MODEL_LISTS, PROVIDER_URLS, providerUrl } from '@whoosh/model-providers';
+import { keyHeaders, MODEL_LISTS, PROVIDER_URLS, providerUrl } from '@whoosh/agent-profiles/providers';
 import { givenValue } from '../../run/given-secrets.ts';
 import { type Dialog } from '../dialog.ts';
 import { webAddress } from '../domain/addresses.ts';

@@ -1,7 +1,7 @@
 /** Runs the acceptance tests of a project in the checkout of the checks, after them. So no test can spoil a check. */
 import { join, relative } from 'node:path';
 import { type acceptance } from '@whoosh/contracts';
-import { isPlanFile } from '@whoosh/plans';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { describeStepWithOutput, findBlockingStep } from '../domain/preparation.ts';
 import { listTrackedFiles, type TrackedFiles } from '../tracked-files.ts';
 import { type Activity } from '../../domain/activity.ts';

@@ -1,7 +1,7 @@
 /** The extension of ACP for a message during a turn. */
 import { type ClientConnection, type InitializeResponse, methods } from '@agentclientprotocol/sdk';
 import * as z from 'zod';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 
 const TIMEOUT_MS = 10_000;
 const Announcement = z.object({ steering: z.object({ supported: z.literal(true) }) });

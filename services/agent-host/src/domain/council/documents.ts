@@ -1,5 +1,5 @@
 import { type councils } from '@whoosh/contracts';
-import { FILE_NAMES, planFiles } from '@whoosh/plans';
+import { FILE_NAMES, planFiles } from '@whoosh/repository-rules/plans';
 
 export type ArtifactKind = councils.ArtifactView['kind'];
 

@@ -1,6 +1,6 @@
 /** How an author is told to write each document. A test validates the examples. */
 import { acceptance } from '@whoosh/contracts';
-import { TESTS_FOLDER } from '@whoosh/plans';
+import { TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { type ArtifactKind } from './documents.ts';
 
 export interface FormatFacts {

@@ -1,6 +1,6 @@
 /** Which member works on which point of a person. */
 import { type briefs, type councils } from '@whoosh/contracts';
-import { type Documents, FILE_NAMES, TESTS_FOLDER } from '@whoosh/plans';
+import { type Documents, FILE_NAMES, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { type Assignment } from './assignment.ts';
 import { type ArtifactKind, AUTHORS } from './documents.ts';
 

@@ -1,4 +1,4 @@
-import { writeGateTests } from '@whoosh/plans';
+import { writeGateTests } from '@whoosh/repository-rules/plans';
 import { expect, test } from 'vitest';
 import { doubtAbout, doubtsAboutForm, findProblems } from './problems.ts';
 

@@ -1,6 +1,12 @@
 /** What a host finds in a plan before the members vote on it. */
 import { type briefs, councils } from '@whoosh/contracts';
-import { type Documents, type Problem, readGateTests, readPlan, TESTS_FOLDER } from '@whoosh/plans';
+import {
+  type Documents,
+  type Problem,
+  readGateTests,
+  readPlan,
+  TESTS_FOLDER,
+} from '@whoosh/repository-rules/plans';
 import { marked } from '../marked.ts';
 
 const OUTPUT_CHARACTERS_MAX = 600;

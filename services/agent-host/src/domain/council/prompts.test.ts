@@ -1,6 +1,6 @@
 import { councils } from '@whoosh/contracts';
 import { councilView } from '@whoosh/contracts/testing';
-import { readPlan } from '@whoosh/plans';
+import { readPlan } from '@whoosh/repository-rules/plans';
 import { fencedBlocks } from '@whoosh/stdx';
 import { expect, test } from 'vitest';
 import { AUTHORS } from './documents.ts';

@@ -1,5 +1,5 @@
 import { type briefs, councils } from '@whoosh/contracts';
-import { type Problem, TESTS_FOLDER } from '@whoosh/plans';
+import { type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { limited, marked } from '../marked.ts';
 import { wishesSection } from '../wishes-prompt.ts';
 import { type Assignment } from './assignment.ts';

@@ -1,5 +1,5 @@
 /** The script of the built-in agent for the brief of `make demo`: its plan. */
-import { writeGateTests } from '@whoosh/plans';
+import { writeGateTests } from '@whoosh/repository-rules/plans';
 import { stringify } from 'yaml';
 import { type Brief } from '../brief.ts';
 import { SAMPLE_STEPS } from './steps.ts';

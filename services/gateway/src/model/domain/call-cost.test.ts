@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type usage } from '@whoosh/contracts';
-import { AnswerReader } from '@whoosh/model-providers';
+import { AnswerReader } from '@whoosh/agent-profiles/providers';
 import { type FailureName, providerFailure } from '@whoosh/testkit/provider';
 import { costOf, NOT_SERVED, sizeOf } from './call-cost.ts';
 

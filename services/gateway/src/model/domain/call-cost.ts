@@ -1,6 +1,6 @@
 /** What is booked for a model call: what the provider has reported, nothing, or an estimate. */
 import { type RequestOf, type usage } from '@whoosh/contracts';
-import { type AnswerReader, at, isObject, type Json } from '@whoosh/model-providers';
+import { type AnswerReader, at, isObject, type Json } from '@whoosh/agent-profiles/providers';
 
 export type CallCost = Omit<RequestOf<typeof usage.settleUsage>, 'id'>;
 

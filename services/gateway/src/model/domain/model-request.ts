@@ -1,6 +1,6 @@
 /** Changes the body of a model call before it goes to the provider. */
 import { CallError, type usage } from '@whoosh/contracts';
-import { isObject, type Json } from '@whoosh/model-providers';
+import { isObject, type Json } from '@whoosh/agent-profiles/providers';
 import { ToolFilter } from './provider-tools.ts';
 
 /**

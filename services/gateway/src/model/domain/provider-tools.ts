@@ -3,7 +3,7 @@
  * the web although its own machine prevents it, and the budgets would not count the cost. Only known tools pass, because providers add new ones.
  */
 import { type usage } from '@whoosh/contracts';
-import { isObject, type Json } from '@whoosh/model-providers';
+import { isObject, type Json } from '@whoosh/agent-profiles/providers';
 
 /** Tools that the agent runs. In the Messages API, its own tools may have no type. */
 const AGENT_TOOLS =

@@ -1,5 +1,5 @@
 import { type usage } from '@whoosh/contracts';
-import { type Json } from '@whoosh/model-providers';
+import { type Json } from '@whoosh/agent-profiles/providers';
 
 /** OpenAI's Responses API accepts no lower limit. */
 const OUTPUT_TOKENS = 16;

@@ -4,7 +4,7 @@
  */
 import { type insights } from '@whoosh/contracts';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { Gauge, type Registry } from '@whoosh/telemetry';
+import { Gauge, type Registry } from '@whoosh/lifecycle/telemetry';
 
 const PERIOD_DAYS = [7, 30];
 /** The repositories with the most pull requests get series of their own, and as many profiles. */

@@ -8,7 +8,7 @@ import {
   type PullRequest,
 } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { isDone } from '../../pull-requests/domain/evidence.ts';
 import { LaterHeadStore } from '../../pull-requests/later-heads/store.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { insights } from '@whoosh/contracts';
 import { type Forge } from '@whoosh/forge';
-import { type Registry } from '@whoosh/telemetry';
+import { type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Service } from '../../base/service.ts';
 import { type ChangeListener } from '../../repositories/change-listener.ts';
 import { copyCosts } from './copy-costs.ts';

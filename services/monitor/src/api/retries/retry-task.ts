@@ -1,6 +1,6 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, principalName, type RequestOf, taskDetails, type tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { requesterOf } from '../../tasks/domain/requester.ts';

@@ -1,6 +1,6 @@
 /** The calls that open and read the sessions of people. */
 import * as z from 'zod';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { CallError, type ReplyOf, type RequestOf, type signIn as contract } from '@whoosh/contracts';
 import { ForgeError } from '@whoosh/forge';
 import { type Service } from '../../base/service.ts';

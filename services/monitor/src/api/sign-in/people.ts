@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isForgeError, type PersonAccess, type PersonTokens, type SignIn } from '@whoosh/forge';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type SessionStore, type StoredGrant } from './session-store.ts';
 import { type OpenForge, refusal } from './setup.ts';
 

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { assert } from '@whoosh/stdx';
 import { seal, unsealWithAny } from '../../base/seal.ts';
 

@@ -1,6 +1,6 @@
 import { type Kysely } from 'kysely';
 import * as z from 'zod';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { Sealer } from './sealer.ts';

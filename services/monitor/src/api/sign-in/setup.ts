@@ -1,11 +1,11 @@
 import { type Kysely } from 'kysely';
 import * as z from 'zod';
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { CallError, type RequestOf, type signIn as contract } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Application, type Connection, ForgeError, type SignIn } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type SignInSettings } from '../../config.ts';
 import { describeMissing, describeUnknownAdministrators, type Missing, pageAddress } from './domain/setup.ts';
 import { Sealer } from './sealer.ts';

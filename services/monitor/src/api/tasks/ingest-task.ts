@@ -1,11 +1,11 @@
 import { type CallContext } from '@whoosh/bus';
 import { principalName, type RequestOf, tasks as contract } from '@whoosh/contracts';
 import { batched } from '@whoosh/db';
-import { type Actor, type EntityWriter } from '@whoosh/entities';
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { type Actor, type EntityWriter } from '@whoosh/outbox/entities';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { idempotentCall, type IdempotentCall, storeReplies } from '@whoosh/outbox';
 import { assert, type Clock, cleanText } from '@whoosh/stdx';
-import { traceHeaders } from '@whoosh/telemetry';
+import { traceHeaders } from '@whoosh/lifecycle/telemetry';
 import { normalise } from '../../tasks/domain/content.ts';
 import { type TaskInput } from '../../tasks/domain/task.ts';
 import { recordContent, type SeenInput, type TaskType } from '../../tasks/entity.ts';

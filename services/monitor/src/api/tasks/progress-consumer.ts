@@ -1,7 +1,7 @@
 /** Events of councils and teams. Each changes the status of a task and the comment on its issue, in one transaction. */
 import { type Bus } from '@whoosh/bus';
 import { type Change, type councils, deployments, type teams } from '@whoosh/contracts';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/entities';
+import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { presentSeatText } from '../../conversation/domain/seat-comment.ts';

@@ -8,7 +8,7 @@ import {
   type tasks as contract,
   type work as workContract,
 } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock, cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';

@@ -1,6 +1,6 @@
 /** Changes the task of an issue or pull request because of a gesture. */
 import { type tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { waitingComment } from '../../tasks/domain/blockers.ts';

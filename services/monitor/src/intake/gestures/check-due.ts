@@ -1,10 +1,10 @@
 import { type AdvisoryLock } from '@whoosh/db';
-import { classifyFailure, isDependencyUnavailable } from '@whoosh/failures';
+import { classifyFailure, isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { FORGE, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { settleAll } from '@whoosh/lifecycle';
 import { backoffCeilingMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { RETRY_DELAY } from '../../base/domain/planned-time.ts';
 import { isMonitored } from '../../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';

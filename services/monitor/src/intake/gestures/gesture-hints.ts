@@ -1,7 +1,7 @@
 import { type DB } from '@whoosh/db';
 import { type Forge, ForgeError, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';

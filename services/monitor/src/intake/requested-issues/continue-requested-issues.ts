@@ -1,5 +1,5 @@
 import { isUnavailableAfter } from '@whoosh/forge';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { createIssue, type CreateIssueDeps } from './create-issue.ts';
 

@@ -1,6 +1,6 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, repositories as contract, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { cleanText } from '@whoosh/stdx';
 import { idempotentCall } from '@whoosh/outbox';
 import { isMonitored } from '../../repositories/domain/repository.ts';

@@ -1,5 +1,5 @@
 import { type DB } from '@whoosh/db';
-import { classifyFailure } from '@whoosh/failures';
+import { classifyFailure } from '@whoosh/contracts/failures';
 import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Clock, type Instant } from '@whoosh/stdx';

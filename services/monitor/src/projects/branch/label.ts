@@ -3,7 +3,7 @@ import { briefs, tasks } from '@whoosh/contracts';
 import { type DB, transaction } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, type Issue } from '@whoosh/forge';
 import { canonicalJson, type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { missingLabels } from '../../repositories/domain/labels.ts';

@@ -1,6 +1,6 @@
 /** The columns `briefs.tested` and `briefs.test_run`. Only the reconciliation of the brief writes them. */
 import { type DB } from '@whoosh/db';
-import { type Plan, PLANS_FOLDER } from '@whoosh/plans';
+import { type Plan, PLANS_FOLDER } from '@whoosh/repository-rules/plans';
 import { type Kysely } from 'kysely';
 import { type BriefKey } from '../store.ts';
 import { type TestRun } from './domain/test-run.ts';

@@ -1,6 +1,6 @@
 /** What each part of a reconciliation has found. The stage of a brief follows from these facts alone. */
 import { type briefs, type tasks } from '@whoosh/contracts';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { type Instant } from '@whoosh/stdx';
 
 /** Something that only a person can do. */

@@ -1,6 +1,6 @@
 /** The end of a brief: its trials, the steps for their gaps, the pull request of its project branch, and the verdict. */
 import { type briefs } from '@whoosh/contracts';
-import { type Step } from '@whoosh/plans';
+import { type Step } from '@whoosh/repository-rules/plans';
 import { sha256Hex } from '@whoosh/stdx';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { isActive } from '../branch/find-target.ts';

@@ -3,7 +3,7 @@ import { type Bus } from '@whoosh/bus';
 import { type tasks } from '@whoosh/contracts';
 import { ForgeError, isForgeError, type PullRequest } from '@whoosh/forge';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { code } from '../../base/domain/markdown.ts';
 import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { type ConflictReader } from '../../pull-requests/ci/conflict-reader.ts';

@@ -1,7 +1,7 @@
 /** Opens a pull request of the plan, and keeps its text true for the files that its branch has. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type PullRequest } from '@whoosh/forge';
-import { readPlan } from '@whoosh/plans';
+import { readPlan } from '@whoosh/repository-rules/plans';
 import { confirmed, eitherOf, isOwn, isUpToDate } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
 import { readBriefText } from '../brief-text.ts';

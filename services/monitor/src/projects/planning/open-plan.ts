@@ -2,7 +2,7 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { agents } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
-import { type Documents, planFiles, readPlan } from '@whoosh/plans';
+import { type Documents, planFiles, readPlan } from '@whoosh/repository-rules/plans';
 import { Blocked } from '../../base/domain/blocked.ts';
 import { code } from '../../base/domain/markdown.ts';
 import { findOwnPull, presentBranch } from '../../pull-requests/find-own-pull.ts';

@@ -1,7 +1,7 @@
 /** Commits what a further council has ratified. Each step looks first, so it can be repeated after a crash. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { councils } from '@whoosh/contracts';
-import { planFiles, readPlan } from '@whoosh/plans';
+import { planFiles, readPlan } from '@whoosh/repository-rules/plans';
 import { findOwnPull } from '../../pull-requests/find-own-pull.ts';
 import { readDocuments } from '../read-target-plan.ts';
 import { describeAgain, openPull } from './describe-pull.ts';

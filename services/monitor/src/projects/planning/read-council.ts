@@ -1,6 +1,6 @@
 /** What the council service knows about the councils of a brief. */
 import { councils } from '@whoosh/contracts';
-import { type Documents } from '@whoosh/plans';
+import { type Documents } from '@whoosh/repository-rules/plans';
 import { maskSecrets, secretsIn } from '@whoosh/stdx';
 import { type Objection } from './domain/planning.ts';
 import { type OpenPoint } from './domain/point.ts';

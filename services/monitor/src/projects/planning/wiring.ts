@@ -1,5 +1,5 @@
 import { briefs, type councils } from '@whoosh/contracts';
-import { type UnitOfWork } from '@whoosh/entities';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { type Service } from '../../base/service.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { type PartNeeds, type Parts } from '../parts.ts';

@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { usage } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Cost, UNKNOWN_COST } from './domain/brief.ts';
 
 /** What the councils and all steps of a brief have spent. A stage without its cost is better than none, so this does not throw. */

@@ -1,6 +1,6 @@
 /** Stores the stage of a brief together with its events, the summary in its task and its comments. */
 import { type briefs } from '@whoosh/contracts';
-import { type UnitOfWork } from '@whoosh/entities';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { jsonText } from '@whoosh/outbox';
 import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { TRIES_AGAIN } from '../../base/reconcile-due.ts';

@@ -1,7 +1,7 @@
 /** The views of briefs. The monitor is the only writer of `brief_views`. */
 import { briefs, EVENT_BYTES_MAX, type Page, type project } from '@whoosh/contracts';
 import { type DB, isInRepositories } from '@whoosh/db';
-import { type EntityType, type PageOptions, readPage } from '@whoosh/entities';
+import { type EntityType, type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Transaction } from 'kysely';
 import { byType, changed, unchanged } from '../../base/transitions.ts';

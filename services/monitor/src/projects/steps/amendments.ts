@@ -1,5 +1,5 @@
 /** Reports failed steps to the council, and decides which steps wait for an amendment. */
-import { FILE_NAMES, readPlan, type Step } from '@whoosh/plans';
+import { FILE_NAMES, readPlan, type Step } from '@whoosh/repository-rules/plans';
 import { type PlanningFacts } from '../domain/facts.ts';
 import { addPoint } from '../planning/add-point.ts';
 import { failurePoint } from './domain/needs.ts';

@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { usage } from '@whoosh/contracts';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 
 /** Undefined when the orchestrator does not tell. It enforces the budget at each model call anyway. */
 export async function readBudget(

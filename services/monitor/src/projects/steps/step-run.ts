@@ -1,5 +1,5 @@
 /** One reconciliation of the steps of a brief. */
-import { isDependencyUnavailable } from '@whoosh/failures';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { ForgeError, isForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { settleAll } from '@whoosh/lifecycle';

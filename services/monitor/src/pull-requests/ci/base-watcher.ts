@@ -1,7 +1,7 @@
 import { type AdvisoryLock, type DB } from '@whoosh/db';
 import { type Forge, ForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { baseMoved, listWatchedBases, type WatchedBase } from './seen-commits.ts';
 

@@ -8,7 +8,7 @@ import {
   type PullRequest,
 } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { JobLog } from './domain/job-log.ts';
 import { type BaseVerdict, type CiLimits, type Expected, findOnBase } from './domain/judge-ci.ts';
 import { Memo } from './memo.ts';

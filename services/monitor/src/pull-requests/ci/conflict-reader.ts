@@ -6,7 +6,7 @@ import {
   type PullRequest,
 } from '@whoosh/forge';
 import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { judgeMerge, type MergeState } from './domain/conflicts.ts';
 import { Memo } from './memo.ts';
 

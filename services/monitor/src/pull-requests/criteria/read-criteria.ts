@@ -1,6 +1,6 @@
 /** Compares the head of a step with what its project demands now. */
 import { type PullRequest } from '@whoosh/forge';
-import { isPlanFile } from '@whoosh/plans';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { isoTime } from '@whoosh/stdx';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { repairState } from '../ci/domain/failed-checks.ts';

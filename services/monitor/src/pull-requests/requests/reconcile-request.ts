@@ -1,5 +1,5 @@
 /** Reconciles an attempt that opens no pull request. It never edits, closes or merges the pull request of a person. */
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type FeedbackReader } from '../../conversation/feedback-reader.ts';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';

@@ -1,7 +1,7 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, principalName, repositories as contract, type RequestOf } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Forge } from '@whoosh/forge';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';

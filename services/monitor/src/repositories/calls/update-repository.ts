@@ -1,6 +1,6 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, principalName, type repositories as contract, type RequestOf } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Clock } from '@whoosh/stdx';
 import { type RepositoryType } from '../entity.ts';
 import { repositoryView } from '../store.ts';

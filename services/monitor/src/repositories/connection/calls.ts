@@ -1,6 +1,6 @@
 /** The calls about the connection to Gitea. */
 import { type CallContext } from '@whoosh/bus';
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import {
   CallError,
   type gitea as contract,
@@ -11,7 +11,7 @@ import {
 import { type DB } from '@whoosh/db';
 import { type Connection, type Forge, ForgeError, isForgeError } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type MonitorSettings } from '../../config.ts';
 import { readAccount } from '../access/own-account.ts';

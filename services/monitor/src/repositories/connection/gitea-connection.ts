@@ -1,8 +1,8 @@
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { type DB } from '@whoosh/db';
 import { type Connection } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { seal, unsealWithAny } from '../../base/seal.ts';
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-import { type Secret } from '@whoosh/config';
+import { type Secret } from '@whoosh/lifecycle/config';
 import { gitea as contract } from '@whoosh/contracts';
 import { untilAvailable } from '@whoosh/db';
 import { type Connection, type Forge } from '@whoosh/forge';

@@ -1,4 +1,4 @@
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { CallError, secrets as contract } from '@whoosh/contracts';
 import { type DB, type RepositorySecrets, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';

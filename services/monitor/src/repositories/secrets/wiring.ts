@@ -1,4 +1,4 @@
-import { Secret } from '@whoosh/config';
+import { Secret } from '@whoosh/lifecycle/config';
 import { principalName, secrets as contract } from '@whoosh/contracts';
 import { type Service } from '../../base/service.ts';
 import { SecretStore } from './store.ts';

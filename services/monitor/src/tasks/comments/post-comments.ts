@@ -7,7 +7,7 @@ import { type DB, type AdvisoryLock } from '@whoosh/db';
 import { type Forge, type ForgeRepository, isUnavailableAfter } from '@whoosh/forge';
 import { inTraceOf, storedError } from '@whoosh/outbox';
 import { backoffCeilingMs, type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { marker } from '../../base/domain/marker.ts';
 import { RETRY_DELAY } from '../../base/domain/planned-time.ts';

@@ -1,5 +1,5 @@
 import { type DB } from '@whoosh/db';
-import { type UnitOfWork } from '@whoosh/entities';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { ForgeError } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';

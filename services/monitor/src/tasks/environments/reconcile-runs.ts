@@ -3,7 +3,7 @@ import { type deployments, environments } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { settleAll } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { type ArchiveStore } from './archive-store.ts';

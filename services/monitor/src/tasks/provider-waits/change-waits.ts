@@ -1,4 +1,4 @@
-import { type EntityWriter } from '@whoosh/entities';
+import { type EntityWriter } from '@whoosh/outbox/entities';
 import { canonicalJson, type Clock } from '@whoosh/stdx';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { hasNoAgents, type Task } from '../domain/task.ts';

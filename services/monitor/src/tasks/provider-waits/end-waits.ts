@@ -1,8 +1,8 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { isDependencyUnavailable } from '@whoosh/failures';
-import { type Log } from '@whoosh/telemetry';
+import { isDependencyUnavailable } from '@whoosh/contracts/failures';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { changeWaits, type ChangeWaitsDeps } from './change-waits.ts';
 import { hasExpired, holdsSeat, type Wait } from './domain/wait.ts';

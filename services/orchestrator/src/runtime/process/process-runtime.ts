@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { killProcessesWith, processesWith } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Observed } from '../domain/observed.ts';
 import { REASON_LINES, reasonInLog } from '../domain/reason-in-log.ts';
 import { type AgentFile, AgentFiles, type LogLimits, parseRef, formatRef } from './agent-files.ts';

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
 import { type Socket } from 'node:net';
 import { join } from 'node:path';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 
 export const NONCE = 'WHOOSH_AGENT_NONCE';
 const NONCE_BYTES = 16;

@@ -5,7 +5,7 @@ import { CallError, environments, tasks } from '@whoosh/contracts';
 import { deleteFolder, pause } from '@whoosh/lifecycle';
 import { cleanPauseMs } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { isExpired, parseFolderName, runOfFolder } from './domain/expired-folder.ts';
 
 /** Where agent processes have their checkouts. */

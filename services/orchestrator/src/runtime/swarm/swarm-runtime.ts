@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { pause } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/telemetry';
+import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type DockerClient, labelFilter, type LabelFilter } from '../../docker/docker-client.ts';
 import { DockerError } from '../../docker/docker-error.ts';
 import { type DockerMetrics } from '../../docker/docker-metrics.ts';

@@ -1,4 +1,4 @@
-import { isPlanFile } from '@whoosh/plans';
+import { isPlanFile } from '@whoosh/repository-rules/plans';
 
 /** What Gitea and WHOOSH write into a new repository. */
 const FIRST_FILES = /^(?:\.[^/]+|(?:readme|licen[cs]e|copying)[^/]*|.*\.md)$/i;

@@ -1,6 +1,6 @@
 /** Turns the outcomes of single acceptance tests into one result for each criterion. */
 import { acceptance } from '@whoosh/contracts';
-import { digestOfTests } from '@whoosh/plans';
+import { digestOfTests } from '@whoosh/repository-rules/plans';
 import { beginningOf, endOf } from '../../../domain/fit-submission.ts';
 
 export type TestOutcome = Pick<acceptance.CriterionResult, 'criterion' | 'status' | 'output'>;

@@ -1,5 +1,5 @@
 import { type acceptance } from '@whoosh/contracts';
-import { digestOfTests } from '@whoosh/plans';
+import { digestOfTests } from '@whoosh/repository-rules/plans';
 import { expect, test } from 'vitest';
 import { requiredCriteria, type StepState } from './required.ts';
 import { needsPerson, nextRunAt, outcomeOfRun, RETRY_INTERVAL_MS, TEST_RUNS_MAX } from './test-run.ts';

@@ -1,6 +1,6 @@
 /** Which criteria hold a step back. */
 import { type acceptance, type briefs } from '@whoosh/contracts';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 
 export type StepState = Pick<briefs.StepView, 'step' | 'id' | 'kind' | 'criteria' | 'status'>;
 

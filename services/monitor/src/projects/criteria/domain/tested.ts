@@ -1,6 +1,6 @@
 /** The outcome of the acceptance tests on the branch that gets the steps. */
 import { type acceptance, type briefs } from '@whoosh/contracts';
-import { digestOfTests, type Plan } from '@whoosh/plans';
+import { digestOfTests, type Plan } from '@whoosh/repository-rules/plans';
 
 export interface Tested {
   readonly commit: string;

@@ -1,6 +1,6 @@
 /** The branches and the folder of a plan, and what a further council changes there. */
 import { type Commit } from '@whoosh/forge';
-import { type DocumentKind, type PlanFile, PLANS_FOLDER, TESTS_FOLDER } from '@whoosh/plans';
+import { type DocumentKind, type PlanFile, PLANS_FOLDER, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { branchName } from '../../../base/domain/branch-name.ts';
 
 /** The texts of files by their paths. */

@@ -1,4 +1,4 @@
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { expect, test } from 'vitest';
 import { type CostFacts, estimateText } from './estimate.ts';
 import { type PullFacts, pullText } from './pull-text.ts';

@@ -1,6 +1,6 @@
 /** The text of the pull request with a plan or an amendment. Its merge is a person's consent, so it names everything that follows. */
 import { briefs } from '@whoosh/contracts';
-import { FILE_NAMES, layersOf, type Plan, type Problem, type Step } from '@whoosh/plans';
+import { FILE_NAMES, layersOf, type Plan, type Problem, type Step } from '@whoosh/repository-rules/plans';
 import { canonicalJson, spaceClosingPhrases } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
 import { codeBlock, codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';

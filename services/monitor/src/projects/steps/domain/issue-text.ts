@@ -1,6 +1,6 @@
 /** What the issue of a step says, and the comments that WHOOSH writes on it. */
 import { acceptance } from '@whoosh/contracts';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';

@@ -1,5 +1,5 @@
 /** How the stored steps differ from a plan, and the dependencies in Gitea from the stored steps. */
-import { type Step } from '@whoosh/plans';
+import { type Step } from '@whoosh/repository-rules/plans';
 import { canonicalJson } from '@whoosh/stdx';
 import { type JudgedStep } from '../../progress/domain/progress.ts';
 import { dependenciesOf, type StepDefinition, type StoredStep } from '../../progress/domain/step.ts';

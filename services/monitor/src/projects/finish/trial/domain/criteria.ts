@@ -1,6 +1,6 @@
 /** What the acceptance tests, the trial and a person say together about each criterion. */
 import { type acceptance, type briefs } from '@whoosh/contracts';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { shortCommit } from '../../../../pull-requests/domain/inline-text.ts';
 
 export interface CriteriaEvidence {

@@ -1,5 +1,5 @@
 import { type acceptance, type briefs } from '@whoosh/contracts';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { describe, expect, test } from 'vitest';
 import { decide, type Decision, type EndFacts, type Verdict } from './decide.ts';
 import { basisOf, findRepeated, nextTrial, outcomeOf, RECHECKS_MAX, type Trial } from './trial.ts';

@@ -1,6 +1,6 @@
 /** What follows when the steps of a brief are over: a trial, steps for its gaps, or the verdict. */
 import { type acceptance, briefs, type project } from '@whoosh/contracts';
-import { type Plan, type Step } from '@whoosh/plans';
+import { type Plan, type Step } from '@whoosh/repository-rules/plans';
 import { type CriteriaFacts } from '../../../domain/facts.ts';
 import { type CriteriaEvidence, hasTest, judgeCriteria } from './criteria.ts';
 import { collectGaps, gapRounds, gapSteps, mayBuild } from './gaps.ts';

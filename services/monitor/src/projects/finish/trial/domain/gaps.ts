@@ -1,6 +1,6 @@
 /** Turns what the trial and the acceptance tests have found into steps. */
 import { acceptance, type briefs } from '@whoosh/contracts';
-import { type Plan, type Step } from '@whoosh/plans';
+import { type Plan, type Step } from '@whoosh/repository-rules/plans';
 import { codeBlock } from '../../../../base/domain/sanitize.ts';
 import { hasTest } from './criteria.ts';
 

@@ -1,6 +1,6 @@
 /** A trial: an agent with a fresh context uses the product on one commit. */
 import { type acceptance, type briefs } from '@whoosh/contracts';
-import { type Plan } from '@whoosh/plans';
+import { type Plan } from '@whoosh/repository-rules/plans';
 import { canonicalJson, type Instant, sha256Hex } from '@whoosh/stdx';
 import { type ProjectBranch } from '../../../branch/domain/project-branch.ts';
 

@@ -1,4 +1,4 @@
-import { CallError, type ErrorCode } from '@whoosh/contracts';
+import { CallError, type ErrorCode } from '../index.ts';
 import { describe, expect, test } from 'vitest';
 import { classifyFailure, isDependencyUnavailable } from './classify-failure.ts';
 import { type Failure } from './failure.ts';

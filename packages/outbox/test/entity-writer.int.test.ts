@@ -8,14 +8,14 @@ import {
   LeaseLostError,
   OutboxWriter,
   traceOf,
-} from '@whoosh/outbox';
-import { insertTask, openTestDatabase } from '@whoosh/outbox/testing';
-import { startTracing, withRemoteTrace } from '@whoosh/telemetry';
+} from '../src/index.ts';
+import { insertTask, openTestDatabase } from '../src/testing/index.ts';
+import { startTracing, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import { Hlc } from 'hlc-ts';
 import { type Kysely } from 'kysely';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type EntityType, EntityWriter } from '../src/index.ts';
+import { type EntityType, EntityWriter } from '../src/entities/index.ts';
 
 interface Task {
   readonly id: string;

@@ -1,6 +1,6 @@
 import { type history, type ReplyOf, type RequestOf } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type OutboxService, readHistory } from '@whoosh/outbox';
+import { type OutboxService, readHistory } from '../index.ts';
 import { type Kysely } from 'kysely';
 
 type Call = typeof history.listMonitorHistory;

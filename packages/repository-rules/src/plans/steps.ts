@@ -1,6 +1,6 @@
 /** The scaffold plan: the steps, and the environment that it proposes for the repository. */
 import { acceptance, text } from '@whoosh/contracts';
-import { readRulesFile } from '@whoosh/repository-rules';
+import { readRulesFile } from '../index.ts';
 import { cleanFile } from '@whoosh/stdx';
 import { stringify } from 'yaml';
 import * as z from 'zod';

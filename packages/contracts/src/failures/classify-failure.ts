@@ -1,4 +1,4 @@
-import { CallError, type ErrorCode } from '@whoosh/contracts';
+import { CallError, type ErrorCode } from '../index.ts';
 import { type ClassifiedError, type Failure } from './failure.ts';
 import { classifySqlState } from './sqlstate.ts';
 

@@ -5,7 +5,7 @@ import {
   type InboxMessage,
   type OutboxService,
   type OutboxWriter,
-} from '@whoosh/outbox';
+} from '../index.ts';
 import { type Kysely } from 'kysely';
 import { UnitOfWork } from './unit-of-work.ts';
 

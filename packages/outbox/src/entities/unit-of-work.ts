@@ -1,6 +1,6 @@
 import { type DB } from '@whoosh/db';
-import { type RecordedChange } from '@whoosh/outbox';
-import { traceHeaders } from '@whoosh/telemetry';
+import { type RecordedChange } from '../index.ts';
+import { traceHeaders } from '@whoosh/lifecycle/telemetry';
 import { type Transaction } from 'kysely';
 import { type Entity, type EntityType, type Transition } from './entity-type.ts';
 
