@@ -43,7 +43,7 @@ test('without the setting on the base branch, an approval merges nothing, and ge
 
 test('only a maintainer’s approval of the head counts, each other one gets a sentence, and an early one waits', async () => {
   const earlier = await queue.pushToBase();
-  const pull = await queue.open({ isAtRest: false });
+  const pull = await queue.open({ isIdle: false });
   for (const login of ['reader', 'renovate', 'second']) await queue.approve(pull, login);
   await queue.approve(pull, 'kim', { commit_id: earlier });
   for (const why of ['has no write access', 'is a bot', 'is a user of WHOOSH', 'about an earlier commit'])

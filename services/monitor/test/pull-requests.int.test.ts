@@ -25,7 +25,7 @@ test('a result becomes a pull request, and its merge completes the task', ON_GIT
 });
 
 test(
-  'a team that comes to rest while Gitea opens the pull request costs no second check and no second edit',
+  'a team that becomes idle while Gitea opens the pull request costs no second check and no second edit',
   ON_GITEA,
   async () => {
     const { proxy } = on.environment;

@@ -64,7 +64,7 @@ test('stays a draft until the reviewer and all comments are done, and asks for a
   expect(await asked(on)).toEqual(['dev', 'dev']);
 });
 
-test('says that a ready bug fix has no proof, and shows the answers to wishes of the first round', async () => {
+test('says that a ready bug fix has no proof, and shows the answers to requested changes of the first round', async () => {
   await on.dev.comment(REPO, 1, '@whoosh also log each retry');
   await until(async () => (await on.task()).feedback === 1);
   const answers = [{ feedback: 1, answer: 'declined' as const, text: 'The log would be too long.' }];

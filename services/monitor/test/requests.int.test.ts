@@ -2,7 +2,7 @@
 import { environments, git, type tasks, work } from '@whoosh/contracts';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
-import { Gestures } from './running-gestures.ts';
+import { TriggerEvents } from './running-trigger-events.ts';
 import { REPO, untilInForge } from './running-monitor.ts';
 import { BRANCH, openWorkEnvironment, type WorkEnvironment } from './running-work.ts';
 
@@ -96,49 +96,49 @@ test(
 
 test("comments on a person's pull request reach the running agent and start nothing else, and the end of the work shows", async () => {
   await using on = await openWorkEnvironment();
-  const gestures = new Gestures(on.environment);
-  await gestures.pull('mine');
+  const triggerEvents = new TriggerEvents(on.environment);
+  await triggerEvents.pull('mine');
   await mention(on, '@whoosh fix the price');
   await on.team({ status: 'working', round: 1 });
-  await gestures.untilSaid(1, 'works on this pull request');
+  await triggerEvents.untilSaid(1, 'works on this pull request');
   for (const body of ['Use the net price.', '@whoosh and fix the tax'])
-    await gestures.untilReaction({ comment: await gestures.say(1, body) });
-  await gestures.until(1, ({ feedback }) => feedback === 2);
+    await triggerEvents.untilReaction({ comment: await triggerEvents.say(1, body) });
+  await triggerEvents.until(1, ({ feedback }) => feedback === 2);
   await on.submit({ feedback: 2, head: await on.commit('fix', 'mine') });
   await untilStatus(on, 'completed');
   await on.team({ status: 'completed', round: 1, feedback: 2 });
-  await gestures.untilSaid(1, 'has worked on this pull request');
-  await gestures.settled();
+  await triggerEvents.untilSaid(1, 'has worked on this pull request');
+  await triggerEvents.settled();
   expect(await on.task()).toMatchObject({ attempt: 1, status: 'completed' });
 });
 
 test('a request for a review directly after a review starts the next one', async () => {
   await using on = await openWorkEnvironment();
-  const gestures = new Gestures(on.environment);
-  const { head } = await gestures.pull('mine');
+  const triggerEvents = new TriggerEvents(on.environment);
+  const { head } = await triggerEvents.pull('mine');
   await mention(on, '@whoosh review');
   await on.team({ status: 'working', round: 1, role: 'reviewer' });
   await on.review({ head }, false);
   const { pulls } = on.environment.ownForge.repository(on.environment.giteaId);
   await untilInForge(async () => (await pulls.listReviews(1)).length > 0);
-  await gestures.requestReview(1);
+  await triggerEvents.requestReview(1);
   await on.team({ round: 1, role: 'reviewer', hasReviewer: true });
-  expect((await gestures.started(1, 2)).request.gesture).toBe('review_request');
-  await gestures.settled();
+  expect((await triggerEvents.started(1, 2)).request.gesture).toBe('review_request');
+  await triggerEvents.settled();
   expect(await on.task()).toMatchObject({ attempt: 2, status: 'open' });
 });
 
 test('a mention on a pull request of WHOOSH whose number is not stored yet is neither refused nor a task', async () => {
   await using on = await openWorkEnvironment();
-  const gestures = new Gestures(on.environment);
+  const triggerEvents = new TriggerEvents(on.environment);
   await on.newTask();
   await on.commit('retry');
   const { number } = await on.environment.forge
     .as('whoosh')
     .createPull(REPO, { head: BRANCH, title: 'Retry' });
-  await gestures.say(number, '@whoosh add a test');
-  await gestures.settled();
-  expect([await gestures.said(number), await gestures.task(number)]).toEqual([[], undefined]);
+  await triggerEvents.say(number, '@whoosh add a test');
+  await triggerEvents.settled();
+  expect([await triggerEvents.said(number), await triggerEvents.task(number)]).toEqual([[], undefined]);
 });
 
 test("a question on WHOOSH's own pull request is answered there, and ends nothing", async () => {

@@ -123,7 +123,7 @@ export class RunningProject extends RunningQueue {
   async build(
     id: string,
     files: Record<string, string> = { [`${id}.txt`]: id },
-    isAtRest = true,
+    isIdle = true,
   ): Promise<QueuedPull> {
     const { bus, forge } = this.#on;
     const task = await this.untilStarted(id);
@@ -132,7 +132,7 @@ export class RunningProject extends RunningQueue {
     await bot.createBranch(REPO, branch, base);
     const head = await bot.commit(REPO, { branch, files });
     const result = { outcome: 'done', head, checks: [PASSED], has_checks: true } as const;
-    await this.submit(task, { ...result, checks: [PASSED], acceptance: await this.#test(head) }, isAtRest);
+    await this.submit(task, { ...result, checks: [PASSED], acceptance: await this.#test(head) }, isIdle);
     const pull = await until(async () => (await bus.call(tasks.getTask, { id: task.id })).pull_request, WAIT);
     return { task, number: pull.number, branch, head };
   }
@@ -152,7 +152,7 @@ export class RunningProject extends RunningQueue {
   async submit(
     task: tasks.TaskView,
     result: Partial<RequestOf<typeof work.submitResult>>,
-    isAtRest = true,
+    isIdle = true,
   ): Promise<void> {
     const { round = 1, feedback = 0 } = result;
     const common = { id: task.id, attempt: task.attempt, round, feedback, agent: 'claude', summary: 'Done.' };
@@ -172,7 +172,7 @@ export class RunningProject extends RunningQueue {
       ...(team && { owner_id: team }),
     });
     await this.#on.bus.call(work.submitResult, { ...common, ...nothing, ...result }, { principal });
-    await playTeam(this.#on, task, { round, feedback, status: isAtRest ? 'in_review' : 'working' });
+    await playTeam(this.#on, task, { round, feedback, status: isIdle ? 'in_review' : 'working' });
   }
 
   async tipOf(branch: string): Promise<string> {

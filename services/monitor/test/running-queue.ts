@@ -60,7 +60,7 @@ export class RunningQueue {
   }
 
   /** Returns when it is open, and unless its team still works, ready. */
-  async open({ files = this.#newFile(), isAtRest = true } = {}): Promise<QueuedPull> {
+  async open({ files = this.#newFile(), isIdle = true } = {}): Promise<QueuedPull> {
     const { bus, dev, forge } = this.#environment;
     const issue = await dev.createIssue(REPO, { title: 'Change', body: 'Do it.', labels: ['bzzz-task'] });
     const read = async () =>
@@ -76,8 +76,8 @@ export class RunningQueue {
       { ...round, ...result, checks: [PASSED], has_checks: true, proof: PROOF },
       { principal },
     );
-    await playTeam(this.#environment, task, { round: 1, status: isAtRest ? 'in_review' : 'working' });
-    const wanted = isAtRest ? 'open' : 'draft';
+    await playTeam(this.#environment, task, { round: 1, status: isIdle ? 'in_review' : 'working' });
+    const wanted = isIdle ? 'open' : 'draft';
     const { number } = await until(async () => {
       const pull = (await read())?.pull_request;
       return pull?.state === wanted && pull;

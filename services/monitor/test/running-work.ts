@@ -28,7 +28,7 @@ export interface WorkEnvironment extends AsyncDisposable {
   agentFor(task: tasks.TaskView, slot: number, role?: string): Principal;
   /** Commits a file to the branch of the task, as the agent host does. Returns the commit. */
   commit(content: string, branch?: string): Promise<string>;
-  /** Afterwards the team comes to rest, unless `then` says something else. With `false`, the team says nothing. */
+  /** Afterwards the team becomes idle, unless `then` says something else. With `false`, the team says nothing. */
   submit(result: Partial<Result>, then?: Partial<PlayedTeam> | false): Promise<tasks.TaskView>;
   review(review: Partial<Review>, then?: Partial<PlayedTeam> | false): Promise<tasks.TaskView>;
   /** Publishes an event of the team of a task, as the composer does, and waits until the monitor has read it. */

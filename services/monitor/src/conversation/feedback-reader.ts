@@ -16,17 +16,17 @@ import {
   digestOf,
   feedbackOf,
   type Judged,
-  judgeRemark,
+  judgeComment,
   needsThread,
-  type Remark,
-  type Situation,
-} from './domain/remark.ts';
-import { clockOffset, type ReadySince, situationOf } from './domain/situation.ts';
-import { type OwnUsers, readComments, readLineComments, reviewRemarks } from './read-remarks.ts';
-import { JudgedRemarks, upgradedAt } from './remark-store.ts';
+  type UserComment,
+  type Context,
+} from './domain/user-comment.ts';
+import { clockOffset, type ReadySince, contextOf } from './domain/context.ts';
+import { type OwnUsers, readComments, readLineComments, reviewComments } from './read-comments.ts';
+import { JudgedComments, upgradedAt } from './comment-store.ts';
 
 const REMEMBERED_MAX = 10_000;
-/** The earlier remarks that a reply brings along. */
+/** The earlier comments that a reply brings along. */
 const THREAD_MAX = 5;
 
 export interface FeedbackReaderDeps extends StoreFeedbackDeps {
@@ -51,13 +51,13 @@ export interface WorkState {
 /** One reading of an attempt's issue and pull request. */
 interface Reading extends AttemptContext {
   /** Oldest first. */
-  readonly all: readonly Remark[];
-  readonly known: JudgedRemarks;
+  readonly all: readonly UserComment[];
+  readonly known: JudgedComments;
   readonly offsetMs: number;
 }
 
 interface Outcome {
-  readonly remark: Remark;
+  readonly comment: UserComment;
   readonly judged: Judged;
   readonly feedback?: NewFeedback;
   readonly emoji?: Emoji;
@@ -82,7 +82,7 @@ export class FeedbackReader {
     const numbers = [...new Set([task.number, pull ?? task.number])];
     const all = (await Promise.all(numbers.map((number) => readComments(remote, number, own)))).flat();
     const offsetMs = clockOffset(forge.time, clock.now());
-    const situation = situationOf(
+    const commentContext = contextOf(
       { work: task.work, team, results, ready },
       await access.account.names(),
       offsetMs,
@@ -91,9 +91,9 @@ export class FeedbackReader {
     const key = `${due.taskId} ${due.attempt}`;
     const counts = reviews.map(({ id, lineComments }) => `${id}:${lineComments}`).join();
     if (pull !== undefined) {
-      all.push(...reviewRemarks(reviews, pull, own));
+      all.push(...reviewComments(reviews, pull, own));
       // Each review costs a request. Edits matter only while the work is under way.
-      if (situation.restsSince === Infinity || this.#lineCounts.get(key) !== counts)
+      if (commentContext.idleSince === Infinity || this.#lineCounts.get(key) !== counts)
         all.push(...(await readLineComments(remote, reviews, pull, own)));
     }
     if (all.some(({ isOwn }) => !isOwn)) {
@@ -101,8 +101,8 @@ export class FeedbackReader {
         (a, b) =>
           a.entry - b.entry || Number(b.kind === 'review') - Number(a.kind === 'review') || a.id - b.id,
       );
-      const reading = { ...context, all, known: await JudgedRemarks.read(db, due), offsetMs };
-      if (!(await this.#apply(reading, await this.#judgeAll(reading, situation)))) return;
+      const reading = { ...context, all, known: await JudgedComments.read(db, due), offsetMs };
+      if (!(await this.#apply(reading, await this.#judgeAll(reading, commentContext)))) return;
     }
     if (this.#lineCounts.size >= REMEMBERED_MAX) this.#lineCounts.clear();
     this.#lineCounts.set(key, counts);
@@ -129,39 +129,41 @@ export class FeedbackReader {
     return [await forge.getOwnUser(), await reviewer.getOwnUser()];
   }
 
-  async #judgeAll(reading: Reading, first: Situation): Promise<Outcome[]> {
+  async #judgeAll(reading: Reading, first: Context): Promise<Outcome[]> {
     const { due, task, all, known, offsetMs } = reading;
-    const isAfterGesture = ({ entry, createdAt }: Remark) =>
+    const isAfterTriggerEvent = ({ entry, createdAt }: UserComment) =>
       task.triggerEntry === null || entry === 0
         ? createdAt > due.beganAt + Math.min(offsetMs, 0)
         : entry > task.triggerEntry;
-    const isRequest = ({ kind, id }: Remark) => kind === 'comment' && id === task.work.request?.comment?.id;
+    const isRequest = ({ kind, id }: UserComment) =>
+      kind === 'comment' && id === task.work.request?.comment?.id;
     const changed = all.filter(
       (each) =>
         !each.isOwn &&
-        (isAfterGesture(each) || isRequest(each)) &&
+        (isAfterTriggerEvent(each) || isRequest(each)) &&
         known.get(each)?.sha256 !== digestOf(each),
     );
     const upgrade = changed.length === 0 ? undefined : await upgradedAt(this.#deps.db, due);
     const outcomes: Outcome[] = [];
-    let situation = first;
-    for (const remark of changed) {
-      let before = known.get(remark);
+    let commentContext = first;
+    for (const comment of changed) {
+      let before = known.get(comment);
       let isSettled = false;
-      if (before === undefined && isRequest(remark)) {
+      if (before === undefined && isRequest(comment)) {
         // The attempt has begun with this comment, so only an edit is news.
         before = { sha256: '', versions: 1 };
         isSettled =
-          remark.updatedAt <= remark.createdAt ||
-          (remark.attachments?.length === 0 && remark.body === task.work.request?.comment?.body);
-      } else if (before === undefined && upgrade !== undefined && remark.createdAt < upgrade + offsetMs) {
-        isSettled = remark.createdAt <= due.beganAt + offsetMs || !countedBeforeUpgrade(remark, situation);
+          comment.updatedAt <= comment.createdAt ||
+          (comment.attachments?.length === 0 && comment.body === task.work.request?.comment?.body);
+      } else if (before === undefined && upgrade !== undefined && comment.createdAt < upgrade + offsetMs) {
+        isSettled =
+          comment.createdAt <= due.beganAt + offsetMs || !countedBeforeUpgrade(comment, commentContext);
       }
-      const judged = { sha256: digestOf(remark), versions: before?.versions ?? 0 };
-      const outcome = isSettled ? {} : await this.#judge(reading, remark, situation, before, outcomes);
-      outcomes.push({ remark, judged, ...outcome });
+      const judged = { sha256: digestOf(comment), versions: before?.versions ?? 0 };
+      const outcome = isSettled ? {} : await this.#judge(reading, comment, commentContext, before, outcomes);
+      outcomes.push({ comment, judged, ...outcome });
       // An agent will work, so the comments that follow need no mention.
-      if (outcome.feedback !== undefined) situation = { ...situation, restsSince: Infinity };
+      if (outcome.feedback !== undefined) commentContext = { ...commentContext, idleSince: Infinity };
     }
     return outcomes;
   }
@@ -169,48 +171,48 @@ export class FeedbackReader {
   /** @param pending the outcomes of this reading, which are not stored yet */
   async #judge(
     reading: Reading,
-    remark: Remark,
-    situation: Situation,
+    comment: UserComment,
+    commentContext: Context,
     before: Judged | undefined,
     pending: readonly Outcome[],
   ): Promise<Pick<Outcome, 'feedback' | 'emoji'>> {
     const { access, comments } = this.#deps;
     const { due, all, known, remote } = reading;
-    const refusal = await access.refusalOf(due.giteaId, remark.author.login);
+    const refusal = await access.refusalOf(due.giteaId, comment.author.login);
     if (refusal !== undefined) {
-      const answer = mentions(remark.body, situation.names)
-        ? refusalComment(remark, refusal, all)
+      const answer = mentions(comment.body, commentContext.names)
+        ? refusalComment(comment, refusal, all)
         : undefined;
       // All attempts share the answer.
       if (answer !== undefined) await comments.ensure({ taskId: due.taskId, attempt: 0 }, answer);
       return {};
     }
     const thread = all
-      .slice(0, all.indexOf(remark))
-      .filter((each) => each.thread !== null && each.thread === remark.thread);
-    const isReply = remark.kind === 'line_comment' && thread.length > 0;
+      .slice(0, all.indexOf(comment))
+      .filter((each) => each.thread !== null && each.thread === comment.thread);
+    const isReply = comment.kind === 'line_comment' && thread.length > 0;
     const complete = {
-      ...remark,
-      attachments: remark.attachments ?? (await remote.issues.listAttachments(commentIdOf(remark))),
+      ...comment,
+      attachments: comment.attachments ?? (await remote.issues.listAttachments(commentIdOf(comment))),
     };
-    const judgement = judgeRemark(complete, situation, { before, isReply });
+    const judgement = judgeComment(complete, commentContext, { before, isReply });
     if (judgement !== 'feedback') return judgement === 'thanks' ? { emoji: '+1' } : {};
-    const isGiven = (each: Remark) =>
-      (known.get(each)?.versions ?? 0) > 0 || pending.some((one) => one.remark === each && one.feedback);
-    const earlier: Remark[] = [];
-    for (const each of needsThread(remark) ? thread.slice(-THREAD_MAX) : []) {
+    const isGiven = (each: UserComment) =>
+      (known.get(each)?.versions ?? 0) > 0 || pending.some((one) => one.comment === each && one.feedback);
+    const earlier: UserComment[] = [];
+    for (const each of needsThread(comment) ? thread.slice(-THREAD_MAX) : []) {
       const isNew =
-        remark.kind === 'line_comment' ||
+        comment.kind === 'line_comment' ||
         (!each.isOwn && !isGiven(each) && each.entry > (reading.task.triggerEntry ?? 0));
       if (isNew && (each.isOwn || (await access.refusalOf(due.giteaId, each.author.login)) === undefined))
         earlier.push(each);
     }
-    const notice = truncatedComment(remark);
+    const notice = truncatedComment(comment);
     if (notice !== undefined) await comments.ensure(due, notice);
     return { feedback: feedbackOf(complete, before?.versions ?? 0, earlier), emoji: 'eyes' };
   }
 
-  /** Returns false when a remark must be judged again, because its reaction has failed. */
+  /** Returns false when a comment must be judged again, because its reaction has failed. */
   async #apply({ task, known, remote }: Reading, outcomes: readonly Outcome[]): Promise<boolean> {
     const { forge, log } = this.#deps;
     await storeFeedback(
@@ -219,21 +221,21 @@ export class FeedbackReader {
       outcomes.flatMap(({ feedback }) => feedback ?? []),
     );
     let isComplete = true;
-    for (const { remark, judged, feedback, emoji } of outcomes) {
+    for (const { comment, judged, feedback, emoji } of outcomes) {
       try {
-        if (emoji !== undefined) await remote.issues.react({ comment: commentIdOf(remark) }, emoji);
+        if (emoji !== undefined) await remote.issues.react({ comment: commentIdOf(comment) }, emoji);
       } catch (error) {
         if (await isUnavailableAfter(forge, error)) throw error;
         log.warn({ err: error, task: task.id }, 'reaction not set, trying again later');
         isComplete = false;
         continue;
       }
-      await known.save(remark, { ...judged, versions: judged.versions + (feedback === undefined ? 0 : 1) });
+      await known.save(comment, { ...judged, versions: judged.versions + (feedback === undefined ? 0 : 1) });
     }
     return isComplete;
   }
 }
 
-function commentIdOf({ kind, id, entry }: Remark): number {
+function commentIdOf({ kind, id, entry }: UserComment): number {
   return kind === 'review' ? entry : id;
 }

@@ -12,7 +12,7 @@ test.each(['changed', 'add'] as const)(
     const hints = new ChangeHints({
       listeners: [stores],
       triggerChecks: stores,
-      gestures: { polled: vi.fn() },
+      triggerEvents: { polled: vi.fn() },
       clock: { now: () => SETTLED_MS },
     } as unknown as ChangeHintsDeps);
     const change = { number: 7, updatedAt: 0, state: 'open', pullRequest: null } as Issue;

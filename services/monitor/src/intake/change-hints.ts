@@ -6,7 +6,7 @@ import { type ChangeListener } from '../repositories/change-listener.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { releasedIssues } from '../repositories/issues/domain/closing-pull-request.ts';
 import { awaitsWebhook, isSettled } from './domain/settling.ts';
-import { type GestureHints } from './gestures/gesture-hints.ts';
+import { type TriggerEventHints } from './trigger-events/trigger-event-hints.ts';
 import { type TriggerCheckStore } from './triggers/trigger-check-store.ts';
 
 const SETTLED_MAX = 10_000;
@@ -16,7 +16,7 @@ export interface ChangeHintsDeps {
   readonly triggerChecks: TriggerCheckStore;
   readonly clock: Clock;
   readonly listeners: readonly ChangeListener[];
-  readonly gestures: GestureHints;
+  readonly triggerEvents: TriggerEventHints;
 }
 
 /**
@@ -24,13 +24,13 @@ export interface ChangeHintsDeps {
  * several times, and only the first readings count.
  */
 export class ChangeHints {
-  readonly gestures: GestureHints;
+  readonly triggerEvents: TriggerEventHints;
   readonly #deps: ChangeHintsDeps;
   readonly #settled = new Map<string, Instant>();
 
   constructor(deps: ChangeHintsDeps) {
     this.#deps = deps;
-    this.gestures = deps.gestures;
+    this.triggerEvents = deps.triggerEvents;
   }
 
   async polled(
@@ -46,7 +46,7 @@ export class ChangeHints {
         .filter(({ updatedAt }) => !awaitsWebhook(repository, updatedAt, serverTime))
         .map(({ number }) => number),
     );
-    await this.gestures.polled(repository, changes, serverTime);
+    await this.triggerEvents.polled(repository, changes, serverTime);
     const error = 'its other pull request was closed, reading it again';
     const released = releasedIssues(news).map((number) => ({ number, error }));
     await triggerChecks.add(db, repository.id, released, clock.now());

@@ -20,10 +20,10 @@ import { SyncLog } from '../repositories/sync-log.ts';
 import { type OwnTrigger } from '../tasks/own-trigger.ts';
 import { TaskStore } from '../tasks/store.ts';
 import { ChangeHints } from './change-hints.ts';
-import { checkDue } from './gestures/check-due.ts';
-import { GestureCheckStore, hasDueGestureChecks } from './gestures/check-store.ts';
-import { GestureHints } from './gestures/gesture-hints.ts';
-import { GestureStore } from './gestures/store.ts';
+import { checkDue } from './trigger-events/check-due.ts';
+import { TriggerEventCheckStore, hasDueTriggerEventChecks } from './trigger-events/check-store.ts';
+import { TriggerEventHints } from './trigger-events/trigger-event-hints.ts';
+import { TriggerEventStore } from './trigger-events/store.ts';
 import { IssueProblems } from './issue-problems.ts';
 import { IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { Poller } from './poller.ts';
@@ -36,7 +36,7 @@ import { TriggerCheckStore, hasDueTriggerChecks } from './triggers/trigger-check
 import { TriggerChecker } from './triggers/trigger-checker.ts';
 import { issueOfDelivery, onDelivery } from './webhook-consumer.ts';
 
-export { wakeCheck } from './gestures/wake-check.ts';
+export { wakeCheck } from './trigger-events/wake-check.ts';
 
 type Settings =
   | 'webhook'
@@ -77,15 +77,15 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const base = { db, writer, clock, log, metrics, forge, repositoryType: repositoryType(repositories) };
   const onCount = (issues: number): void => metrics.skippedIssues.set(issues);
   const problems = new IssueProblems({ writer, clock, type: base.repositoryType, onCount });
-  const gestureSignal = new WakeSignal();
-  const checkNow = (): void => gestureSignal.wake();
+  const triggerEventSignal = new WakeSignal();
+  const checkNow = (): void => triggerEventSignal.wake();
   const checking = {
     ...base,
     repositories,
     issueTexts,
     checkNow,
-    gestures: new GestureStore(),
-    checks: new GestureCheckStore(),
+    triggerEvents: new TriggerEventStore(),
+    checks: new TriggerEventCheckStore(),
   };
   const recorder = new IssueRecorder({
     ...base,
@@ -115,7 +115,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     clock,
     triggerChecks,
     listeners,
-    gestures: new GestureHints(checking),
+    triggerEvents: new TriggerEventHints(checking),
   });
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
   const reading = { ...base, repositories, recorder, problems, hints, syncLog, timers: service.timers };
@@ -153,15 +153,20 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     bus: service.bus,
   };
   // Each lock holds a connection to the database, so the replica that polls also checks.
-  const gestureChecks = { ...judging, lock: lockFor('monitor-poll') };
-  whileWork('gestures', hasDueGestureChecks, () => checkDue(gestureChecks), gestureSignal);
+  const triggerEventChecks = { ...judging, lock: lockFor('monitor-poll') };
+  whileWork(
+    'trigger events',
+    hasDueTriggerEventChecks,
+    () => checkDue(triggerEventChecks),
+    triggerEventSignal,
+  );
   return {
     problems,
     isRequested,
     recordIssue: async (id, number) =>
       void (await recorder.recordNumber(await repositories.get(db, id), number, 'poll')),
     scanNow,
-    beginGestures: (repository) => hints.gestures.added(repository),
+    beginTriggerEvents: (repository) => hints.triggerEvents.added(repository),
     endTasks: (repository, reason) => endTasks(scanning, repository, reason),
   };
 }

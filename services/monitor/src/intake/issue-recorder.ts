@@ -38,7 +38,7 @@ export interface IssueRecorderDeps {
   /** A merge closes the issue, and the pull request tells whether there was one. */
   readonly readPullRequest: (giteaId: number, taskId: string) => Promise<void>;
   readonly comments: StatusComments;
-  /** Plans a check for gestures. */
+  /** Plans a check for trigger events. */
   readonly planCheck: (unit: UnitOfWork, repositoryId: string, number: number) => Promise<void>;
   readonly clock: Clock;
   readonly newId: () => string;
@@ -158,7 +158,7 @@ export class IssueRecorder {
       const known = await tasks.known(db, [`${repository.giteaId}#${number}`]);
       const remote = forge.repository(repository.giteaId);
       const issue = await remote.issues.find(number);
-      // Only a gesture gives a pull request a task.
+      // Only a trigger event gives a pull request a task.
       const isOtherPull = issue !== undefined && issue.pullRequest !== null && known.size === 0;
       const changed = isOtherPull
         ? 0

@@ -83,7 +83,9 @@ export class Poller {
     if (pages === undefined) {
       for (const repository of together) await this.#readList(repository, since);
     } else {
-      await this.#options.hints.gestures.searched(pages.flatMap((page) => [...page.issues, ...page.pulls]));
+      await this.#options.hints.triggerEvents.searched(
+        pages.flatMap((page) => [...page.issues, ...page.pulls]),
+      );
       for (const repository of together) {
         const isOwn = (issue: Issue) => issue.repository.id === repository.giteaId;
         const issues = pages.flatMap((page) => page.issues.filter(isOwn));
@@ -133,7 +135,7 @@ export class Poller {
         serverTime ??= page.serverTime;
         await this.#record(repository, page.issues, page.invalid);
         await hints.polled(repository, [...page.issues, ...page.pulls], page.serverTime);
-        await hints.gestures.searched([...page.issues, ...page.pulls]);
+        await hints.triggerEvents.searched([...page.issues, ...page.pulls]);
       }
       await this.#moveCursor(repository, serverTime);
     } catch (error) {

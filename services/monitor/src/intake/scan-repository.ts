@@ -65,7 +65,7 @@ export async function scanRepository(
     const current = await updateName(deps, repository);
     // Not with each scan: a label that a user has deleted stays deleted.
     if (operation === 'initial_scan') await deps.prepare(current);
-    await deps.hints.gestures.scanning(current, operation);
+    await deps.hints.triggerEvents.scanning(current, operation);
     await change(deps, current, { type: 'scan_started', at: clock.now() });
     const result = await readIssues(deps, current, startedAt, operation);
     const { chorus: chorusIssues, seen: issues, serverTime } = result;

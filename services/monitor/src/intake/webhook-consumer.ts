@@ -49,7 +49,7 @@ export function onDelivery(deps: InboxDeps): InboxHandler {
     if (repository === undefined || !isMonitored(repository)) return;
     const isOwn = await isOwnWrite(deps, event);
     await handle(deps, event, { deliveryId, repository, message, isOwn });
-    if ('number' in event && !isOwn) await deps.hints.gestures.delivered(repository, event.number);
+    if ('number' in event && !isOwn) await deps.hints.triggerEvents.delivered(repository, event.number);
   };
 }
 

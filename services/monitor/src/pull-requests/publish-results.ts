@@ -40,7 +40,7 @@ export async function publishResults(
 
 /**
  * Returns the kinds of secrets for which the pull request must be withdrawn. Gitea updates the diff a moment after a push, so it is read
- * once more when the team has come to rest.
+ * once more when the team has become idle.
  */
 async function checkNewCommits(
   deps: PublishDeps,
@@ -48,17 +48,17 @@ async function checkNewCommits(
   pull: PullRequest,
   newest: StoredResult,
 ): Promise<readonly string[]> {
-  const occasion = [newest.id, pull.headCommit, pull.baseBranch, team.isAtRest].join(' ');
-  if (shown.value.diff?.occasion === occasion) return [];
+  const cacheKey = [newest.id, pull.headCommit, pull.baseBranch, team.isIdle].join(' ');
+  if (shown.value.diff?.cacheKey === cacheKey) return [];
   const diff = await checkCommits(deps, remote, pull);
   // WHOOSH deletes no branch for a commit that may be a person's.
   const isOwn = !newest.isPublished || results.some((each) => isDone(each) && each.head === pull.headCommit);
   if (isOwn && diff.secrets.length > 0) return diff.secrets;
-  await shown.save({ diff: { ...withPushedSecrets(diff), occasion } });
+  await shown.save({ diff: { ...withPushedSecrets(diff), cacheKey } });
   return [];
 }
 
-/** The text of the pull request shows the first result, so its comment has only the answers to wishes. */
+/** The text of the pull request shows the first result, so its comment has only the answers to requested changes. */
 async function publishRounds(
   { db, work, comments, clock }: PublishDeps,
   { due, results, shown }: PullContext,

@@ -100,8 +100,8 @@ async function reconcileCurrent(
       ? findPull(deps, context)
       : traced(deps, context, 'find or open pull request', () => findOrOpenPull(deps, context));
   const found = opened?.pull ?? (await find());
-  // The team has mostly come to rest while Gitea opened the pull request. With its new state, one reading and one edit are enough.
-  if (found && !opened && !hasEnded && due.pullRequest === null && !team.isAtRest)
+  // The team has mostly become idle while Gitea opened the pull request. With its new state, one reading and one edit are enough.
+  if (found && !opened && !hasEnded && due.pullRequest === null && !team.isIdle)
     return { pull: found, remote };
   const pull =
     found && !hasEnded

@@ -52,8 +52,8 @@ export async function showReadiness(
   const feedback = { stored: open.feedback, read: task.work.result?.feedback ?? 0 };
   const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, problems });
   const isWanted = isDraftWanted(readiness, evidence, shown.value.draft?.isWanted ?? open.pull.isDraft);
-  const draft = { isWanted, occasion: `${evidence.submitted} ${open.feedback}` };
-  const request = { occasion: `${results.at(-1)?.round} ${evidence.change}` };
+  const draft = { isWanted, cacheKey: `${evidence.submitted} ${open.feedback}` };
+  const request = { cacheKey: `${results.at(-1)?.round} ${evidence.change}` };
   // An earlier release, or a person, has made it ready. That is no news for anybody.
   const isAdopted = shown.value.body === undefined && !open.pull.isDraft && readiness.state !== 'waiting';
   if (isAdopted && results.every(({ isPublished }) => isPublished))
@@ -74,7 +74,7 @@ export async function showReadiness(
   const judged = { ...open, pull, readiness, evidence };
   const own = await deps.mergeQueue.judgeOwn(context, judged, open.reviews);
   const isForPerson = own === undefined || needsPerson(own);
-  if (isReady && isForPerson && shown.value.reviewRequest?.occasion !== request.occasion)
+  if (isReady && isForPerson && shown.value.reviewRequest?.cacheKey !== request.cacheKey)
     await shown.save({
       reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },
     });
@@ -119,11 +119,11 @@ async function writeStatuses(
 
 /** The cost is read at the end of a round. During one, each reading would cause an edit, and each edit a further reading. */
 async function readCost(deps: PublishDeps, { task, results, team, shown }: PullContext): Promise<string> {
-  const occasion = [results.at(-1)?.id, team.isAtRest && team.round].join(' ');
-  if (shown.value.cost?.occasion === occasion) return shown.value.cost.text;
+  const cacheKey = [results.at(-1)?.id, team.isIdle && team.round].join(' ');
+  if (shown.value.cost?.cacheKey === cacheKey) return shown.value.cost.text;
   const cost = await costOf(deps, task.id);
   const text = costText(cost);
-  if (cost !== 'unknown') await shown.save({ cost: { occasion, text } });
+  if (cost !== 'unknown') await shown.save({ cost: { cacheKey, text } });
   return text;
 }
 

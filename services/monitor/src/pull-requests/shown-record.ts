@@ -1,7 +1,7 @@
 /** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
-import { type ReadySince } from '../conversation/domain/situation.ts';
+import { type ReadySince } from '../conversation/domain/context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type CheckedDiff } from './domain/diff-check.ts';
 import { type DraftMark } from './domain/draft.ts';
@@ -19,12 +19,23 @@ export interface Shown {
   /** From then on, a comment needs a mention. */
   readonly ready?: ReadySince;
   /** `note` says why nobody could be asked. */
-  readonly reviewRequest?: { readonly occasion: string; readonly note?: string | undefined };
-  readonly diff?: Omit<CheckedDiff, 'secrets'> & { readonly occasion: string };
+  readonly reviewRequest?: { readonly cacheKey: string; readonly note?: string | undefined };
+  readonly diff?: Omit<CheckedDiff, 'secrets'> & { readonly cacheKey: string };
   /** For a step: the criteria that were required since its agent was told, and the head that is known to lack commits of its base. */
   readonly criteria?: { readonly required: readonly string[]; readonly behind?: string };
-  readonly planFiles?: { readonly occasion: string; readonly paths: readonly string[] };
-  readonly cost?: { readonly occasion: string; readonly text: string };
+  readonly planFiles?: { readonly cacheKey: string; readonly paths: readonly string[] };
+  readonly cost?: { readonly cacheKey: string; readonly text: string };
+}
+
+/** Releases have stored `cacheKey` under this name. */
+const STORED_KEY = 'occasion';
+
+function renameKeys(shown: NonNullable<unknown>, from: string, to: string): Shown {
+  const rename = (part: object | undefined): object | undefined =>
+    part && Object.fromEntries(Object.entries(part).map(([key, value]) => [key === from ? to : key, value]));
+  return Object.fromEntries(
+    Object.entries<object | undefined>(shown).map(([name, part]) => [name, rename(part)]),
+  );
 }
 
 /** Only the reconciliation of an attempt uses its record, and never two at once. */
@@ -46,7 +57,7 @@ export class ShownRecord {
       .where('task_id', '=', key.taskId)
       .where('attempt', '=', key.attempt)
       .executeTakeFirstOrThrow();
-    return new ShownRecord(db, key, (row.pull_request_shown as Shown | null) ?? {});
+    return new ShownRecord(db, key, renameKeys(row.pull_request_shown ?? {}, STORED_KEY, 'cacheKey'));
   }
 
   get value(): Shown {
@@ -60,7 +71,7 @@ export class ShownRecord {
       .updateTable('task_attempts')
       .where('task_id', '=', this.#key.taskId)
       .where('attempt', '=', this.#key.attempt)
-      .set({ pull_request_shown: JSON.stringify(value) })
+      .set({ pull_request_shown: JSON.stringify(renameKeys(value, 'cacheKey', STORED_KEY)) })
       .execute();
     this.#value = value;
   }

@@ -145,7 +145,7 @@ export class RepositoryStore {
 
   async update(trx: Transaction<DB>, repository: Repository): Promise<void> {
     const { id, created_at: _created, ...rest } = toRow(repository);
-    // The gestures from a time in which WHOOSH was not wanted start nothing later.
+    // The trigger events from a time in which WHOOSH was not wanted start nothing later.
     const row = { ...rest, ...(!isMonitored(repository) && { gestures_since: null }) };
     await trx.updateTable('repositories').set(row).where('id', '=', id).execute();
   }
@@ -373,7 +373,7 @@ function fromRow(row: Selectable<Repositories>): Repository {
     webhookId: row.webhook_id === null ? null : Number(row.webhook_id),
     webhookSecretSha256: row.webhook_secret_sha256,
     lastIssueSync: row.last_issue_sync?.getTime() ?? null,
-    gesturesSince: row.gestures_since?.getTime(),
+    triggerEventsSince: row.gestures_since?.getTime(),
     lastSyncAt: row.last_sync_at?.getTime() ?? null,
     lastSweepAt: row.last_sweep_at?.getTime() ?? null,
     removedAt: row.removed_at?.getTime() ?? null,

@@ -21,7 +21,7 @@ import { SyncLogStore } from './sync-log-store.ts';
 /** What repositories need of the intake. */
 export interface RepositoryIntake {
   readonly scanNow: () => void;
-  readonly beginGestures: (repository: Repository) => Promise<void>;
+  readonly beginTriggerEvents: (repository: Repository) => Promise<void>;
   /** Ends the tasks of a removed repository. */
   readonly endTasks: (repository: Repository, reason: string) => Promise<void>;
 }
@@ -36,11 +36,11 @@ const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
 export function serveRepositories(service: Service, needs: Needs): void {
   const { bus, db, writer, clock, timers, newId, log, lockFor, every, whileWork } = service;
-  const { forge, scanNow, beginGestures, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
+  const { forge, scanNow, beginTriggerEvents, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
   const repositories = new RepositoryStore();
   const logs = new SyncLogStore();
   const stored = { db, writer, clock, repositories, repositoryType: repositoryType(repositories) };
-  bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow, beginGestures }));
+  bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow, beginTriggerEvents }));
   bus.serve(contract.listRepositories, listRepositories(db, repositories));
   bus.serve(contract.listRepositoryNames, async () => ({
     items: (await repositories.names(db)).map(({ id, fullName }) => ({ id, full_name: fullName })),

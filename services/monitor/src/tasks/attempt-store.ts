@@ -5,6 +5,7 @@ import { type Insertable, type Selectable, type Transaction } from 'kysely';
 import { type Requester, userOf } from './domain/requester.ts';
 import { type Task } from './domain/task.ts';
 import { type Work } from './domain/work.ts';
+import { storedTeamState } from './team-state-store.ts';
 
 /** What a task needs of its current attempt, for a query that calls the table `work`. */
 export const WORK_COLUMNS = [
@@ -63,7 +64,7 @@ export function workOf(row: WorkColumns): Work | null {
 export function peopleOf(row: WorkColumns): Pick<Task, 'requester' | 'team'> {
   const request = (row.work_request as tasks.TaskRequest | null) ?? undefined;
   const requester = (row.work_requester as Requester | null) ?? userOf(request);
-  const team = (row.work_team_state as { readonly state: Task['team'] } | null)?.state;
+  const team = storedTeamState(row.work_team_state);
   return { ...(requester && { requester }), ...(team && { team }) };
 }
 

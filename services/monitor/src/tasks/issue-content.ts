@@ -49,7 +49,7 @@ export function toContent(
     baseBranch: branchOf(issue.ref) ?? repository.defaultBranch,
     sourceUpdatedAt: issue.updatedAt,
   });
-  // The label of a pull request is a gesture like an assignment.
+  // The label of a pull request is a trigger event like an assignment.
   return issue.pullRequest === null ? content : { ...content, kind: 'other' };
 }
 

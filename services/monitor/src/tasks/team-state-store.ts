@@ -9,7 +9,14 @@ import { type AttemptKey } from './domain/work.ts';
 interface Stored {
   readonly id: string;
   readonly revision: number;
-  readonly state: TeamState;
+  readonly state: Omit<TeamState, 'isIdle'> & { readonly isAtRest: boolean };
+}
+
+/** Reads the column. Releases have stored `isIdle` under another name. */
+export function storedTeamState(column: unknown): TeamState | undefined {
+  if (column == null) return undefined;
+  const { isAtRest: isIdle, ...rest } = (column as Stored).state;
+  return { ...rest, isIdle };
 }
 
 /** Ignores an event that is older than the stored one. Returns whether the state has changed. */
@@ -17,7 +24,8 @@ export async function saveTeamState(trx: Transaction<DB>, team: teams.TeamView):
   const { id, revision, task_id: taskId, attempt } = team;
   const before = await read(trx, { taskId, attempt });
   if (before?.id === id && before.revision >= revision) return false;
-  const stored: Stored = { id, revision, state: teamStateOf(team) };
+  const { isIdle, ...rest } = teamStateOf(team);
+  const stored: Stored = { id, revision, state: { ...rest, isAtRest: isIdle } };
   await trx
     .updateTable('task_attempts')
     .where('task_id', '=', taskId)
@@ -28,7 +36,7 @@ export async function saveTeamState(trx: Transaction<DB>, team: teams.TeamView):
 }
 
 export async function readTeamState(db: Kysely<DB>, key: AttemptKey): Promise<TeamState | undefined> {
-  return (await read(db, key))?.state;
+  return storedTeamState(await read(db, key));
 }
 
 async function read(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Promise<Stored | undefined> {

@@ -1,10 +1,10 @@
-/** Reads the issue again, and makes the checks that a gesture in Gitea gets. */
+/** Reads the issue again, and makes the checks that a trigger event in Gitea gets. */
 import { CallError, type tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type ForgeRepository, type Issue } from '@whoosh/forge';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { pullNotes } from '../../intake/gestures/domain/gesture-text.ts';
+import { pullNotes } from '../../intake/trigger-events/domain/trigger-event-text.ts';
 import { checkRepository, type ReaderDeps, readOnce } from '../../intake/triggers/check-repository.ts';
 import { type IssueTextStore } from '../../intake/triggers/issue-text-store.ts';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';

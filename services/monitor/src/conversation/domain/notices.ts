@@ -3,18 +3,18 @@ import { code } from '../../base/domain/markdown.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { FEEDBACK_BYTES_MAX, isTooLong } from '../../tasks/domain/feedback-text.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
-import { type Remark } from './remark.ts';
+import { type UserComment } from './user-comment.ts';
 
 /**
  * The answer to a mention by a user who may not direct agents. Undefined for a bot, because an answer could begin an endless exchange,
  * and when this user has got the answer there before.
  *
- * @param all the remarks of the issue and its pull request
+ * @param all the comments of the issue and its pull request
  */
 export function refusalComment(
-  { author, number }: Remark,
+  { author, number }: UserComment,
   reason: RefusalReason,
-  all: readonly Remark[],
+  all: readonly UserComment[],
 ): PlacedComment | undefined {
   if (reason !== 'no_write_access' && reason !== 'unknown_access' && reason !== 'own_user') return undefined;
   const who = code(author.login);
@@ -28,7 +28,7 @@ export function refusalComment(
   return { topic: `refused_${number}_${author.id}`, body, pullRequest: number };
 }
 
-export function truncatedComment({ kind, id, author, body, number }: Remark): PlacedComment | undefined {
+export function truncatedComment({ kind, id, author, body, number }: UserComment): PlacedComment | undefined {
   if (!isTooLong(body)) return undefined;
   const limit = `${FEEDBACK_BYTES_MAX / 1024 / 1024} MiB`;
   return {

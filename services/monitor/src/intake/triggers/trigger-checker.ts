@@ -165,8 +165,8 @@ export class TriggerChecker {
     if (isUnchanged && (isRunning(task, content) || last.trigger?.refused)) return last.trigger;
     const pending = read.remote.issues.getTimeline(number ?? 0);
     // An issue that waits is checked again and again, mostly with the same result.
-    const isNewWish = task?.kind !== content.kind && task?.contentRevision !== content.contentRevision;
-    if (isNewWish) prefetch(read, content);
+    const isNewCommand = task?.kind !== content.kind && task?.contentRevision !== content.contentRevision;
+    if (isNewCommand) prefetch(read, content);
     const timeline = await pending;
     const { events, newestEntry, serverTime } = timeline;
     const remember = (trigger: Trigger | undefined): void => {

@@ -51,7 +51,7 @@ export async function followLabel(deps: LabelDeps, { due, task, remote }: BriefC
   const isSet = task.attempt === due.attempt && tasks.hasLabel(task.labels, briefs.PROJECT_BRANCH_LABEL);
   if (isSet ? stored?.state === 'granted' : stored === null) return;
   const label: ProjectLabel = isSet ? (await readLabel(access, remote, due)).label : { state: 'removed' };
-  // Rights that a user gets later do not make an earlier gesture count.
+  // Rights that a user gets later do not make an earlier trigger event count.
   const isRefused = stored?.state === 'refused' && label.state !== 'removed' && label.entry === stored.entry;
   if (isRefused || canonicalJson(label) === canonicalJson(stored)) return;
   if (label.state === 'refused') await comments.ensure(due, refusalComment(label));

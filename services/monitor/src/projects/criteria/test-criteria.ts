@@ -22,7 +22,7 @@ export interface TestCriteriaDeps {
   readonly known: KnownOutcomes;
 }
 
-interface Situation {
+interface Context {
   readonly context: BriefContext;
   readonly project: Project;
   readonly steps: StepsFacts;
@@ -33,16 +33,16 @@ const RUNNING_INTERVAL_MS = 15_000;
 const REASON_CHARACTERS_MAX = 1_000;
 const [runs, work] = [new RunStore(), new WorkStore()];
 
-export async function testCriteria(deps: TestCriteriaDeps, situation: Situation): Promise<CriteriaFacts> {
-  const { context, project } = situation;
+export async function testCriteria(deps: TestCriteriaDeps, commentContext: Context): Promise<CriteriaFacts> {
+  const { context, project } = commentContext;
   const { plan, target } = project;
   if (plan.tests.length === 0)
     return { needs: [], criteria: criterionViews(plan, null), testedCommit: null, isTesting: false };
-  const ended = await takeEndedRun(deps, situation, await findTestState(deps.db, context.due));
+  const ended = await takeEndedRun(deps, commentContext, await findTestState(deps.db, context.due));
   const { tested, run } =
-    ended.tested?.commit === target.commit ? ended : await testTip(deps, situation, ended);
+    ended.tested?.commit === target.commit ? ended : await testTip(deps, commentContext, ended);
   const facts = { criteria: criterionViews(plan, tested), testedCommit: tested?.commit ?? null };
-  if (tested?.commit === target.commit || run === null || !isWanted(situation, run))
+  if (tested?.commit === target.commit || run === null || !isWanted(commentContext, run))
     return { ...facts, needs: [], isTesting: false };
   return {
     ...facts,
@@ -54,33 +54,37 @@ export async function testCriteria(deps: TestCriteriaDeps, situation: Situation)
 
 async function takeEndedRun(
   deps: TestCriteriaDeps,
-  situation: Situation,
+  commentContext: Context,
   state: TestState,
 ): Promise<TestState> {
   const { tested, run } = state;
   if (run?.runId == null) return state;
   const found = await runs.find(deps.db, run.runId);
   if (found?.endedAt === null) return state;
-  const hasProduct = situation.steps.steps.some(({ status }) => status === 'merged');
+  const hasProduct = commentContext.steps.steps.some(({ status }) => status === 'merged');
   const outcome = outcomeOfRun(run, found, hasProduct);
   if (typeof outcome !== 'string')
-    return saveOutcome(deps, situation, state, { commit: run.commit, results: outcome });
+    return saveOutcome(deps, commentContext, state, { commit: run.commit, results: outcome });
   const failed = { tested, run: { ...run, runId: null, failure: { reason: outcome, at: deps.clock.now() } } };
-  await saveTestState(deps.db, situation.context.due, failed);
+  await saveTestState(deps.db, commentContext.context.due, failed);
   return failed;
 }
 
 /** A run that has begun on an earlier commit goes on, so that frequent merges cannot keep all runs from ending. */
-async function testTip(deps: TestCriteriaDeps, situation: Situation, state: TestState): Promise<TestState> {
+async function testTip(
+  deps: TestCriteriaDeps,
+  commentContext: Context,
+  state: TestState,
+): Promise<TestState> {
   const { db, clock, known } = deps;
-  const { context, project, steps } = situation;
+  const { context, project, steps } = commentContext;
   const { commit, branch } = project.target;
   const same = state.run?.commit === commit ? state.run : undefined;
   if (same !== undefined && (same.runId !== null || clock.now() < nextRunAt(same))) return state;
   const results = await known.find(context.remote, project, steps);
-  if (results !== undefined) return saveOutcome(deps, situation, state, { commit, results });
+  if (results !== undefined) return saveOutcome(deps, commentContext, state, { commit, results });
   const open = state.run?.runId == null ? undefined : await runs.find(db, state.run.runId);
-  if (open?.startedAt != null || !isWanted(situation, state.run)) return state;
+  if (open?.startedAt != null || !isWanted(commentContext, state.run)) return state;
   const order = { folder: project.merged.folder, tests: [...project.plan.tests], required: [] };
   const head = { commit, branch, base_branch: branch, acceptance: order };
   const run = await newHeadRun(context.remote, context.task, head, clock.now());
@@ -99,7 +103,7 @@ async function testTip(deps: TestCriteriaDeps, situation: Situation, state: Test
 /** What passes now holds the open steps back, so their pull requests are judged again. */
 async function saveOutcome(
   { db, clock }: TestCriteriaDeps,
-  { context: { due }, project: { target } }: Situation,
+  { context: { due }, project: { target } }: Context,
   before: TestState,
   { commit, results }: { readonly commit: string; readonly results: readonly acceptance.CriterionResult[] },
 ): Promise<TestState> {
@@ -118,7 +122,7 @@ async function endRun({ db, clock }: Omit<TestCriteriaDeps, 'known'>, { run }: T
 }
 
 /** A closed brief can still get its verdict, for example after the merge of its result. But nobody looks after runs that keep failing. */
-function isWanted({ context: { due, task }, project }: Situation, run: TestRun | null): boolean {
+function isWanted({ context: { due, task }, project }: Context, run: TestRun | null): boolean {
   if (findEnd(task, due.attempt) === undefined) return true;
   const isGivenUp = run?.commit === project.target.commit && needsPerson(run);
   return task.attempt === due.attempt && task.removedAt === null && !isGivenUp;

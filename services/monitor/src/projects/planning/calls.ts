@@ -23,7 +23,7 @@ import { questionView } from './domain/planning.ts';
 import { pointsForCouncil } from './domain/point.ts';
 import { findKickoff } from './kickoff-store.ts';
 import { readProgress } from './read-progress.ts';
-import { readWishes } from './read-wishes.ts';
+import { readAcceptedComments } from './read-accepted-comments.ts';
 import { type PlanningDeps } from './run.ts';
 import {
   ensureBrief,
@@ -73,7 +73,7 @@ export function getPlanningInput(deps: CallDeps) {
     const points = pointsForCouncil(await listOpenPoints(db, key), council?.afterPoint ?? 0);
     const brief = await readBriefText(db, key);
     const kickoff = await findKickoff(db, key);
-    const { comments } = await readWishes(db, key, 'proposed');
+    const { comments } = await readAcceptedComments(db, key, 'proposed');
     return {
       attempt: task.attempt,
       plan_number: planNumber,

@@ -1,5 +1,5 @@
 /** Edits of a brief. Gitea does not tell who has edited a text, but only its author and users with write access can. */
-import { type Remark } from '../../conversation/domain/remark.ts';
+import { type UserComment } from '../../conversation/domain/user-comment.ts';
 import { toContent } from '../../tasks/issue-content.ts';
 import { readBriefText } from '../brief-text.ts';
 import { addPoint } from './add-point.ts';
@@ -24,7 +24,7 @@ export async function followEdit(run: Run): Promise<void> {
 }
 
 /** Handles the command of a user with write access. It counts only for a text that the monitor had read before it. */
-export async function adoptEdit(run: Run, { id, author, createdAt, updatedAt }: Remark): Promise<void> {
+export async function adoptEdit(run: Run, { id, author, createdAt, updatedAt }: UserComment): Promise<void> {
   const { untrustedEdit: edit, adoptedBy } = run.record.state;
   if (adoptedBy === id) return;
   if (edit !== null && id > edit.afterComment && updatedAt <= createdAt && (await isPresentText(run)))

@@ -11,7 +11,7 @@ import { ensureDefaultBranch } from '../../repositories/ensure-default-branch.ts
 import { openPull, storedPull } from './describe-pull.ts';
 import { findPlanPath } from './domain/plan-files.ts';
 import { isOpen } from './domain/planning.ts';
-import { withFollowed } from './domain/wishes.ts';
+import { withFollowed } from './domain/accepted-comments.ts';
 import { readSoon } from './follow-pull.ts';
 import { changeKickoff, type Kickoff, listKickoffs } from './kickoff-store.ts';
 import { readResult, writeAnswers } from './read-council.ts';

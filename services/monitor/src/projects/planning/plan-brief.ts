@@ -19,7 +19,7 @@ import { questionText } from './domain/question.ts';
 import { followEdit } from './follow-edit.ts';
 import { followProjectBranch, followPull, storePlanState } from './follow-pull.ts';
 import { followCouncil, startCouncil } from './further-council.ts';
-import { hearPeople } from './hear-people.ts';
+import { collectComments } from './collect-comments.ts';
 import { findKickoff } from './kickoff-store.ts';
 import { adoptPull, openPlan } from './open-plan.ts';
 import { hasEndedWithoutPlan, isLive, type PlanningDeps, type Run } from './run.ts';
@@ -110,7 +110,7 @@ async function readChanges(run: Run, { unread, pointsSince }: StoredPlanning): P
     // An edit that an earlier version has seen starts no council.
     if (readAt === null && pointsSince !== null) await record.change({ judgedText: textDigest(task) });
     await followEdit(run);
-    if (await hearPeople(run, numbers, pointsSince)) await markRead(db, due, unread);
+    if (await collectComments(run, numbers, pointsSince)) await markRead(db, due, unread);
   } else await markRead(db, due, unread);
   if (isQuestionOver || !run.isLive) await endQuestion(run);
   if (readAt === null && run.kickoff === undefined) {

@@ -15,7 +15,7 @@ import {
 } from './domain/plan-files.ts';
 import { type FurtherCouncil, isOpen, type PlanPull } from './domain/planning.ts';
 import { type Outcome } from './domain/replies.ts';
-import { withFollowed } from './domain/wishes.ts';
+import { withFollowed } from './domain/accepted-comments.ts';
 import { followPull, readSoon } from './follow-pull.ts';
 import { type CouncilResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';

@@ -5,7 +5,7 @@ import { maskSecrets, secretsIn } from '@whoosh/stdx';
 import { type Objection } from './domain/planning.ts';
 import { type OpenPoint } from './domain/point.ts';
 import { answersText, lastAnswers, type Outcome } from './domain/replies.ts';
-import { followedPoints } from './domain/wishes.ts';
+import { followedPoints } from './domain/accepted-comments.ts';
 import { reply, type Run } from './run.ts';
 import { listOpenPoints } from './store.ts';
 

@@ -3,7 +3,7 @@ import { type briefs, type project, type tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { WORK_COLUMNS, workOf } from '../../tasks/attempt-store.ts';
-import { type TeamState } from '../../tasks/domain/team-state.ts';
+import { storedTeamState } from '../../tasks/team-state-store.ts';
 import { type BriefKey } from '../store.ts';
 import { type JudgedStep, judgeSteps, stepViews } from './domain/progress.ts';
 import { type Marks, type StepTask, type StepWork, type StoredStep } from './domain/step.ts';
@@ -96,7 +96,7 @@ function stepTask(row: Row, isQuestion: boolean): StepTask | undefined {
 function stepWork(row: Row): StepWork | undefined {
   const work = workOf(row);
   if (work === null || row.work_attempt === null) return undefined;
-  const team = (row.team_state as { readonly state: TeamState } | null)?.state;
+  const team = storedTeamState(row.team_state);
   const { pullRequest, result, feedback } = work;
   return {
     attempt: row.work_attempt,

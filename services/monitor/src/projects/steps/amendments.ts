@@ -58,7 +58,7 @@ export async function findHolds(
   ready: readonly TrackedStep[],
 ): Promise<ReadonlyMap<number, string>> {
   const amendment = openAmendment(planning);
-  if (ready.length > 0 && planning.activity !== null && (await hasNewWishes(run)))
+  if (ready.length > 0 && planning.activity !== null && (await hasNewComments(run)))
     return new Map(ready.map(({ step }) => [step, 'It waits while the council amends the plan.']));
   const steps = ready.length > 0 && amendment !== undefined ? await readProposedSteps(run, amendment) : [];
   if (steps.length === 0) return new Map();
@@ -67,7 +67,7 @@ export async function findHolds(
   return new Map([...changed.map(({ step }) => step), ...dropped].map(({ step }) => [step, reason]));
 }
 
-async function hasNewWishes({ deps: { db }, context: { due } }: StepRun): Promise<boolean> {
+async function hasNewComments({ deps: { db }, context: { due } }: StepRun): Promise<boolean> {
   const point = await db
     .selectFrom('brief_points')
     .select('point')

@@ -4,7 +4,7 @@ import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 import { readBriefText } from '../brief-text.ts';
 import { orderForStep } from '../criteria/order-for-step.ts';
-import { readWishes } from '../planning/read-wishes.ts';
+import { readAcceptedComments } from '../planning/read-accepted-comments.ts';
 import { type JudgedStep } from '../progress/domain/progress.ts';
 import { readJudgedSteps } from '../progress/read-steps.ts';
 import { type BriefKey, findPlan } from '../store.ts';
@@ -23,7 +23,7 @@ export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): P
     readJudgedSteps(db, key),
     readBrief(db, key),
     readBriefText(db, key),
-    readWishes(db, key, 'merged'),
+    readAcceptedComments(db, key, 'merged'),
   ]);
   const others = steps.filter(({ step, kind }) => step !== link.step && kind !== 'trial');
   const [summaries, acceptance] = await Promise.all([

@@ -73,12 +73,12 @@ async function readRequired(
   const { required: earlier = [], behind } = shown.value.criteria ?? {};
   const added = newlyUnmet(required, [...known, ...earlier], results);
   if (added.length === 0) return required;
-  const occasion = `${headCommit} ${baseBranch}`;
-  if (behind !== occasion) {
+  const cacheKey = `${headCommit} ${baseBranch}`;
+  if (behind !== cacheKey) {
     const base = await remote.branches.findCommit(baseBranch);
     const isBehind = base !== undefined && (await remote.merging.listCommits(base, headCommit, 1)).length > 0;
     await shown.save({
-      criteria: isBehind ? { required: earlier, behind: occasion } : { required: [...earlier, ...added] },
+      criteria: isBehind ? { required: earlier, behind: cacheKey } : { required: [...earlier, ...added] },
     });
     if (!isBehind) return required;
   }
@@ -91,12 +91,12 @@ async function readPlanFiles(
   { number, headCommit, baseBranch }: PullRequest,
   isRunning: boolean,
 ): Promise<readonly string[]> {
-  const occasion = [headCommit, baseBranch, team.isAtRest, isRunning].join(' ');
-  if (shown.value.planFiles?.occasion === occasion) return shown.value.planFiles.paths;
+  const cacheKey = [headCommit, baseBranch, team.isIdle, isRunning].join(' ');
+  if (shown.value.planFiles?.cacheKey === cacheKey) return shown.value.planFiles.paths;
   const paths = (await remote.pulls.listFiles(number))
     .flatMap(({ path, previousPath }) => [previousPath ?? [], path].flat())
     .filter(isPlanFile)
     .slice(0, PLAN_FILES_KEPT_MAX);
-  await shown.save({ planFiles: { occasion, paths } });
+  await shown.save({ planFiles: { cacheKey, paths } });
   return paths;
 }

@@ -7,7 +7,7 @@ export interface DraftMark {
   /** What Gitea has shown afterwards. Not every server can mark a draft. */
   readonly isMarked: boolean;
   /** Changes with each commit of an agent, and with each feedback. */
-  readonly occasion: string;
+  readonly cacheKey: string;
 }
 
 export function isDraftWanted(readiness: Readiness, { head, change }: Evidence, isDraft: boolean): boolean {
@@ -18,5 +18,5 @@ export function isDraftWanted(readiness: Readiness, { head, change }: Evidence, 
 
 /** @param last undefined when WHOOSH does not know whether its last change has arrived */
 export function mustMark(last: DraftMark | undefined, now: Omit<DraftMark, 'isMarked'>): boolean {
-  return last?.isWanted !== now.isWanted || last.occasion !== now.occasion;
+  return last?.isWanted !== now.isWanted || last.cacheKey !== now.cacheKey;
 }

@@ -73,7 +73,7 @@ interface Case {
 /** Unless the case says otherwise, a team of one rests after its last result, and everything has passed. */
 function show({ rounds = [{}], feedback = { stored: 0, read: 0 }, problems = [], ...given }: Case) {
   const results = rounds.map((round, index) => ({ ...DONE, round: index + 1, ...round }));
-  const rest = { isAtRest: true, isReviewRound: false, hasReviewer: false, feedback: 0, reason: null };
+  const rest = { isIdle: true, isReviewRound: false, hasReviewer: false, feedback: 0, reason: null };
   const team = { ...rest, round: results.length, ...given.team };
   const later = given.later && { commit: C, at: 0, isBaseMerge: false, checks: [PASSED], ...given.later };
   const head = given.head ?? later?.commit ?? results.findLast(({ outcome }) => outcome === 'done')!.head!;
@@ -118,13 +118,13 @@ describe('the judgement', () => {
   });
 
   test.each<[string, Case]>([
-    ['the team decides on its next step', { team: { isAtRest: false } }],
+    ['the team decides on its next step', { team: { isIdle: false } }],
     // The team still rests from the round before.
     ['the team decides on its next step', { rounds: [{}, { head: B }], team: { round: 1 } }],
-    ['it waits for the reviewer', { team: { ...REVIEWED, isAtRest: false, round: 2 } }],
+    ['it waits for the reviewer', { team: { ...REVIEWED, isIdle: false, round: 2 } }],
     [
       'it waits for the agent',
-      { rounds: [{ checks: [FAILED] }, BLOCKING], ci: RED, team: { isAtRest: false, round: 3 } },
+      { rounds: [{ checks: [FAILED] }, BLOCKING], ci: RED, team: { isIdle: false, round: 3 } },
     ],
     ['new feedback waits for the agent', { feedback: { stored: 1, read: 0 }, hasConflict: true }],
     ['its checks run', { ci: { state: 'pending' } }],
@@ -281,11 +281,11 @@ describe('a row and its status', () => {
         team: REVIEWED,
       },
     ],
-    ['Waiting for the reviewer', 'pending', { team: { hasReviewer: true, isAtRest: false } }],
+    ['Waiting for the reviewer', 'pending', { team: { hasReviewer: true, isIdle: false } }],
     [
       'Waiting for the reviewer<br>**Earlier commit** aaaaaaaaaa: **No blocking defect found** (`claude`)',
       'pending',
-      { rounds: [{}, APPROVED, { head: B }], team: { hasReviewer: true, isAtRest: false } },
+      { rounds: [{}, APPROVED, { head: B }], team: { hasReviewer: true, isIdle: false } },
     ],
     [
       '**No review:** the reviewer could not finish',

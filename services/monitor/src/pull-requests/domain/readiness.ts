@@ -56,12 +56,12 @@ export function draftReasonOf(readiness: Readiness): string | undefined {
 
 function waitForAgents({ evidence: { team }, results, feedback }: ReadinessFacts): string | undefined {
   const hasResult = (results.at(-1)?.round ?? 0) >= team.round;
-  if (!team.isAtRest && !hasResult)
+  if (!team.isIdle && !hasResult)
     return team.isReviewRound ? 'it waits for the reviewer' : 'it waits for the agent';
   const isWaiting = team.feedback !== null && feedback.stored > Math.max(team.feedback, feedback.read);
   if (isWaiting) return 'new feedback waits for the agent';
   // The event of the team can be older than the result.
-  const isBehind = !team.isAtRest || (results.at(-1)?.round ?? 0) > team.round;
+  const isBehind = !team.isIdle || (results.at(-1)?.round ?? 0) > team.round;
   return isBehind ? 'the team decides on its next step' : undefined;
 }
 

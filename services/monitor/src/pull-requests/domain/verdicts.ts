@@ -144,7 +144,7 @@ export function reviewVerdict(evidence: Evidence, style: Style): Verdict {
     const why = team.noReviewReason ?? 'the team of this task has no reviewer';
     return verdict('success', `${none} ${style.text(why)}`);
   }
-  if (!team.isAtRest) return worstOf(verdict('pending', 'Waiting for the reviewer'), ...before);
+  if (!team.isIdle) return worstOf(verdict('pending', 'Waiting for the reviewer'), ...before);
   if (review?.commit === submitted) return worstOf(...before);
   const why =
     team.noReviewReason ??

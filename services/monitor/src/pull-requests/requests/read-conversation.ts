@@ -70,7 +70,7 @@ async function readReviews(
   const { pulls } = forge.repository(giteaId);
   const canWrite = async (login: string | undefined) =>
     login !== undefined && (await access.refusalOf(giteaId, login)) === undefined;
-  // The gesture itself is the request, and what follows it is feedback.
+  // The trigger event itself is the request, and what follows it is feedback.
   const end = border.entry ?? Infinity;
   const reviews = (await pulls.listReviews(number))
     .filter(({ body, entry }) => !hasMarker(body) && entry < end)

@@ -20,12 +20,12 @@ interface Dependencies {
   readonly clock: Clock;
   readonly newId: () => string;
   readonly scanNow: () => void;
-  readonly beginGestures: (repository: Repository) => Promise<void>;
+  readonly beginTriggerEvents: (repository: Repository) => Promise<void>;
 }
 
 /** Reads the repository from Gitea and stores it as `pending`. Its labels, its webhook and its first scan follow at once. */
 export function addRepository(deps: Dependencies) {
-  const { db, forge, writer, repositoryType, repositories, clock, newId, scanNow, beginGestures } = deps;
+  const { db, forge, writer, repositoryType, repositories, clock, newId, scanNow, beginTriggerEvents } = deps;
   return async (
     request: RequestOf<typeof contract.addRepository>,
     ctx: CallContext,
@@ -71,8 +71,8 @@ export function addRepository(deps: Dependencies) {
         details: { id: known?.id },
       });
     }
-    if (known !== undefined && isMonitored(known) && known.gesturesSince === undefined)
-      await beginGestures(known);
+    if (known !== undefined && isMonitored(known) && known.triggerEventsSince === undefined)
+      await beginTriggerEvents(known);
     scanNow();
     return view;
   };

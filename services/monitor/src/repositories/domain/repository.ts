@@ -68,7 +68,7 @@ export interface Repository extends GiteaRepository {
   readonly webhookSecretSha256: string | null;
   readonly lastIssueSync: Instant | null;
   /** By Gitea's clock. Older assignments and mentions start nothing. Undefined until the monitor reads the repository. */
-  readonly gesturesSince?: Instant | undefined;
+  readonly triggerEventsSince?: Instant | undefined;
   readonly lastSyncAt: Instant | null;
   readonly lastSweepAt: Instant | null;
   readonly removedAt: Instant | null;

@@ -26,13 +26,13 @@ describe('a comment on the issue', () => {
   test.each([
     { name: 'of a writer is read', given: comment('Only on Mondays.'), isRead: true },
     {
-      name: 'from before the gesture is read, whatever the clocks say',
+      name: 'from before the trigger event is read, whatever the clocks say',
       given: comment('x', { at: 99_000 }),
       isRead: true,
     },
-    { name: 'from after the gesture is not read', given: comment('x', { id: 51 }), isRead: false },
+    { name: 'from after the trigger event is not read', given: comment('x', { id: 51 }), isRead: false },
     {
-      name: 'from before an attempt without a gesture is read',
+      name: 'from before an attempt without a trigger event is read',
       given: comment('x', { id: 51 }),
       border: withoutEntry,
       isRead: true,

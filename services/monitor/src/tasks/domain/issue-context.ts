@@ -1,4 +1,4 @@
-/** What agents read besides the text: comments of users with write access, and files. Both are from before the gesture. */
+/** What agents read besides the text: comments of users with write access, and files. Both are from before the trigger event. */
 import { tasks, work } from '@whoosh/contracts';
 import { type Instant, isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { hasMarker } from '../../base/domain/marker.ts';
@@ -29,10 +29,10 @@ const ALL_COMMENTS_BYTES_MAX = 512 * 1024;
 
 /** Where the context of an attempt ends. Later comments are feedback. */
 export interface Border {
-  /** The timeline entry of the gesture. Comments have their ids from the same counter. Without an entry, the time decides. */
+  /** The timeline entry of the trigger event. Comments have their ids from the same counter. Without an entry, the time decides. */
   readonly entry: number | null;
   readonly beganAt: Instant;
-  /** The comment with the gesture. The agent gets it as its request. */
+  /** The comment with the trigger event. The agent gets it as its request. */
   readonly request?: tasks.TaskRequest['comment'];
 }
 

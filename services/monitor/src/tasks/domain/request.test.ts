@@ -12,7 +12,7 @@ const attemptOf = (goal: tasks.TaskGoal) => ({
   result: null,
 });
 const RESTING: TeamState = {
-  isAtRest: true,
+  isIdle: true,
   round: 1,
   isReviewRound: false,
   hasReviewer: false,
@@ -26,7 +26,7 @@ test.each<[string, tasks.TaskGoal, work.RoundRecord['outcome'][], Partial<TeamSt
   ['a question of the agent waits', 'fix', ['question'], {}, undefined],
   ['a failure cancels', 'suggestion', ['failed'], {}, 'cancelled'],
   ['a round without a result cancels', 'answer', [], {}, 'cancelled'],
-  ['a fix waits for its reviewer', 'fix', ['done'], { isAtRest: false, round: 2 }, undefined],
+  ['a fix waits for its reviewer', 'fix', ['done'], { isIdle: false, round: 2 }, undefined],
   [
     'a pushed fix completes although its reviewer has failed',
     'fix',

@@ -56,7 +56,7 @@ export function endOfRequest(
   team: TeamState,
   results: readonly Outcome[],
 ): RequestEnd | undefined {
-  if (!team.isAtRest || work.feedback > (team.feedback ?? Infinity)) return undefined;
+  if (!team.isIdle || work.feedback > (team.feedback ?? Infinity)) return undefined;
   const last = results.at(-1);
   if (last !== undefined && last.round > team.round) return undefined;
   const outcome = last?.round === team.round ? last.outcome : 'failed';

@@ -21,7 +21,7 @@ export function requesterOf(principal: Principal | undefined): Requester {
   };
 }
 
-/** The user who has made a gesture in Gitea. */
+/** The user who has made a trigger event in Gitea. */
 export function userOf(request: Pick<tasks.TaskRequest, 'by'> | undefined): Requester | undefined {
   return request?.by == null ? undefined : { name: request.by, isLogin: true };
 }

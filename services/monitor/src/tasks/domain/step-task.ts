@@ -10,11 +10,11 @@
  * - T5: A label starts work only after the check of its trigger ({@link Trigger}).
  * - T6: A merged pull request completes the task. A closed issue without one cancels it, unless there was nothing to change.
  * - T7: Work that opens no pull request ends with its result, while its issue stays open. Only a new attempt continues it.
- * - T8: Work that another gesture has started needs no label, and the label for a team does not change it. The check of gestures decides
+ * - T8: Work that another trigger event has started needs no label, and the label for a team does not change it. The check of trigger events decides
  *   when it stops or starts again.
  */
 import { unreachable } from '@whoosh/stdx';
-import { onGesture } from './task-gesture.ts';
+import { onTriggerEvent } from './task-trigger-event.ts';
 import {
   onCouncil,
   onFinished,
@@ -31,7 +31,7 @@ import { type Task, type TaskInput, type TaskStep } from './task.ts';
 /** The next state with its event, or undefined when nothing changes. */
 export function stepTask(task: Task | undefined, input: TaskInput): TaskStep | undefined {
   if (input.type === 'seen') return onReading(task, input);
-  if (input.type === 'gesture') return onGesture(task, input);
+  if (input.type === 'gesture') return onTriggerEvent(task, input);
   if (task === undefined) return undefined;
   switch (input.type) {
     case 'gone':

@@ -22,11 +22,11 @@ export function taskState(task: Task): tasks.TaskState {
   if (task.stuck !== null) return 'needs_you';
   if (kind === 'other') return task.notStarted === null || isBlocked(task) ? 'waiting' : 'needs_you';
   if (status === 'waiting') return task.team?.feedback === null ? 'failed' : 'waiting';
-  if (status === 'in_review') return stateAtRest(task);
+  if (status === 'in_review') return idleState(task);
   return task.queued !== undefined || task.providerWait !== null ? 'waiting' : 'working';
 }
 
-function stateAtRest(task: Task): tasks.TaskState {
+function idleState(task: Task): tasks.TaskState {
   const { result, pullRequest: pull } = task.work ?? {};
   if (pull?.state === 'closed') return 'stopped';
   if (result?.outcome === 'failed' || hasLostRound(task)) return 'failed';
@@ -38,5 +38,5 @@ function stateAtRest(task: Task): tasks.TaskState {
 
 /** Whether the last round has ended without a result. */
 export function hasLostRound({ team, work }: Pick<Task, 'team' | 'work'>): boolean {
-  return team?.isAtRest === true && (work?.result?.round ?? 0) < team.round;
+  return team?.isIdle === true && (work?.result?.round ?? 0) < team.round;
 }

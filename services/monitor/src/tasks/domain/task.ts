@@ -115,17 +115,17 @@ export type TaskInput =
       readonly reason: string;
       readonly at: Instant;
     }
-  | GestureInput
+  | TriggerEventInput
   | WorkInput;
 
-export type GestureAction =
+export type TriggerEventAction =
   | { readonly action: 'start'; readonly trigger: Trigger }
   /** The reason is Markdown. Null ends the wait. */
   | { readonly action: 'wait'; readonly reason: string | null }
   | { readonly action: 'stop'; readonly reason: string };
 
-/** The monitor has checked the gesture, and has decided on the present revision of the task. */
-export type GestureInput = GestureAction & {
+/** The monitor has checked the trigger event, and has decided on the present revision of the task. */
+export type TriggerEventInput = TriggerEventAction & {
   readonly type: 'gesture';
   readonly content: Content;
   readonly newId: string;
@@ -187,7 +187,7 @@ export function isOpenForWork({
   return tasks.isOpenForWork({ issue_state: issueState, status, goal: work?.request?.goal });
 }
 
-/** Whether its work has begun by another gesture than the label of an issue. */
+/** Whether its work has begun by another trigger event than the label of an issue. */
 export function needsNoLabel(task: Pick<Task, 'kind' | 'work'> | undefined): boolean {
   return task?.kind === 'work' && isWithoutLabel(task.work?.request);
 }

@@ -3,7 +3,7 @@ import { type tasks, type teams } from '@whoosh/contracts';
 
 export interface TeamState {
   /** No agent works, and none starts without new feedback. */
-  readonly isAtRest: boolean;
+  readonly isIdle: boolean;
   /** The current or last round. */
   readonly round: number;
   /** Whether that round is the reviewer's. */
@@ -13,7 +13,7 @@ export interface TeamState {
   readonly noReviewReason?: string | undefined;
   /** Feedback up to this number starts no further round. Null for a team that has ended: then none does. */
   readonly feedback: number | null;
-  /** Why it is at rest, as plain text. */
+  /** Why it is idle, as plain text. */
   readonly reason: string | null;
 }
 
@@ -21,15 +21,15 @@ const ENDED: ReadonlySet<string> = new Set(['completed', 'failed', 'cancelled'])
 
 export function teamStateOf({ status, round, members, review, reason }: teams.TeamView): TeamState {
   const hasEnded = ENDED.has(status);
-  const isAtRest = hasEnded || status === 'in_review';
+  const isIdle = hasEnded || status === 'in_review';
   return {
-    isAtRest,
+    isIdle,
     round: round?.number ?? 0,
     isReviewRound: round?.role === 'reviewer',
     hasReviewer: members.some(({ role }) => role === 'reviewer'),
     ...(review?.reason != null && { noReviewReason: review.reason }),
     feedback: hasEnded ? null : (round?.feedback ?? 0),
-    reason: isAtRest ? reason : null,
+    reason: isIdle ? reason : null,
   };
 }
 
@@ -45,16 +45,16 @@ export function presentTeamState(
   { status }: Pick<tasks.TaskView, 'status'>,
   results: readonly { readonly round: number; readonly outcome: string }[],
 ): TeamState {
-  const isAtRest = status === 'in_review' || status === 'completed';
-  if (stored !== undefined && stored.isAtRest === (isAtRest || status === 'waiting')) return stored;
+  const isIdle = status === 'in_review' || status === 'completed';
+  if (stored !== undefined && stored.isIdle === (isIdle || status === 'waiting')) return stored;
   const round = Math.max(stored?.round ?? 0, results.at(-1)?.round ?? 0);
   const hasReview = results.some(({ outcome }) => outcome === 'approved' || outcome === 'changes_requested');
   return {
-    isAtRest,
+    isIdle,
     round,
     isReviewRound: stored?.round === round && stored.isReviewRound,
     // While the team works, a reviewer may still follow.
-    hasReviewer: stored?.hasReviewer ?? (hasReview || !isAtRest),
+    hasReviewer: stored?.hasReviewer ?? (hasReview || !isIdle),
     feedback: 0,
     reason: null,
   };

@@ -11,7 +11,7 @@ const CUT_NOTICE = '\n\n[This text is longer. Gitea has all of it.]';
 const COMMIT_CHARACTERS = 10;
 const CHECK_NAMES_MAX = 3;
 
-const GESTURES = {
+const TRIGGER_EVENTS = {
   label: 'set the label',
   assignment: 'assigned WHOOSH',
   mention: 'mentioned WHOOSH',
@@ -61,10 +61,10 @@ function attemptEntry({ step }: Task, { attempt, at, request, requester }: Attem
   }
   const { name: by, role, isRetry } = requester;
   if (isRetry) return { ...base, by, text: `${by} started attempt ${attempt} in WHOOSH.` };
-  const gesture =
-    role === undefined ? GESTURES[request?.gesture ?? 'label'] : 'asked for this work in WHOOSH';
+  const triggerEvent =
+    role === undefined ? TRIGGER_EVENTS[request?.gesture ?? 'label'] : 'asked for this work in WHOOSH';
   const effect = attempt === 1 ? '' : `, which started attempt ${attempt}`;
-  return { ...base, by, text: `${by} ${gesture}${effect}.`, body: request?.comment?.body };
+  return { ...base, by, text: `${by} ${triggerEvent}${effect}.`, body: request?.comment?.body };
 }
 
 function resultEntries(task: Task, result: ResultRecord, earlier: readonly ResultRecord[]): Entry[] {

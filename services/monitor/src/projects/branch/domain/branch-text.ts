@@ -43,10 +43,10 @@ export function missingNeed(
   commit: string,
   hasLabel: boolean,
 ): Need {
-  const gesture = hasLabel ? `remove the label ${LABEL}` : `set the label ${LABEL} and remove it again`;
+  const triggerEvent = hasLabel ? `remove the label ${LABEL}` : `set the label ${LABEL} and remove it again`;
   return {
     key: `project_branch_missing_${missingSince ?? 0}`,
-    text: `**The project branch ${code(name)} is gone**, so no step starts. Restore it from its last known commit, ${commit}, and reopen the pull requests that Gitea has closed with it. Or ${gesture}: then the work goes on in ${code(baseBranch)}, without the steps that were merged into the project branch.`,
+    text: `**The project branch ${code(name)} is gone**, so no step starts. Restore it from its last known commit, ${commit}, and reopen the pull requests that Gitea has closed with it. Or ${triggerEvent}: then the work goes on in ${code(baseBranch)}, without the steps that were merged into the project branch.`,
   };
 }
 

@@ -36,7 +36,7 @@ export function resultHead(
   };
 }
 
-/** The pull requests of the steps have the details, and the remarks of their reviewers. */
+/** The pull requests of the steps have the details, and the comments of their reviewers. */
 export function builtText(summary: string | undefined, steps: readonly briefs.StepView[]): string {
   const rows = steps.flatMap(({ status, title, pull_request: pull }) =>
     status === 'merged'

@@ -30,7 +30,7 @@ const pullOf = (
   text: { own: [] },
   ...more,
 });
-const wish: OpenPoint = {
+const accepted: OpenPoint = {
   point: 1,
   kind: 'comment',
   author: 'dev',
@@ -39,19 +39,19 @@ const wish: OpenPoint = {
   line: null,
   number: 1,
 };
-const failure: OpenPoint = { ...wish, kind: 'failed_step', author: null, number: null };
+const failure: OpenPoint = { ...accepted, kind: 'failed_step', author: null, number: null };
 const merged = pullOf(2, 'merged');
 const exhausted = { pulls: [merged], automaticAmendments: AUTOMATIC_AMENDMENTS_MAX };
 
 test.each<[string, Partial<Planning>, OpenPoint[], object]>([
-  ['an open plan', { pulls: [pullOf(2, 'draft')] }, [wish], { type: 'revision', isAutomatic: false }],
+  ['an open plan', { pulls: [pullOf(2, 'draft')] }, [accepted], { type: 'revision', isAutomatic: false }],
   [
     'a plan with all its revisions',
     { pulls: [pullOf(2, 'open', { revisions: REVISIONS_MAX })] },
-    [wish],
+    [accepted],
     { type: 'revision_limit' },
   ],
-  ['a closed plan', { pulls: [pullOf(2, 'closed')] }, [wish], { type: 'no_plan' }],
+  ['a closed plan', { pulls: [pullOf(2, 'closed')] }, [accepted], { type: 'no_plan' }],
   [
     'a closed amendment',
     { pulls: [merged, pullOf(5, 'closed')] },
@@ -67,11 +67,16 @@ test.each<[string, Partial<Planning>, OpenPoint[], object]>([
   [
     'two open amendments',
     { pulls: [merged, pullOf(5, 'open'), pullOf(6, 'open')] },
-    [{ ...wish, number: 5 }],
+    [{ ...accepted, number: 5 }],
     { pull: { view: { number: 5 } } },
   ],
   ['a failure at the limit', exhausted, [failure], { type: 'automatic_limit' }],
-  ['a wish at the limit', exhausted, [failure, wish], { type: 'amendment', isAutomatic: false }],
+  [
+    'a requested change at the limit',
+    exhausted,
+    [failure, accepted],
+    { type: 'amendment', isAutomatic: false },
+  ],
 ])('the next council for %s', (_, state, points, next) => {
   expect(nextCouncil({ ...NO_PLANNING, ...state }, points)).toMatchObject(next);
 });
@@ -90,9 +95,9 @@ test('each version and each reopening of a plan is a new need, and a revision th
 });
 
 test.each<[string, OpenPoint, boolean, boolean]>([
-  ['a wish after the merge', wish, false, true],
-  ['a review', wish, true, false],
-  ['a changed brief during a review', { ...wish, kind: 'changed_brief' }, true, true],
+  ['a requested change after the merge', accepted, false, true],
+  ['a review', accepted, true, false],
+  ['a changed brief during a review', { ...accepted, kind: 'changed_brief' }, true, true],
   ['a failed step', failure, false, false],
 ])('whether the plan lacks a change after a failed council for %s', (_, point, isRevision, lacks) => {
   const failed = { reason: 'It failed.', isRevision };

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { type Remark } from '../../../conversation/domain/remark.ts';
+import { type UserComment } from '../../../conversation/domain/user-comment.ts';
 import { asksToAdopt, describeEdit } from './brief-edit.ts';
 import { judgePoint, type OpenPoint, POINT_CHARACTERS_MAX, pointBody, pointsForCouncil } from './point.ts';
 import { isReplyTo } from './question.ts';
 
 const names = ['whoosh'];
-const remarkOf = (more: Partial<Remark>): Remark => ({
+const userCommentOf = (more: Partial<UserComment>): UserComment => ({
   kind: 'comment',
   id: 10,
   entry: 10,
@@ -21,8 +21,8 @@ const remarkOf = (more: Partial<Remark>): Remark => ({
   ...more,
 });
 
-test.each<[string, Partial<Remark>, string, string]>([
-  ['a wish', {}, 'feedback', 'ignored'],
+test.each<[string, Partial<UserComment>, string, string]>([
+  ['a requested change', {}, 'feedback', 'ignored'],
   ['a line comment', { kind: 'line_comment' }, 'feedback', 'ignored'],
   ['a request', { body: '@whoosh use SQLite' }, 'feedback', 'feedback'],
   ['requested changes', { kind: 'review', verdict: 'changes_requested' }, 'feedback', 'feedback'],
@@ -35,17 +35,17 @@ test.each<[string, Partial<Remark>, string, string]>([
     'feedback',
     'feedback',
   ],
-  ['a remark for a colleague', { body: '@ada what do you think?' }, 'ignored', 'ignored'],
+  ['a comment for a colleague', { body: '@ada what do you think?' }, 'ignored', 'ignored'],
   ['a quoted mention', { body: '> @whoosh use SQLite' }, 'ignored', 'ignored'],
 ])('%s is judged before and after the merge', (_, more, before, after) => {
   const judge = (until: number) =>
-    judgePoint(remarkOf(more), { names, until, isCouncilRunning: false }, undefined);
+    judgePoint(userCommentOf(more), { names, until, isCouncilRunning: false }, undefined);
   expect([judge(Infinity), judge(5_000)]).toEqual([before, after]);
 });
 
 test('an edit of a point counts only while a council runs', () => {
   const judge = (isCouncilRunning: boolean) =>
-    judgePoint(remarkOf({}), { names, until: Infinity, isCouncilRunning }, { sha256: '', versions: 1 });
+    judgePoint(userCommentOf({}), { names, until: Infinity, isCouncilRunning }, { sha256: '', versions: 1 });
   expect([judge(true), judge(false)]).toEqual(['feedback', 'ignored']);
 });
 
@@ -60,11 +60,11 @@ test('when the points are too many for one council, it gets the new ones first',
   ]);
 });
 
-test.each<[string, number | null, Partial<Remark>, boolean]>([
+test.each<[string, number | null, Partial<UserComment>, boolean]>([
   ['a later comment', 9, {}, true],
   ['a thumb', 9, { body: '👍' }, true],
   ['a comment from the same second before it', 10, {}, false],
-  ['a remark for a colleague', 9, { body: '@ada can you decide?' }, false],
+  ['a comment for a colleague', 9, { body: '@ada can you decide?' }, false],
   ['a later time, without a known comment', null, { createdAt: 6_000 }, true],
   ['an earlier time, without a known comment', null, {}, false],
 ])('whether %s replies to the question', (_, afterComment, more, isReply) => {
@@ -76,7 +76,7 @@ test.each<[string, number | null, Partial<Remark>, boolean]>([
     answer: null,
     askedAt: 5_500,
   } as const;
-  expect(isReplyTo({ ...question, afterComment }, remarkOf(more), { names, offsetMs: 0 })).toBe(isReply);
+  expect(isReplyTo({ ...question, afterComment }, userCommentOf(more), { names, offsetMs: 0 })).toBe(isReply);
 });
 
 test.each([

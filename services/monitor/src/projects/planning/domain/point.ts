@@ -1,13 +1,13 @@
-/** What a council must consider and answer, and which remarks of people count as such. */
+/** What a council must consider and answer, and which comments of people count as such. */
 import { type briefs, councils } from '@whoosh/contracts';
 import { type Instant, withoutControls } from '@whoosh/stdx';
 import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
 import {
   type Judged,
   type Judgement,
-  judgeRemark,
-  type Remark,
-} from '../../../conversation/domain/remark.ts';
+  judgeComment,
+  type UserComment,
+} from '../../../conversation/domain/user-comment.ts';
 import { withoutMiddle } from '../../../tasks/domain/feedback-text.ts';
 
 export const POINT_CHARACTERS_MAX = 16_000;
@@ -44,21 +44,25 @@ export function pointsForCouncil(open: readonly OpenPoint[], afterPoint: number)
 export interface Listening {
   /** The names to which WHOOSH answers. */
   readonly names: readonly string[];
-  /** From this time of Gitea's clock on, a remark needs a mention. */
+  /** From this time of Gitea's clock on, a comment needs a mention. */
   readonly until: Instant;
   readonly isCouncilRunning: boolean;
 }
 
 /** @param before its judgement before an edit */
-export function judgePoint(remark: Remark, listening: Listening, before: Judged | undefined): Judgement {
+export function judgePoint(
+  comment: UserComment,
+  listening: Listening,
+  before: Judged | undefined,
+): Judgement {
   const { names, until, isCouncilRunning } = listening;
   // Correcting a typo in a comment that is answered must not cost a council.
   if (before !== undefined && before.versions > 0) return isCouncilRunning ? 'feedback' : 'ignored';
-  const { kind, verdict, body, createdAt } = remark;
+  const { kind, verdict, body, createdAt } = comment;
   if (verdict !== 'changes_requested' && !mentions(body, names)) {
     if (createdAt >= until || body.trim() === '') return 'ignored';
     // A revision would replace the commit that this person has approved.
     if ((kind === 'review' && verdict === 'approved') || isOnlyPraise(ownWords(body), false)) return 'thanks';
   }
-  return judgeRemark(remark, { names, restsSince: Infinity, askedAt: undefined }, { before });
+  return judgeComment(comment, { names, idleSince: Infinity, askedAt: undefined }, { before });
 }

@@ -2,7 +2,7 @@
 import { type briefs } from '@whoosh/contracts';
 import { sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { addressesOthers, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
-import { type Remark } from '../../../conversation/domain/remark.ts';
+import { type UserComment } from '../../../conversation/domain/user-comment.ts';
 import { type StoredQuestion } from './planning.ts';
 
 export function questionText({ text, proposal, answer_by: answerBy }: briefs.Question): string {
@@ -23,7 +23,7 @@ export function questionText({ text, proposal, answer_by: answerBy }: briefs.Que
  */
 export function isReplyTo(
   { askedAt, afterComment }: StoredQuestion,
-  { id, body, createdAt }: Remark,
+  { id, body, createdAt }: UserComment,
   { names, offsetMs }: { readonly names: readonly string[]; readonly offsetMs: number },
 ): boolean {
   if (afterComment === null ? createdAt < askedAt + offsetMs : id <= afterComment) return false;

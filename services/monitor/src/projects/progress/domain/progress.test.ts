@@ -7,7 +7,7 @@ import { judgeSteps } from './progress.ts';
 import { type StepTask, type StepWork, type StoredStep } from './step.ts';
 
 const RESTING = {
-  isAtRest: true,
+  isIdle: true,
   round: 1,
   isReviewRound: false,
   hasReviewer: false,
@@ -66,7 +66,7 @@ const CLOSED = { issueState: 'closed', status: 'cancelled' } as const;
 const MERGED = worked(pull('merged'), { issueState: 'closed', status: 'completed' });
 const SKIPPED = { task: taskWith(CLOSED) };
 const FAILED = worked(result('failed', 'It took too long.'));
-const RUNNING = worked({ result: null, team: { ...RESTING, isAtRest: false } }, { status: 'in_progress' });
+const RUNNING = worked({ result: null, team: { ...RESTING, isIdle: false } }, { status: 'in_progress' });
 const draft = (why: string) => worked(pull('draft', why));
 
 test.each<[string, Partial<StoredStep>, string]>([

@@ -99,7 +99,7 @@ function duringWork(task: StepTask, work: StepWork): Progress {
     return needsPerson('in_review', `Its pull request #${pull.number} is closed, and its issue is open.`);
   if (task.stuck !== null) return needsPerson('in_work', task.stuck);
   if (team.feedback === null && task.status === 'waiting') return failed(team.reason);
-  if (!team.isAtRest || work.feedback > (team.feedback ?? Infinity) || (result?.round ?? 0) > team.round)
+  if (!team.isIdle || work.feedback > (team.feedback ?? Infinity) || (result?.round ?? 0) > team.round)
     return inWork(task);
   if (result?.round !== team.round)
     return needsPerson('in_work', `Its last round has ended without a result: ${team.reason ?? 'no reason'}`);

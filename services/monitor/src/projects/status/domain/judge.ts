@@ -19,11 +19,11 @@ export interface Judgement {
   /** One line of plain text. */
   readonly text: string;
   readonly needs: readonly Need[];
-  /** `resting`: only a change of a task, a gesture or a scan can change it. `ended`: nothing can. */
+  /** `resting`: only a change of a task, a trigger event or a scan can change it. `ended`: nothing can. */
   readonly attention: 'watched' | 'resting' | 'ended';
 }
 
-export interface Situation {
+export interface Context {
   readonly task: BriefTask;
   /** The attempt that the facts are about. */
   readonly attempt: number;
@@ -38,7 +38,7 @@ const NO_ISSUES: Need = {
   text: 'The plan is merged, but no agent builds it, because `WHOOSH_COUNCIL_CREATE_ISSUES` is `false`. Open an issue for each step yourself. WHOOSH does not verify this project.',
 };
 
-export function judge(facts: BriefFacts, { task, attempt, isAccepted }: Situation): Judgement {
+export function judge(facts: BriefFacts, { task, attempt, isAccepted }: Context): Judgement {
   const { planning, build } = facts;
   const endsAccepted = isAccepted && mayBeAccepted(facts, task, attempt);
   const progress = build && progressText(build.steps.steps, build.finish.criteria, endsAccepted);

@@ -81,12 +81,12 @@ function trialStepId(number: number): string {
 }
 
 export function trialStep({ number, stepId, cause }: Trial) {
-  const occasion =
+  const reason =
     cause === 'commits' ? 'The branch has new commits since the last trial.' : 'The steps are over.';
   return {
     id: stepId,
     title: number === 1 ? 'Try the product' : `Try the product (${number})`,
-    description: `${occasion} An agent that has not seen the work installs the product, and uses it as the brief describes. It changes nothing. WHOOSH posts its findings here, and closes this issue.`,
+    description: `${reason} An agent that has not seen the work installs the product, and uses it as the brief describes. It changes nothing. WHOOSH posts its findings here, and closes this issue.`,
     dependsOn: [],
     criteria: [],
   };

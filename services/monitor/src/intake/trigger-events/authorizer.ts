@@ -1,0 +1,174 @@
+/** Checks who has made a trigger event and where, and finds its goal. */
+import { type DB } from '@whoosh/db';
+import { type PullRequest } from '@whoosh/forge';
+import { type Kysely } from 'kysely';
+import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
+import { type WriteAccess } from '../../repositories/access/write-access.ts';
+import { isFromBefore } from '../../tasks/domain/issue-text.ts';
+import { type Task } from '../../tasks/domain/task.ts';
+import { toContent, toReading } from '../../tasks/issue-content.ts';
+import { type IssueTextStore } from '../triggers/issue-text-store.ts';
+import { type TriggerEventRefusal } from './domain/trigger-event-text.ts';
+import { type TriggerEvent, type UserComment, TEXT_ENTRY } from './domain/trigger-event.ts';
+import { headAt } from './domain/head.ts';
+import { type Attempt, takesFeedback } from './domain/placement.ts';
+import {
+  findMention,
+  goalFor,
+  intentOfTriggerEvent,
+  isOnlyThanks,
+  type PullFacts,
+  type Command,
+} from './domain/command.ts';
+import { type Discussion } from './read-discussion.ts';
+import { type TriggerEventStore, type JudgedTriggerEvent } from './store.ts';
+
+export interface AuthorizerDeps {
+  readonly db: Kysely<DB>;
+  readonly access: WriteAccess;
+  readonly issueTexts: IssueTextStore;
+  readonly triggerEvents: TriggerEventStore;
+}
+
+export interface AuthorizedCommand extends Command {
+  readonly mention: UserComment | undefined;
+  readonly pull: (PullRequest & PullFacts) | undefined;
+}
+
+/** `ignored` needs no answer from the intake. `pending`: Gitea does not tell its head commit yet. `for_brief`: its brief has not read it yet. */
+export type Authorized =
+  | AuthorizedCommand
+  | TriggerEventRefusal
+  | 'ignored'
+  | 'thanks'
+  | 'pending'
+  | 'for_brief';
+
+/** Authorizes the trigger events of one reading, and reads the pull request only once. */
+export class Authorizer {
+  readonly #deps: AuthorizerDeps;
+  readonly #discussion: Discussion;
+  #pull: Promise<AuthorizedCommand['pull']> | undefined;
+
+  constructor(deps: AuthorizerDeps, discussion: Discussion) {
+    this.#deps = deps;
+    this.#discussion = discussion;
+  }
+
+  /** @param known the trigger event as it was stored when it began to wait */
+  async authorize(
+    triggerEvent: TriggerEvent,
+    known: JudgedTriggerEvent | undefined,
+    { task, attempt }: { readonly task: Task | undefined; readonly attempt: Attempt | undefined },
+  ): Promise<Authorized> {
+    const { issue, names, ownPull, repository, key } = this.#discussion;
+    const isMention = triggerEvent.kind === 'mention';
+    const isPlanned =
+      task?.kind === 'brief' &&
+      (await this.#deps.triggerEvents.findPartOfBrief(this.#deps.db, key)) === 'issue';
+    if (isMention && known !== undefined && (await this.#isRead(triggerEvent, 'brief'))) return 'ignored';
+    // While WHOOSH follows its pull request, the mentions there are not stored as trigger events.
+    if (isMention && ownPull === 'left' && (await this.#isRead(triggerEvent, 'attempt'))) return 'ignored';
+    if (isMention && (ownPull === 'followed' || isPlanned))
+      return (await this.#waitsForBrief(triggerEvent)) ? 'for_brief' : 'ignored';
+    const refusal = await this.refusalOf(triggerEvent.user);
+    // An answer to a bot could begin an endless exchange.
+    if (refusal === 'bot' || refusal === 'unknown_user') return 'ignored';
+    const mention = findMention(triggerEvent, names, refusal === undefined);
+    if (isMention && mention === undefined) return 'ignored';
+    if (isOnlyThanks(triggerEvent))
+      return refusal === undefined && !takesFeedback(attempt) ? 'thanks' : 'ignored';
+    const problem = refusal ?? ((await this.#isEdited(triggerEvent, known)) ? 'edited' : undefined);
+    if (problem !== undefined) return isMention && takesFeedback(attempt) ? 'ignored' : problem;
+    if (ownPull !== undefined) return 'own_pull_request';
+    if (isPlanned) return 'planned_brief';
+    if (task?.brief?.stage === 'done') return 'done_brief';
+    if (task?.kind === 'brief' || toContent(issue, repository).kind === 'brief') return 'brief';
+    const intent = intentOfTriggerEvent(triggerEvent, issue.title, names);
+    if (issue.state === 'closed' && intent !== 'question')
+      return known === undefined || !isMention ? 'closed' : 'ignored';
+    const pull = issue.pullRequest === null ? undefined : await (this.#pull ??= this.#readPull());
+    const command = { ...triggerEvent, intent, goal: goalFor(intent, pull), mention, pull };
+    return pull === undefined ? command : this.#withHead(command, pull, known?.head);
+  }
+
+  /** Undefined when this user may start work. */
+  async refusalOf(login: string | null): Promise<RefusalReason | undefined> {
+    const { repository, bot, reviewer, own } = this.#discussion;
+    if (login === null) return 'unknown_user';
+    if (login === bot?.login || (login === reviewer?.login && login !== own?.login)) return 'bot';
+    return this.#deps.access.refusalOf(repository.giteaId, login);
+  }
+
+  /** Whether only users with write access can have written this. */
+  async isTrusted(author: UserComment['author']): Promise<boolean> {
+    const { own, reviewer } = this.#discussion;
+    if (author === null) return false;
+    return [own?.id, reviewer?.id].includes(author.id) || (await this.refusalOf(author.login)) === undefined;
+  }
+
+  /**
+   * Whether the present text is the one that the trigger event meant. Only users with write access and the author can edit it.
+   * `unknown`: the monitor has seen no edit, but has not read the text before the trigger event.
+   */
+  async checkText(triggerEvent: TriggerEvent): Promise<'safe' | 'unknown' | 'edited'> {
+    const { db, issueTexts } = this.#deps;
+    const { issue, repository, key } = this.#discussion;
+    if (issue.author === null || (await this.isTrusted(issue.author))) return 'safe';
+    const known = await issueTexts.get(db, repository.id, issue.number);
+    if (isFromBefore(toReading(issue, repository).text, known && { ...known, entry: 0 }, triggerEvent))
+      return 'safe';
+    return (await issueTexts.isEdited(db, key)) ? 'edited' : 'unknown';
+  }
+
+  /** A brief can end before it reads a mention. So the mention stays open until then, and is screened again. */
+  async #waitsForBrief(triggerEvent: TriggerEvent): Promise<boolean> {
+    const { db, triggerEvents } = this.#deps;
+    const { key, own } = this.#discussion;
+    if (triggerEvent.entry === TEXT_ENTRY || triggerEvent.user === own?.login) return false;
+    if ((await triggerEvents.findPartOfBrief(db, key)) === undefined) return false;
+    return !(await this.#isRead(triggerEvent, 'brief'));
+  }
+
+  #isRead({ userComments }: TriggerEvent, by: 'brief' | 'attempt'): Promise<boolean> {
+    return this.#deps.triggerEvents.isRead(
+      this.#deps.db,
+      this.#discussion.key.repositoryId,
+      userComments,
+      by,
+    );
+  }
+
+  /** Gitea has no time for an edit of the issue's text, so only two different readings show one. */
+  async #isEdited(
+    { entry, userComments }: TriggerEvent,
+    known: JudgedTriggerEvent | undefined,
+  ): Promise<boolean> {
+    if (entry !== TEXT_ENTRY) return userComments.some(({ isEdited }) => isEdited);
+    const { db, issueTexts } = this.#deps;
+    return known === undefined && issueTexts.isEdited(db, this.#discussion.key);
+  }
+
+  async #readPull(): Promise<AuthorizedCommand['pull']> {
+    const { remote, issue, repository } = this.#discussion;
+    const pull = await remote.pulls.find(issue.number);
+    if (pull === undefined) throw new Error(`Gitea does not return the pull request ${issue.number}.`);
+    const { headBranch: branch } = pull;
+    const isTrusted = pull.headRepository === repository.giteaId && (await this.isTrusted(pull.author));
+    const isOrdinary = isTrusted && branch !== null && branch !== (await remote.get()).defaultBranch;
+    return { ...pull, isTrusted, isWritable: isOrdinary && !(await remote.branches.isProtected(branch)) };
+  }
+
+  #withHead(
+    command: AuthorizedCommand,
+    pull: PullRequest & PullFacts,
+    known: string | undefined,
+  ): Authorized {
+    const { timeline, issue } = this.#discussion;
+    if (known !== undefined) return { ...command, head: known };
+    const { activity, serverTime: now = 0 } = timeline;
+    const head = headAt(command, { ...pull, activity, now, openedAt: issue.createdAt });
+    if (head === 'pending') return head;
+    return head === 'unknown' ? 'head_unknown' : { ...command, head: head.commit };
+  }
+}

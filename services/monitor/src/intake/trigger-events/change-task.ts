@@ -1,0 +1,111 @@
+/** Changes the task of an issue or pull request because of a trigger event. */
+import { type tasks } from '@whoosh/contracts';
+import { type EntityWriter } from '@whoosh/outbox/entities';
+import { type Clock } from '@whoosh/stdx';
+import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import { waitingComment } from '../../tasks/domain/blockers.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { type TriggerEventAction, type Task } from '../../tasks/domain/task.ts';
+import { warningComment } from '../../tasks/domain/trigger-text.ts';
+import { type Trigger } from '../../tasks/domain/trigger.ts';
+import { type TaskType } from '../../tasks/entity.ts';
+import { toReading } from '../../tasks/issue-content.ts';
+import { checkRepository, type ReaderDeps, readOnce } from '../triggers/check-repository.ts';
+import { pullNotes, stoppedText, WITHOUT_TEXT } from './domain/trigger-event-text.ts';
+import { requestComment } from './domain/command.ts';
+import { type Discussion } from './read-discussion.ts';
+import { type Authorizer, type AuthorizedCommand } from './authorizer.ts';
+import { type TriggerEventStore, type JudgedTriggerEvent } from './store.ts';
+
+export interface ChangeTaskDeps extends ReaderDeps {
+  readonly writer: EntityWriter;
+  readonly taskType: TaskType;
+  readonly triggerEvents: TriggerEventStore;
+  readonly comments: StatusComments;
+  readonly clock: Clock;
+  readonly newId: () => string;
+}
+
+/** Somebody else has changed the task since it was read, so the trigger events must be judged again. */
+export class TaskChanged extends Error {
+  override readonly name = 'TaskChanged';
+}
+
+interface Change {
+  readonly content: Content;
+  readonly action: TriggerEventAction;
+  /** Is stored in the same transaction, so that it never starts a second attempt. */
+  readonly triggerEvent?: JudgedTriggerEvent;
+}
+
+/** @param before the task on which the decision rests */
+export async function changeTask(
+  { writer, taskType, triggerEvents, comments, clock, newId }: ChangeTaskDeps,
+  { key }: Discussion,
+  before: Task | undefined,
+  { content, action, triggerEvent }: Change,
+): Promise<Task> {
+  const by = 'monitor';
+  const input = { type: 'gesture', content, ...action, newId: newId(), by, at: clock.now() } as const;
+  const decide = ({ revision }: Task): typeof input => {
+    if (revision !== before?.revision) throw new TaskChanged('the task has changed');
+    return input;
+  };
+  return writer.transaction(async (unit) => {
+    const task =
+      before === undefined
+        ? await unit.create(taskType, input, { by })
+        : await unit.change(taskType, { id: before.id }, decide, { by });
+    if (task === undefined) throw new TaskChanged('the task exists');
+    if (triggerEvent !== undefined) await triggerEvents.save(unit.trx, key, triggerEvent);
+    const attempt = { taskId: task.id, attempt: task.attempt };
+    await comments.ensureIn(unit, attempt, waitingComment(before, task));
+    if (action.action === 'start')
+      await comments.ensureIn(unit, attempt, warningComment(task, action.trigger));
+    if (action.action === 'stop')
+      await comments.ensureIn(unit, attempt, { topic: 'work_stopped', body: stoppedText(action.reason) });
+    return task;
+  });
+}
+
+/** The trigger has the kind `other` when the repository can get no pull request. */
+export async function prepareStart(
+  deps: ReaderDeps,
+  { issue, repository, timeline }: Discussion,
+  authorizer: Authorizer,
+  command: AuthorizedCommand,
+  { withoutText }: { readonly withoutText: boolean },
+): Promise<{ readonly content: Content; readonly trigger: Trigger }> {
+  const { goal, kind: triggerEvent, user: by, pull, head, entry, at } = command;
+  const thread = [];
+  for (const userComment of command.thread ?? [])
+    if (await authorizer.isTrusted(userComment.author)) thread.push(userComment);
+  const comment = requestComment(command, command.mention, thread);
+  const request: tasks.TaskRequest = {
+    goal,
+    gesture: triggerEvent,
+    by,
+    ...(comment && { comment }),
+    ...(pull && head !== undefined && { pull: { head_commit: head, is_trusted: pull.isTrusted } }),
+  };
+  const unread = { title: `Pull request ${issue.number}`, body: WITHOUT_TEXT, attachments: [] };
+  const { content, text } = toReading(withoutText ? { ...issue, ...unread } : issue, repository);
+  // A fix always goes on top of the newest commit.
+  const olderHead = goal !== 'fix' && head !== pull?.headCommit ? head : undefined;
+  const warning = pullNotes({ withoutText, olderHead });
+  const trigger: Trigger = {
+    kind: 'work',
+    refused: null,
+    given: { label: '', entry, at },
+    text,
+    request,
+    ...(warning !== undefined && { warning }),
+    ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
+  };
+  if (goal !== 'change')
+    return { content: { ...content, ...(pull && { baseBranch: pull.baseBranch }) }, trigger };
+  return {
+    content,
+    trigger: await checkRepository(readOnce(deps, repository.giteaId), trigger, content, timeline.closedBy),
+  };
+}

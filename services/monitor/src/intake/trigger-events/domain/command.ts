@@ -1,0 +1,94 @@
+/** Turns the trigger event of a user with write access into a goal, and into the text that the agent gets. */
+import { type tasks } from '@whoosh/contracts';
+import { type ReactionTarget } from '@whoosh/forge';
+import { truncateUtf8 } from '@whoosh/stdx';
+import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
+import { type TriggerEvent, type UserComment } from './trigger-event.ts';
+import { type Intent, intentOf } from './intent.ts';
+
+/** Parsing costs much memory, and a reader's mention gets only a sentence. */
+const UNTRUSTED_CHARACTERS_MAX = 4_000;
+const COMMENT_BYTES_MAX = 64 * 1_024;
+const CUT_NOTICE = `\n\n[This text is longer than ${COMMENT_BYTES_MAX / 1_024} KiB. The rest is only in Gitea.]`;
+
+export interface Command extends TriggerEvent {
+  readonly intent: Intent;
+  readonly goal: tasks.TaskGoal;
+  /** The head commit at the time of the trigger event. Undefined on an issue. */
+  readonly head?: string | undefined;
+}
+
+export interface PullFacts {
+  /** Its author has write access, and it comes from no fork. */
+  readonly isTrusted: boolean;
+  /** It has a branch here that is neither the default branch nor protected. */
+  readonly isWritable: boolean;
+}
+
+/** The first text of a trigger event that mentions WHOOSH outside of quotes and code. */
+export function findMention(
+  { userComments }: TriggerEvent,
+  names: readonly string[],
+  isTrusted: boolean,
+): UserComment | undefined {
+  return userComments.find(({ body }) =>
+    mentions(isTrusted ? body : body.slice(0, UNTRUSTED_CHARACTERS_MAX), names),
+  );
+}
+
+/** A thumb does not count, because it can accept what an answer has proposed. */
+export function isOnlyThanks({ userComments }: TriggerEvent): boolean {
+  const written = userComments.filter(({ body }) => body !== '');
+  return (
+    written.length > 0 &&
+    written.every(({ kind, body }) => kind !== 'text' && isOnlyPraise(ownWords(body), true))
+  );
+}
+
+/** @param title of the issue. It has the command when the text has only the mention */
+export function intentOfTriggerEvent(
+  { userComments }: TriggerEvent,
+  title: string,
+  names: readonly string[],
+): Intent {
+  const words = userComments.filter(({ body }) => mentions(body, names)).map(({ body }) => ownWords(body));
+  const intent = intentOf(words.join('\n'));
+  if (intent !== 'bare') return intent;
+  if (userComments.some(({ kind }) => kind === 'line_comment')) return 'unsure';
+  return userComments[0]?.kind === 'text' && intentOf(title) === 'question' ? 'question' : intent;
+}
+
+/** A trigger event without words changes nothing on a person's branch. */
+export function goalFor(intent: Intent, pull: PullFacts | undefined): tasks.TaskGoal {
+  if (intent === 'question') return 'answer';
+  if (pull === undefined) return 'change';
+  if (intent === 'review' || intent === 'bare') return 'review';
+  return pull.isTrusted && pull.isWritable ? 'fix' : 'suggestion';
+}
+
+export function reactionTarget(mention: UserComment | undefined, issue: number): ReactionTarget {
+  return mention === undefined || mention.kind === 'text' ? { issue } : { comment: mention.id };
+}
+
+/**
+ * Undefined for a trigger event without a comment.
+ *
+ * @param thread the earlier comments on the same lines whose authors have write access
+ */
+export function requestComment(
+  { userComments }: TriggerEvent,
+  mention: UserComment | undefined,
+  thread: readonly UserComment[],
+): tasks.TaskRequest['comment'] {
+  if (mention === undefined || mention.kind === 'text') return undefined;
+  const own = userComments.filter(({ body }) => body !== '').map(withPlace);
+  const quoted = thread.map((comment) =>
+    `${comment.author?.login} wrote before, on ${withPlace(comment)}`.replaceAll(/^/gm, '> '),
+  );
+  const { text, truncated } = truncateUtf8([...own, ...quoted].join('\n\n'), COMMENT_BYTES_MAX);
+  return { id: mention.id, body: truncated ? text + CUT_NOTICE : text };
+}
+
+function withPlace({ place, body }: UserComment): string {
+  return place === undefined ? body : `${place}: ${body}`;
+}

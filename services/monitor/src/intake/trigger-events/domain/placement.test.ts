@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest';
+import { type Attempt, inOrder, type Placement, placeCommand, type Relation } from './placement.ts';
+import { type Command } from './command.ts';
+
+const command = (patch: Partial<Command>): Command => ({
+  kind: 'mention',
+  entry: 20,
+  at: 10_000,
+  user: 'dev',
+  userComments: [],
+  intent: 'request',
+  goal: 'change',
+  ...patch,
+});
+const LABEL = { kind: 'label', intent: 'bare' } as const;
+const ASSIGNMENT = { kind: 'assignment', intent: 'bare' } as const;
+const REQUEST = { kind: 'review_request', intent: 'bare', goal: 'review' } as const;
+const QUESTION = { intent: 'question', goal: 'answer' } as const;
+
+test.each<[string, Partial<Command>, Partial<Attempt>, Partial<Relation>, Placement]>([
+  ['a first label on running work', LABEL, { hasPullRequest: true }, {}, 'join'],
+  ['a label that was set again', LABEL, {}, { isRepeated: true }, 'start'],
+  ['a label after a failed round', LABEL, { phase: 'resting' }, {}, 'start'],
+  [
+    'a repeated assignment on work of a label',
+    ASSIGNMENT,
+    { gesture: 'label' },
+    { isRepeated: true },
+    'join',
+  ],
+  ['an assignment just after a question', ASSIGNMENT, { goal: 'answer' }, {}, 'join'],
+  ['an assignment long after a question', { ...ASSIGNMENT, at: 100_000 }, { goal: 'answer' }, {}, 'wait'],
+  ['a label during an answer', LABEL, { goal: 'answer' }, {}, 'wait'],
+  ['an assignment after the answer', ASSIGNMENT, { goal: 'answer', phase: 'completed' }, {}, 'start'],
+  ['a mention from before the label', { entry: 5 }, { gesture: 'label', phase: 'completed' }, {}, 'join'],
+  ['a mention on work with a pull request', {}, { hasPullRequest: true }, {}, 'join'],
+  ['a mention that the agent has not got yet', {}, {}, {}, 'wait'],
+  ['a mention that the agent has got', {}, { phase: 'completed' }, { isFeedback: true }, 'join'],
+  ['a mention that the agent has missed', {}, { phase: 'completed' }, { isFromItsTime: true }, 'start'],
+  [
+    'a request that came during an answer',
+    {},
+    { goal: 'answer', phase: 'completed' },
+    { isFeedback: true },
+    'start',
+  ],
+  ['a mention before the stop', {}, { phase: 'stopped' }, { isFromItsTime: true }, 'join'],
+  ['a mention after the stop', {}, { phase: 'stopped' }, {}, 'start'],
+  ['a mention after the team has failed', {}, { phase: 'failed' }, { isFeedback: true }, 'start'],
+  ['a question during a review', QUESTION, { goal: 'review' }, {}, 'wait'],
+  [
+    'a question from a review that failed',
+    QUESTION,
+    { goal: 'review', phase: 'stopped' },
+    { isFromItsTime: true },
+    'start',
+  ],
+  ['a review request during a review', REQUEST, { goal: 'review' }, {}, 'join'],
+  ['a review request after a push', REQUEST, { goal: 'review' }, { hasPushBetween: true }, 'wait'],
+  ['a review request just after the review', REQUEST, { goal: 'review', hasReviewed: true }, {}, 'wait'],
+  ['a review request during a fix', REQUEST, { goal: 'fix' }, {}, 'wait'],
+  ['the label just after the request for a fix', { ...LABEL, goal: 'review' }, { goal: 'fix' }, {}, 'join'],
+])('%s', (_, patch, attempt, relation, placement) => {
+  const running = {
+    goal: 'change',
+    gesture: 'mention',
+    entry: 10,
+    at: 0,
+    phase: 'running',
+    hasPullRequest: false,
+    hasReviewed: false,
+  } as const;
+  const none = { isFeedback: false, isFromItsTime: false, isRepeated: false, hasPushBetween: false };
+  expect(placeCommand(command(patch), { ...running, ...attempt }, { ...none, ...relation })).toBe(placement);
+});
+
+test('of trigger events for one command, the assignment of an issue and the mention on a pull request come first', () => {
+  const kinds = (...all: Partial<Command>[]) =>
+    inOrder(all.map((each, entry) => command({ ...each, entry }))).map(({ kind }) => kind);
+  expect(kinds({}, ASSIGNMENT)).toEqual(['assignment', 'mention']);
+  expect(kinds(QUESTION, ASSIGNMENT)).toEqual(['mention', 'assignment']);
+  expect(kinds({ ...LABEL, goal: 'review' }, { goal: 'fix' })).toEqual(['mention', 'label']);
+  expect(kinds(REQUEST, { goal: 'fix' })).toEqual(['review_request', 'mention']);
+});

@@ -1,0 +1,112 @@
+import { type DB } from '@whoosh/db';
+import {
+  type Forge,
+  type ForgeRepository,
+  isForgeError,
+  type LineComment,
+  type Timeline,
+  type User,
+} from '@whoosh/forge';
+import { type Kysely } from 'kysely';
+import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
+import { type WriteAccess } from '../../repositories/access/write-access.ts';
+import { isChorusLabel } from '../../repositories/domain/labels.ts';
+import { type Repository } from '../../repositories/domain/repository.ts';
+import { type TriggerEventFacts } from './domain/trigger-event.ts';
+import { type TriggerEventStore, type IssueKey } from './store.ts';
+
+/** Each review costs a request. Replies in the threads of older reviews are not found. */
+const REVIEWS_MAX = 50;
+
+export interface DiscussionDeps {
+  readonly db: Kysely<DB>;
+  readonly forge: Forge;
+  /** The second user, who writes the reviews of agents. */
+  readonly reviewer: Forge | undefined;
+  readonly access: WriteAccess;
+  readonly triggerEvents: TriggerEventStore;
+}
+
+/** One reading of an issue or pull request with all that people have done there. */
+export interface Discussion extends TriggerEventFacts {
+  readonly key: IssueKey;
+  readonly repository: Repository;
+  readonly remote: ForgeRepository;
+  /** The user of the token, who can be a person. */
+  readonly own: User | undefined;
+  /** Undefined unless WHOOSH has opened this pull request. */
+  readonly ownPull: 'followed' | 'left' | undefined;
+}
+
+/** `quiet`: an open pull request of WHOOSH without a sign of a trigger event. Its reconciliation reads the mentions. */
+export async function readDiscussion(
+  deps: DiscussionDeps,
+  repository: Repository,
+  number: number,
+): Promise<Discussion | 'gone' | 'quiet'> {
+  const { db, forge, access, triggerEvents } = deps;
+  const key = { repositoryId: repository.id, number };
+  const remote = forge.repository(repository.giteaId);
+  const stored = await triggerEvents.findOwnPull(db, key);
+  if (stored === 'followed' && deps.reviewer === undefined) {
+    const { assignees = [], labels = [], state } = (await remote.issues.find(number)) ?? {};
+    if (state !== 'closed' && assignees.length === 0 && !labels.some(isChorusLabel)) return 'quiet';
+  }
+  // The timeline comes first, so that the text is not older than any trigger event.
+  const timeline = await remote.issues.getTimeline(number).catch((error: unknown) => {
+    if (isForgeError(error, 'not_found')) return undefined;
+    throw error;
+  });
+  const issue = await remote.issues.find(number);
+  if (issue === undefined || timeline === undefined) return 'gone';
+  const [own, bot, names] = [
+    await forge.getOwnUser(),
+    await access.account.findBot(),
+    await access.account.names(),
+  ];
+  let ownPull = stored;
+  if (
+    stored === undefined &&
+    issue.pullRequest !== null &&
+    own !== undefined &&
+    issue.author?.id === own.id
+  ) {
+    const branch = (await remote.pulls.find(number))?.headBranch;
+    if (branch) ownPull = await triggerEvents.findOwnPull(db, key, branch);
+    if (bot !== undefined || issue.body.includes(PROPOSAL_MARKER)) ownPull ??= 'left';
+  }
+  const reviews = ownPull === 'followed' ? new Map() : await readReviews(remote, number, timeline);
+  return {
+    key,
+    repository,
+    remote,
+    issue,
+    timeline,
+    reviews,
+    own,
+    bot,
+    names,
+    ownPull,
+    reviewer: await findReviewer(deps),
+  };
+}
+
+async function readReviews(
+  { pulls }: ForgeRepository,
+  number: number,
+  { activity }: Timeline,
+): Promise<Discussion['reviews']> {
+  const reviews = new Map<number, readonly LineComment[]>();
+  if (!activity.some(({ type }) => type === 'review')) return reviews;
+  for (const { id, lineComments } of (await pulls.listReviews(number)).slice(-REVIEWS_MAX))
+    reviews.set(id, lineComments ? await pulls.listLineComments(number, id) : []);
+  return reviews;
+}
+
+/** An invalid token of the second user must not stop the trigger events for the first. */
+async function findReviewer({ reviewer }: DiscussionDeps): Promise<User | undefined> {
+  return reviewer?.getOwnUser().catch((error: unknown) => {
+    if (isForgeError(error, 'unauthenticated')) return undefined;
+    throw error;
+  });
+}

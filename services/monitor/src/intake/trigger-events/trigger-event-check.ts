@@ -1,0 +1,302 @@
+/** One check of an issue or pull request: judges its new and waiting trigger events, changes its task, and answers. */
+import { type Bus } from '@whoosh/bus';
+import { tasks as contract, teams } from '@whoosh/contracts';
+import { type Blocker } from '@whoosh/forge';
+import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
+import { WORK_LABEL } from '../../repositories/domain/labels.ts';
+import { isBlocked, waitingText } from '../../tasks/domain/blockers.ts';
+import { type Content } from '../../tasks/domain/content.ts';
+import { type TriggerEventAction, isFinal, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
+import { toContent, toReadTexts } from '../../tasks/issue-content.ts';
+import { type TaskStore } from '../../tasks/store.ts';
+import { SETTLED_MS } from '../domain/settling.ts';
+import { type IssueRecorder } from '../issue-recorder.ts';
+import { type AnswerDeps, answerTriggerEvents, type Refused } from './answer-trigger-events.ts';
+import { changeTask, type ChangeTaskDeps, prepareStart } from './change-task.ts';
+import { type NextCheck } from './check-store.ts';
+import {
+  type TriggerEventRefusal,
+  obstacleSentence,
+  refusalSentence,
+  WITHDRAWN,
+} from './domain/trigger-event-text.ts';
+import { findTriggerEvents, type TriggerEvent, lastWithdrawal } from './domain/trigger-event.ts';
+import { hasPushBetween } from './domain/head.ts';
+import { type Attempt, inOrder, phaseOf, placeCommand, type Relation } from './domain/placement.ts';
+import { reactionTarget } from './domain/command.ts';
+import { type Discussion } from './read-discussion.ts';
+import { Authorizer, type AuthorizerDeps, type AuthorizedCommand } from './authorizer.ts';
+import { type JudgedTriggerEvent } from './store.ts';
+
+export interface TriggerEventCheckDeps extends AuthorizerDeps, ChangeTaskDeps, AnswerDeps {
+  readonly bus: Bus;
+  readonly tasks: TaskStore;
+  readonly recorder: IssueRecorder;
+}
+
+export class TriggerEventCheck {
+  readonly #deps: TriggerEventCheckDeps;
+  readonly #discussion: Discussion;
+  readonly #content: Content;
+  readonly #all: readonly TriggerEvent[];
+  readonly #authorizer: Authorizer;
+  readonly #refused: Refused[] = [];
+  /** The first trigger event that was refused for each reason. */
+  readonly #reasons = new Map<string, Refused>();
+  #known: readonly JudgedTriggerEvent[] = [];
+  #task: Task | undefined;
+  #blockers: readonly Blocker[] = [];
+  readonly #waitsFor = new Set<'blockers' | 'attempt' | 'push' | 'brief'>();
+
+  constructor(deps: TriggerEventCheckDeps, discussion: Discussion) {
+    this.#deps = deps;
+    this.#discussion = discussion;
+    this.#content = toContent(discussion.issue, discussion.repository);
+    this.#all = findTriggerEvents(discussion);
+    this.#authorizer = new Authorizer(deps, discussion);
+  }
+
+  /** Returns when to check again. Undefined waits for a hint. */
+  async run(): Promise<NextCheck | undefined> {
+    const { db, triggerEvents, tasks, issueTexts } = this.#deps;
+    const { key, issue, timeline, remote } = this.#discussion;
+    await issueTexts.save(db, key.repositoryId, toReadTexts([issue]));
+    this.#known = await triggerEvents.list(db, key);
+    this.#task = await tasks.findBySource(db, this.#content);
+    const open = this.#all.filter((triggerEvent) => this.#isOpen(triggerEvent));
+    // Before the label is checked, so that the end of a blocker is never missed by both.
+    if (open.length > 0 && timeline.hasDependencies && issue.pullRequest === null)
+      this.#blockers = await remote.issues.listBlockers(key.number);
+    await this.#record(open);
+    await this.#stopWithdrawn();
+    const labels = open.filter((triggerEvent) => this.#isRecorded(triggerEvent));
+    for (const label of labels) await this.#acknowledge(label);
+    await this.#judge(open.filter((triggerEvent) => !labels.includes(triggerEvent)));
+    await this.#showWait();
+    await answerTriggerEvents(this.#deps, this.#discussion, this.#refused);
+    return this.#next();
+  }
+
+  #isOpen({ kind, entry, at }: TriggerEvent): boolean {
+    const { triggerEventsSince: since = Number.POSITIVE_INFINITY } = this.#discussion.repository;
+    // A label counts however old it is.
+    if (kind === 'label' && isBlocked(this.#task)) return true;
+    const known = this.#find(entry);
+    if (known !== undefined) return known.state === 'waiting';
+    return at >= since && !this.#known.some((old) => old.state === 'old' && entry <= old.entry);
+  }
+
+  #find(entry: number): JudgedTriggerEvent | undefined {
+    return this.#known.find((each) => each.entry === entry);
+  }
+
+  /** Whether the recorder decides about this trigger event. It does for the labels of an open issue, unless its work began without one. */
+  #isRecorded({ kind }: TriggerEvent): boolean {
+    const { pullRequest, state } = this.#discussion.issue;
+    if (kind !== 'label' || pullRequest !== null || state === 'closed') return false;
+    return !needsNoLabel(this.#task) || this.#content.kind !== 'work';
+  }
+
+  #follows({ entry }: TriggerEvent): boolean {
+    const { kind = 'other', triggerEntry } = this.#task ?? {};
+    return kind === 'brief' || (kind === 'work' && (triggerEntry ?? entry) >= entry);
+  }
+
+  /** Brings the task up to date with the issue, its labels and its blockers. */
+  async #record(open: readonly TriggerEvent[]): Promise<void> {
+    const { db, tasks, recorder } = this.#deps;
+    const { repository, key } = this.#discussion;
+    const isOutdated =
+      this.#task !== undefined && this.#task.contentRevision !== this.#content.contentRevision;
+    if (
+      !isOutdated &&
+      !open.some((triggerEvent) => this.#isRecorded(triggerEvent) && !this.#follows(triggerEvent))
+    )
+      return;
+    await recorder.recordNumber(repository, key.number, 'poll');
+    this.#task = await tasks.findBySource(db, this.#content);
+  }
+
+  /** The recorder has written the comment for a label that starts nothing. */
+  async #acknowledge(label: TriggerEvent): Promise<void> {
+    const { key, own } = this.#discussion;
+    const isWaiting = isBlocked(this.#task) && this.#content.kind !== 'other';
+    if (isWaiting) this.#waitsFor.add('blockers');
+    const isAccepted =
+      (isWaiting || this.#follows(label)) &&
+      (label.user !== own?.login || (this.#task?.work?.request?.by !== null && !this.#task?.requester?.role));
+    const reaction = isAccepted ? { issue: key.number } : undefined;
+    await this.#deps.triggerEvents.save(this.#deps.db, key, {
+      entry: label.entry,
+      state: isWaiting ? 'waiting' : 'done',
+      reaction,
+    });
+  }
+
+  /** The label keeps the work on an issue going, also without the assignment. */
+  async #stopWithdrawn(): Promise<void> {
+    const { status, work, triggerEntry } = this.#task ?? {};
+    const kind = work?.request?.gesture ?? 'mention';
+    if (!needsNoLabel(this.#task) || kind === 'mention' || isFinal(status)) return;
+    const { pullRequest, labels } = this.#discussion.issue;
+    if (pullRequest === null && contract.hasLabel(labels, WORK_LABEL)) return;
+    const isStanding = this.#all.some(
+      (triggerEvent) => triggerEvent.kind === kind && triggerEvent.entry >= (triggerEntry ?? 0),
+    );
+    if (!isStanding) await this.#change({ action: 'stop', reason: WITHDRAWN[kind] });
+  }
+
+  async #judge(triggerEvents: readonly TriggerEvent[]): Promise<void> {
+    if (triggerEvents.length === 0) return;
+    const { db, triggerEvents: store } = this.#deps;
+    const { key } = this.#discussion;
+    let attempt = await this.#readAttempt();
+    const commands: AuthorizedCommand[] = [];
+    for (const triggerEvent of triggerEvents) {
+      const { entry } = triggerEvent;
+      const authorized = await this.#authorizer.authorize(triggerEvent, this.#find(entry), {
+        task: this.#task,
+        attempt,
+      });
+      if (authorized === 'pending') this.#waitsFor.add('push');
+      else if (authorized === 'for_brief') {
+        this.#waitsFor.add('brief');
+        await store.save(db, key, { entry, state: 'waiting' });
+      } else if (authorized === 'ignored') await store.save(db, key, { entry, state: 'done' });
+      else if (authorized === 'thanks')
+        await store.save(db, key, { entry, state: 'done', reaction: { comment: entry } });
+      else if (typeof authorized === 'string') this.#refuse(authorized, triggerEvent);
+      else commands.push(authorized);
+    }
+    for (const command of inOrder(commands)) {
+      const placement = placeCommand(command, attempt, await this.#relate(command, attempt));
+      if (placement === 'start') {
+        await this.#start(command);
+        attempt = await this.#readAttempt();
+        continue;
+      }
+      if (placement === 'wait') this.#waitsFor.add('attempt');
+      const judged = this.#judged(command, placement === 'wait' ? 'waiting' : 'done');
+      await store.save(db, key, { ...judged, behindAttempt: this.#task?.attempt });
+    }
+  }
+
+  async #readAttempt(): Promise<Attempt | undefined> {
+    const task = this.#task;
+    if (task?.work == null) return undefined;
+    const { status, assignedTeamId: id, work, triggerEntry } = task;
+    // A task also waits while its team is queued.
+    const team =
+      status === 'waiting' && id !== null ? await this.#deps.bus.call(teams.getTeam, { id }) : undefined;
+    const { goal = 'change', gesture: kind = 'label' } = work.request ?? {};
+    return {
+      goal,
+      gesture: kind,
+      entry: triggerEntry ?? 0,
+      at: this.#all.find(({ entry }) => entry === triggerEntry)?.at,
+      phase: phaseOf(task, team?.status === 'failed'),
+      hasPullRequest: goal === 'change' && work.pullRequest !== null,
+      hasReviewed: goal === 'review' && work.result !== null,
+    };
+  }
+
+  async #relate(
+    { kind, entry, userComments }: AuthorizedCommand,
+    attempt: Attempt | undefined,
+  ): Promise<Relation> {
+    const { db, triggerEvents } = this.#deps;
+    const [task, discussion, began] = [this.#task, this.#discussion, attempt?.entry ?? 0];
+    const feedback =
+      task && userComments.length > 0
+        ? await triggerEvents.listFeedback(db, task.id, task.attempt)
+        : new Set();
+    const stoppedAt = task?.kind === 'other' && attempt ? lastWithdrawal(discussion, attempt.gesture) : 0;
+    const pushes = { activity: discussion.timeline.activity, openedAt: discussion.issue.createdAt };
+    return {
+      isFeedback: userComments.some((comment) => feedback.has(`${comment.kind}:${comment.sourceId}`)),
+      isFromItsTime:
+        entry < stoppedAt || (task !== undefined && this.#find(entry)?.behindAttempt === task.attempt),
+      isRepeated: lastWithdrawal(discussion, kind) > began,
+      hasPushBetween: hasPushBetween(pushes, began, entry),
+    };
+  }
+
+  async #start(command: AuthorizedCommand): Promise<void> {
+    const text = await this.#authorizer.checkText(command);
+    // The text of an issue is the order. Work on a pull request can do without its text.
+    const withoutText = text === 'unknown' && command.pull !== undefined;
+    if (text !== 'safe' && !withoutText) return this.#refuse('text_changed', command);
+    if (command.goal === 'change' && this.#blockers.length > 0) {
+      this.#waitsFor.add('blockers');
+      return this.#deps.triggerEvents.save(
+        this.#deps.db,
+        this.#discussion.key,
+        this.#judged(command, 'waiting'),
+      );
+    }
+    const { content, trigger } = await prepareStart(this.#deps, this.#discussion, this.#authorizer, command, {
+      withoutText,
+    });
+    if (trigger.kind === 'other')
+      return this.#addRefusal('obstacle', { ...obstacleSentence(trigger, command), entry: command.entry });
+    const change = {
+      content,
+      action: { action: 'start', trigger },
+      triggerEvent: this.#judged(command, 'done'),
+    } as const;
+    this.#task = await changeTask(this.#deps, this.#discussion, this.#task, change);
+    // The attempt keeps its text, and the task shows that of Gitea.
+    if (withoutText) await this.#record([]);
+  }
+
+  #judged(
+    { entry, head, mention }: AuthorizedCommand,
+    state: JudgedTriggerEvent['state'],
+  ): JudgedTriggerEvent {
+    return { entry, state, head, reaction: reactionTarget(mention, this.#discussion.key.number) };
+  }
+
+  #refuse(reason: TriggerEventRefusal, triggerEvent: TriggerEvent): void {
+    const sentence = refusalSentence(reason, triggerEvent, this.#discussion.issue.pullRequest !== null);
+    this.#addRefusal(reason, { ...sentence, entry: triggerEvent.entry });
+  }
+
+  /** Trigger events that are seen together and refused for one reason share a sentence. */
+  #addRefusal(reason: string, refused: Refused): void {
+    this.#refused.push({ ...this.#reasons.getOrInsert(reason, refused), entry: refused.entry });
+  }
+
+  /** While a question is answered, the task shows that work. */
+  async #showWait(): Promise<void> {
+    const { status, work } = this.#task ?? {};
+    if (work?.request?.goal === 'answer' && !isFinal(status)) {
+      if (this.#waitsFor.has('blockers')) this.#waitsFor.add('attempt');
+      return;
+    }
+    const isWaiting = this.#waitsFor.has('blockers') && this.#blockers.length > 0;
+    const reason = isWaiting ? waitingText(this.#blockers, this.#discussion.repository.giteaId) : null;
+    const isOutdated = isWaiting
+      ? reason !== this.#task?.notStarted
+      : isBlocked(this.#task) && !this.#waitsFor.has('blockers');
+    if (isOutdated) await this.#change({ action: 'wait', reason });
+  }
+
+  async #change(action: TriggerEventAction): Promise<void> {
+    this.#task = await changeTask(this.#deps, this.#discussion, this.#task, {
+      content: this.#content,
+      action,
+    });
+  }
+
+  #next(): NextCheck | undefined {
+    const { issue, timeline, repository } = this.#discussion;
+    const age = Math.abs((timeline.serverTime ?? Number.POSITIVE_INFINITY) - (issue.updatedAt ?? 0));
+    // A further change in the same second gives the poll no hint. With a webhook, the poll plans a last check by itself.
+    const isSoon = (age < SETTLED_MS && repository.webhook !== 'installed') || this.#waitsFor.has('push');
+    if (!isSoon && this.#waitsFor.size === 0) return undefined;
+    const blockers = this.#blockers.flatMap((each) =>
+      each === 'hidden' ? [] : `${each.repositoryId}#${each.number}`,
+    );
+    return { at: this.#deps.clock.now() + (isSoon ? SETTLED_MS : OPEN_INTERVAL_MS), blockers };
+  }
+}

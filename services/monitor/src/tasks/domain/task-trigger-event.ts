@@ -1,0 +1,49 @@
+/** What an assignment, a mention, a review request or a retry changes: rule T8 of `step-task.ts`. */
+import { tasks } from '@whoosh/contracts';
+import { plainReason, newTask, nextAttempt } from './task-reading.ts';
+import { changeTask, type TriggerEventInput, type Task, type TaskStep } from './task.ts';
+import { newWork } from './work.ts';
+
+export function onTriggerEvent(task: Task | undefined, input: TriggerEventInput): TaskStep | undefined {
+  switch (input.action) {
+    case 'start': {
+      const { trigger } = input;
+      const next = begin(task, input, { kind: trigger.kind, notStarted: null });
+      const work = trigger.kind === 'work' ? (newWork(next, next.attempt, trigger) ?? null) : null;
+      const { gesture: triggerEvent = 'label', by } = trigger.request ?? {};
+      const { requester } = trigger;
+      const reason = requester?.isRetry
+        ? `retry by ${requester.name}`
+        : `${triggerEvent.replace('_', ' ')} by ${by}`;
+      return step(task, { ...next, work }, reason, input);
+    }
+    case 'wait': {
+      const { reason: notStarted } = input;
+      if (notStarted === (task?.notStarted ?? null)) return undefined;
+      if (notStarted === null) return task && step(task, { ...task, notStarted }, 'it waits no more', input);
+      return step(task, begin(task, input, { kind: 'other', notStarted }), plainReason(notStarted), input);
+    }
+    case 'stop':
+      return task && step(task, { ...task, kind: 'other', status: 'cancelled' }, input.reason, input);
+  }
+}
+
+function begin(
+  task: Task | undefined,
+  input: TriggerEventInput,
+  patch: Pick<Task, 'kind' | 'notStarted'>,
+): Task {
+  const trigger = input.action === 'start' ? input.trigger : undefined;
+  const next =
+    task === undefined
+      ? newTask(input, trigger)
+      : { ...nextAttempt(task, trigger), ...input.content, removedAt: null };
+  return { ...next, ...patch };
+}
+
+function step(before: Task | undefined, task: Task, reason: string, input: TriggerEventInput): TaskStep {
+  if (before === undefined)
+    return { task, event: tasks.taskOpened, change: { from: null, to: task.status, reason, by: input.by } };
+  const event = input.action === 'start' ? tasks.taskOpened : tasks.taskChanged;
+  return changeTask(before, task, event, reason, input);
+}
