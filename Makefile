@@ -60,7 +60,7 @@ test-agents: ## All real coding agents with the test provider, without a key; in
 test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)
 	$(NODE) test/swarm/run.ts
 
-test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (needs Debian's chromium, or CHROMIUM_BIN=)
+test-page: ## The web page in a real Chromium: answers, contrast, keyboard, phone width (needs Debian's chromium-headless-shell or chromium, or CHROMIUM_BIN=)
 	$(NODE) test/page/run.ts
 
 test-install: ## Install the tarball and the git address with npm as a user, and open a pull request with each

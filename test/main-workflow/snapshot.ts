@@ -50,6 +50,7 @@ const VOLATILE = new Set([
   'outcome_seen',
   // The number of changes depends on the order of events. The histories below show that each change happened once.
   'revision',
+  'state_revision',
   // A killed orchestrator may count another try of a deployment, and observes a process under another reference.
   'attempt_of_deployment',
   'generation',

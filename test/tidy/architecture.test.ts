@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, matchesGlob, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { ROOT } from './repository.ts';
+import { ROOT, trackedFiles } from './repository.ts';
 
 const ARROWS = 14;
 const text = readFileSync(join(ROOT, 'CONTRIBUTING.md'), 'utf8');
@@ -24,10 +24,51 @@ test.each(rows.map((row) => [row.split('|')[2]?.trim() ?? '', row]))(
   },
 );
 
+const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
+const tables: readonly string[] =
+  /^export interface DB \{(.*?)\}/ms.exec(read('packages/db/src/schema.ts'))?.[1]?.match(/\w+(?=:)/g) ?? [];
+const owners = read('docs/ARCHITECTURE.md')
+  .split('\n')
+  .filter((line) => /^\| \[\w+\]\(\.\.\/services|^Shared packages keep/.test(line));
+const namesIn = (line: string) => line.match(/(?<=`)[a-z_*]+(?=`)/g) ?? [];
+
+/** The tables that a source names in a query of Kysely or in SQL, and that neither this service nor the shared packages own. */
+function foreignTables(service: string, source: string): string[] {
+  const own = owners
+    .filter((line) => line.startsWith(`| [${service}]`) || !line.startsWith('|'))
+    .flatMap(namesIn);
+  const code = source.replaceAll(/\/\*\*.*?\*\/|^\s*\/\/[^\n]*/gms, '');
+  const queries = code.match(/\bsql(?:<.*?>)?`[^`]*`/g)?.join('\n') ?? '';
+  const named = [
+    ...code.matchAll(
+      /\b(?:selectFrom|\w+Join|insertInto|updateTable|deleteFrom|mergeInto|from|using|table)\(\s*\[?'(\w+)/g,
+    ),
+    ...queries.matchAll(/\b(?:from|join|into|update|using)\s+(\w+)/gi),
+  ].map(([, table = '']) => table);
+  return named.filter((table) => tables.includes(table) && !own.some((name) => matchesGlob(table, name)));
+}
+
+test('no service names a table of another one', () => {
+  const sources = trackedFiles().filter(
+    (file) => /^services\/[^/]+\/src\/.*(?<!\.test)\.ts$/.test(file) && existsSync(join(ROOT, file)),
+  );
+  expect(sources.length).toBeGreaterThan(500);
+  expect(
+    sources.flatMap((file) =>
+      foreignTables(file.split('/')[1] ?? '', read(file)).map((table) => `${file}: ${table}`),
+    ),
+  ).toEqual([]);
+});
+
+test.each([
+  ["db.selectFrom('teams').innerJoin('tasks as task', 'task.id', 'task_id')", ['tasks']],
+  ['sql<boolean>`exists (select from\n  environment_runs join teams)`', ['environment_runs']],
+])('the composer may not run %s', (source, expected) =>
+  expect(foreignTables('composer', source)).toEqual(expected),
+);
+
 test('each table has one owner, and each name fits a table', () => {
-  const schema = readFileSync(join(ROOT, 'packages/db/src/schema.ts'), 'utf8');
-  const tables = /^export interface DB \{(.*?)\}/ms.exec(schema)?.[1]?.match(/\w+(?=:)/g) ?? [];
-  const names = readFileSync(join(ROOT, 'docs/ARCHITECTURE.md'), 'utf8').match(/(?<=`)[a-z_*]+(?=`)/g) ?? [];
+  const names = owners.flatMap(namesIn);
   expect(tables.length).toBeGreaterThan(50);
   expect(tables.filter((table) => names.filter((name) => matchesGlob(table, name)).length !== 1)).toEqual([]);
   expect(names.filter((name) => !tables.some((table) => matchesGlob(table, name)))).toEqual([]);

@@ -32,6 +32,10 @@ export const CriterionView = Criterion.extend({
   status: z
     .enum(['passed', 'failed', 'unknown', 'for_person'])
     .describe('`unknown`: nothing has tested it on the present commit'),
+  is_pending: z
+    .boolean()
+    .optional()
+    .describe('With `unknown`: its test does not pass yet, because its steps are not built'),
   evidence: z.string().nullable().describe('Plain text: what was run, and its outcome'),
 });
 export type CriterionView = z.infer<typeof CriterionView>;

@@ -117,6 +117,10 @@ export const CouncilView = z.object({
   strategy: z.string(),
   status: z.enum(COUNCIL_STATUSES),
   reason: z.string().nullable(),
+  is_wait_short: z
+    .boolean()
+    .optional()
+    .describe('Whether it only waits for the next bar, or for a reply that the monitor knows of'),
   waiting_for: z
     .string()
     .nullable()

@@ -82,7 +82,15 @@ export const TaskEvidence = z.object({
       items: z.array(CheckResult),
     })
     .nullable(),
-  proof: Proof.extend({ commit: z.string().nullable() }).nullable(),
+  proof: Proof.extend({
+    commit: z.string().nullable(),
+    is_passed: z
+      .boolean()
+      .optional()
+      .describe(
+        'As the commit status `whoosh/proof`: it is proven or needs no proof, and it weakens no test',
+      ),
+  }).nullable(),
   review: z
     .object({
       commit: z.string().nullable(),

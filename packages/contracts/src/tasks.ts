@@ -41,6 +41,62 @@ export const TaskState = z
   );
 export type TaskState = z.infer<typeof TaskState>;
 
+/** Why a task is in its state. Each reason belongs to one state. */
+export const STATE_OF_REASON = {
+  no_trigger: 'waiting',
+  earlier_steps: 'waiting',
+  blocked: 'waiting',
+  no_agent: 'waiting',
+  queued: 'waiting',
+  provider: 'waiting',
+  starting: 'working',
+  agent: 'working',
+  reviewer: 'working',
+  publishing: 'working',
+  council: 'working',
+  project: 'working',
+  not_started: 'needs_you',
+  stuck: 'needs_you',
+  question: 'needs_you',
+  held_draft: 'needs_you',
+  no_change: 'needs_you',
+  project_held: 'needs_you',
+  draft: 'in_review',
+  pull_request: 'in_review',
+  plan: 'in_review',
+  council_failed: 'failed',
+  team_failed: 'failed',
+  round_failed: 'failed',
+  round_lost: 'failed',
+  cancelled: 'stopped',
+  pull_request_closed: 'stopped',
+  merged: 'done',
+  completed: 'done',
+} as const satisfies Record<string, TaskState>;
+export type StateReason = keyof typeof STATE_OF_REASON;
+
+/** What keeps a pull request a draft until a person acts. */
+export const DRAFT_CAUSES = [
+  'round',
+  'review_blocking',
+  'review_missing',
+  'checks_failed',
+  'checks_unknown',
+  'criteria_failed',
+  'criteria_unknown',
+  'plan_changed',
+  'ci_failed',
+  'ci_stalled',
+  'conflict',
+  'warning',
+  'title',
+] as const;
+export type DraftCause = (typeof DRAFT_CAUSES)[number];
+
+/** A code is any text in a message, so that a later release can add one. */
+const describeCodes = (codes: readonly string[]): string =>
+  `Known codes: ${codes.map((code) => `\`${code}\``).join(', ')}. Later releases can add more`;
+
 export const SEARCH_CHARACTERS_MAX = 200;
 
 export const TASK_KINDS = ['brief', 'work', 'other'] as const;
@@ -89,6 +145,10 @@ export const PullRequestView = z.object({
     .describe(
       'Why it stays a draft until a person acts, as Markdown. Missing while it can become ready by itself',
     ),
+  draft_causes: z
+    .array(z.string())
+    .optional()
+    .describe(`The same for programs. ${describeCodes(DRAFT_CAUSES)}`),
 });
 export type PullRequestView = z.infer<typeof PullRequestView>;
 
@@ -126,7 +186,7 @@ export const TaskGoal = z
   );
 export type TaskGoal = z.infer<typeof TaskGoal>;
 
-/** The gesture that has started an attempt. Later edits and pushes do not change it. */
+/** The trigger event that has started an attempt. Later edits and pushes do not change it. */
 export const TaskRequest = z.object({
   goal: TaskGoal,
   gesture: z.enum(['label', 'assignment', 'mention', 'review_request']),
@@ -202,6 +262,10 @@ export const TaskView = z.object({
   issue_state: z.enum(['open', 'closed']),
   status: z.enum(TASK_STATUSES),
   state: TaskState.optional(),
+  state_reason: z
+    .string()
+    .optional()
+    .describe(`Why it is in this state. ${describeCodes(Object.keys(STATE_OF_REASON))}`),
   requested_by: z.string().optional().describe('The person who has asked for the current attempt'),
   priority: Priority,
   attempt: z

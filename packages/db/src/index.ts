@@ -16,7 +16,7 @@ export {
   type MigrationOptions,
   type MigrationState,
 } from './migrations.ts';
-export { isInRepositories, isTaskInRepositories } from './repository-filter.ts';
+export { isInRepositories } from './repository-filter.ts';
 export { readSnapshot } from './snapshot.ts';
 export type * from './schema.ts';
 export { type DB as Database } from './schema.ts';

@@ -64,6 +64,7 @@ export interface Assignments {
   outcome: string | null;
   queue_position: number | null;
   reason: string;
+  repository_id: string | null;
   requested_by: string;
   revision: number;
   role: string | null;
@@ -368,6 +369,7 @@ export interface Councils {
   question_answer_by: Timestamp | null;
   question_state: string | null;
   reason: string | null;
+  repository_id: string | null;
   revision: Generated<number>;
   round_number: number | null;
   round_opened_at_beat: Int8 | null;
@@ -418,6 +420,7 @@ export interface Deployments {
   project: string | null;
   queue_position: number | null;
   reason: string | null;
+  repository_id: string | null;
   retry_at: Timestamp | null;
   revision: Generated<number>;
   role: string;
@@ -621,6 +624,7 @@ export interface ModelCalls {
   plan_number: number | null;
   provider: string;
   repository: string | null;
+  repository_id: string | null;
   reserved_at: Timestamp;
   reserved_cost: Int8;
   settled_at: Timestamp | null;
@@ -936,6 +940,7 @@ export interface TaskAttempts {
   outcome_seen: string | null;
   pull_request: number | null;
   pull_request_checks: string | null;
+  pull_request_draft_causes: string[] | null;
   pull_request_draft_reason: string | null;
   pull_request_next_sha256: string | null;
   pull_request_sha256: string | null;
@@ -1031,6 +1036,7 @@ export interface Tasks {
   created_at: Timestamp;
   external_id: string;
   id: string;
+  is_blocked: boolean | null;
   issue_state: string;
   issue_updated_at: Timestamp | null;
   kind: string;
@@ -1048,6 +1054,9 @@ export interface Tasks {
   repository_id: string | null;
   revision: Generated<number>;
   source_type: string;
+  state: string | null;
+  state_reason: string | null;
+  state_revision: number | null;
   status: string;
   step: Json | null;
   stuck: string | null;
@@ -1087,6 +1096,7 @@ export interface Teams {
   name: string;
   project_name: string | null;
   reason: string | null;
+  repository_id: string | null;
   requested_by: string | null;
   revision: Generated<number>;
   round: Json | null;

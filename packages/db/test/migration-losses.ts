@@ -8,6 +8,20 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  73: [
+    'assignments.repository_id',
+    'councils.repository_id',
+    'deployments.repository_id',
+    'model_calls.repository_id',
+    'teams.repository_id',
+  ],
+  72: [
+    'task_attempts.pull_request_draft_causes',
+    'tasks.is_blocked',
+    'tasks.state',
+    'tasks.state_reason',
+    'tasks.state_revision',
+  ],
   70: ['attempt_costs', 'attempt_costs_cursor', 'pull_outcomes', 'task_attempts.outcome_seen'],
   69: ['sign_in_sessions', 'sign_in_settings'],
   68: ['requested_issues.requester', 'task_attempts.requester'],

@@ -1,8 +1,8 @@
-import { AgentSession } from '@whoosh/deployed-agent';
+import { type AgentSession } from '@whoosh/deployed-agent';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Env } from './config.ts';
 import { type Activity } from './domain/activity.ts';
-import { PollTimer } from './poll-timer.ts';
+import { type PollTimer } from './poll-timer.ts';
 
 /** What every kind of work needs. */
 export interface HostWork {

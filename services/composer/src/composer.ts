@@ -2,7 +2,7 @@ import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/lifecycle/config';
 import { CONSUMERS, history, teams } from '@whoosh/contracts';
 import { type DB, databaseHealth, LockConnection } from '@whoosh/db';
-import { EntityWriter, listHistory } from '@whoosh/outbox/entities';
+import { EntityWriter, listHistory, RepositoryIds } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
 import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
@@ -60,6 +60,8 @@ export async function startComposer(options: ComposerOptions): Promise<ComposerS
     retention: options.settings.retention,
   });
   resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
+  const repositoryIds = new RepositoryIds({ db, bus, log, tables: ['teams'] });
+  resources.use(supervise('repository ids', (signal) => repositoryIds.run(signal), { log }));
   const inbox = resources.use(new Inbox({ service: 'composer', db, bus, log, registry }));
   const parts = createParts(options, () => relay.wake());
   if (parts.judge !== undefined) resources.use(parts.judge);

@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type tasks, work } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
+import { type EntityWriter, type UnitOfWork, storeRepository } from '@whoosh/outbox/entities';
 import { type Clock, isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely, sql, type Transaction } from 'kysely';
@@ -131,6 +131,7 @@ export class TeamComposer {
     } as const;
     const team = await unit.create(teamType, input, { by, causationId });
     if (team) {
+      await storeRepository(unit.trx, 'teams', team.id, task);
       await this.#saveDecision(unit, team, decision);
       unit.afterCommit(() => announceSeats(this.#deps.bus, team));
     }

@@ -3,7 +3,7 @@ import { type Bus, type HealthReport } from '@whoosh/bus';
 import { type Secret } from '@whoosh/lifecycle/config';
 import { CONSUMERS, councils, history, slurp } from '@whoosh/contracts';
 import { AdvisoryLock, type DB, databaseHealth, LockConnection } from '@whoosh/db';
-import { EntityWriter, listHistory } from '@whoosh/outbox/entities';
+import { EntityWriter, listHistory, RepositoryIds } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
 import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
@@ -79,6 +79,8 @@ export async function startCouncil(options: CouncilOptions): Promise<CouncilServ
     retention: options.settings.retention,
   });
   resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
+  const repositoryIds = new RepositoryIds({ db, bus, log, tables: ['councils'] });
+  resources.use(supervise('repository ids', (signal) => repositoryIds.run(signal), { log }));
   const inbox = resources.use(new Inbox({ service: 'council', db, bus, log, registry }));
   const replicas = resources.use(bus.shareWakeUps('councils', () => parts.running.changed()));
   const parts: Parts = createParts(options, () => {

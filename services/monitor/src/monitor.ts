@@ -13,7 +13,7 @@ import { type Intake, wakeCheck, wireIntake } from './intake/index.ts';
 import { followTask, type Projects, stepRules, wireProjects } from './projects/index.ts';
 import { type PullRequests, wirePullRequests } from './pull-requests/index.ts';
 import { openRepositories, serveRepositories } from './repositories/index.ts';
-import { wireTasks } from './tasks/index.ts';
+import { wireTasks, repairStates } from './tasks/index.ts';
 
 export interface MonitorOptions extends ServiceOptions {
   readonly settings: MonitorSettings;
@@ -56,6 +56,7 @@ export async function wireFloors(
   const { filesMax, branchPrefix, publicUrl, pollIntervalMs, commenting: isCommenting } = settings;
   const common = { ...repositories, installation, filesMax, branchPrefix, pollIntervalMs, isCommenting };
 
+  await repairStates(service);
   const tasks = wireTasks(service, {
     ...common,
     installs: settings.installs,

@@ -78,7 +78,7 @@ async function openBriefs(test?: EnvironmentOptions) {
       view: () => bus.call(briefs.getBrief, { id: due.taskId }),
       show: async (facts: BriefFacts) =>
         show(deps, { due, task: await task(), remote: forge.repository(due.giteaId) }, facts),
-      fail: (reason: string) => showStuck(deps, due, reason),
+      fail: (reason: string) => showStuck(deps, due, reason, false),
       /** The transaction keeps out the hints of the monitor's polls. */
       isDueAfter: (change: Partial<Task>) =>
         db.transaction().execute(async (trx) => {

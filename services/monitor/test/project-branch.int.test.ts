@@ -47,6 +47,23 @@ test('steps are merged into the project branch, and the project is done when a p
   });
 });
 
+test("a person's title and text of the result stay, and its news go into a comment", async () => {
+  await using on = await openIntakeEnvironment();
+  const project = new RunningProject(on);
+  await using _monitor = await on.startMonitor();
+  await project.openBrief([LABEL]);
+  await project.mergePlan({ steps: { a: [] } });
+  await project.build('a');
+  await project.tryProduct('trial:1');
+  const { number } = (await project.untilNeed('Please review and merge')).result!;
+
+  await on.dev.editIssue(REPO, number, { title: 'Notes 1.0', body: 'As discussed.' });
+  await on.dev.commit(REPO, { branch: BRANCH, files: { 'by-hand.txt': 'text' } });
+
+  await project.untilComment(number, 'It has changed, and is not verified again yet.');
+  expect(await on.dev.pull(REPO, number)).toMatchObject({ title: 'WIP: Notes 1.0', body: 'As discussed.' });
+});
+
 test("only a maintainer's present label merges, only into the project branch, and not against a request for changes", async () => {
   await using on = await openIntakeEnvironment();
   const project = new RunningProject(on);

@@ -125,6 +125,19 @@ test("a reader's pull request from the branch of WHOOSH is never taken for its o
   expect((await on.pulls('open')).map(({ title }) => title)).toEqual(['Add retry']);
 });
 
+test('the comments on the issue say what is true after a closing, a reopening and the merge', async () => {
+  const { number } = await on.newPullRequest();
+  const untilSays = (text: string) =>
+    untilInForge(async () => (await on.comments(1)).some((body) => body.includes(text)), { describe: text });
+  await on.dev.editIssue(REPO, number, { state: 'closed' });
+  await untilSays('was closed without a merge');
+  await on.dev.editIssue(REPO, number, { state: 'open' });
+  await untilSays('is ready for review');
+  await on.dev.merge(REPO, number);
+  await untilSays(`**Pull request #${number}** is merged.`);
+  expect((await on.comments(1)).join()).not.toContain('ready for review');
+});
+
 test('keeps the title and text of a person, but still makes a draft and warns', async () => {
   const pull = await on.newPullRequest();
   const own = { title: 'Retry twice', body: 'As discussed.' };

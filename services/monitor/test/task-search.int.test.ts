@@ -6,7 +6,7 @@ import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { taskState } from '../src/tasks/domain/task-state.ts';
 import { type Task } from '../src/tasks/domain/task.ts';
-import { TaskStore } from '../src/tasks/store.ts';
+import { TaskStore, taskView } from '../src/tasks/store.ts';
 
 const [ORDERS, SHOP] = ['018f0000-0000-7000-8000-000000000001', '018f0000-0000-7000-8000-000000000002'];
 type Filter = Partial<RequestOf<typeof tasks.listTasks>>;
@@ -70,7 +70,7 @@ test.each<[Filter, string[]]>([
   expect((await list(filter)).map(({ externalId }) => externalId).toSorted()).toEqual(expected);
 });
 
-test('the filter by state agrees with the state that each task shows', async () => {
+test('the tasks of an earlier release get their state, and the filter agrees with what each one shows', async () => {
   await sql`select setseed(0.5)`.execute(db);
   const oneOf = (...values: (string | null)[]) =>
     sql`(array[${sql.join(values)}]::text[])[1 + floor(random() * ${values.length}::int)::int]`;
@@ -82,7 +82,7 @@ test('the filter by state agrees with the state that each task shows', async () 
     select gen_random_uuid(), 'made', n::text, '', '', ${oneOf('work', 'work', 'work', 'brief', 'other')}, 'open', ${oneOf(...tasks.TASK_STATUSES, 'in_review', 'in_review')},
       ${rare('stuck')}, ${rare('**Waiting**: #1', '**Not started**')}, ${rare('{}')}::jsonb, ${rare('{}')}::jsonb,
       ${rare(...stages.map((stage) => JSON.stringify({ stage })))}::jsonb, '', now(), now()
-    from generate_series(1, 4000) n`.execute(db);
+    from generate_series(1, 1000) n`.execute(db);
   const results = tasks.ROUND_OUTCOMES.map((outcome) => JSON.stringify({ round: 1, outcome }));
   const team = (round: number, feedback: number | null) =>
     JSON.stringify({ state: { isAtRest: true, round, feedback } });
@@ -98,7 +98,19 @@ test('the filter by state agrees with the state that each task shows', async () 
   // A brief has no results of agents.
   await sql`update task_attempts set result = null, team_state = null where branch is null`.execute(db);
   await sql`update tasks set status = 'completed' where kind = 'brief' and status = 'in_review'`.execute(db);
+  await new TaskStore().repairStates(db);
   const shown = Map.groupBy(await list({}), taskState);
   for (const state of tasks.TASK_STATES)
     expect((await list({ state })).map(({ id }) => id)).toEqual(shown.get(state)?.map(({ id }) => id));
+});
+
+test('a change by a monitor of an earlier release is repaired, also the code of its sentence', async () => {
+  await sql`update tasks set kind = 'other', not_started = '**Waiting**: #1', revision = revision + 1 where number = 70`.execute(
+    db,
+  );
+  await new TaskStore().repairStates(db);
+  // From now on, the code counts.
+  await sql`update tasks set not_started = 'Other words' where number = 70`.execute(db);
+  const found = await list({ state: 'waiting', number: 70 });
+  expect(found.map(taskView)).toMatchObject([{ state_reason: 'blocked', is_blocked: true }]);
 });

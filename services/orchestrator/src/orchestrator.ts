@@ -6,7 +6,7 @@ import { type Bus } from '@whoosh/bus';
 import { type Secret } from '@whoosh/lifecycle/config';
 import { environments, history } from '@whoosh/contracts';
 import { AdvisoryLock, type DB, LockConnection, WorkWatch } from '@whoosh/db';
-import { EntityWriter, listHistory } from '@whoosh/outbox/entities';
+import { EntityWriter, listHistory, RepositoryIds } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
 import { Inbox, OutboxRelay, OutboxWriter, type Retention } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
@@ -100,13 +100,14 @@ export async function startOrchestrator(options: OrchestratorOptions): Promise<R
   const { clock = systemClock, clockOffsetMs = systemClockOffsetMs } = options;
   await using resources = new AsyncDisposableStack();
   const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'orchestrator', log }));
-  const { agents, deployments, assignments, scaling, types, writer, relay } = openEntities(
+  const { agents, deployments, assignments, scaling, types, writer, relay, repositoryIds } = openEntities(
     options,
     clock,
     locks,
   );
   await bus.ensureStreams(['WHOOSH_EVENTS']);
   resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
+  resources.use(supervise('repository ids', (signal) => repositoryIds.run(signal), { log }));
   const lock = new AdvisoryLock({ connection: locks, name: 'orchestrator reconciler' });
   const hasLock = () => lock.tryAcquire();
   const beatMs = () => {
@@ -177,15 +178,21 @@ function openEntities(options: OrchestratorOptions, clock: Clock, locks: LockCon
   const deployments = new DeploymentStore(db);
   const assignments = new AssignmentStore(db);
   const scaling = new ScalingStore(db);
+  const repositoryIds = new RepositoryIds({
+    db,
+    bus,
+    log,
+    tables: ['deployments', 'assignments', 'model_calls'],
+  });
   const types = {
     agent: agentEntity(agents, registry),
-    deployment: deploymentEntity(deployments, registry),
-    assignment: assignmentEntity(assignments, registry),
+    deployment: repositoryIds.following(deploymentEntity(deployments, registry)),
+    assignment: repositoryIds.following(assignmentEntity(assignments, registry)),
     scaling: scalingEntity(scaling, registry),
   };
   const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
   const outbox = new OutboxWriter({ service, clock, hlc, newId });
   const relay = new OutboxRelay({ service, db, locks, bus, log, registry, retention });
   const writer = new EntityWriter({ service, db, outbox, onCommit: () => relay.wake() });
-  return { agents, deployments, assignments, scaling, types, writer, relay };
+  return { agents, deployments, assignments, scaling, types, writer, relay, repositoryIds };
 }

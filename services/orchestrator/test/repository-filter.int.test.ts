@@ -1,8 +1,11 @@
 /** What the orchestrator returns for `repository_ids`, on a real database. */
+import { type Bus } from '@whoosh/bus';
+import { environments, repositories } from '@whoosh/contracts';
 import { Secret } from '@whoosh/lifecycle/config';
 import { type DB, openDatabase } from '@whoosh/db';
 import { newId } from '@whoosh/lifecycle';
 import { newRegistry } from '@whoosh/lifecycle/telemetry';
+import { RepositoryIds } from '@whoosh/outbox/entities';
 import { cloneDatabase, quietLog } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -12,6 +15,7 @@ import { findEntities } from '../src/history/find-entities.ts';
 import { listAgentRepositories } from '../src/seats/list-agent-repositories.ts';
 import { UsageLedger } from '../src/usage/ledger.ts';
 import { readSummary } from '../src/usage/summary.ts';
+import { ownersInMonitor } from '../src/usage/visible-budgets.ts';
 import { newAgent, newDeployment, noDeployment, wantedSeat } from './domain-fixtures.ts';
 
 const NOW = Date.parse('2026-03-10T12:00:00Z');
@@ -39,6 +43,23 @@ beforeAll(async () => {
 });
 afterAll(() => resources.disposeAsync());
 
+/** The monitor, whose tasks have the id of their repository. */
+const monitor = {
+  call: (contract: unknown, { id }: { id: string }) =>
+    Promise.resolve(
+      contract === repositories.listRepositoryNames
+        ? { items: [OWN, FOREIGN].map((each) => ({ id: each, full_name: `acme/${each}` })) }
+        : { repository_id: contract === environments.getRun ? OWN : id },
+    ),
+} as unknown as Bus;
+const fillRepositories = () =>
+  new RepositoryIds({
+    db,
+    bus: monitor,
+    log: quietLog(),
+    tables: ['deployments', 'assignments', 'model_calls'],
+  }).fill();
+
 async function deploy(agentId: string, owner: Partial<typeof wantedSeat>): Promise<void> {
   const want = { ...wantedSeat, id: newId(), ownerId: newId(), taskId: null, agentId, ...owner };
   const origin = { ...noDeployment, source: 'deployed', deploymentId: want.id, generation: 1 } as const;
@@ -50,14 +71,16 @@ async function deploy(agentId: string, owner: Partial<typeof wantedSeat>): Promi
 
 test('deployments and agents belong to the repository of their task or run, and a pool to none', async () => {
   const run = newId();
-  await sql`insert into environment_runs (id, repository_id, kind, install_key, needs_archive, secrets_version, requested_by, status, is_released, created_at)
-    values (${run}, ${OWN}, 'setup', '', false, '', 'ada', 'running', false, now())`.execute(db);
   await deploy('own', { taskId: OWN });
   await deploy('run', { ownerKind: 'run', ownerId: run });
   await deploy('foreign', { taskId: FOREIGN });
   await deploy('pool', { ownerKind: 'pool' });
   await sql`insert into assignments (id, task_id, capabilities, status, agent_id, epoch, reason, requested_by, revision, created_at, updated_at)
     values (${newId()}, ${OWN}, '{}', 'completed', 'pool', 1, '', 'ada', 1, now(), now())`.execute(db);
+
+  // These rows are like those of an earlier release.
+  expect(await new AgentStore(db).count([OWN, FOREIGN])).toBe(0);
+  expect(await fillRepositories()).toBe(true);
 
   const filter = { limit: 2, repositoryIds: [OWN] };
   for (const page of [await new DeploymentStore(db).list(filter), await new AgentStore(db).list(filter)])
@@ -86,7 +109,8 @@ async function spend(taskId: string, repository: string, usd: number): Promise<v
 
 test('costs follow a renamed repository, and budgets that others spend from are left out', async () => {
   const name = `acme/${OWN}`;
-  const read = (filter: object) => readSummary(db, {}, { by: 'task', repository_ids: [OWN], ...filter }, NOW);
+  const read = (filter: object) =>
+    readSummary(db, {}, { by: 'task', repository_ids: [OWN], ...filter }, NOW, ownersInMonitor(monitor));
   const budgets = async (filter: object) => {
     const summary = await read(filter);
     return [...summary.budgets.map(({ scope }) => scope), ...(summary.project_budget ? ['project'] : [])];

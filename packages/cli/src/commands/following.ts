@@ -51,6 +51,6 @@ export function endReader({ rest, nowMs }: Context) {
     // Only the history has the reason of a team that has failed.
     const page =
       status === 'waiting' ? await rest.get<history.HistoryPage>(`/api/v1/history/${task.id}`) : undefined;
-    return endOf(task, page?.items ?? []) ?? (state === 'failed' ? { isSuccess: false, text } : undefined);
+    return endOf(task, page?.items ?? [], text);
   };
 }

@@ -115,8 +115,8 @@ function stepTable(steps: Brief['steps'], { width }: TableOptions): string {
   return [' '.repeat(indent) + head, ...drawn].join('\n').trimEnd();
 }
 
-function criterionLine({ id, status, text }: briefs.CriterionView): string {
-  return `${id}  ${OUTCOMES[status]}: ${text.replaceAll(/\s+/g, ' ')}`;
+function criterionLine({ id, status, text, is_pending: isPending }: briefs.CriterionView): string {
+  return `${id}  ${isPending === true ? 'not built yet' : OUTCOMES[status]}: ${text.replaceAll(/\s+/g, ' ')}`;
 }
 
 function withEvidence(criterion: briefs.CriterionView): string {

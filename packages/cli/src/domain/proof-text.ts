@@ -1,12 +1,14 @@
 import type { proof } from '@whoosh/contracts';
 import { words } from './words.ts';
 
-type Found = Pick<proof.Proof, 'verdict' | 'kind' | 'is_kind_claimed'>;
+type Found = Pick<proof.Proof, 'verdict' | 'kind' | 'is_kind_claimed'> &
+  Partial<Pick<proof.Proof, 'weakened'>>;
 
 const NEEDS_NONE: ReadonlySet<Found['kind']> = new Set(['documentation', 'tests', 'refactoring']);
 
 /** The verdict, and why a change without proof needs none. */
-export function proofText({ verdict, kind, is_kind_claimed: isClaimed }: Found): string {
+export function proofText({ verdict, kind, is_kind_claimed: isClaimed, weakened = [] }: Found): string {
+  if (weakened.length > 0) return `failed: tests are removed or weakened (${weakened.join('; ')})`;
   if (verdict === 'proven' || !NEEDS_NONE.has(kind)) return words(verdict);
   return `needs none (only ${kind}${isClaimed ? ', says the agent' : ''}); ${words(verdict)}`;
 }

@@ -12,7 +12,7 @@ const issue = (number: number, more: Parameters<typeof taskView>[0]) =>
   taskView({ repository: 'acme/orders', number, kind: 'work', labels: ['Bzzz-Task'], ...more });
 const ALL = [
   issue(1, { status: 'in_progress', provider_wait: wait }),
-  issue(2, { status: 'in_review' }),
+  issue(2, { status: 'in_review', state: 'in_review' }),
   issue(3, { status: 'in_review', stuck: 'It is archived.' }),
   issue(4, { kind: 'other', status: 'open', not_started: '**Not started**: `{a,**}` is protected.' }),
   issue(5, { kind: 'other', status: 'cancelled', labels: [], not_started: '**Work stopped**: no label.' }),
@@ -29,6 +29,20 @@ test('waiting, stuck and refused tasks need attention, and one whose label was r
     { issue: 'acme/orders#3', reason: 'It is archived.' },
     { issue: 'acme/orders#4', reason: 'Not started: `{a,**}` is protected.' },
   ]);
+});
+
+const draft = { number: 9, url: 'u', state: 'draft', checks: 'none', draft_reason: '`lint` failed' } as const;
+const result = { round: 1, outcome: 'question', reason: 'Which\ncurrency?', feedback: 0 } as const;
+
+test.each<[Partial<Parameters<typeof issue>[1]>, string]>([
+  [{ state: 'needs_you', result }, 'The agent asks: Which currency?'],
+  [{ state: 'needs_you', pull_request: draft }, 'Pull request #9 stays a draft, because'],
+  [{ state: 'needs_you', result: { ...result, outcome: 'no_change' } }, 'The agent has changed nothing.'],
+  [{ state: 'failed' }, 'The work failed.'],
+])('a task with %j needs attention, and is not in review', (more, text) => {
+  const all = [issue(1, { status: 'in_review', ...more })];
+  expect(attentionOf(all)).toEqual([{ issue: 'acme/orders#1', reason: expect.stringContaining(text) }]);
+  expect(countTasks(all).in_review).toBe(0);
 });
 
 test.each([

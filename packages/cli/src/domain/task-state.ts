@@ -2,6 +2,7 @@
 import type { tasks } from '@whoosh/contracts';
 import { unixMs } from '../unix-ms.ts';
 import { isOver, stageText } from './brief-text.ts';
+import { stateOfTask } from './deprecated/older-state.ts';
 import { withoutMarkup } from './plain-text.ts';
 
 type Task = tasks.TaskView;
@@ -30,9 +31,9 @@ export function queuedText({ position, reason }: tasks.Queued): string {
   return `position ${position}: ${reason}`;
 }
 
-/** The task of a failed round waits for a person, with the status of a review. */
-export function failureText({ status, result }: Pick<Task, 'status' | 'result'>): string | undefined {
-  if (status !== 'in_review' || result?.outcome !== 'failed') return undefined;
+/** Undefined unless an agent has reported the failure. */
+export function failureText({ result }: Pick<Task, 'result'>): string | undefined {
+  if (result?.outcome !== 'failed') return undefined;
   return `The work failed: ${result.reason ?? ''}${result.reason?.includes('\n') ? '\n\n' : ' '}To try again, write a comment that begins with @whoosh.`;
 }
 
@@ -56,17 +57,31 @@ export function holdOf(task: Task): string | undefined {
   return (
     stuck ??
     notStartedText(task) ??
-    failureText(task) ??
-    needsText(task) ??
+    (task.brief === undefined ? workText(task) : needsText(task)) ??
     (wait ? `Waits for ${waitText(wait)}` : undefined)
   );
+}
+
+function workText(task: Task): string | undefined {
+  const { result, pull_request: pull } = task;
+  const state = stateOfTask(task);
+  if (state === 'failed') return failureText(task) ?? 'The work failed. `whoosh task show` has the reason.';
+  if (state !== 'needs_you') return undefined;
+  if (result?.outcome === 'question') return `The agent asks: ${oneLine(result.reason ?? '')}`;
+  return pull?.draft_reason === undefined
+    ? 'The agent has changed nothing. Close the issue if you agree.'
+    : `Pull request #${pull.number} stays a draft, because ${oneLine(pull.draft_reason)}.`;
+}
+
+function oneLine(markdown: string): string {
+  return withoutMarkup(markdown).replaceAll(/\s+/g, ' ');
 }
 
 /** A plan that waits for its review is no problem, and `status` lists it by itself. */
 function needsText({ brief }: Task): string | undefined {
   if (brief === undefined || isOver(brief) || brief.stage === 'plan_in_review') return undefined;
   if (brief.needs.length === 0) return brief.stage === 'needs_you' ? `Needs you: ${brief.text}` : undefined;
-  return withoutMarkup(brief.needs.join(' ')).replaceAll(/\s+/g, ' ');
+  return oneLine(brief.needs.join(' '));
 }
 
 /** The briefs that are on their way, with their stages. */
@@ -98,9 +113,7 @@ export function countTasks(all: readonly Task[]): { open: number; in_review: num
   );
   return {
     open: open.length,
-    in_review: open.filter(
-      (task) => task.status === 'in_review' && !task.stuck && failureText(task) === undefined,
-    ).length,
+    in_review: open.filter((task) => task.kind === 'work' && stateOfTask(task) === 'in_review').length,
     not_started: all.filter(isRefused).length,
   };
 }

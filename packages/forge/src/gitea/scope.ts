@@ -1,5 +1,5 @@
 import { type Repository, type User } from '../model.ts';
-import { RunSearch } from './domain/search-run.ts';
+import { RunSearch } from './search-run.ts';
 import { encodePath } from './domain/address.ts';
 import { RepositoryDocument } from './documents.ts';
 import { DraftPrefixes } from './domain/drafts.ts';

@@ -118,6 +118,9 @@ const MONITOR_ROWS: readonly Insert[] = [
       kind: `'work'`,
       issue_state: byEnding(`'open'`, `'closed'`, `'closed'`),
       status: byEnding(`'in_review'`, `'completed'`, `'cancelled'`),
+      state: byEnding(`'in_review'`, `'done'`, `'stopped'`, `'failed'`),
+      state_reason: byEnding(`'pull_request'`, `'merged'`, `'cancelled'`, `'round_failed'`),
+      state_revision: '9',
       assigned_team_id: 'team_id',
       base_branch: `'main'`,
       // No label in Gitea is newer, so none starts another attempt.
@@ -220,6 +223,7 @@ const COMPOSER_ROWS: readonly Insert[] = [
   [
     'teams',
     {
+      repository_id: 'repository_id',
       id: 'team_id',
       ...ATTEMPT,
       name: TITLE,
@@ -276,6 +280,7 @@ const ORCHESTRATOR_ROWS: readonly Insert[] = [
   [
     'deployments',
     {
+      repository_id: 'repository_id',
       id: 'deployment_id',
       owner_kind: `'team'`,
       owner_id: 'team_id',
@@ -315,6 +320,7 @@ const ORCHESTRATOR_ROWS: readonly Insert[] = [
   [
     'model_calls',
     {
+      repository_id: 'repository_id',
       id: id('at', 'agent_id || call'),
       agent_id: 'agent_id',
       task_id: 'task_id',

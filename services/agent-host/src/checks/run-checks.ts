@@ -2,7 +2,6 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type acceptance } from '@whoosh/contracts';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
 import { prepareTests } from './acceptance/run-tests.ts';

@@ -1,4 +1,4 @@
-import { type DB, isTaskInRepositories } from '@whoosh/db';
+import { type DB, isInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 
 /** Finds a team by its id, or the teams of a task, for their history. */
@@ -8,6 +8,6 @@ export function findTeams(db: Kysely<DB>) {
       .selectFrom('teams')
       .select(['id', 'name'])
       .where((where) => where.or([where('id', '=', id), where('task_id', '=', id)]))
-      .where(isTaskInRepositories('teams.task_id', repositoryIds))
+      .where(isInRepositories('teams.repository_id', repositoryIds))
       .execute();
 }

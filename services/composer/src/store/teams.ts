@@ -1,6 +1,6 @@
 import { CallError, type Page, type teams } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/outbox/entities';
-import { type DB, isTaskInRepositories, readSnapshot } from '@whoosh/db';
+import { type DB, readSnapshot, isInRepositories } from '@whoosh/db';
 import { type Kysely, type Transaction } from 'kysely';
 import { type Decision } from '../domain/match.ts';
 import { type Team, type TeamStatus } from '../domain/team.ts';
@@ -115,7 +115,7 @@ export class TeamStore {
     const query = db
       .selectFrom('teams')
       .select('id')
-      .where(isTaskInRepositories('teams.task_id', request.repository_ids))
+      .where(isInRepositories('teams.repository_id', request.repository_ids))
       .$if(status !== undefined, (all) => all.where('status', '=', status ?? ''))
       .$if(taskId !== undefined, (all) => all.where('task_id', '=', taskId ?? ''));
     return await readPage(query, request);

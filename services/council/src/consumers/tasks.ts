@@ -1,6 +1,6 @@
 import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
+import { type EntityWriter, storeRepository } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
@@ -63,7 +63,9 @@ export async function followTask(
         };
         await unit.change(councilType, id, cancel, { by: 'monitor', ...cause });
       }
-      return form && (await unit.create(councilType, form, { by: form.by, ...cause }));
+      const created = form && (await unit.create(councilType, form, { by: form.by, ...cause }));
+      if (created) await storeRepository(unit.trx, 'councils', created.id, changed);
+      return created;
     },
     { message },
   );

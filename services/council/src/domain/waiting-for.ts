@@ -14,6 +14,15 @@ export function waitingFor(council: Council): string | null {
   return council.status === 'active' && council.round ? waitingInRound(council, council.round) : null;
 }
 
+/** Such a wait ends within a bar. The council learns of a reply a moment after the monitor. */
+export function isWaitShort(council: Council): boolean {
+  return (
+    council.status === 'active' &&
+    council.round != null &&
+    (isQuestionOpen(council) || turnOf(council).length === 0)
+  );
+}
+
 function waitingInRound(council: Council, round: Round): string {
   if (isQuestionOpen(council)) return 'a reply to its question';
   const turn = turnOf(council);

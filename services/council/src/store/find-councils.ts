@@ -1,4 +1,4 @@
-import { type DB, isTaskInRepositories } from '@whoosh/db';
+import { type DB, isInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 
 /** Finds a council by its id, or the councils of a task, for their history. */
@@ -8,6 +8,6 @@ export function findCouncils(db: Kysely<DB>) {
       .selectFrom('councils')
       .select(['id', 'title as name'])
       .where((where) => where.or([where('id', '=', id), where('task_id', '=', id)]))
-      .where(isTaskInRepositories('councils.task_id', repositoryIds))
+      .where(isInRepositories('councils.repository_id', repositoryIds))
       .execute();
 }

@@ -1,6 +1,6 @@
 import { type Page } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/outbox/entities';
-import { type DB, isTaskInRepositories } from '@whoosh/db';
+import { type DB, isInRepositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type Selectable, sql } from 'kysely';
 import { type ArtifactKind, type CouncilStatus } from '../domain/council.ts';
@@ -26,7 +26,7 @@ export class CouncilQueries {
     const query = this.#db
       .selectFrom('councils')
       .select('id')
-      .where(isTaskInRepositories('councils.task_id', request.repository_ids))
+      .where(isInRepositories('councils.repository_id', request.repository_ids))
       .$if(status !== undefined, (all) => all.where('status', '=', status ?? ''))
       .$if(taskId !== undefined, (all) => all.where('task_id', '=', taskId ?? ''));
     return await readPage(query, request);

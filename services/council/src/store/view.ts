@@ -11,7 +11,7 @@ import {
 } from '../domain/council.ts';
 import { openObjections, votesAgainst } from '../domain/objections.ts';
 import { turnOf } from '../domain/turns.ts';
-import { waitingFor } from '../domain/waiting-for.ts';
+import { waitingFor, isWaitShort } from '../domain/waiting-for.ts';
 
 /** The public view of a council, for calls and events. */
 export function councilView(council: Council): councils.CouncilView {
@@ -29,6 +29,7 @@ export function councilView(council: Council): councils.CouncilView {
     status: council.status,
     reason: council.reason,
     waiting_for: waitingFor(council),
+    is_wait_short: isWaitShort(council),
     round: council.round && roundView(council.round),
     turn: turnOf(council).map(({ role }) => role),
     artifacts: newestArtifacts(council).map((artifact) => artifactView(council, artifact)),

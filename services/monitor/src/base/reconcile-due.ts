@@ -33,12 +33,13 @@ export interface Reconciler<Due extends DueRow> {
   /** Plans the next reconciliation, unless a change has made the row due again meanwhile. */
   reconciled(due: Due, nextAt: Instant | null): Promise<void>;
   failed(due: Due, reason: string, retryAt: Instant): Promise<void>;
-  /** Tells people of a failure that lasts. The reason ends with what happens next. */
-  stuck(due: Due, reason: string): Promise<void>;
+  /**
+   * Tells people of a failure that lasts. The reason ends with what happens next.
+   *
+   * @param isOwnText false when it can quote Gitea or another program
+   */
+  stuck(due: Due, reason: string, isOwnText: boolean): Promise<void>;
 }
-
-/** Ends the reason of each failure that is not {@link Blocked}. */
-export const TRIES_AGAIN = 'WHOOSH tries again.';
 
 const ROWS_PER_ROUND = 50;
 const CONCURRENT_MAX = 4;
@@ -107,8 +108,9 @@ async function reconcileOne<Due extends DueRow>(
     // An outage has its own report, and does not make an open pull request stuck.
     const isOverdue = due.pullRequest === null && clock.now() - due.dueAt >= OUTAGE_UNTIL_REPORT_MS;
     if (isOutage ? isOverdue : isLasting(error, due)) {
-      const failure = `${storedError(error).replace(/\.$/, '')}. ${TRIES_AGAIN}`;
-      await reconciler.stuck(due, error instanceof Blocked ? error.message : failure);
+      const failure = `${storedError(error).replace(/\.$/, '')}. WHOOSH tries again.`;
+      const isOwnText = error instanceof Blocked;
+      await reconciler.stuck(due, isOwnText ? error.message : failure, isOwnText);
     }
     if (isOutage) {
       log.warn({ err: error }, 'gitea unavailable, all pull requests wait');

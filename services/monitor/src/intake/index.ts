@@ -77,16 +77,10 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
   const base = { db, writer, clock, log, metrics, forge, repositoryType: repositoryType(repositories) };
   const onCount = (issues: number): void => metrics.skippedIssues.set(issues);
   const problems = new IssueProblems({ writer, clock, type: base.repositoryType, onCount });
-  const triggerEventSignal = new WakeSignal();
-  const checkNow = (): void => triggerEventSignal.wake();
-  const checking = {
-    ...base,
-    repositories,
-    issueTexts,
-    checkNow,
-    triggerEvents: new TriggerEventStore(),
-    checks: new TriggerEventCheckStore(),
-  };
+  const checkSignal = new WakeSignal();
+  const checkNow = (): void => checkSignal.wake();
+  const eventStores = { triggerEvents: new TriggerEventStore(), checks: new TriggerEventCheckStore() };
+  const checking = { ...base, ...eventStores, repositories, issueTexts, checkNow };
   const recorder = new IssueRecorder({
     ...base,
     newId,
@@ -110,23 +104,13 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
       ownTriggers: [needs.isOwnTrigger, isRequested],
     }),
   });
-  const hints = new ChangeHints({
-    db,
-    clock,
-    triggerChecks,
-    listeners,
-    triggerEvents: new TriggerEventHints(checking),
-  });
+  const triggerEvents = new TriggerEventHints(checking);
+  const hints = new ChangeHints({ db, clock, triggerChecks, listeners, triggerEvents });
   const syncLog = new SyncLog({ db, clock, newId, logs: new SyncLogStore() });
   const reading = { ...base, repositories, recorder, problems, hints, syncLog, timers: service.timers };
 
-  await needs.inbox.consume(
-    CONSUMERS['monitor-inbox'],
-    onDelivery({ ...reading, outbox, webhooks, account: access.account }),
-    {
-      entityOf: issueOfDelivery(webhooks),
-    },
-  );
+  const receive = onDelivery({ ...reading, outbox, webhooks, account: access.account });
+  await needs.inbox.consume(CONSUMERS['monitor-inbox'], receive, { entityOf: issueOfDelivery(webhooks) });
 
   const poller = new Poller({ ...reading, lock: lockFor('monitor-poll') });
   every('poll', settings.pollIntervalMs, async () => (await needs.isConnected()) && poller.tick());
@@ -153,13 +137,8 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     bus: service.bus,
   };
   // Each lock holds a connection to the database, so the replica that polls also checks.
-  const triggerEventChecks = { ...judging, lock: lockFor('monitor-poll') };
-  whileWork(
-    'trigger events',
-    hasDueTriggerEventChecks,
-    () => checkDue(triggerEventChecks),
-    triggerEventSignal,
-  );
+  const eventChecks = { ...judging, lock: lockFor('monitor-poll') };
+  whileWork('trigger events', hasDueTriggerEventChecks, () => checkDue(eventChecks), checkSignal);
   return {
     problems,
     isRequested,

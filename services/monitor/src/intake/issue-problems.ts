@@ -6,7 +6,11 @@ export interface IssueProblem {
   /** Undefined when the response does not even name the issue. */
   readonly number: number | undefined;
   readonly problem: string;
+  /** Set when only its assignments and mentions cannot be read. */
+  readonly isOfTriggerEvents?: true;
 }
+
+type Known = Omit<IssueProblem, 'number'> & { readonly since: Instant };
 
 interface IssueProblemsOptions {
   readonly writer: EntityWriter;
@@ -24,16 +28,16 @@ const SHOWN_MAX = 5;
  */
 export class IssueProblems {
   readonly #options: IssueProblemsOptions;
-  readonly #byRepository = new Map<string, Map<string, { problem: string; since: Instant }>>();
+  readonly #byRepository = new Map<string, Map<string, Known>>();
 
   constructor(options: IssueProblemsOptions) {
     this.#options = options;
   }
 
   /** The skipped issues of all repositories, for the health report. */
-  list(): { repositoryId: string; issue: string; problem: string; since: Instant }[] {
+  list(): (Known & { repositoryId: string; issue: string })[] {
     return [...this.#byRepository].flatMap(([repositoryId, issues]) =>
-      [...issues].map(([issue, { problem, since }]) => ({ repositoryId, issue, problem, since })),
+      [...issues].map(([issue, known]) => ({ repositoryId, issue, ...known })),
     );
   }
 
@@ -48,8 +52,8 @@ export class IssueProblems {
     const issues = new Map(known);
     for (const number of correct) issues.delete(nameOf(number));
     const now = this.#options.clock.now();
-    for (const { number, problem } of problems)
-      issues.set(nameOf(number), { problem, since: issues.get(nameOf(number))?.since ?? now });
+    for (const { number, ...problem } of problems)
+      issues.set(nameOf(number), { ...problem, since: issues.get(nameOf(number))?.since ?? now });
     await this.#save(repositoryId, issues);
   }
 
@@ -59,7 +63,7 @@ export class IssueProblems {
     await this.update(repositoryId, problems);
   }
 
-  async #save(repositoryId: string, issues: Map<string, { problem: string; since: Instant }>): Promise<void> {
+  async #save(repositoryId: string, issues: Map<string, Known>): Promise<void> {
     const { writer, type, clock, onCount } = this.#options;
     const text = summary(issues);
     const input = { type: 'problem', topic: 'issues', text, at: clock.now() } as const;

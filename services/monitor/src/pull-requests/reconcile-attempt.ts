@@ -26,7 +26,7 @@ import { type PullContext } from './pull-context.ts';
 import { type RequestDeps } from './request-review.ts';
 import { reconcileRequest, type RequestAttemptDeps } from './requests/reconcile-request.ts';
 import { AttemptEnded } from './require-wanted.ts';
-import { showReadiness } from './show-readiness.ts';
+import { showReadiness, showEnd } from './show-readiness.ts';
 import { ShownRecord } from './shown-record.ts';
 
 export interface ReconcileDeps extends RequestAttemptDeps, RequestDeps, LaterHeadDeps {
@@ -121,6 +121,7 @@ async function reconcileCurrent(
   if (pull !== undefined) {
     await deps.mergeQueue.end(due, pull);
     await closeIssue(context, pull);
+    await showEnd(deps, context, pull);
     await storePullRequest(deps, task, await readState(context.remote, pull));
   }
   // A person who closes the pull request wants no further change. Reopening it continues the work.

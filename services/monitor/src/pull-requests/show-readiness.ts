@@ -8,7 +8,7 @@ import { costText } from './domain/cost-text.ts';
 import { pullRequestText, tableComment } from './domain/description.ts';
 import { isDraftWanted } from './domain/draft.ts';
 import { collectEvidence, type Evidence } from './domain/evidence.ts';
-import { pullRequestComment } from './domain/issue-comments.ts';
+import { pullRequestComment, endedComment } from './domain/issue-comments.ts';
 import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
@@ -96,6 +96,20 @@ export async function showReadiness(
     await ensureComment(deps, context, comment);
   }
   return { ...judged, own };
+}
+
+/** After its end, the comment on the issue no longer asks for a review. */
+export async function showEnd(
+  deps: PublishDeps,
+  { due, task, shown }: PullContext,
+  pull: PullRequest,
+): Promise<void> {
+  const comment = endedComment(pull.number, pull.isMerged);
+  const known = shown.value.comments?.[comment.topic];
+  if (pull.state === 'open' || known === undefined || (task.status === 'cancelled' && !pull.isMerged)) return;
+  // A reopened pull request gets its comment again.
+  await shown.save({ comments: { ...shown.value.comments, [comment.topic]: '' } });
+  await deps.comments.ensure(due, comment);
 }
 
 /** Gitea keeps every status that was ever sent, so only changes are. */

@@ -1,9 +1,10 @@
 /** Writes the title, the text and the draft mark of a pull request. What a person has edited stays. */
 import { type PullRequest } from '@whoosh/forge';
 import { type DraftMark, mustMark } from './domain/draft.ts';
-import { confirmed, eitherOf, isOwn, isOwnByEarlierRelease, isUpToDate } from './domain/own-text.ts';
+import { eitherOf, isOwn, isOwnByEarlierRelease } from './domain/own-text.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { AttemptEnded, requireWanted } from './require-wanted.ts';
+import { needsUpdate, type OwnParts, updateOwnParts } from './update-own-parts.ts';
 
 export interface WantedText {
   readonly title: string;
@@ -21,38 +22,22 @@ export async function writeText(
   const { remote, shown, task } = context;
   await adoptEarlierText(context, judged, wanted.title);
   const isMarking = mustMark(shown.value.draft, wanted.draft);
-  const changesOf = (pull: PullRequest) => {
-    const [title, body] = (['title', 'body'] as const).map((part) => {
-      const known = shown.value[part];
-      return isOwn(known, pull[part]) && !isUpToDate(known, pull[part], wanted[part]);
-    });
-    return { title, body, isDraft: isMarking ? wanted.draft.isWanted : pull.isDraft };
-  };
+  const contentOf = ({ isDraft }: PullRequest) => ({
+    ...wanted,
+    isDraft: isMarking ? wanted.draft.isWanted : isDraft,
+  });
   let pull = judged;
-  let changes = changesOf(pull);
-  if (changes.title || changes.body || changes.isDraft !== pull.isDraft) {
+  if (needsUpdate(shown.value, pull, contentOf(pull))) {
     // Gitea has no conditional edit. Reading again leaves the least time for a push or an edit that would be missed.
     const present = await remote.pulls.find(pull.number);
     if (present?.state !== 'open' || present.headCommit !== judged.headCommit)
       throw new AttemptEnded('the pull request has changed');
-    changes = changesOf(present);
     await requireWanted(deps, task);
-    await shown.save({
-      ...(changes.title && { title: eitherOf(present.title, wanted.title) }),
-      ...(changes.body && { body: eitherOf(present.body, wanted.body) }),
-      ...(isMarking && { draft: undefined }),
-    });
-    pull = await remote.pulls.update(pull.number, {
-      title: changes.title ? wanted.title : present.title,
-      ...(changes.body && { body: wanted.body }),
-      isDraft: changes.isDraft,
-    });
+    // Until the end, it is unknown who has set the mark.
+    const save = (changed: OwnParts) => shown.save({ ...changed, ...(isMarking && { draft: undefined }) });
+    pull = await updateOwnParts(remote, present, contentOf(present), { own: shown.value, save });
   }
-  await shown.save({
-    ...(changes.title && { title: confirmed(wanted.title, pull.title) }),
-    ...(changes.body && { body: confirmed(wanted.body, pull.body) }),
-    ...(isMarking && { draft: { ...wanted.draft, isMarked: pull.isDraft } }),
-  });
+  if (isMarking) await shown.save({ draft: { ...wanted.draft, isMarked: pull.isDraft } });
   return pull;
 }
 

@@ -2,6 +2,7 @@
 import { type tasks, type work } from '@whoosh/contracts';
 import { type DB, type TaskAttempts } from '@whoosh/db';
 import { type Insertable, type Selectable, type Transaction } from 'kysely';
+import { draftCausesOf } from './domain/deprecated/sentences.ts';
 import { type Requester, userOf } from './domain/requester.ts';
 import { type Task } from './domain/task.ts';
 import { type Work } from './domain/work.ts';
@@ -23,6 +24,7 @@ export const WORK_COLUMNS = [
   'work.pull_request_state as work_pull_request_state',
   'work.pull_request_checks as work_pull_request_checks',
   'work.pull_request_draft_reason as work_pull_request_draft_reason',
+  'work.pull_request_draft_causes as work_pull_request_draft_causes',
 ] as const;
 
 type AttemptRow = Selectable<TaskAttempts>;
@@ -40,7 +42,8 @@ type WorkColumn =
   | 'pull_request_url'
   | 'pull_request_state'
   | 'pull_request_checks'
-  | 'pull_request_draft_reason';
+  | 'pull_request_draft_reason'
+  | 'pull_request_draft_causes';
 export type WorkColumns = { readonly [Column in WorkColumn as `work_${Column}`]: AttemptRow[Column] | null };
 
 export function workOf(row: WorkColumns): Work | null {
@@ -75,13 +78,14 @@ export function planOf(row: WorkColumns): tasks.PullRequestView | null {
 
 function pullRequestOf(row: WorkColumns): tasks.PullRequestView | null {
   if (row.work_pull_request === null) return null;
+  const { work_pull_request_draft_reason: reason, work_pull_request_draft_causes: causes } = row;
   return {
     number: row.work_pull_request,
     url: row.work_pull_request_url ?? '',
     // The table's CHECK constraints guarantee the types of these casts.
     state: row.work_pull_request_state as tasks.PullRequestView['state'],
     checks: row.work_pull_request_checks as tasks.PullRequestView['checks'],
-    ...(row.work_pull_request_draft_reason !== null && { draft_reason: row.work_pull_request_draft_reason }),
+    ...(reason !== null && { draft_reason: reason, draft_causes: causes ?? draftCausesOf(reason) }),
   };
 }
 
@@ -108,6 +112,7 @@ export function attemptRow(task: Task): Insertable<TaskAttempts> | undefined {
     pull_request_state: pull?.state ?? null,
     pull_request_checks: pull?.checks ?? null,
     pull_request_draft_reason: pull?.draft_reason ?? null,
+    pull_request_draft_causes: pull?.draft_causes ?? null,
     created_at: new Date(task.updatedAt),
   };
 }
@@ -117,15 +122,20 @@ export async function saveAttempt(trx: Transaction<DB>, task: Task): Promise<voi
   const row = attemptRow(task);
   if (row === undefined) return;
   const { base_branch, head, result, feedback, pull_request, pull_request_url } = row;
-  const { pull_request_state, pull_request_checks, pull_request_draft_reason } = row;
+  const { pull_request_state, pull_request_checks, pull_request_draft_reason, pull_request_draft_causes } =
+    row;
   const changes = { base_branch, head, result, feedback, pull_request, pull_request_url };
   await trx
     .insertInto('task_attempts')
     .values(row)
     .onConflict((conflict) =>
-      conflict
-        .columns(['task_id', 'attempt'])
-        .doUpdateSet({ ...changes, pull_request_state, pull_request_checks, pull_request_draft_reason }),
+      conflict.columns(['task_id', 'attempt']).doUpdateSet({
+        ...changes,
+        pull_request_state,
+        pull_request_checks,
+        pull_request_draft_reason,
+        pull_request_draft_causes,
+      }),
     )
     .execute();
 }

@@ -14,10 +14,12 @@ import {
   type WorkColumns,
 } from './attempt-store.ts';
 import { isBlocked } from './domain/blockers.ts';
-import { taskState } from './domain/task-state.ts';
+import { saysBlocked } from './domain/deprecated/sentences.ts';
+import { taskState, stateReason } from './domain/task-state.ts';
 import { isWithoutLabel, type Task } from './domain/task.ts';
 import { insertTaskRows } from './insert-rows.ts';
-import { hasState, matchesSearch, MAY_BE_UNFINISHED } from './search.ts';
+import { matchesSearch, MAY_BE_UNFINISHED } from './search.ts';
+import { HAS_OUTDATED_STATE, saveOutdatedStates, stateColumns } from './state-columns.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -35,6 +37,7 @@ export type KnownTask = Pick<
 
 /** More open issues than any repository has. */
 const OPEN_NUMBERS_MAX = 100_000;
+const REPAIRED_AT_ONCE = 200;
 
 /** For {@link selectTasks}. A task that is stuck has not ended, and a brief is completed with its first council. */
 const IS_UNFINISHED = sql<boolean>`(
@@ -140,12 +143,20 @@ export class TaskStore {
     if (filter.number !== undefined) query = query.where('number', '=', filter.number);
     if (filter.status !== undefined) query = query.where('status', '=', filter.status);
     if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
-    if (filter.state !== undefined) query = query.where(hasState(filter.state));
+    if (filter.state !== undefined) query = query.where('tasks.state', '=', filter.state);
     if (filter.q !== undefined) query = query.where(matchesSearch(filter.q));
     if (filter.unfinished === true) query = query.where(MAY_BE_UNFINISHED);
     if (filter.unfinished !== undefined) query = query.where(IS_UNFINISHED, '=', filter.unfinished);
     const { items, nextCursor } = await readPage(query, filter);
     return { items: items.map(fromRow), nextCursor };
+  }
+
+  /** Stores the state of the tasks that a monitor of an earlier release has written. */
+  async repairStates(db: Kysely<DB>): Promise<void> {
+    for (;;) {
+      const rows = await selectTasks(db).where(HAS_OUTDATED_STATE).limit(REPAIRED_AT_ONCE).execute();
+      if (rows.length === 0 || (await saveOutdatedStates(db, rows.map(fromRow))) === 0) return;
+    }
   }
 
   /** The tasks of issues, by external id, as far as they tell whether a reading changes something. */
@@ -249,6 +260,7 @@ export function taskView(task: Task): tasks.TaskView {
     issue_state: task.issueState,
     status: task.status,
     state: taskState(task),
+    state_reason: stateReason(task),
     ...(task.requester && { requested_by: task.requester.name }),
     priority: task.priority,
     attempt: task.attempt,
@@ -296,6 +308,7 @@ function toRow(task: Task): Insertable<Tasks> & { id: string } {
     issue_state: task.issueState,
     base_branch: task.baseBranch,
     status: task.status,
+    ...stateColumns(task),
     priority: task.priority,
     attempt: task.attempt,
     order_entry: task.triggerEntry,
@@ -347,6 +360,7 @@ function fromRow(row: Selectable<Tasks> & WorkColumns): Task {
     councilId: row.council_id,
     assignedTeamId: row.assigned_team_id,
     notStarted: row.not_started,
+    isBlocked: row.state_revision === row.revision ? row.is_blocked === true : saysBlocked(row.not_started),
     stuck: row.stuck,
     // Only `toRow` writes these columns.
     ...(row.brief !== null && { brief: row.brief as Task['brief'] }),

@@ -1,4 +1,4 @@
-import { type Database, isTaskInRepositories } from '@whoosh/db';
+import { type Database, isInRepositories } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 import { isAgentInRepositories, isDeploymentInRepositories } from '../repositories/in-repositories.ts';
 
@@ -29,7 +29,7 @@ export function findEntities(db: Kysely<Database>) {
       .selectFrom('assignments')
       .select(['id', 'id as name'])
       .where((where) => where.or([where('id', '=', id), where('task_id', '=', id)]))
-      .where(isTaskInRepositories('assignments.task_id', repositoryIds))
+      .where(isInRepositories('assignments.repository_id', repositoryIds))
       .execute();
     if (repositoryIds !== undefined) return [...deployments, ...agents, ...assignments];
     const operations = await db

@@ -84,6 +84,10 @@ export class UsageLedger {
           agent_id: call.agentId,
           task_id: call.taskId,
           repository: call.repository,
+          repository_id: sql<string | null>`(
+            select repository_id from deployments where task_id = ${call.taskId} and repository_id is not null
+            union all select repository_id from assignments where task_id = ${call.taskId} and repository_id is not null limit 1
+          )`,
           brief_id: call.briefId ?? null,
           plan_number: call.planNumber ?? null,
           provider: call.provider,

@@ -16,6 +16,7 @@ import { priceWarnings } from './price-warnings.ts';
 import { type UsageSettings } from './settings.ts';
 import { readSummary } from './summary.ts';
 import { listTaskCosts } from './task-costs.ts';
+import { ownersInMonitor } from './visible-budgets.ts';
 
 /** A reservation that nobody settled counts in full after this time. No relayed call lasts longer than an hour. */
 const RESERVATION_VALID_MS = 65 * 60_000;
@@ -72,7 +73,9 @@ export function startUsage({
     const fix = priceAdvice(endpointName(call), call.model);
     return Promise.resolve({ source, ...(source === 'unknown' && { fix }) });
   });
-  bus.serve(usage.usageSummary, async (filter) => readSummary(db, limits, filter, clock.now()));
+  bus.serve(usage.usageSummary, async (filter) =>
+    readSummary(db, limits, filter, clock.now(), ownersInMonitor(bus)),
+  );
 
   const { historyMs } = retention ?? RETENTION_DEFAULT;
   bus.serve(usage.listTaskCosts, (request) => listTaskCosts(db, request, { now: clock.now(), historyMs }));

@@ -1,11 +1,11 @@
 import { LIST_ITEMS_MAX, type ReplyOf, type RequestOf, usage } from '@whoosh/contracts';
-import { type DB, isTaskInRepositories } from '@whoosh/db';
+import { type DB, isInRepositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type Kysely, type RawBuilder, sql } from 'kysely';
-import { type BudgetLimits, toUsd } from './domain/budgets.ts';
+import { type BudgetLimits, toUsd, type Budget } from './domain/budgets.ts';
 import { priceAdvice } from './domain/price-overrides.ts';
 import { IS_UNSERVED } from './ledger.ts';
-import { visibleBudgets } from './visible-budgets.ts';
+import { visibleBudgets, NO_OWNERS, type Owners } from './visible-budgets.ts';
 
 type Filter = RequestOf<typeof usage.usageSummary>;
 type Summary = ReplyOf<typeof usage.usageSummary>;
@@ -30,6 +30,7 @@ export async function readSummary(
   limits: BudgetLimits,
   filter: Filter,
   now: Instant,
+  owners: Owners = NO_OWNERS,
 ): Promise<Summary> {
   const { task_id: taskId, brief_id: briefId, repository, day, by } = filter;
   const calls = db
@@ -37,7 +38,7 @@ export async function readSummary(
     .where('status', '<>', 'reserved')
     .where((call) => call.not(IS_UNSERVED))
     // Not by the stored name: another repository can get it after a rename.
-    .where(isTaskInRepositories('model_calls.task_id', filter.repository_ids))
+    .where(isInRepositories('model_calls.repository_id', filter.repository_ids))
     .$if(taskId !== undefined, (query) => query.where('task_id', '=', taskId ?? ''))
     // The calls of a council under an earlier release name no brief.
     .$if(briefId !== undefined, (query) => query.where(sql<boolean>`${briefId} in (brief_id, task_id)`))
@@ -70,7 +71,7 @@ export async function readSummary(
       .orderBy('model')
       .limit(usage.UNKNOWN_PRICES_MAX)
       .execute(),
-    readBudgets(db, limits, filter, now),
+    readBudgets(db, limits, await visibleBudgets(db, owners, filter, now)),
   ]);
   return {
     ...usageView(all),
@@ -115,10 +116,8 @@ function usageView({ calls, cost, input, cache_read, cache_write, output, ...row
 async function readBudgets(
   db: Kysely<DB>,
   limits: BudgetLimits,
-  filter: Filter,
-  now: Instant,
+  budgets: readonly Budget[],
 ): Promise<Pick<Summary, 'budgets' | 'project_budget'>> {
-  const budgets = await visibleBudgets(db, filter, now);
   if (budgets.length === 0) return { budgets: [] };
   const rows = await db
     .selectFrom('model_budgets')

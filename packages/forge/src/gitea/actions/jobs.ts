@@ -7,7 +7,7 @@ import { Entries, pagePath } from '../http/api.ts';
 import { recover } from '../http/errors.ts';
 import { type RepositoryScope } from '../scope.ts';
 import { readServer } from '../server.ts';
-import { type Probes, type Run } from '../domain/search-run.ts';
+import { type Probes, type Run } from '../search-run.ts';
 
 /** These lists have the newest entries first, or belong to one commit. */
 const PAGES_MAX = 6;

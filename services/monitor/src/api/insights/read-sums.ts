@@ -31,8 +31,7 @@ const STATE_WITHOUT_OUTCOME = sql`case
   when work.branch is null or coalesce(work.request ->> 'goal', 'change') <> 'change'
     or (work.head is null and work.result ->> 'is_answer' = 'true') then 'other'
   when work.pull_request is not null or (work.attempt = tasks.attempt and (
-    tasks.status in ('open', 'forming', 'assigned', 'in_progress')
-    or (tasks.status = 'in_review' and (work.head is not null or work.result ->> 'outcome' = 'question'))
+    tasks.state in ('waiting', 'working') or tasks.state_reason in ('question', 'stuck')
   )) then 'unfinished'
   else 'failed' end`;
 

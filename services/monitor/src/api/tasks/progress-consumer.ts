@@ -11,6 +11,7 @@ import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { opensNoPullRequest } from '../../tasks/domain/request.ts';
 import { personOf } from '../../tasks/domain/requester.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
+import { stateReason } from '../../tasks/domain/task-state.ts';
 import {
   type CouncilHappened,
   type Task,
@@ -19,6 +20,7 @@ import {
 } from '../../tasks/domain/task.ts';
 import { teamStateOf } from '../../tasks/domain/team-state.ts';
 import { type TaskType } from '../../tasks/entity.ts';
+import { saveState } from '../../tasks/state-columns.ts';
 import { type TaskStore } from '../../tasks/store.ts';
 import { saveTeamState } from '../../tasks/team-state-store.ts';
 import { type WorkStore } from '../../tasks/work-store.ts';
@@ -141,6 +143,8 @@ async function followTeam(
   team: teams.TeamView,
 ): Promise<void> {
   const hasChanged = await saveTeamState(unit.trx, team);
+  const withTeam = { ...task, team: teamStateOf(team) };
+  if (hasChanged && stateReason(withTeam) !== stateReason(task)) await saveState(unit.trx, withTeam);
   if (!hasChanged || (task.work?.result == null && team.status !== 'in_review')) return;
   await work.dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
   unit.afterCommit(reconcileNow);
@@ -174,7 +178,8 @@ async function apply(
       const isCurrent = input.attempt === task.attempt && task.number !== null;
       // Also after the end of its attempt, no comment may go on saying that the task is queued, or that an agent works.
       if (team !== undefined && team.queued === undefined) {
-        const hasEnded = teamStateOf(team).feedback === null && (!isCurrent || opensNoPullRequest(task.work));
+        const isWithdrawn = isCurrent && team.status === 'cancelled' && !opensNoPullRequest(task.work);
+        const hasEnded = teamStateOf(team).feedback === null && !isWithdrawn;
         await comments.editIn(unit, { taskId, attempt: team.attempt }, 'team', (body) =>
           presentSeatText(body, hasEnded),
         );

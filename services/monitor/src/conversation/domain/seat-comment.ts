@@ -8,7 +8,7 @@ export function isQueuedText(body: string): boolean {
   return body.startsWith(QUEUED);
 }
 
-/** The comment of a team that is not queued. Without a pull request, no other comment tells that its agent has ended. */
+/** The comment of a team that is not queued. After the end of the team, it no longer says that an agent works. */
 export function presentSeatText(body: string, hasEnded: boolean): string {
   if (isQueuedText(body)) return NO_LONGER_QUEUED.body;
   if (!hasEnded) return body;

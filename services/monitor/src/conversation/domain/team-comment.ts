@@ -1,5 +1,5 @@
 /** The comments about the team of an issue: who works, and how it ended. */
-import { type teams, type work } from '@whoosh/contracts';
+import { type teams } from '@whoosh/contracts';
 import { code, escape } from '../../base/domain/markdown.ts';
 import { mention } from '../../tasks/domain/requester.ts';
 import { type StatusComment, LIST_ITEMS_MAX, type PlacedComment } from '../../tasks/domain/status-comment.ts';

@@ -26,7 +26,6 @@ export interface CheckDueDeps extends TriggerEventCheckDeps, DiscussionDeps {
 const CHECKS_PER_ROUND = 50;
 /** The checks leave most of the requests that may run at once to the labels and the pull requests. */
 const CONCURRENT_MAX = 2;
-const PROBLEM = 'cannot read its assignments and mentions';
 
 /** One round over the checks that are due. One replica does this at a time, so no sentence is written twice. */
 export async function checkDue(deps: CheckDueDeps): Promise<void> {
@@ -52,7 +51,7 @@ async function checkOne(deps: CheckDueDeps, due: DueCheck): Promise<boolean> {
     problems.list().find((each) => each.repositoryId === repositoryId && each.issue === `#${number}`);
   try {
     await checks.checked(db, due, await check(deps, due));
-    if (shown()?.problem.startsWith(PROBLEM)) await problems.update(repositoryId, [], [number]);
+    if (shown()?.isOfTriggerEvents) await problems.update(repositoryId, [], [number]);
   } catch (error) {
     if (error instanceof TaskChanged) {
       deps.checkNow();
@@ -68,7 +67,13 @@ async function checkOne(deps: CheckDueDeps, due: DueCheck): Promise<boolean> {
     await checks.failed(db, due, clock.now() + backoffCeilingMs(RETRY_DELAY, due.failures + 1));
     // The check of a label names its own problem.
     if (due.failures > 0 && shown() === undefined)
-      await problems.update(repositoryId, [{ number, problem: `${PROBLEM}: ${storedError(error)}` }]);
+      await problems.update(repositoryId, [
+        {
+          number,
+          problem: `cannot read its assignments and mentions: ${storedError(error)}`,
+          isOfTriggerEvents: true,
+        },
+      ]);
   }
   return true;
 }

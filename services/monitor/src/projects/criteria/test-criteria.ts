@@ -33,16 +33,16 @@ const RUNNING_INTERVAL_MS = 15_000;
 const REASON_CHARACTERS_MAX = 1_000;
 const [runs, work] = [new RunStore(), new WorkStore()];
 
-export async function testCriteria(deps: TestCriteriaDeps, commentContext: Context): Promise<CriteriaFacts> {
-  const { context, project } = commentContext;
+export async function testCriteria(deps: TestCriteriaDeps, testing: Context): Promise<CriteriaFacts> {
+  const { context, project } = testing;
   const { plan, target } = project;
   if (plan.tests.length === 0)
     return { needs: [], criteria: criterionViews(plan, null), testedCommit: null, isTesting: false };
-  const ended = await takeEndedRun(deps, commentContext, await findTestState(deps.db, context.due));
+  const ended = await takeEndedRun(deps, testing, await findTestState(deps.db, context.due));
   const { tested, run } =
-    ended.tested?.commit === target.commit ? ended : await testTip(deps, commentContext, ended);
+    ended.tested?.commit === target.commit ? ended : await testTip(deps, testing, ended);
   const facts = { criteria: criterionViews(plan, tested), testedCommit: tested?.commit ?? null };
-  if (tested?.commit === target.commit || run === null || !isWanted(commentContext, run))
+  if (tested?.commit === target.commit || run === null || !isWanted(testing, run))
     return { ...facts, needs: [], isTesting: false };
   return {
     ...facts,
@@ -52,39 +52,31 @@ export async function testCriteria(deps: TestCriteriaDeps, commentContext: Conte
   };
 }
 
-async function takeEndedRun(
-  deps: TestCriteriaDeps,
-  commentContext: Context,
-  state: TestState,
-): Promise<TestState> {
+async function takeEndedRun(deps: TestCriteriaDeps, testing: Context, state: TestState): Promise<TestState> {
   const { tested, run } = state;
   if (run?.runId == null) return state;
   const found = await runs.find(deps.db, run.runId);
   if (found?.endedAt === null) return state;
-  const hasProduct = commentContext.steps.steps.some(({ status }) => status === 'merged');
+  const hasProduct = testing.steps.steps.some(({ status }) => status === 'merged');
   const outcome = outcomeOfRun(run, found, hasProduct);
   if (typeof outcome !== 'string')
-    return saveOutcome(deps, commentContext, state, { commit: run.commit, results: outcome });
+    return saveOutcome(deps, testing, state, { commit: run.commit, results: outcome });
   const failed = { tested, run: { ...run, runId: null, failure: { reason: outcome, at: deps.clock.now() } } };
-  await saveTestState(deps.db, commentContext.context.due, failed);
+  await saveTestState(deps.db, testing.context.due, failed);
   return failed;
 }
 
 /** A run that has begun on an earlier commit goes on, so that frequent merges cannot keep all runs from ending. */
-async function testTip(
-  deps: TestCriteriaDeps,
-  commentContext: Context,
-  state: TestState,
-): Promise<TestState> {
+async function testTip(deps: TestCriteriaDeps, testing: Context, state: TestState): Promise<TestState> {
   const { db, clock, known } = deps;
-  const { context, project, steps } = commentContext;
+  const { context, project, steps } = testing;
   const { commit, branch } = project.target;
   const same = state.run?.commit === commit ? state.run : undefined;
   if (same !== undefined && (same.runId !== null || clock.now() < nextRunAt(same))) return state;
   const results = await known.find(context.remote, project, steps);
-  if (results !== undefined) return saveOutcome(deps, commentContext, state, { commit, results });
+  if (results !== undefined) return saveOutcome(deps, testing, state, { commit, results });
   const open = state.run?.runId == null ? undefined : await runs.find(db, state.run.runId);
-  if (open?.startedAt != null || !isWanted(commentContext, state.run)) return state;
+  if (open?.startedAt != null || !isWanted(testing, state.run)) return state;
   const order = { folder: project.merged.folder, tests: [...project.plan.tests], required: [] };
   const head = { commit, branch, base_branch: branch, acceptance: order };
   const run = await newHeadRun(context.remote, context.task, head, clock.now());

@@ -7,8 +7,11 @@ import { type Log } from '@whoosh/lifecycle/telemetry';
 import { code } from '../../base/domain/markdown.ts';
 import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { type ConflictReader } from '../../pull-requests/ci/conflict-reader.ts';
+import { confirmed, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
+import { type OwnParts, updateOwnParts } from '../../pull-requests/update-own-parts.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
+import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { changeState, findBase, isActive, type TargetDeps } from '../branch/find-target.ts';
 import { saveBranch } from '../branch/store.ts';
@@ -31,11 +34,14 @@ import { type Verdict } from './trial/domain/decide.ts';
 /** No hint tells a brief that CI or Gitea's search for conflicts has ended. */
 const PENDING_INTERVAL_MS = 30_000;
 const REASON_CHARACTERS_MAX = 300;
+const KEPT =
+  '**The present state of the project.** A person may have edited the text of this pull request, so WHOOSH leaves it as it is.';
 
 export interface ResultDeps extends TargetDeps {
   readonly bus: Bus;
   readonly log: Log;
   readonly conflicts: ConflictReader;
+  readonly comments: StatusComments;
 }
 
 export interface Outcome {
@@ -125,18 +131,34 @@ async function show(
     { issue: due.issue, ...(await readBriefText(db, due)) },
     verdict,
   );
-  // The cost is no part of it, so a person's edit stays until there is other news.
+  // The cost is no part of it, so it changes the text only together with other news.
   const digest = sha256Hex(canonicalJson([title, lead, isDraft, built, result]));
   const isCurrent = typeof before !== 'string' && (digest === branch.result?.digest || !isActive(context));
+  let own = branch.result?.own ?? {};
   const write = async (): Promise<PullRequest> => {
     const body = resultBody(
       lead,
       built,
       resultText({ ...result, ...(await readProjectCost(deps, due.taskId)) }),
     );
+    const wanted = { title, body, isDraft };
+    const save = async (changed: OwnParts): Promise<void> => {
+      own = { ...own, ...changed };
+      if (branch.result) await saveBranch(db, due, { ...branch, result: { ...branch.result, own } });
+    };
     const written = await (typeof before === 'string'
-      ? remote.pulls.create({ base: before, head: branch.name, title, body, isDraft })
-      : remote.pulls.update(before.number, { title, body, isDraft }));
+      ? remote.pulls.create({ base: before, head: branch.name, ...wanted })
+      : updateOwnParts(remote, before, wanted, { own, save }));
+    // An equal part is that of WHOOSH, also after a lost response.
+    for (const part of ['title', 'body'] as const)
+      if (typeof before === 'string' || written[part] === wanted[part])
+        own = { ...own, [part]: confirmed(wanted[part], written[part]) };
+    if (!isOwn(own.body, written.body))
+      await deps.comments.ensure(due, {
+        topic: `plan_text_${written.number}`,
+        body: `${KEPT}\n\n${body}`,
+        pullRequest: written.number,
+      });
     // A second request would take the person's approval back.
     if (!isDraft && starter !== undefined && (await remote.pulls.listReviews(written.number)).length === 0)
       await remote.pulls.requestReview(written.number, starter);
@@ -146,7 +168,7 @@ async function show(
   const checks = await remote.branches.getChecks(pull.headCommit);
   const view = pullRequestView({ pull, checks });
   const toJudge = result.criteria.filter(({ by_person: byPerson }) => byPerson).map(({ text }) => text);
-  const stored = { view, digest, toJudge: verdict?.isComplete === true ? toJudge : [] };
+  const stored = { view, digest, own, toJudge: verdict?.isComplete === true ? toJudge : [] };
   if (canonicalJson(stored) !== canonicalJson(branch.result ?? null))
     await saveBranch(db, due, { ...branch, result: stored });
   if (verdict === undefined) return { needs: [], view };

@@ -2,8 +2,9 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { type PullRequest } from '@whoosh/forge';
 import { readPlan } from '@whoosh/repository-rules/plans';
-import { confirmed, eitherOf, isOwn, isUpToDate } from '../../pull-requests/domain/own-text.ts';
+import { eitherOf, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
+import { type OwnParts, updateOwnParts } from '../../pull-requests/update-own-parts.ts';
 import { readBriefText } from '../brief-text.ts';
 import { readDocuments } from '../read-target-plan.ts';
 import { findPlan } from '../store.ts';
@@ -80,10 +81,12 @@ export async function describeAgain(
     const heading =
       '**The present state of the plan.** Somebody has edited the text of this pull request, so WHOOSH leaves it as it is.';
     await reply(run, number, `plan_text_${number}`, `${heading}\n\n${body}`);
-  } else if (!isUpToDate(text, pull.body, body)) {
-    await record.change({ pulls: record.withPull({ ...stored, text: eitherOf(pull.body, body) }) });
-    const written = await remote.pulls.update(number, { title: pull.title, body, isDraft: pull.isDraft });
-    text = confirmed(body, written.body);
+  } else {
+    const save = (changed: OwnParts) => {
+      text = changed.body ?? text;
+      return record.change({ pulls: record.withPull({ ...stored, text }) });
+    };
+    await updateOwnParts(remote, pull, { ...pull, body }, { own: { body: text }, save });
   }
   if (concerns.problems.length > 0 && concerns.problems.join() !== stored.concerns.problems.join())
     await reply(run, number, `plan_invalid_${commit}`, invalidText(commit, concerns.problems));

@@ -3,7 +3,6 @@ import { type briefs } from '@whoosh/contracts';
 import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { jsonText } from '@whoosh/outbox';
 import { sanitizeMarkdown } from '../../base/domain/sanitize.ts';
-import { TRIES_AGAIN } from '../../base/reconcile-due.ts';
 import { type Service } from '../../base/service.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { type BriefFacts } from '../domain/facts.ts';
@@ -58,11 +57,15 @@ export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFa
 }
 
 /** Shows a lasting failure of the reconciliation. All else stays as it was last seen. */
-export async function showStuck(deps: ShowDeps, due: DueBrief, reason: string): Promise<void> {
+export async function showStuck(
+  deps: ShowDeps,
+  due: DueBrief,
+  reason: string,
+  isOwnText: boolean,
+): Promise<void> {
   const { writer, taskType, comments } = deps;
   const what = due.pullRequest === null ? 'No pull request for the plan yet' : 'The plan cannot go on';
-  // The message of `Blocked` is Markdown of WHOOSH. Other reasons can quote Gitea.
-  const text = storable(`**${what}**: ${reason.endsWith(TRIES_AGAIN) ? sanitizeMarkdown(reason) : reason}`);
+  const text = storable(`**${what}**: ${isOwnText ? reason : sanitizeMarkdown(reason)}`);
   await writer.transaction(async (unit) => {
     const task = await taskType.lock(unit.trx, { id: due.taskId });
     if (task?.attempt !== due.attempt) return;

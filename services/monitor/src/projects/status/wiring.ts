@@ -7,7 +7,7 @@ import { show, showStuck } from './show.ts';
 import { countByStage } from './store.ts';
 
 interface Status extends Pick<Parts, 'show'> {
-  readonly showStuck: (due: DueBrief, reason: string) => Promise<void>;
+  readonly showStuck: (due: DueBrief, reason: string, isOwnText: boolean) => Promise<void>;
 }
 
 const COUNT_INTERVAL_MS = 60_000;
@@ -23,6 +23,6 @@ export function wireStatus(service: Service, needs: PartNeeds): Status {
   });
   return {
     show: (context, facts) => show(deps, context, facts),
-    showStuck: (due, reason) => showStuck(deps, due, reason),
+    showStuck: (...stuck) => showStuck(deps, ...stuck),
   };
 }

@@ -25,7 +25,7 @@ test.each([
 });
 
 const WAITING = { state: 'waiting', on: 'checks', reason: 'its checks run' } as const;
-const BLOCKED = { state: 'blocked', reason: '`a` failed' } as const;
+const BLOCKED = { state: 'blocked', reason: '`a` failed', causes: ['checks_failed'] } as const;
 const READY = { state: 'ready' } as const;
 
 test.each([

@@ -90,6 +90,14 @@ export function pullRequestComment(
   return { topic: 'pull_request', body: `${heading} ${state}.${refusal}${note ? ` ${note}` : ''}` };
 }
 
+/** Replaces the text that asks for a review. */
+export function endedComment(number: number, isMerged: boolean): StatusComment {
+  return {
+    topic: 'pull_request',
+    body: `**Pull request #${number}** ${isMerged ? 'is merged' : 'was closed without a merge'}.`,
+  };
+}
+
 function describeState(readiness: Readiness, isDraft: boolean, isByPerson: boolean): string {
   if (readiness.state === 'ready') {
     if (!isDraft) return 'is ready for review';

@@ -24,14 +24,17 @@ export interface PullState {
   readonly pull: PullRequest;
   readonly checks: Checks;
   /** Why it needs a person. */
-  readonly draftReason?: string | undefined;
+  readonly draftReason?:
+    | { readonly reason: string; readonly causes: readonly tasks.DraftCause[] }
+    | undefined;
 }
 
 /** The pull request as tasks and events show it. */
 export function pullRequestView({ pull, checks, draftReason }: PullState): tasks.PullRequestView {
   const open = pull.isDraft ? 'draft' : 'open';
   const state = pull.isMerged ? 'merged' : pull.state === 'closed' ? 'closed' : open;
-  const reason = state === 'draft' && draftReason !== undefined && { draft_reason: draftReason };
+  const reason = state === 'draft' &&
+    draftReason !== undefined && { draft_reason: draftReason.reason, draft_causes: [...draftReason.causes] };
   return { number: pull.number, url: pull.url, state, checks: checks.state, ...reason };
 }
 

@@ -171,8 +171,19 @@ describe('the judgement', () => {
     ['a warning in it needs your attention', { problems: ['Too large.'] }],
   ])('needs a person, because %s', (reason, given) => {
     const { readiness, body } = show(given);
-    expect(readiness).toEqual({ state: 'blocked', reason });
+    expect(readiness).toMatchObject({ state: 'blocked', reason });
     expect(body.split('\n')[0]).toContain(`Not ready, because ${reason}`);
+  });
+
+  test.each<[string[], Case]>([
+    [['checks_failed', 'ci_failed'], { rounds: [{ checks: [FAILED] }], ci: RED }],
+    [['checks_unknown'], { rounds: [{ checks: [{ ...FAILED, status: 'could_not_run' }] }] }],
+    [['ci_stalled'], { ci: { state: 'pending', notStarted: ['ci'], missing: ['ci/*'] } }],
+    [['review_blocking'], { rounds: [{}, BLOCKING], team: REVIEWED }],
+    [['round'], { rounds: [{}, other('failed', A)], team: REVIEWED }],
+    [['conflict', 'warning'], { hasConflict: true, problems: ['Too large.'] }],
+  ])('has the causes %j', (causes, given) => {
+    expect(show(given).readiness).toMatchObject({ causes });
   });
 
   test.each<[Partial<LaterHead>, boolean]>([

@@ -1,10 +1,11 @@
 /** The one judgement whether a pull request is ready for a person, and why not. */
-import { type work } from '@whoosh/contracts';
+import { type work, type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { askedAt } from '../../tasks/domain/feedback.ts';
 import { type Evidence, isDone, type SubmittedResult } from './evidence.ts';
+import { hold, type Hold } from './hold.ts';
 import { CELL, names } from './inline-text.ts';
-import { type CiState } from './pull-request-state.ts';
+import { type CiState, type PullState } from './pull-request-state.ts';
 import { criteriaReasons } from './step-criteria.ts';
 
 /** Reasons are Markdown for one line, also in a table. */
@@ -13,7 +14,7 @@ export type Readiness =
   /** It goes on by itself. The reason can follow the word "while". */
   | { readonly state: 'waiting'; readonly on: 'agents' | 'checks'; readonly reason: string }
   /** It needs a person. The reason can follow the word "because". */
-  | { readonly state: 'blocked'; readonly reason: string };
+  | { readonly state: 'blocked'; readonly reason: string; readonly causes: readonly tasks.DraftCause[] };
 
 export interface ReadinessFacts {
   readonly evidence: Evidence;
@@ -34,24 +35,31 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
   const agents = waitForAgents(facts);
   if (agents !== undefined) return { state: 'waiting', on: 'agents', reason: agents };
   const { evidence, hasConflict, problems } = facts;
-  const reasons = [
-    ...(roundReasons(facts) ?? reviewReasons(evidence)),
+  const holds = [
+    ...(roundReasons(facts)?.flatMap((text) => hold('round', text)) ?? reviewReasons(evidence)),
     ...checkReasons(evidence),
     ...criteriaReasons(evidence.criteria, CELL),
     ...ciReasons(evidence),
-    ...(hasConflict ? ['it conflicts with its base branch'] : []),
-    ...(problems.length > 0 ? ['a warning in it needs your attention'] : []),
+    ...(hasConflict ? hold('conflict', 'it conflicts with its base branch') : []),
+    ...(problems.length > 0 ? hold('warning', 'a warning in it needs your attention') : []),
   ];
-  if (reasons.length > 0) return { state: 'blocked', reason: reasons.join(', and ') };
+  if (holds.length > 0)
+    return {
+      state: 'blocked',
+      reason: holds.map(({ text }) => text).join(', and '),
+      causes: [...new Set(holds.map(({ cause }) => cause))],
+    };
   const { checks, ci } = evidence;
   const isChecking = checks === undefined || ci === undefined || ci.state === 'pending' || awaitsRepair(ci);
   return isChecking ? { state: 'waiting', on: 'checks', reason: 'its checks run' } : { state: 'ready' };
 }
 
 /** Why a pull request that Gitea shows as a draft stays one. Undefined while it goes on by itself. */
-export function draftReasonOf(readiness: Readiness): string | undefined {
+export function draftReasonOf(readiness: Readiness): PullState['draftReason'] {
   if (readiness.state === 'waiting') return undefined;
-  return readiness.state === 'blocked' ? readiness.reason : 'its title marks it as one';
+  return readiness.state === 'blocked'
+    ? readiness
+    : { reason: 'its title marks it as one', causes: ['title'] };
 }
 
 function waitForAgents({ evidence: { team }, results, feedback }: ReadinessFacts): string | undefined {
@@ -84,30 +92,32 @@ function roundReasons({ evidence, results, feedback }: ReadinessFacts): string[]
 }
 
 /** No reviewer follows the push of a person, so the verdict on the agent's commit decides. */
-function reviewReasons({ review, team, submitted, equivalent }: Evidence): string[] {
+function reviewReasons({ review, team, submitted, equivalent }: Evidence): Hold[] {
   if (review !== undefined && (equivalent.includes(review.commit) || review.commit === submitted))
-    return review.isApproved ? [] : ['the reviewer has found a blocking defect'];
-  return team.hasReviewer ? ["the reviewer has not judged the agent's newest commit"] : [];
+    return review.isApproved ? [] : hold('review_blocking', 'the reviewer has found a blocking defect');
+  return team.hasReviewer
+    ? hold('review_missing', "the reviewer has not judged the agent's newest commit")
+    : [];
 }
 
-function checkReasons({ checks, hasChecks }: Evidence): string[] {
+function checkReasons({ checks, hasChecks }: Evidence): Hold[] {
   if (checks === undefined) return [];
   const named = (status: work.CheckResult['status']): string[] =>
     checks.filter((check) => check.status === status).map(({ name }) => name);
   return [
-    ...about(named('failed'), (list) => `${list} failed`),
-    ...about(named('could_not_run'), (list) => `${list} could not run`),
-    ...(hasChecks && checks.length === 0 ? ['its checks have no results'] : []),
+    ...about('checks_failed', named('failed'), (list) => `${list} failed`),
+    ...about('checks_unknown', named('could_not_run'), (list) => `${list} could not run`),
+    ...(hasChecks && checks.length === 0 ? hold('checks_unknown', 'its checks have no results') : []),
   ];
 }
 
-function ciReasons({ ci }: Evidence): string[] {
+function ciReasons({ ci }: Evidence): Hold[] {
   if (ci === undefined) return [];
   return [
-    ...(ci.state === 'failure' && !awaitsRepair(ci) ? ['its checks in Gitea fail'] : []),
-    ...about(ci.notStarted, (list) => `no runner has started ${list}`),
-    ...about(ci.unfinished ?? [], (list) => `CI has not finished ${list}`),
-    ...about(ci.missing, (list) => `required checks have not reported: ${list}`),
+    ...(ci.state === 'failure' && !awaitsRepair(ci) ? hold('ci_failed', 'its checks in Gitea fail') : []),
+    ...about('ci_stalled', ci.notStarted, (list) => `no runner has started ${list}`),
+    ...about('ci_stalled', ci.unfinished ?? [], (list) => `CI has not finished ${list}`),
+    ...about('ci_stalled', ci.missing, (list) => `required checks have not reported: ${list}`),
   ];
 }
 
@@ -116,6 +126,6 @@ function awaitsRepair(ci: CiState): boolean {
   return ci.state === 'failure' && ci.toRepair?.length === 0;
 }
 
-function about(items: readonly string[], say: (list: string) => string): string[] {
-  return items.length === 0 ? [] : [say(names(items, CELL))];
+function about(cause: tasks.DraftCause, items: readonly string[], say: (list: string) => string): Hold[] {
+  return items.length === 0 ? [] : hold(cause, say(names(items, CELL)));
 }

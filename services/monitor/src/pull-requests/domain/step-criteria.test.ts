@@ -21,20 +21,28 @@ test.each<[Partial<StepCriteria>, string, string[]]>([
   [
     { results: resultsOf('failed', 'failed', 'failed') },
     'failure',
-    ['its criterion C1 fails', 'the criterion C3 passed before and fails now'],
+    [
+      'criteria_failed: its criterion C1 fails',
+      'criteria_failed: the criterion C3 passed before and fails now',
+    ],
   ],
-  [{ results: resultsOf('could_not_run') }, 'failure', ['the criteria C1, C3 are not tested']],
-  [{ results: 'missing' }, 'failure', ['the criteria C1, C3 are not tested']],
+  [
+    { results: resultsOf('could_not_run') },
+    'failure',
+    ['criteria_unknown: the criteria C1, C3 are not tested'],
+  ],
+  [{ results: 'missing' }, 'failure', ['criteria_unknown: the criteria C1, C3 are not tested']],
   [{ results: 'missing', required: [] }, 'pending', []],
   [{ results: 'running' }, 'pending', []],
   [
     { results: resultsOf('passed', 'passed', 'passed'), planFiles: ['a$&'] },
     'failure',
-    ['it changes a plan, which no step may do: a$&'],
+    ['plan_changed: it changes a plan, which no step may do: a$&'],
   ],
 ])('%j has the state %s', (change, state, reasons) => {
   const step = { ...STEP, ...change };
-  expect([criteriaVerdict(step, PLAIN)?.state, criteriaReasons(step, PLAIN)]).toEqual([state, reasons]);
+  const holds = criteriaReasons(step, PLAIN).map(({ cause, text }) => `${cause}: ${text}`);
+  expect([criteriaVerdict(step, PLAIN)?.state, holds]).toEqual([state, reasons]);
 });
 
 test('the row counts all criteria of the plan, and names those of the step', () => {

@@ -1,6 +1,7 @@
 /** What the acceptance tests of a project say about the head of a step, and which of them hold it back. */
 import { type acceptance, type project } from '@whoosh/contracts';
 import { type StepCriteria } from './evidence.ts';
+import { hold, type Hold } from './hold.ts';
 import { names, type Style } from './inline-text.ts';
 import { type Verdict } from './verdicts.ts';
 
@@ -32,23 +33,29 @@ export function failedRequired({ required, results }: StepCriteria): acceptance.
   return results.filter(({ criterion, status }) => status === 'failed' && required.includes(criterion));
 }
 
-/** Why the pull request stays a draft. Each reason can follow the word "because". */
-export function criteriaReasons(step: StepCriteria | undefined, style: Style): string[] {
+/** Why the pull request stays a draft. */
+export function criteriaReasons(step: StepCriteria | undefined, style: Style): Hold[] {
   if (step === undefined) return [];
   const { failed, broken, unknown } = groupsOf(step);
-  const about = (ids: readonly string[], one: string, many: string): string[] =>
-    ids.length === 0 ? [] : [(ids.length === 1 ? one : many).replace('%', () => names(ids, style))];
+  const about = (cause: Hold['cause'], ids: readonly string[], one: string, many: string): Hold[] =>
+    ids.length === 0
+      ? []
+      : hold(
+          cause,
+          (ids.length === 1 ? one : many).replace('%', () => names(ids, style)),
+        );
   return [
-    ...about(failed, 'its criterion % fails', 'its criteria % fail'),
+    ...about('criteria_failed', failed, 'its criterion % fails', 'its criteria % fail'),
     ...about(
+      'criteria_failed',
       broken,
       'the criterion % passed before and fails now',
       'the criteria % passed before and fail now',
     ),
-    ...about(unknown, 'the criterion % is not tested', 'the criteria % are not tested'),
+    ...about('criteria_unknown', unknown, 'the criterion % is not tested', 'the criteria % are not tested'),
     ...(step.planFiles.length === 0
       ? []
-      : [`it changes a plan, which no step may do: ${names(step.planFiles, style)}`]),
+      : hold('plan_changed', `it changes a plan, which no step may do: ${names(step.planFiles, style)}`)),
   ];
 }
 

@@ -3,7 +3,7 @@ import { type proof } from '@whoosh/contracts';
 import { type CommitStatus } from '@whoosh/forge';
 import { checkGroups } from './checks-text.ts';
 import { type Evidence } from './evidence.ts';
-import { countOf, names, shortCommit, someOf, type Style } from './inline-text.ts';
+import { countOf, names, shortCommit, someOf, type Style, PLAIN } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
 
 /** `pending`: nothing is known about this commit. `failure`: something is known, and it is no pass. */
@@ -81,6 +81,11 @@ export function proofVerdict(evidence: ProofEvidence, style: Style): Verdict {
   const note = found.note === undefined ? [] : [style.text(found.note.replace(/\.\s*$/, ''))];
   const { state, lines } = judgeProof(found, style);
   return forHead(verdict(state, ...lines, ...note), evidence, style);
+}
+
+/** What the commit status says about the commit of this proof. */
+export function isProofPassed(found: proof.Proof): boolean {
+  return judgeProof(found, PLAIN).state === 'success' && found.weakened.length === 0;
 }
 
 function judgeProof(found: proof.Proof, style: Style): Verdict {

@@ -3,8 +3,6 @@ import { type Blocker } from '@whoosh/forge';
 import { LIST_ITEMS_MAX, type StatusComment } from './status-comment.ts';
 import { type Task } from './task.ts';
 
-const HEADING = '**Waiting**';
-
 /** Names no issue of another repository: the readers of this one may not be allowed to see it. */
 export function waitingText(blockers: readonly Blocker[], giteaId: number): string {
   const readable = blockers.filter((blocker) => blocker !== 'hidden');
@@ -20,11 +18,11 @@ export function waitingText(blockers: readonly Blocker[], giteaId: number): stri
     ...(isHidden ? ['an issue that WHOOSH may not read'] : []),
   ];
   const advice = isHidden ? ' WHOOSH needs read access to see that an issue is closed.' : '';
-  return `${HEADING}: this issue is blocked by ${names.join(', ')}. The work starts by itself when each blocker is closed or its dependency is removed.${advice}`;
+  return `**Waiting**: this issue is blocked by ${names.join(', ')}. The work starts by itself when each blocker is closed or its dependency is removed.${advice}`;
 }
 
-export function isBlocked(task: Pick<Task, 'notStarted'> | undefined): boolean {
-  return task?.notStarted?.startsWith(HEADING) === true;
+export function isBlocked(task: Pick<Task, 'isBlocked'> | undefined): boolean {
+  return task?.isBlocked === true;
 }
 
 /** Keeps the comment about the wait true. A question can be answered while the wait goes on. */

@@ -203,10 +203,12 @@ function withReason(
   const { task } = step;
   const known = trigger === undefined && hasSameTrigger(before, task) ? before.notStarted : null;
   const waiting = task.kind === 'other' ? trigger?.waiting : undefined;
-  const notStarted = waiting ?? labelComment(before, task, trigger)?.body ?? known;
+  const refusal = labelComment(before, task, trigger)?.body;
+  const notStarted = waiting ?? refusal ?? known;
+  const staysBlocked = refusal === undefined && known !== null && isBlocked(before);
   const isNew = notStarted !== null && notStarted !== before?.notStarted && task.status === 'open';
   const change = isNew ? { ...step.change, reason: plainReason(notStarted) } : step.change;
-  return { ...step, change, task: { ...task, notStarted } };
+  return { ...step, change, task: { ...task, notStarted, isBlocked: waiting !== undefined || staysBlocked } };
 }
 
 /** The history is plain text. */

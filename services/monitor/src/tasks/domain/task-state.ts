@@ -1,42 +1,63 @@
-/** The state of a task in a person's terms. `search.ts` has the same rule in SQL, and a test compares the two. */
-import { type project, type tasks } from '@whoosh/contracts';
+/** The one rule for the state of a task. Each change stores its result, and all readers only choose words for it. */
+import { type project, tasks } from '@whoosh/contracts';
 import { isBlocked } from './blockers.ts';
+import { opensNoPullRequest } from './request.ts';
 import { type Task } from './task.ts';
 
-export const STAGE_STATES: Record<project.BriefStage, tasks.TaskState> = {
-  planning: 'working',
-  plan_in_review: 'in_review',
-  building: 'working',
-  verifying: 'working',
-  done: 'done',
-  needs_you: 'needs_you',
-  cancelled: 'stopped',
+const STAGE_REASONS: Record<project.BriefStage, tasks.StateReason> = {
+  planning: 'council',
+  plan_in_review: 'plan',
+  building: 'project',
+  verifying: 'project',
+  done: 'completed',
+  needs_you: 'project_held',
+  cancelled: 'cancelled',
 };
 
 export function taskState(task: Task): tasks.TaskState {
-  const { status, kind, brief, work } = task;
-  if (kind === 'brief' && status === 'waiting' && task.stuck === null) return 'failed';
-  if (brief !== undefined) return STAGE_STATES[brief.stage];
-  if (status === 'completed') return task.plan?.state === 'open' ? 'in_review' : 'done';
-  if (status === 'cancelled') return work?.result?.outcome === 'failed' ? 'failed' : 'stopped';
-  if (task.stuck !== null) return 'needs_you';
-  if (kind === 'other') return task.notStarted === null || isBlocked(task) ? 'waiting' : 'needs_you';
-  if (status === 'waiting') return task.team?.feedback === null ? 'failed' : 'waiting';
-  if (status === 'in_review') return idleState(task);
-  return task.queued !== undefined || task.providerWait !== null ? 'waiting' : 'working';
+  return tasks.STATE_OF_REASON[stateReason(task)];
 }
 
-function idleState(task: Task): tasks.TaskState {
+export function stateReason(task: Task): tasks.StateReason {
+  const { status, kind, brief, work } = task;
+  if (kind === 'brief' && status === 'waiting' && task.stuck === null) return 'council_failed';
+  if (brief !== undefined) return STAGE_REASONS[brief.stage];
+  if (status === 'completed') return reasonOfEnd(task);
+  if (status === 'cancelled') return work?.result?.outcome === 'failed' ? 'round_failed' : 'cancelled';
+  if (task.stuck !== null) return 'stuck';
+  if (kind === 'other') return reasonBeforeStart(task);
+  if (status === 'waiting') return task.team?.feedback === null ? 'team_failed' : 'no_agent';
+  if (status === 'in_review') return reasonWhileIdle(task);
+  if (task.providerWait !== null) return 'provider';
+  if (task.queued !== undefined) return 'queued';
+  if (kind === 'brief') return 'council';
+  if (status !== 'in_progress') return 'starting';
+  return task.team?.isReviewRound === true ? 'reviewer' : 'agent';
+}
+
+function reasonOfEnd({ plan, work }: Task): tasks.StateReason {
+  if (plan?.state === 'open') return 'plan';
+  return (work?.pullRequest ?? plan)?.state === 'merged' ? 'merged' : 'completed';
+}
+
+function reasonBeforeStart(task: Task): tasks.StateReason {
+  if (task.notStarted !== null) return isBlocked(task) ? 'blocked' : 'not_started';
+  return task.step === undefined ? 'no_trigger' : 'earlier_steps';
+}
+
+function reasonWhileIdle(task: Task): tasks.StateReason {
   const { result, pullRequest: pull } = task.work ?? {};
-  if (pull?.state === 'closed') return 'stopped';
-  if (result?.outcome === 'failed' || hasLostRound(task)) return 'failed';
-  if (result?.outcome === 'question' || pull?.draft_reason !== undefined) return 'needs_you';
-  return result?.outcome === 'no_change' && pull === null && result.is_answer !== true
-    ? 'needs_you'
-    : 'in_review';
+  if (pull?.state === 'closed') return 'pull_request_closed';
+  if (hasLostRound(task)) return 'round_lost';
+  if (result?.outcome === 'failed') return 'round_failed';
+  if (result?.outcome === 'question') return 'question';
+  if (pull?.draft_reason !== undefined) return 'held_draft';
+  if (pull != null) return pull.state === 'draft' ? 'draft' : 'pull_request';
+  // The monitor still has to open the pull request, or to end work that opens none.
+  return result?.outcome === 'no_change' && !opensNoPullRequest(task.work) ? 'no_change' : 'publishing';
 }
 
 /** Whether the last round has ended without a result. */
-export function hasLostRound({ team, work }: Pick<Task, 'team' | 'work'>): boolean {
+function hasLostRound({ team, work }: Pick<Task, 'team' | 'work'>): boolean {
   return team?.isIdle === true && (work?.result?.round ?? 0) < team.round;
 }

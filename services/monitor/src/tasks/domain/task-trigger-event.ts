@@ -10,17 +10,16 @@ export function onTriggerEvent(task: Task | undefined, input: TriggerEventInput)
       const { trigger } = input;
       const next = begin(task, input, { kind: trigger.kind, notStarted: null });
       const work = trigger.kind === 'work' ? (newWork(next, next.attempt, trigger) ?? null) : null;
-      const { gesture: triggerEvent = 'label', by } = trigger.request ?? {};
+      const { gesture: kind = 'label', by } = trigger.request ?? {};
       const { requester } = trigger;
-      const reason = requester?.isRetry
-        ? `retry by ${requester.name}`
-        : `${triggerEvent.replace('_', ' ')} by ${by}`;
+      const reason = requester?.isRetry ? `retry by ${requester.name}` : `${kind.replace('_', ' ')} by ${by}`;
       return step(task, { ...next, work }, reason, input);
     }
     case 'wait': {
       const { reason: notStarted } = input;
       if (notStarted === (task?.notStarted ?? null)) return undefined;
-      if (notStarted === null) return task && step(task, { ...task, notStarted }, 'it waits no more', input);
+      if (notStarted === null)
+        return task && step(task, { ...task, notStarted, isBlocked: false }, 'it waits no more', input);
       return step(task, begin(task, input, { kind: 'other', notStarted }), plainReason(notStarted), input);
     }
     case 'stop':
@@ -38,7 +37,7 @@ function begin(
     task === undefined
       ? newTask(input, trigger)
       : { ...nextAttempt(task, trigger), ...input.content, removedAt: null };
-  return { ...next, ...patch };
+  return { ...next, ...patch, isBlocked: patch.notStarted !== null };
 }
 
 function step(before: Task | undefined, task: Task, reason: string, input: TriggerEventInput): TaskStep {

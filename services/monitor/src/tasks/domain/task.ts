@@ -24,6 +24,8 @@ export interface Task extends Content {
   readonly assignedTeamId: string | null;
   /** Why its work does not start, as Markdown. The comment on the issue has the same text. */
   readonly notStarted: string | null;
+  /** Whether that is an open issue that blocks it. Then the work starts by itself. */
+  readonly isBlocked?: boolean;
   /** Why its pull request or the steps of its plan cannot go on. Null while they can, and after the work has ended. */
   readonly stuck: string | null;
   /** Set while the agent of the current round waits for a free slot. */

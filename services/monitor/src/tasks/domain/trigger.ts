@@ -1,5 +1,5 @@
 /** What has started the work of a task, or why a label has not. */
-import { tasks } from '@whoosh/contracts';
+import { type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { isChorusLabel } from '../../repositories/domain/labels.ts';

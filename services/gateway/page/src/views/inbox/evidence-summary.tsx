@@ -89,7 +89,7 @@ function linesOf({ checks, proof, review, notices }: Evidence): Line[] {
         note: [...proof.tests, proof.note].filter(Boolean).join(' · '),
       }),
     proof?.weakened.length
-      ? line(['wait', 'The change weakens tests'], { note: proof.weakened.join(' · ') })
+      ? line(['bad', 'The change weakens tests'], { note: proof.weakened.join(' · ') })
       : null,
     review && line(REVIEWS[review.outcome], { commit: review.commit, note: `${review.summary}${findings}` }),
     ...notices.map((notice) => line(['wait', notice])),

@@ -16,9 +16,9 @@ export function Criteria({ brief: { criteria, tested_commit: commit } }: { brief
     <section class="criteria">
       <h2>Criteria {commit && <small>tested at {commit.slice(0, 7)}</small>}</h2>
       <ul class="rows" aria-label="Criteria">
-        {criteria.map(({ id, status, text, evidence }) => (
+        {criteria.map(({ id, status, text, evidence, is_pending: isPending }) => (
           <li key={id}>
-            <Chip state={STATES[status]} />
+            <Chip state={isPending === true ? 'not built yet' : STATES[status]} />
             <div>
               <span class="number">{id}</span> {inline(text)}
               {evidence && (

@@ -50,12 +50,7 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
         </ul>
         {task.pull_request && <p class="hint">CI in Gitea: {STATUSES[task.pull_request.checks]}</p>}
       </Part>
-      <Part
-        name="Proof"
-        head={head}
-        of={proof}
-        verdict={proof && [PROOFS[proof.verdict][0], PROOFS[proof.verdict][1]]}
-      >
+      <Part name="Proof" head={head} of={proof} verdict={proof && proofVerdict(proof)}>
         {proof && <Proof proof={proof} />}
       </Part>
       <Part
@@ -85,6 +80,13 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
       </Part>
     </>
   );
+}
+
+function proofVerdict({ verdict, weakened, is_passed: isPassed }: NonNullable<Found['proof']>): Verdict {
+  if (weakened.length > 0) return ['Tests weakened', 'bad'];
+  if (verdict !== 'proven' && isPassed === true) return ['Needs none', 'good'];
+  const [text, tone] = PROOFS[verdict];
+  return [text, isPassed === false ? 'bad' : tone];
 }
 
 interface PartProps {

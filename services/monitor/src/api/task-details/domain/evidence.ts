@@ -3,6 +3,7 @@ import { type taskDetails } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type SubmittedResult } from '../../../pull-requests/domain/evidence.ts';
 import { type LaterHead } from '../../../pull-requests/domain/later-head.ts';
+import { isProofPassed } from '../../../pull-requests/domain/verdicts.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type CheckOutcome } from './record.ts';
 
@@ -54,7 +55,9 @@ export function evidenceOf(
           items: [...checked.checks],
         }
       : null,
-    proof: proven?.proof ? { ...proven.proof, commit: proven.head } : null,
+    proof: proven?.proof
+      ? { ...proven.proof, commit: proven.head, is_passed: isProofPassed(proven.proof) }
+      : null,
     review: review
       ? {
           commit: reviewed ?? null,

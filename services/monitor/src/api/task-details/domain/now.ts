@@ -3,7 +3,7 @@ import { type Instant } from '@whoosh/stdx';
 import { escape } from '../../../base/domain/markdown.ts';
 import { WORK_LABEL } from '../../../repositories/domain/labels.ts';
 import { goalOf } from '../../../tasks/domain/request.ts';
-import { hasLostRound, taskState } from '../../../tasks/domain/task-state.ts';
+import { taskState, stateReason } from '../../../tasks/domain/task-state.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { describeWait } from '../../../tasks/domain/wait-text.ts';
 import { type ChangeRecord } from './record.ts';
@@ -15,64 +15,78 @@ const ACTIVE: ReadonlySet<string | null> = new Set(['open', 'forming', 'assigned
  * @param teamWaitsFor what its team says that it waits for, as plain text
  */
 export function describeNow(task: Task, teamWaitsFor: string | undefined): string {
-  const { brief, work, stuck, queued, providerWait: wait, status } = task;
+  const { brief, stuck, providerWait: wait } = task;
   if (stuck !== null) return stuck;
   if (brief !== undefined && brief.needs.length > 0) return brief.needs.join('\n\n');
   if (wait !== null) return sentence(`The ${describeWait(wait)}`);
   if (brief !== undefined)
     return sentence(brief.text || `the project is ${brief.stage.replaceAll('_', ' ')}`);
   if (task.notStarted !== null && task.issueState === 'open') return task.notStarted;
-  const state = taskState(task);
-  if (state === 'failed') return describeFailure(task);
-  if (state === 'done') return describeEnd(task);
-  if (status === 'cancelled')
-    return task.issueState === 'closed'
-      ? 'The issue is closed, and its work has ended.'
-      : 'The work was stopped.';
-  if (task.kind === 'other')
-    return task.step
-      ? 'Its project starts it after the steps before it.'
-      : `It starts with the label \`${WORK_LABEL}\`.`;
-  if (task.kind === 'brief')
-    return task.plan
-      ? `Read the plan in pull request #${task.plan.number}, and merge it if you agree.`
-      : 'The council plans.';
-  if (queued !== undefined) return sentence(`It is number ${queued.position} in the queue: ${queued.reason}`);
-  if (status === 'in_review') return describeRest(task);
-  if (status === 'waiting') return sentence(`It waits for ${teamWaitsFor ?? 'a suitable agent'}`);
-  if (status !== 'in_progress') return 'An agent is starting.';
-  if (task.team?.isReviewRound === true) return 'An agent reviews the change.';
-  return work?.result == null ? 'An agent works on it.' : 'An agent works on the feedback.';
+  return describeReason(task, teamWaitsFor);
 }
 
-function describeFailure(task: Task): string {
-  const { result } = task.work ?? {};
-  if (result?.outcome === 'failed' && !hasLostRound(task))
-    return `**The work failed.**\n\n${result.reason ?? ''}`;
-  const reason = task.team?.reason;
-  return `**The work failed.**${reason ? `\n\n${sentence(reason)}` : ''}`;
-}
-
-function describeEnd({ work, plan }: Task): string {
-  const pull = work?.pullRequest ?? plan;
-  if (pull?.state === 'merged') return `Pull request #${pull.number} is merged.`;
-  if (work?.result?.is_answer === true) return 'The question is answered.';
-  return goalOf(work) === 'review' ? 'The pull request is reviewed.' : 'The work is done.';
-}
-
-function describeRest({ work }: Task): string {
-  const { result, pullRequest: pull } = work ?? {};
+function describeReason(task: Task, teamWaitsFor: string | undefined): string {
+  const { work, queued, team } = task;
+  const { result } = work ?? {};
+  const pull = work?.pullRequest ?? task.plan;
   const name = `Pull request #${pull?.number}`;
-  if (pull?.state === 'closed')
-    return `${name} was closed without a merge. Reopen it, or retry with a new branch.`;
-  if (result?.outcome === 'question') return `**The agent has a question.**\n\n${result.reason ?? ''}`;
-  if (pull?.draft_reason !== undefined) return `${name} stays a draft, because ${pull.draft_reason}.`;
-  if (pull?.state === 'open') return `${name} is ready. It waits for a review and its merge.`;
-  if (pull?.state === 'draft')
-    return `${name} is a draft${pull.checks === 'pending' ? ' while its checks run' : ''}. Its page in Gitea says what is missing.`;
-  if (result?.outcome === 'no_change' && result.is_answer !== true)
-    return `**The agent has changed nothing.** Close the issue if you agree, or write to the agent.\n\n${result.reason ?? ''}`;
-  return 'The agent has finished. WHOOSH writes its result to Gitea.';
+  switch (stateReason(task)) {
+    case 'no_trigger':
+      return `It starts with the label \`${WORK_LABEL}\`.`;
+    case 'earlier_steps':
+      return 'Its project starts it after the steps before it.';
+    case 'no_agent':
+      return sentence(`It waits for ${teamWaitsFor ?? 'a suitable agent'}`);
+    case 'queued':
+      return sentence(`It is number ${queued?.position} in the queue: ${queued?.reason}`);
+    case 'starting':
+      return 'An agent is starting.';
+    case 'agent':
+      return result == null ? 'An agent works on it.' : 'An agent works on the feedback.';
+    case 'reviewer':
+      return 'An agent reviews the change.';
+    case 'publishing':
+      return 'The agent has finished. WHOOSH writes its result to Gitea.';
+    case 'council':
+      return 'The council plans.';
+    case 'question':
+      return `**The agent has a question.**\n\n${result?.reason ?? ''}`;
+    case 'held_draft':
+      return `${name} stays a draft, because ${pull?.draft_reason}.`;
+    case 'no_change':
+      return `**The agent has changed nothing.** Close the issue if you agree, or write to the agent.\n\n${result?.reason ?? ''}`;
+    case 'draft':
+      return `${name} is a draft${pull?.checks === 'pending' ? ' while its checks run' : ''}. Its page in Gitea says what is missing.`;
+    case 'pull_request':
+      return `${name} is ready. It waits for a review and its merge.`;
+    case 'plan':
+      return `Read the plan in pull request #${pull?.number}, and merge it if you agree.`;
+    case 'round_failed':
+      return `**The work failed.**\n\n${result?.reason ?? ''}`;
+    case 'council_failed':
+    case 'team_failed':
+    case 'round_lost':
+      return `**The work failed.**${team?.reason ? `\n\n${sentence(team.reason)}` : ''}`;
+    case 'cancelled':
+      return task.issueState === 'closed'
+        ? 'The issue is closed, and its work has ended.'
+        : 'The work was stopped.';
+    case 'pull_request_closed':
+      return `${name} was closed without a merge. Reopen it, or retry with a new branch.`;
+    case 'merged':
+      return `${name} is merged.`;
+    case 'completed':
+      if (result?.is_answer === true) return 'The question is answered.';
+      return goalOf(work) === 'review' ? 'The pull request is reviewed.' : 'The work is done.';
+    // These come with a text of their own.
+    case 'blocked':
+    case 'not_started':
+    case 'stuck':
+    case 'provider':
+    case 'project':
+    case 'project_held':
+      return task.notStarted ?? '';
+  }
 }
 
 function sentence(text: string): string {

@@ -1,6 +1,7 @@
 /** The branch that collects the steps of a brief, and the label that asks for it. */
 import { type tasks } from '@whoosh/contracts';
 import { BRANCH_PREFIX_DEFAULT } from '../../../base/domain/branch-name.ts';
+import { type OwnText } from '../../../pull-requests/domain/own-text.ts';
 import { type RefusalReason } from '../../../repositories/access/domain/refusal.ts';
 
 /** `entry` is the place in the timeline where the label was set. */
@@ -34,6 +35,8 @@ export interface ResultPull {
   readonly view: tasks.PullRequestView;
   /** The digest of what WHOOSH has written last. */
   readonly digest: string;
+  /** Tells the title and text of WHOOSH from a person's. An earlier release has not stored it. */
+  readonly own?: { readonly title?: OwnText | undefined; readonly body?: OwnText | undefined } | undefined;
   /** The texts of the criteria that it asks a person to judge. */
   readonly toJudge: readonly string[];
   readonly merge?: { readonly commit: string | null; readonly by: string | null } | undefined;

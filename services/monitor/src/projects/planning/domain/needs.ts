@@ -1,6 +1,7 @@
 /** What the planning of a brief needs from a person, and what its council does. */
 import { type councils } from '@whoosh/contracts';
 import { escape } from '../../../base/domain/markdown.ts';
+import { saysShortWait } from '../../../tasks/domain/deprecated/sentences.ts';
 import { type Need, WAITS_FOR_REPLY } from '../../domain/facts.ts';
 import { isOpen, type Planning, type PlanPull } from './planning.ts';
 import { bullets, objectionLine } from './pull-text.ts';
@@ -8,9 +9,6 @@ import { NEW_ATTEMPT } from './replies.ts';
 
 /** The pull request has the whole lists. */
 const LINES_MAX = 5;
-
-/** These end within a bar. The council learns of a reply a moment after the monitor. */
-const SHORT_WAITS = new Set(['the next bar', 'a reply to its question']);
 
 const WITHOUT_PULL = {
   no_agent: `**No pull request for the plan**: WHOOSH had no coding agent, so simulated members wrote the documents, and nobody could build them. Add an agent profile, then ${NEW_ATTEMPT}.`,
@@ -75,6 +73,8 @@ export function activityText(
   const phase = council?.round?.phase;
   const cause = council?.waiting_for;
   const waiting =
-    cause == null || SHORT_WAITS.has(cause) ? '' : `, and waits for ${cause.replaceAll('_', ' ')}`;
+    cause == null || (council?.is_wait_short ?? saysShortWait(cause))
+      ? ''
+      : `, and waits for ${cause.replaceAll('_', ' ')}`;
   return `the council ${phase === 'critique' || phase === 'vote' ? 'reviews' : task} the plan${waiting}`;
 }

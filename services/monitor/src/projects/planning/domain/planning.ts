@@ -143,7 +143,8 @@ export function withUnplanned(
   points: readonly OpenPoint[],
   { reason, isRevision }: { readonly reason: string; readonly isRevision: boolean },
 ): Planning['unplanned'] {
-  const isFromPerson = ({ kind }: OpenPoint) => (isRevision ? kind === 'changed_brief' : kind !== 'failed_step');
+  const isFromPerson = ({ kind }: OpenPoint) =>
+    isRevision ? kind === 'changed_brief' : kind !== 'failed_step';
   if (unplanned === null && !points.some(isFromPerson)) return null;
   return { point: points.at(-1)?.point ?? lastPoint, reason };
 }

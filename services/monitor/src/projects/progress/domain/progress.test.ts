@@ -46,8 +46,14 @@ const stepOf = (step: number, more: Partial<StoredStep> = {}): StoredStep => ({
 const result = (outcome: tasks.RoundResult['outcome'], reason: string | null = null) => ({
   result: { round: 1, outcome, reason, feedback: 0 },
 });
-const pull = (state: tasks.PullRequestView['state'], why?: string) => ({
-  pullRequest: { number: 20, url: '', state, checks: 'none' as const, ...(why && { draft_reason: why }) },
+const pull = (state: tasks.PullRequestView['state'], cause?: tasks.DraftCause) => ({
+  pullRequest: {
+    number: 20,
+    url: '',
+    state,
+    checks: 'none' as const,
+    ...(cause && { draft_reason: 'of something', draft_causes: [cause] }),
+  },
 });
 function worked(more: Partial<StepWork>, task: Partial<StepTask> = {}): Partial<StoredStep> {
   const work = {
@@ -67,13 +73,13 @@ const MERGED = worked(pull('merged'), { issueState: 'closed', status: 'completed
 const SKIPPED = { task: taskWith(CLOSED) };
 const FAILED = worked(result('failed', 'It took too long.'));
 const RUNNING = worked({ result: null, team: { ...RESTING, isIdle: false } }, { status: 'in_progress' });
-const draft = (why: string) => worked(pull('draft', why));
+const draft = (cause: tasks.DraftCause) => worked(pull('draft', cause));
 
 test.each<[string, Partial<StoredStep>, string]>([
   ['a new step', {}, 'waiting start'],
   [
     'a failed check after the push of a person',
-    worked({ ...pull('draft', '`test` failed'), hasLaterHead: true }),
+    worked({ ...pull('draft', 'checks_failed'), hasLaterHead: true }),
     'in_review person',
   ],
   [
@@ -120,10 +126,10 @@ test.each<[string, Partial<StoredStep>, string]>([
   ['no credit', worked(result('failed', 'The model provider answered 400: low credit')), 'failed person'],
   ["the task's budget", worked(result('failed', 'Raise WHOOSH_BUDGET_TASK.')), 'failed person'],
   ["the project's budget", worked(result('failed', 'Raise WHOOSH_BUDGET_PROJECT.')), 'waiting budget'],
-  ['a failed check', draft('`npm test` failed'), 'failed amendment'],
-  ['a failed criterion', draft('its criterion `C1` fails'), 'failed amendment'],
-  ['a blocking review', draft('the reviewer has found a blocking defect'), 'failed amendment'],
-  ['a missing runner', draft('no runner has started `ci`'), 'in_review person'],
+  ['a failed check', draft('checks_failed'), 'failed amendment'],
+  ['a failed criterion', draft('criteria_failed'), 'failed amendment'],
+  ['a blocking review', draft('review_blocking'), 'failed amendment'],
+  ['a missing runner', draft('ci_stalled'), 'in_review person'],
   ['a dropped step that runs', { ...RUNNING, isDropped: true }, 'dropped nothing'],
   [
     'a dropped step that a person has reopened',

@@ -110,14 +110,14 @@ function duringWork(task: StepTask, work: StepWork): Progress {
 }
 
 function inReview(
-  { number, state, draft_reason: why }: tasks.PullRequestView,
+  { number, state, draft_reason: why, draft_causes: causes = [] }: tasks.PullRequestView,
   { mergeRefusal, hasLaterHead = false }: StepWork,
 ): Progress {
   if (state === 'open') return { status: 'in_review', next: 'merge', reason: mergeRefusal };
   if (why === undefined) return { status: 'in_review', next: 'agents', reason: null };
   const reason = `Its pull request #${number} stays a draft, because ${why}.`;
   // No agent has tried to repair a later head, so its failure says nothing about the plan.
-  return isUnrepaired(why) && !hasLaterHead
+  return isUnrepaired(causes) && !hasLaterHead
     ? { status: 'failed', next: 'amendment', reason }
     : needsPerson('in_review', reason);
 }

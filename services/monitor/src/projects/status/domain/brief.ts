@@ -4,6 +4,7 @@ import { canonicalJson, type Instant, isoTime } from '@whoosh/stdx';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { type BriefFacts } from '../../domain/facts.ts';
 import { type Judgement } from './judge.ts';
+import { isRunning } from './progress-text.ts';
 
 export type Cost = Pick<briefs.BriefView, 'cost_usd' | 'estimated_usd' | 'budget_usd'>;
 export type Content = Omit<briefs.BriefView, 'revision' | 'created_at' | 'updated_at'>;
@@ -130,9 +131,24 @@ export function describeBrief(
     result: build?.finish.result ?? null,
     milestone_url: build?.steps.milestoneUrl ?? null,
     steps: [...(build?.steps.steps ?? [])],
-    criteria: [...(build?.finish.criteria ?? [])],
+    criteria: markPending(build?.finish.criteria ?? [], build?.steps.steps ?? []),
     // A person who accepts the product has judged all that was open.
     open: stage === 'done' && build?.finish.state !== 'verified' ? [] : [...(build?.finish.open ?? [])],
     tested_commit: build?.criteria.testedCommit ?? null,
   };
+}
+
+/** A test fails until its steps are built, which is no reason for alarm. */
+export function markPending(
+  criteria: readonly briefs.CriterionView[],
+  steps: readonly briefs.StepView[],
+): briefs.CriterionView[] {
+  const unbuilt = steps
+    .filter((step) => step.kind === 'planned' && (step.status === 'waiting' || isRunning(step)))
+    .flatMap((step) => step.criteria);
+  return criteria.map((one) =>
+    one.status === 'failed' && unbuilt.includes(one.id)
+      ? { ...one, status: 'unknown', is_pending: true, evidence: null }
+      : one,
+  );
 }

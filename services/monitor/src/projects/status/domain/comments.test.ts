@@ -3,6 +3,7 @@ import { briefView, criterionView, stepView } from '@whoosh/contracts/testing';
 import MarkdownIt from 'markdown-it';
 import { expect, test } from 'vitest';
 import { isSettled } from '../../../tasks/domain/status-comment.ts';
+import { markPending } from './brief.ts';
 import { changedComments, type Shown, stuckKey } from './comments.ts';
 
 const REVIEW = { key: 'plan_review_2', text: 'Review #2.\n\nDetails.' };
@@ -131,8 +132,13 @@ test('the largest plan fits into comments that keep every step and criterion', (
 });
 
 test('a criterion fails only after its step is built', () => {
-  const at = (status: project.StepStatus) =>
-    statusOf({ steps: [stepView(1, { status, criteria: ['C2'] })], criteria: CRITERIA });
+  const criteriaAt = (status: project.StepStatus) =>
+    markPending(CRITERIA, [stepView(1, { status, criteria: ['C1', 'C2'] })]);
+  const at = (status: project.StepStatus) => statusOf({ criteria: criteriaAt(status) });
+  expect(criteriaAt('in_work')).toMatchObject([
+    { status: 'passed' },
+    { status: 'unknown', is_pending: true, evidence: null },
+  ]);
   expect(at('waiting')).toContain('⏳ **C2** does not pass yet');
   expect(at('merged')).toContain('❌ **C2** fails');
 });

@@ -47,7 +47,7 @@ export function judge(facts: BriefFacts, { task, attempt, isAccepted }: Context)
   const end = findEnd(task, attempt);
   if (end !== undefined && !goesOnAfterEnd(build)) {
     // Nobody at the issue has cancelled the council, so they must learn of it.
-    const needs = end === COUNCIL_CANCELLED ? planning.needs : [];
+    const needs = findWithdrawal(task, attempt) === undefined ? planning.needs : [];
     const text = progress === null ? end : `${end}; ${progress}`;
     return { stage: 'cancelled', text, needs, attention: attentionAfterEnd(facts, task) };
   }
@@ -63,15 +63,19 @@ export function mayBeAccepted({ build }: BriefFacts, task: BriefTask, attempt: n
   return isClosed && build?.finish.awaitsJudgement === true;
 }
 
-const COUNCIL_CANCELLED = 'its council was cancelled';
-
 /** Why the brief is no longer wanted, in plain text. */
 export function findEnd(task: BriefTask, attempt: number): string | undefined {
+  return (
+    findWithdrawal(task, attempt) ?? (task.status === 'cancelled' ? 'its council was cancelled' : undefined)
+  );
+}
+
+/** What has happened at the issue. */
+function findWithdrawal(task: BriefTask, attempt: number): string | undefined {
   if (task.attempt !== attempt) return 'a new attempt has begun';
   if (task.removedAt !== null) return 'its issue cannot be read any more';
   if (task.issueState === 'closed') return 'its issue was closed';
-  if (task.kind !== 'brief') return 'its label or its title was changed';
-  return task.status === 'cancelled' ? COUNCIL_CANCELLED : undefined;
+  return task.kind === 'brief' ? undefined : 'its label or its title was changed';
 }
 
 /** The steps of a numbered list do not depend on their brief, and a merged result still gets its verdict. */

@@ -3,7 +3,6 @@ import { type briefs, type project, type tasks } from '@whoosh/contracts';
 import { CELL, foldedSection } from '../../../pull-requests/domain/inline-text.ts';
 import { waitComment } from '../../../tasks/domain/wait-text.ts';
 import { type Content } from './brief.ts';
-import { isRunning } from './progress-text.ts';
 import { costLine, criterionLine, LIST_BYTES_MAX, openList, TOO_LONG } from './result-text.ts';
 import { type Cut, fit } from './shorten.ts';
 
@@ -102,14 +101,10 @@ function stepTable(steps: readonly briefs.StepView[], cut: Cut): string {
   return ['| | Step | Issue | After | State |', '|---|---|---|---|---|', ...rows].join('\n');
 }
 
-function criteriaSection({ criteria, steps }: Content, cut: Cut): string {
+function criteriaSection({ criteria }: Content, cut: Cut): string {
   if (criteria.length === 0) return '';
-  // A test fails until its steps are built, which is no reason for alarm.
-  const unbuilt = steps
-    .filter((step) => step.kind === 'planned' && (step.status === 'waiting' || isRunning(step)))
-    .flatMap((step) => step.criteria);
   const line = (one: briefs.CriterionView) =>
-    one.status === 'failed' && unbuilt.includes(one.id)
+    one.is_pending === true
       ? `- ⏳ **${CELL.text(one.id)}** does not pass yet: ${CELL.text(cut(one.text))}`
       : criterionLine(one, cut);
   return foldedSection('Criteria', criteria.map(line).join('\n'));
