@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { adminEnv, loggingEnv, tracingEnv, VARIABLE_NAMES } from '@whoosh/lifecycle/config';
-import { IMAGES, SECRET_NAMES, STACK_SECRETS } from '@whoosh/devkit';
+import { VARIABLE_NAMES } from '@whoosh/lifecycle/config';
+import { IMAGES, isDecidedByTheStack, SECRET_NAMES, settingsOfServices, STACK_SECRETS } from '@whoosh/devkit';
 import { ROOT, trackedFiles } from './repository.ts';
 
 interface Service {
@@ -150,59 +150,18 @@ test('one machine and several machines run the same services, with the same sett
   expect(missing).toEqual([]);
 });
 
-/** Settings that a stack decides itself, by `service: variable`. */
-const DECIDED_BY_THE_STACK: readonly (readonly [RegExp, string])[] = [
-  [/_PREVIOUS$/, '`make stack-deploy` adds the second value of a secret while it changes'],
-  [/ WHOOSH_ROLES_FILES$/, '`make stack-deploy` passes on their content as WHOOSH_ROLES'],
-  [/_ADMIN_(?:HOST|PORT|PORTS_FILE)$/, 'the health checks and Prometheus use the ports of the images'],
-  [
-    / (?:NATS_URL|NATS_USER|NATS_PING_INTERVAL|\w*NATS_CREDENTIALS|BACKBEAT_NATS|\w+_NATS_URL)$/,
-    'NATS is a part of the stack',
-  ],
-  [/ (?:BACKBEAT_NODE|BACKBEAT_RAFT_\w+)$/, 'the pulses are a part of the stack'],
-  [/ (?:DOCKER_HOST|WHOOSH_DOCKER_(?:HOST|NETWORK|PROXY_\w+))$/, 'docker-proxy is a part of the stack'],
-  [/ WHOOSH_(?:EGRESS_(?:HOST|PORT)|AGENT_PROXY)$/, 'egress is a part of the stack'],
-  [/ WHOOSH_(?:SERVER_LISTEN_ADDR|AGENT_ENDPOINT)$/, 'STACK_PORT is the port of the gateway'],
-  [/ WHOOSH_AGENT_SPARE_HOST$/, 'in a stack, agents are containers'],
-  [/_(?:DIR|PROGRAM)$/, 'a path in the image'],
-  [/ WHOOSH_DATABASE_(?:SESSION_)?URL$/, 'it contains the password, which is a secret of the stack'],
-  [/ WHOOSH_DATABASE_AUTO_MIGRATE$/, 'the job setup applies the migrations'],
-  [/ WHOOSH_SERVER_SHUTDOWN_TIMEOUT$/, 'it must be shorter than stop_grace_period'],
-  [/ WHOOSH_METRICS_TOKEN$/, 'agents can reach only the gateway, which has the token'],
-  [/^(?:egress|docker-proxy): WHOOSH_OPENTELEMETRY_/, 'no network leads from there to the collector'],
-  [
-    / (?:BACKBEAT_KEYS|BACKBEAT_REQUIRE_SIGNATURES|BACKBEAT_SIGNING_\w+|WHOOSH_AGENT_VOUCHER_KEY)$/,
-    'each pulse needs a signing key of its own, and the pulses of a stack share their secrets',
-  ],
-];
-
-/** The variables that a service reads: those of the schema in its `config.ts`, and those of every service. */
-async function settingsOf(program: string): Promise<string[]> {
-  const module = (await import(join(ROOT, program, 'src/config.ts'))) as Record<string, unknown>;
-  const [, schema] = Object.entries(module).find(([name]) => name.endsWith('Env')) ?? [];
-  return Object.keys({ ...adminEnv, ...loggingEnv, ...tracingEnv, ...(schema as { shape: object }).shape });
-}
-
 test.each(['deploy/stack.single.yml', 'deploy/stack.yml'])(
   '%s passes on every setting that it does not decide',
   async (name) => {
     const [settings, stack] = [read('deploy/stack.settings.yml').services, read(name).services];
-    const ignored = await Promise.all(
-      Object.entries(stack).map(async ([service, { image = '', environment }]) => {
-        const program = IMAGES.find((one) => one.name === OWN_IMAGE.exec(image)?.[1])?.buildArguments[
-          'PROGRAM'
-        ];
-        if (program?.startsWith('services/') !== true) return [];
-        const given = { ...environment, ...settings[service]?.environment };
-        return (await settingsOf(program))
-          .filter((variable) => !(`${variable}_FILE` in given))
-          .filter((variable) => given[variable] !== null && !given[variable]?.includes(`\${${variable}`))
-          .map((variable) => `${service}: ${variable}`);
-      }),
-    );
-    const unexplained = ignored
-      .flat()
-      .filter((setting) => !DECIDED_BY_THE_STACK.some(([pattern]) => pattern.test(setting)));
-    expect(unexplained).toEqual([]);
+    const ignored = [...(await settingsOfServices())].flatMap(([service, variables]) => {
+      if (!(service in stack)) return [];
+      const given = { ...stack[service]?.environment, ...settings[service]?.environment };
+      return variables
+        .filter((variable) => !(`${variable}_FILE` in given) && !isDecidedByTheStack(service, variable))
+        .filter((variable) => given[variable] !== null && !given[variable]?.includes(`\${${variable}`))
+        .map((variable) => `${service}: ${variable}`);
+    });
+    expect(ignored).toEqual([]);
   },
 );

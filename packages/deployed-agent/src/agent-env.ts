@@ -7,7 +7,11 @@ const text = () => z.string().optional();
 
 /** The variables of an agent that the orchestrator starts. Existing CHORUS agents know these names. */
 export const agentEnv = {
-  CHORUS_AGENT_NAME: text().describe('The role'),
+  /** The run without a coding agent that this agent host carries out. */
+  WHOOSH_AGENT_RUN_ID: z.uuid().optional(),
+  /** The role. With it, agent-sim is one agent instead of a fleet. */
+  CHORUS_AGENT_NAME: text(),
+  /** The identity and the work of an agent. The orchestrator sets them. */
   CHORUS_AGENT_ID: AgentId.optional(),
   CHORUS_COUNCIL_ID: z.uuid().optional(),
   CHORUS_TEAM_ID: z.uuid().optional(),
@@ -21,18 +25,20 @@ export const agentEnv = {
   CHORUS_MODEL: text(),
   CHORUS_BACKBEAT_NATS_URL: text(),
   CHORUS_BACKBEAT_CLUSTER_ID: text(),
-  WHOOSH_COORDINATOR: text().describe('`true`: WHOOSH coordinates this agent. For existing CHORUS agents'),
-  WHOOSH_ENDPOINT: z.url({ protocol: /^https?$/ }).optional(),
-  WHOOSH_AGENT_TOKEN: secret().optional().describe('The join token of the deployment'),
-  WHOOSH_AGENT_RUN_ID: z
-    .uuid()
-    .optional()
-    .describe('The run without a coding agent that this process carries out'),
-  WHOOSH_AGENT_NONCE: text().describe('Proves to the orchestrator that this is the agent it started'),
-  WHOOSH_AGENT_RECORD: text().describe('The lease of this process. The process stops when the file is gone'),
-  BACKBEAT_SIGNING_KEY: secret().optional().describe('Signs the StatusClaims of this process'),
-  BACKBEAT_SIGNING_KEY_NAME: text().describe('Default: the agent id, or the prefix of the fleet'),
+  WHOOSH_COORDINATOR: text(),
+  /** The join token of the deployment. */
+  WHOOSH_AGENT_TOKEN: secret().optional(),
+  /** The orchestrator recognises its process by this value. */
+  WHOOSH_AGENT_NONCE: text(),
+  /** The file of this process. The process ends when the file is deleted. */
+  WHOOSH_AGENT_RECORD: text(),
+  /** The trace that the agent continues. */
   TRACEPARENT: text(),
+  /** The address of the gateway. */
+  WHOOSH_ENDPOINT: z.url({ protocol: /^https?$/ }).optional(),
+  /** @see services/pulse/src/config.ts */
+  BACKBEAT_SIGNING_KEY: secret().optional(),
+  BACKBEAT_SIGNING_KEY_NAME: text(),
 };
 
 const sessionEnv = { ...natsEnv, ...backbeatEnv, ...trustEnv, ...agentEnv };

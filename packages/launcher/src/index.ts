@@ -42,6 +42,7 @@ export { removeStack } from './stack/remove-stack.ts';
 export { rollOut, type RollOutOptions } from './stack/roll-out.ts';
 export { GENERATED_SECRETS, SECRET_NAMES, STACK_SECRETS } from './stack/secrets.ts';
 export { sourceVersion } from './stack/source-version.ts';
+export { readStackFile, type StackFile } from './stack/stack-file.ts';
 export { stackOptions } from './stack/stack-options.ts';
 export { secretsDirectory } from './stack/write-secrets.ts';
 export { createBackup, type BackupOptions } from './backup/create-backup.ts';

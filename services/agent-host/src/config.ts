@@ -35,32 +35,30 @@ export const StartEnv = z.object({
   ...backbeatEnv,
   ...trustEnv,
   ...agentEnv,
-  CHORUS_TASK_ATTEMPT: requiredInteger({ min: 1 }).optional().describe('The attempt of the task'),
-  WHOOSH_AGENT_PROFILE: profileJson.optional().describe('How to run the coding agent, as JSON'),
-  WHOOSH_ROUND: integer(1, { min: 1, max: ROUNDS_MAX }).describe('The round of the team'),
+  /** How to run the coding agent, as JSON. The orchestrator writes it. */
+  WHOOSH_AGENT_PROFILE: profileJson.optional(),
+  /** The round of the team that this agent works in. */
+  WHOOSH_ROUND: integer(1, { min: 1, max: ROUNDS_MAX }),
+  /** An agent whose files need more space is ended, with the reason in a comment. The orchestrator passes it on. */
+  WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }),
+  /** Agents that run as processes share a cache of repositories, tools and installs. The least recently used entries are deleted. */
+  WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }),
+  /** For an agent host that you start yourself: false when it does not share its work folder with the agents of the orchestrator. */
+  WHOOSH_AGENT_CACHE_SHARED: flag(true),
+  /** The orchestrator sets it in a container that serves one round. Only then an agent host runs code from forks. Do not set it here. */
+  WHOOSH_AGENT_ISOLATED: flag(false),
+  /** The orchestrator sets it in a container whose image the repository has named. */
+  WHOOSH_REPOSITORY_IMAGE: z.string().optional(),
+  /** The attempt of the task. The orchestrator sets it. */
+  CHORUS_TASK_ATTEMPT: requiredInteger({ min: 1 }).optional(),
+  /** @see services/orchestrator/src/config.ts */
   WHOOSH_WORK_DIR: z
     .string()
     .startsWith('/', 'must be an absolute path')
-    .prefault(join(homedir(), '.local/state/whoosh'))
-    .describe('Checkouts and home folders of the coding agents, outside of any repository'),
-  WHOOSH_AGENT_DISK_MAX_MIB: integer(10_240, { min: 1 }).describe(
-    'An agent whose files need more space is ended',
-  ),
-  WHOOSH_AGENT_CACHE_SHARED: flag(true).describe(
-    'Whether the agents of other tasks use the same folder `cache` in the work folder. False in a container',
-  ),
-  WHOOSH_AGENT_RUNTIME: z.string().optional().describe('`swarm` in a container of the orchestrator'),
-  WHOOSH_AGENT_ISOLATED: flag(false).describe(
-    'The orchestrator sets it in a container that serves one round and cannot reach Docker. Only then code from forks runs',
-  ),
-  WHOOSH_REPOSITORY_IMAGES: list().describe('The images that repositories may name'),
-  WHOOSH_REPOSITORY_IMAGE: z
-    .string()
-    .optional()
-    .describe('The image of this container, if the repository has named it'),
-  WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }).describe(
-    'The size of cached repositories, tools and installs. The least recently used ones are deleted',
-  ),
+    .prefault(join(homedir(), '.local/state/whoosh')),
+  WHOOSH_AGENT_RUNTIME: z.string().optional(),
+  /** @see services/orchestrator/src/docker/docker-env.ts */
+  WHOOSH_REPOSITORY_IMAGES: list(),
 });
 export type StartEnv = z.infer<typeof StartEnv>;
 /** Only a run without a coding agent can lack the profile. */

@@ -10,21 +10,28 @@ const AGENTS_MAX = 20_000;
 
 const text = () => z.string().optional();
 
-const fleetEnv = {
+export const fleetEnv = {
+  /** The agents of a fleet, up to 20,000. */
   BACKBEAT_AGENTS: integer(10, { min: 1, max: AGENTS_MAX }),
-  BACKBEAT_WORKLOAD: text().describe('A YAML file; workloads/default.yaml when not set'),
-  BACKBEAT_SCORE: text().describe('Earlier name of BACKBEAT_WORKLOAD'),
+  /** A YAML file. Default: workloads/default.yaml. */
+  BACKBEAT_WORKLOAD: text(),
+  /** Earlier name of BACKBEAT_WORKLOAD. */
+  BACKBEAT_SCORE: text(),
+  /** The same seed, workload and beats give the same claims. */
   BACKBEAT_SEED: integer(1),
-  BACKBEAT_RATE: number(1, { min: 0, max: 1 }).describe(
-    'Share of beats on which an agent sends a StatusClaim',
-  ),
-  BACKBEAT_DURATION: duration('0').describe('Stops after this time; 0 runs until it is stopped'),
-  BACKBEAT_JOIN_STAGGER: duration('0').describe('Time between the start of two agents'),
+  /** The share of beats on which an agent reports. */
+  BACKBEAT_RATE: number(1, { min: 0, max: 1 }),
+  /** Ends after this time. 0 means never. */
+  BACKBEAT_DURATION: duration('0'),
+  /** The time between two new agents. */
+  BACKBEAT_JOIN_STAGGER: duration('0'),
+  /** The beginning of their ids. */
   BACKBEAT_AGENT_PREFIX: z
     .string()
     .regex(/^[a-zA-Z0-9_:-]{1,64}$/)
     .default('sim'),
-  WHOOSH_SERVICE_TOKEN: secret().optional().describe('With WHOOSH_ENDPOINT: the fleet registers its agents'),
+  /** With it and WHOOSH_ENDPOINT, the fleet registers its agents. */
+  WHOOSH_SERVICE_TOKEN: secret().optional(),
 };
 
 export const Env = z.object({

@@ -24,34 +24,44 @@ import { type DailyLimits } from './store/model-usage.ts';
 export const ComposerEnv = envSchema({
   ...natsEnv,
   ...databaseEnv,
+  /** A language model does these steps instead of rules. It gets at most 16 KiB of an issue. */
   WHOOSH_COMPOSER_ENABLE_LLM_CLASSIFICATION: flag(false),
   WHOOSH_COMPOSER_ENABLE_LLM_SKILL_ANALYSIS: flag(false),
   WHOOSH_COMPOSER_ENABLE_LLM_TEAM_MATCHING: flag(false),
-  /** The address of the model's server. With `openai`, it ends with the version, such as `/v1`. */
+  /**
+   * The server of the language model, for example http://localhost:11434 with the API ollama, or https://api.openai.com/v1 with
+   * openai.
+   */
   WHOOSH_COMPOSER_LLM_URL: z.url({ protocol: /^https?$/ }).optional(),
   WHOOSH_COMPOSER_LLM_API: z.enum(MODEL_APIS).default('ollama'),
   WHOOSH_COMPOSER_LLM_KEY: secret().optional(),
   WHOOSH_COMPOSER_LLM_MODEL: z.string().optional(),
-  /** Another model for one step. */
+  /** Other models for single steps. */
   WHOOSH_COMPOSER_CLASSIFICATION_MODEL: z.string().optional(),
   WHOOSH_COMPOSER_SKILL_ANALYSIS_MODEL: z.string().optional(),
   WHOOSH_COMPOSER_MATCHING_MODEL: z.string().optional(),
+  /** Limits of this model: requests at once per replica, and calls and tokens per day. */
   WHOOSH_COMPOSER_LLM_CONCURRENCY: integer(2, { min: 1, max: 64 }),
   WHOOSH_COMPOSER_LLM_CALLS_PER_DAY: integer(2_000, { min: 1 }),
   WHOOSH_COMPOSER_LLM_TOKENS_PER_DAY: integer(5_000_000, { min: 1 }),
-  /** `fetch` itself gives up after 300 seconds. */
-  WHOOSH_COMPOSER_ANALYSIS_TIMEOUT_SECS: integer(60, { min: 1, max: 300 }),
+  /** Without an answer in this time, the rules do the step. Without the fallback, the team waits. */
+  WHOOSH_COMPOSER_ANALYSIS_TIMEOUT_SECS: integer(60, { min: 1, max: 300 }), // `fetch` itself gives up after 300 s.
   WHOOSH_COMPOSER_ENABLE_FAILSAFE_FALLBACK: flag(true),
+  /** Parts of the analysis, and what is recorded about it. */
   WHOOSH_COMPOSER_ENABLE_COMPLEXITY_ANALYSIS: flag(true),
   WHOOSH_COMPOSER_ENABLE_RISK_ASSESSMENT: flag(true),
   WHOOSH_COMPOSER_ENABLE_ALTERNATIVE_OPTIONS: flag(false),
   WHOOSH_COMPOSER_ENABLE_ANALYSIS_LOGGING: flag(true),
   WHOOSH_COMPOSER_ENABLE_PERFORMANCE_METRICS: flag(true),
+  /** A profile suits a seat from this score on. */
   WHOOSH_COMPOSER_SKILL_MATCH_THRESHOLD: number(0.6, { min: 0, max: 1 }),
+  /** For tasks that are neither complex nor risky. The others get balanced_standard. */
   WHOOSH_COMPOSER_DEFAULT_STRATEGY: z.enum(teams.STRATEGIES).default('minimal_viable'),
+  /** From 1 to 2. With 2, `review: risky` in a repository still gives every change a reviewer. */
   WHOOSH_COMPOSER_MIN_TEAM_SIZE: integer(1, { min: 1, max: 3 }),
+  /** From 1 to 3. With 1, no change gets a reviewer. Only a team with a coordinator has 3 members. */
   WHOOSH_COMPOSER_MAX_TEAM_SIZE: integer(3, { min: 1, max: 3 }),
-  /** How often the composer decides again about waiting teams. It also does so when an agent registers. */
+  /** How often a waiting team is composed again, and its open seats are announced. */
   WHOOSH_COMPOSER_RETRY_INTERVAL: duration('30s'),
 });
 export type ComposerEnv = Readonly<EnvOf<typeof ComposerEnv>>;

@@ -28,26 +28,32 @@ export const CouncilEnv = envSchema({
   ...databaseEnv,
   ...backbeatEnv,
   ...trustEnv,
-  /** Own role files. Each changes the roles in `deploy/roles` and in the files before it. */
+  /**
+   * Files that change the roles of councils, with commas between them: see deploy/roles/human-roles.yaml
+   * @example own-roles.yaml
+   */
   WHOOSH_ROLES_FILES: list(),
-  /** The content of a further role file. `make stack-deploy` sets it, because containers do not have the files. */
+  /** The same as text. */
   WHOOSH_ROLES: z.string().optional(),
-  /** Agents have this time, and at least {@link SEAT_DEADLINE_BEATS}, to claim the core seats. Then the council fails. */
+  /** A council with an empty core seat fails after this time, and at least 40 beats. */
   WHOOSH_COUNCIL_SEAT_DEADLINE: duration('120s'),
-  /** A seat waits this long for the orchestrator to name its deployment. The deployment then has its own deadline. */
+  /** How long a seat waits for its own agent before all may claim it. */
   WHOOSH_COUNCIL_SEAT_RESERVATION: duration('60s'),
-  /** The time limit of a phase. Where authors work one after another, each has this time. */
+  /** The longest turn of a member. */
   WHOOSH_COUNCIL_PHASE_MAX: duration('15m'),
+  /** How often these limits are checked. */
   WHOOSH_COUNCIL_DEADLINE_CHECK_INTERVAL: duration('1s'),
-  /** Internal networks with agents that get offers of seats over HTTP, for example `10.0.1.0/24`. Empty: public addresses only. */
+  /** Internal networks with agents that get offers of seats over HTTP, for example 10.0.1.0/24. Empty: public addresses only. */
   WHOOSH_COUNCIL_AGENT_NETWORKS: list().refine(
     (networks) => networks.every(isNetwork),
     'each entry must be a network such as 10.0.1.0/24',
   ),
-  /** Another SLURP server that gets all documents, and its bearer token. */
+  /**
+   * Another SLURP server that gets all documents and ratified artifacts, for example https://slurp.example.com, and its bearer token.
+   */
   WHOOSH_SLURP_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
   WHOOSH_SLURP_TOKEN: secret().optional(),
-  /** Tempo and bar length of the rounds while there is no pulse. */
+  /** The pace of councils without a pulse. */
   WHOOSH_COUNCIL_LOCAL_TEMPO_BPM: number(60, { min: 0.1, max: 1_000 }),
   WHOOSH_COUNCIL_LOCAL_BAR_LENGTH: integer(4, { min: 1, max: 10_000 }),
 });

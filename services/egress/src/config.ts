@@ -8,21 +8,21 @@ import { type EgressProxyOptions } from './egress-proxy.ts';
 const REGISTRIES_FILE = fileURLToPath(new URL('../../../deploy/package-registries.txt', import.meta.url));
 
 export const Env = z.object({
-  WHOOSH_AGENT_EGRESS: z
-    .enum(EGRESS_MODES)
-    .default('packages')
-    .describe('Where agents in containers may connect: none, packages (package registries) or open'),
-  WHOOSH_AGENT_EGRESS_ALLOW: list()
-    .refine(
-      (hosts) => hosts.every((host) => parseHostRule(host) !== undefined),
-      'each entry must be a host such as git.example.com, *.example.com or nexus.example.com:8081',
-    )
-    .describe('More hosts that agents may reach'),
-  WHOOSH_AGENT_EGRESS_NETWORKS: list()
-    .refine((networks) => networks.every(isNetwork), 'each entry must be a network such as 10.0.1.0/24')
-    .describe('Internal networks in which allowed hosts may be'),
-  WHOOSH_EGRESS_HOST: z.string().min(1).default('127.0.0.1').describe('The address of the proxy'),
-  WHOOSH_EGRESS_PORT: port(3128).describe('The port of the proxy'),
+  /** none, packages (package registries) or open. The runtime `process` cannot enforce it. */
+  WHOOSH_AGENT_EGRESS: z.enum(EGRESS_MODES).default('packages'),
+  /** More hosts that agents may reach: git.example.com, *.example.com, nexus.example.com:8081 */
+  WHOOSH_AGENT_EGRESS_ALLOW: list().refine(
+    (hosts) => hosts.every((host) => parseHostRule(host) !== undefined),
+    'each entry must be a host such as git.example.com, *.example.com or nexus.example.com:8081',
+  ),
+  /** Internal networks in which these hosts may be, for example 10.0.7.0/24. Empty: public addresses only. */
+  WHOOSH_AGENT_EGRESS_NETWORKS: list().refine(
+    (networks) => networks.every(isNetwork),
+    'each entry must be a network such as 10.0.1.0/24',
+  ),
+  /** Where the proxy listens. */
+  WHOOSH_EGRESS_HOST: z.string().min(1).default('127.0.0.1'),
+  WHOOSH_EGRESS_PORT: port(3128),
 });
 export type Env = z.infer<typeof Env>;
 

@@ -67,42 +67,78 @@ const proxies = () =>
     'must be addresses, ranges such as 10.0.0.0/8, or loopback, linklocal, uniquelocal',
   );
 
-/** The environment variables of the gateway. The README explains each. */
+/** The environment variables of the gateway. */
 export const Env = z.object({
   ...natsEnv,
   ...backbeatEnv,
   ...trustEnv,
+  /** The address and port of the page and the API. */
   WHOOSH_SERVER_LISTEN_ADDR: listenAddress(':8080'),
+  /** Limits for requests. Event streams have none, and git and model calls have their own. */
   WHOOSH_SERVER_READ_TIMEOUT: duration('30s'),
   WHOOSH_SERVER_WRITE_TIMEOUT: duration('30s'),
+  /** Web pages of other servers that may use the API. */
   WHOOSH_SERVER_ALLOWED_ORIGINS: origins(),
+  /**
+   * Proxies in front of the gateway, for example 10.0.0.0/8, loopback, linklocal or uniquelocal. Without them, all clients behind a
+   * proxy share one rate limit.
+   */
   WHOOSH_SERVER_TRUSTED_PROXIES: proxies(),
+  /** Requests per token, or per address without a valid token. A service token may send as many per second, at least 100. */
   WHOOSH_SERVER_RATE_LIMIT_PER_MINUTE: integer(100, { min: 1, max: 1_000_000 }),
+  /** Where the gateway takes the webhooks of Gitea. */
   WHOOSH_GITEA_WEBHOOK_PATH: z
     .string()
     .regex(/^(\/[A-Za-z0-9._~-]+)+$/, 'must be a path such as /webhooks/gitea')
     .default('/webhooks/gitea'),
+  /** Any secret text, the same for gateway and monitor: Gitea signs its webhooks with it. Empty disables webhooks. */
   WHOOSH_GITEA_WEBHOOK_TOKEN: secret().optional(),
   WHOOSH_GITEA_WEBHOOK_TOKEN_PREVIOUS: secret().optional(),
-  WHOOSH_GITEA_BASE_URL: httpAddress().optional(),
-  WHOOSH_GITEA_TOKEN: secret().optional(),
+  /**
+   * A Gitea token with only the scopes write:repository and read:issue, for git and the files of issues. Without it, agents use
+   * WHOOSH_GITEA_TOKEN.
+   */
   WHOOSH_GITEA_GIT_TOKEN: secret().optional(),
+  /**
+   * A private key of OpenSSH or OpenPGP without a passphrase. The gateway signs the commits of agents with it. For a path, add _FILE
+   * to the name.
+   */
   WHOOSH_GIT_SIGNING_KEY: secret().optional(),
-  WHOOSH_N8N_BASE_URL: httpAddress().optional(),
-  WHOOSH_RECEIVERS: receiverList().optional(),
-  WHOOSH_RECEIVERS_SECRET: secret({ lengthMin: WEBHOOK_SECRET_LENGTH_MIN }).optional(),
+  /** The keys of the model providers. Agents call the models through the gateway and never see a key. */
   WHOOSH_ANTHROPIC_API_KEY: secret().optional(),
-  WHOOSH_ANTHROPIC_BASE_URL: httpAddress().optional(),
   WHOOSH_OPENAI_API_KEY: secret().optional(),
-  WHOOSH_OPENAI_BASE_URL: httpAddress().optional(),
   WHOOSH_GOOGLE_API_KEY: secret().optional(),
+  /**
+   * Other addresses of the same APIs, for example http://localhost:11434/v1 for Ollama. A server without a key needs only its address.
+   * @example https://api.anthropic.com
+   */
+  WHOOSH_ANTHROPIC_BASE_URL: httpAddress().optional(),
+  /** @example https://api.openai.com/v1 */
+  WHOOSH_OPENAI_BASE_URL: httpAddress().optional(),
+  /** @example https://generativelanguage.googleapis.com */
   WHOOSH_GOOGLE_BASE_URL: httpAddress().optional(),
+  /**
+   * Up to 50 further servers, each with a name, and extra headers or a proxy for a server: YAML, see docs/MODELS.md. It can contain
+   * keys, so it is usually a file: WHOOSH_MODEL_ENDPOINTS_FILE.
+   */
   WHOOSH_MODEL_ENDPOINTS: endpointEntries().optional(),
+  /** n8n gets each event at {address}/webhook/whoosh/{event}, for example https://n8n.example.com */
+  WHOOSH_N8N_BASE_URL: httpAddress().optional(),
+  /** Up to 20 other programs that get all events: name=address, separated by commas. */
+  WHOOSH_RECEIVERS: receiverList().optional(),
+  /** Required for both, at least 32 characters: signs the webhooks. */
+  WHOOSH_RECEIVERS_SECRET: secret({ lengthMin: WEBHOOK_SECRET_LENGTH_MIN }).optional(),
+  /** Required, at least 32 characters: signs the access tokens. */
   WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_LENGTH_MIN }),
   WHOOSH_AUTH_JWT_SECRET_PREVIOUS: secret({ lengthMin: JWT_SECRET_LENGTH_MIN }).optional(),
+  /** Required: the tokens of other programs, separated by commas. They have letters, digits and . _ ~ + / = - but not the form a.b.c. */
   WHOOSH_AUTH_SERVICE_TOKENS: secrets(),
   WHOOSH_AUTH_SERVICE_TOKENS_PREVIOUS: secrets().optional(),
+  /** The lifetime of a token from mint-token. */
   WHOOSH_AUTH_JWT_EXPIRY: duration('24h'),
+  /** @see services/monitor/src/config.ts */
+  WHOOSH_GITEA_BASE_URL: httpAddress().optional(),
+  WHOOSH_GITEA_TOKEN: secret().optional(),
 });
 export type Env = z.infer<typeof Env>;
 

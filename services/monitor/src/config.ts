@@ -26,42 +26,95 @@ export const MonitorEnv = z.object({
   ...natsEnv,
   ...databaseEnv,
   ...backbeatEnv,
+  /** For example https://gitea.example.com. Without these two variables, an administrator connects Gitea on the page. */
   WHOOSH_GITEA_BASE_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
+  /**
+   * A token with the scopes write:issue, write:repository and read:user. To create webhooks, its user must administrate the
+   * repositories.
+   */
   WHOOSH_GITEA_TOKEN: secret().optional(),
+  /**
+   * Encrypts the secrets of repositories, and the connection that an administrator makes on the page. At least 32 characters; better
+   * in a file: WHOOSH_SECRET_KEY_FILE.
+   */
   WHOOSH_SECRET_KEY: secret({ lengthMin: SECRET_KEY_CHARACTERS_MIN }).optional(),
   WHOOSH_SECRET_KEY_PREVIOUS: secret({ lengthMin: SECRET_KEY_CHARACTERS_MIN }).optional(),
-  WHOOSH_GITEA_REVIEWER_TOKEN: secret().optional(),
+  /**
+   * The gateway's address as Gitea reaches it, for example https://whoosh.example.com/webhooks/gitea. Without it, WHOOSH polls Gitea.
+   */
   WHOOSH_GITEA_WEBHOOK_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
-  WHOOSH_GITEA_WEBHOOK_TOKEN: secret().optional(),
+  /**
+   * Token of a second user. With it, reviewing agents approve pull requests or request changes. Without it, their reviews are
+   * comments.
+   */
+  WHOOSH_GITEA_REVIEWER_TOKEN: secret().optional(),
+  /** Scans ask Gitea only for issues with the labels of WHOOSH. */
   WHOOSH_GITEA_EAGER_FILTER: flag(true),
+  /** Each start of the monitor scans all repositories. */
   WHOOSH_GITEA_FULL_RESCAN: flag(false),
+  /** Logs the address of each request to Gitea. */
   WHOOSH_GITEA_DEBUG_URLS: flag(false),
+  /** How often a failed request to Gitea is repeated, and the first pause. */
   WHOOSH_GITEA_MAX_RETRIES: integer(3, { min: 0, max: 10 }),
   WHOOSH_GITEA_RETRY_DELAY: duration('2s'),
+  /** false: WHOOSH writes no comments on issues, attaches no screenshots, and councils ask nothing. */
   WHOOSH_GITEA_COMMENTS: flag(true),
+  /** Logins of bots. Their labels, assignments and mentions never start agents. */
   WHOOSH_GITEA_PROGRAMS: list(),
+  /** Labels that the token's own user sets start agents too. Only for trying WHOOSH with a personal token. */
   WHOOSH_GITEA_ACCEPT_OWN_LABELS: flag(false),
+  /**
+   * Whose token WHOOSH has: auto, bot or person. With a person's, only the label and the literal @whoosh start work. With auto, a name
+   * with whoosh or the word bot is a bot. So is an account that has never signed in and is no administrator, unless
+   * WHOOSH_GITEA_ACCEPT_OWN_LABELS is set.
+   */
   WHOOSH_GITEA_ACCOUNT: z.enum(['auto', 'bot', 'person']).default('auto'),
+  /** The beginning of the names of new branches. `branch_prefix` in a repository's .whoosh.yaml has priority. */
   WHOOSH_BRANCH_PREFIX: BranchPrefix.default(BRANCH_PREFIX_DEFAULT),
+  /** The changed files of one pull request. A rename counts once. */
   WHOOSH_PULL_REQUEST_FILES_MAX: integer(work.FILES_MAX_DEFAULT, { min: 1, max: 100_000 }),
-  WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
-  WHOOSH_COUNCIL_QUESTION_WAIT: duration('30m'),
+  /**
+   * The address under which people open WHOOSH's page. Gitea sends them back to it after the sign-in, and comments on issues link to
+   * it.
+   * @example https://whoosh.example.com
+   */
   WHOOSH_PUBLIC_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
+  /** People sign in with Gitea, and reach the added repositories that they may read there. With false, only tokens are valid. */
   WHOOSH_SIGN_IN: flag(true),
+  /**
+   * The client ID of an OAuth2 application in Gitea that is not confidential. Not needed when WHOOSH's token has the scope write:user.
+   */
   WHOOSH_SIGN_IN_CLIENT_ID: z.string().regex(/^\S+$/, 'must be a text without spaces').optional(),
+  /** The Gitea logins that administer WHOOSH, separated by commas. Gitea's own administrators always do. */
   WHOOSH_SIGN_IN_ADMINS: list(),
+  /** After this time, a person must sign in again. From 1m to 90d. */
   WHOOSH_SIGN_IN_LIFETIME: duration('7d').refine(
     (ms) => ms >= 60_000 && ms <= SIGN_IN_MS_MAX,
     'must be from 1m to 90d',
   ),
+  /**
+   * The address for the sign-in until WHOOSH_PUBLIC_URL or an administrator sets one. `whoosh up` sets it to its local address.
+   * @example http://127.0.0.1:8080
+   */
   WHOOSH_SIGN_IN_DEFAULT_URL: z.url({ protocol: /^https?$/, error: 'must be an http(s) address' }).optional(),
+  /** After the merge of a council's pull request, the steps of its plan become issues, and agents work on them. */
+  WHOOSH_COUNCIL_CREATE_ISSUES: flag(true),
+  /** Without a reply to the question of a council within this time, its proposal holds. */
+  WHOOSH_COUNCIL_QUESTION_WAIT: duration('30m'),
+  /** A pull request says so when its CI has not started, or has not ended, after this time without a report. */
   WHOOSH_CI_START_TIMEOUT: duration('15m'),
   WHOOSH_CI_RUN_TIMEOUT: duration('3h'),
+  /** How often Gitea is asked for changed issues. */
   WHOOSH_MONITOR_POLL_INTERVAL: duration('3s'),
+  /** How often each repository is scanned. All scans of one interval make about 3,600 requests, and the others wait. */
   WHOOSH_MONITOR_SWEEP_INTERVAL: duration('1h'),
+  /** An install on the default branch is stopped after this time, and a trial of the setup after twice this time. */
   WHOOSH_INSTALL_TIME_MAX: duration('1h'),
+  /** In Swarm, the results of installs are archives in PostgreSQL: the size of one, and of all. */
   WHOOSH_INSTALL_ARCHIVE_MAX_MIB: integer(1_024, { min: 1 }),
   WHOOSH_INSTALL_CACHE_MAX_MIB: integer(4_096, { min: 1 }),
+  /** @see services/gateway/src/config.ts */
+  WHOOSH_GITEA_WEBHOOK_TOKEN: secret().optional(),
 });
 export type MonitorEnv = z.infer<typeof MonitorEnv>;
 

@@ -63,107 +63,110 @@ export const Env = z.object({
   ...trustEnv,
   ...loggingEnv,
   ...tracingEnv,
-  WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }).describe(
-    'Signs the tokens of agents; the same at the gateway',
-  ),
-  WHOOSH_AUTH_JWT_SECRET_PREVIOUS: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }).optional(),
-  WHOOSH_AGENT_RUNTIME: z
-    .enum(['auto', 'swarm', 'process', 'none'])
-    .default('auto')
-    .describe('Where agents run; auto is a Docker Swarm if there is one, otherwise processes in development'),
   ...dockerEnv,
-  WHOOSH_AGENT_IMAGE: z.string().min(1).optional().describe('Default: whoosh-agent:<version>'),
-  WHOOSH_AGENT_ENDPOINT: z
-    .url({ protocol: /^https?$/ })
-    .optional()
-    .describe(
-      'The gateway as agents reach it. Default: http://whoosh:8080 in a swarm, otherwise http://127.0.0.1:8080',
-    ),
-  WHOOSH_AGENT_NATS_URL: z
-    .string()
-    .min(1)
-    .optional()
-    .describe(
-      'NATS as agents reach it. Default: nats://backbeat-nats:4222 in a swarm, otherwise as this service',
-    ),
-  WHOOSH_AGENT_NATS_SEED: secret()
-    .optional()
-    .describe('Signs the permissions of agents on NATS: the seed of an account key (SA…)'),
-  WHOOSH_AGENT_NATS_SEED_PREVIOUS: secret().optional().describe('Valid too while the seed changes'),
-  WHOOSH_AGENT_NATS_CREDENTIALS: natsCredentials()
-    .optional()
-    .describe('The login of agent processes on hosted NATS'),
-  WHOOSH_AGENT_PROGRAM: z
-    .string()
-    .min(1)
-    .default(AGENT_SIM)
-    .describe('What the agents of councils run without a profile'),
-  WHOOSH_AGENT_HOST_PROGRAM: z.string().min(1).default(AGENT_HOST).describe('What the agents of teams run'),
-  WHOOSH_AGENT_SPARE_HOST: flag(true).describe('Whether one agent process waits for the next task'),
-  WHOOSH_AGENT: z.string().optional().describe('The coding agent of teams: a known name, or a profile'),
-  WHOOSH_AGENT_COMMAND: z.string().optional().describe('Any other coding agent: `my-agent --acp`'),
+  /**
+   * Where agents run: swarm, process, none or auto. auto means a Docker Swarm if a manager answers, otherwise process in development.
+   */
+  WHOOSH_AGENT_RUNTIME: z.enum(['auto', 'swarm', 'process', 'none']).default('auto'),
+  /** The image of agents in a swarm. Default: whoosh-agent:<version> */
+  WHOOSH_AGENT_IMAGE: z.string().min(1).optional(),
+  /**
+   * Agents that run on this network without having registered: swarm (the tasks of their service), dns, or auto (swarm, otherwise
+   * dns).
+   */
+  DISCOVERY_METHOD: z.enum(DISCOVERY_METHODS).default('auto'),
+  /** Their service, with or without the name of its stack. */
+  WHOOSH_DISCOVERY_SERVICE: z.string().min(1).default('chorus'),
+  /** Their network, if it is not WHOOSH_DOCKER_NETWORK. */
+  WHOOSH_DISCOVERY_NETWORK: z.string().min(1).optional(),
+  /**
+   * The addresses of gateway and NATS for agents. Defaults in a swarm: http://whoosh:8080, nats://backbeat-nats:4222
+   * @example http://127.0.0.1:8080
+   */
+  WHOOSH_AGENT_ENDPOINT: z.url({ protocol: /^https?$/ }).optional(),
+  /** @example nats://127.0.0.1:4222 */
+  WHOOSH_AGENT_NATS_URL: z.string().min(1).optional(),
+  /**
+   * The coding agent of teams: claude, codex, gemini, qwen, opencode, pi, goose, openhands, aider, builtin, or a profile of
+   * WHOOSH_AGENTS_FILE.
+   * @example claude
+   */
+  WHOOSH_AGENT: z.string().optional(),
+  /**
+   * Any other coding agent, with its arguments.
+   * @example my-agent --acp
+   */
+  WHOOSH_AGENT_COMMAND: z.string().optional(),
+  /** The model of the agent. A command gets it in place of {model}. */
   WHOOSH_AGENT_MODEL: z.string().optional(),
+  /** The model provider of the agent: anthropic, openai or google. */
   WHOOSH_AGENT_PROVIDER: z.string().optional(),
+  /**
+   * relay: the agent uses the keys of the gateway. operator: it uses your own login on this machine.
+   * @example relay
+   */
   WHOOSH_AGENT_LOGIN: z.string().optional(),
-  WHOOSH_AGENTS: z
-    .string()
-    .optional()
-    .describe('Profiles of coding agents in YAML, usually WHOOSH_AGENTS_FILE'),
-  WHOOSH_AGENT_LOG_RETENTION: duration('24h').describe(
-    'The log of an agent process is deleted after this time',
-  ),
-  WHOOSH_AGENT_LOG_BYTES_MAX: integer(10_000_000, { min: 100_000 }).describe(
-    'A longer log of an agent process is cut; the part before stays in a second file',
-  ),
-  WHOOSH_AGENT_VOUCHER_KEY: secret()
-    .optional()
-    .describe(
-      'Vouches for the key that each agent gets to sign with (Ed25519, PEM); without it they sign nothing',
-    ),
-  WHOOSH_AGENT_POOL: agentPool.describe(
-    'Agents without work that are kept ready, by role, such as `developer=2,reviewer=1`',
-  ),
-  WHOOSH_KACHING_URL: z
-    .url({ protocol: /^https?$/ })
-    .optional()
-    .describe('The licence server that a health gate of scaling asks'),
-  WHOOSH_AGENT_EGRESS: z
-    .string()
-    .optional()
-    .describe('The proxy of agents in containers enforces it. This service warns where nothing does'),
-  DISCOVERY_METHOD: z
-    .enum(DISCOVERY_METHODS)
-    .default('auto')
-    .describe('How agents are found that have not registered: the tasks of the swarm, or DNS'),
-  WHOOSH_DISCOVERY_SERVICE: z
-    .string()
-    .min(1)
-    .default('chorus')
-    .describe('The service of these agents, with or without the name of its stack'),
-  WHOOSH_DISCOVERY_NETWORK: z
-    .string()
-    .min(1)
-    .optional()
-    .describe('Their network, with or without the name of its stack. Default: WHOOSH_DOCKER_NETWORK'),
-  WHOOSH_STATE_DIR: z.string().min(1).default('.whoosh').describe('Holds the files of agent processes'),
-  WHOOSH_WORK_DIR: z
-    .string()
-    .min(1)
-    .default('~/.local/state/whoosh')
-    .describe('Holds the checkouts of coding agents. It must not be inside a repository'),
-  WHOOSH_WORK_RETENTION: duration('24h').describe(
-    'The checkouts of agent processes are deleted this long after their attempt has ended',
-  ),
-  WHOOSH_BUDGET_TASK: budget('5').describe('What the model calls of a task may cost'),
-  WHOOSH_BUDGET_PROJECT: budget('50').describe('The same for the councils and all steps of a brief'),
-  WHOOSH_BUDGET_REPOSITORY: budget('100').describe('The same for a repository and month'),
-  WHOOSH_BUDGET_DAY: budget('50').describe('The same for all tasks and a day'),
-  WHOOSH_BUDGET_TOTAL: budget('500').describe('The same for all tasks and a month'),
-  WHOOSH_MODEL_PRICES: z
-    .string()
-    .min(1)
-    .default('{}')
-    .describe('A YAML file with prices that have priority over the list prices of models, or its content'),
+  /** More coding agents in YAML (usually WHOOSH_AGENTS_FILE=deploy/agents.yaml) */
+  WHOOSH_AGENTS: z.string().optional(),
+  /** The checkouts and home folders of coding agents. This folder must not be inside a repository. */
+  WHOOSH_WORK_DIR: z.string().min(1).default('~/.local/state/whoosh'),
+  /** The checkouts of agent processes are deleted this long after their attempt has ended. */
+  WHOOSH_WORK_RETENTION: duration('24h'),
+  /**
+   * The program of agent processes that simulate a member of a council.
+   * @example services/agent-sim/src/main.ts
+   */
+  WHOOSH_AGENT_PROGRAM: z.string().min(1).default(AGENT_SIM),
+  /**
+   * Signs the permissions of agents on NATS (or WHOOSH_AGENT_NATS_SEED_FILE): the seed of an account key (`nk -gen account`), whose
+   * public key is NATS_AGENT_ISSUER of nats-server. Required when NATS_USER is set.
+   */
+  WHOOSH_AGENT_NATS_SEED: secret().optional(),
+  WHOOSH_AGENT_NATS_SEED_PREVIOUS: secret().optional(),
+  /** With NATS_CREDENTIALS: the credentials of another user, for agent processes (or WHOOSH_AGENT_NATS_CREDENTIALS_FILE). */
+  WHOOSH_AGENT_NATS_CREDENTIALS: natsCredentials().optional(),
+  /**
+   * The program of agent processes that run a coding agent.
+   * @example services/agent-host/src/main.ts
+   */
+  WHOOSH_AGENT_HOST_PROGRAM: z.string().min(1).default(AGENT_HOST),
+  /** One agent process waits for the next task, which then starts sooner. false saves its memory. */
+  WHOOSH_AGENT_SPARE_HOST: flag(true),
+  /** The log of an agent process is deleted after this time. */
+  WHOOSH_AGENT_LOG_RETENTION: duration('24h'),
+  /** A longer log of an agent process is cut; the part before stays in a second file. */
+  WHOOSH_AGENT_LOG_BYTES_MAX: integer(10_000_000, { min: 100_000 }),
+  /** Idle agents that are kept ready, by role: developer=2,reviewer=1 */
+  WHOOSH_AGENT_POOL: agentPool,
+  /** The licence server that a health gate of scaling asks. */
+  WHOOSH_KACHING_URL: z.url({ protocol: /^https?$/ }).optional(),
+  /**
+   * Signs a voucher for the key of each agent (Ed25519, PEM, usually WHOOSH_AGENT_VOUCHER_KEY_FILE). BACKBEAT_KEYS needs its public
+   * key with the owner whoosh*. Without it, agents sign nothing.
+   */
+  WHOOSH_AGENT_VOUCHER_KEY: secret().optional(),
+  /** The folder for the files of agent processes. */
+  WHOOSH_STATE_DIR: z.string().min(1).default('.whoosh'),
+  /**
+   * What the model calls of agents may cost, in US dollars: each task, each Design Brief with all its steps, each repository in a
+   * month, each day, and everything in a month. 0 allows no call, off removes the limit.
+   */
+  WHOOSH_BUDGET_TASK: budget('5'),
+  WHOOSH_BUDGET_PROJECT: budget('50'),
+  WHOOSH_BUDGET_REPOSITORY: budget('100'),
+  WHOOSH_BUDGET_DAY: budget('50'),
+  WHOOSH_BUDGET_TOTAL: budget('500'),
+  /**
+   * Your own prices of models, which have priority over the list prices: a YAML file in the form of deploy/models.yaml, or its
+   * content. For a local server in WHOOSH_OPENAI_BASE_URL, the value is: openai: free.
+   * @example deploy/models.yaml
+   */
+  WHOOSH_MODEL_PRICES: z.string().min(1).default('{}'),
+  /** @see services/egress/src/config.ts */
+  WHOOSH_AGENT_EGRESS: z.string().optional(),
+  /** @see services/gateway/src/config.ts */
+  WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }),
+  WHOOSH_AUTH_JWT_SECRET_PREVIOUS: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }).optional(),
 });
 export type Env = z.infer<typeof Env>;
 

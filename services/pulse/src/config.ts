@@ -30,33 +30,46 @@ const tempo = (byDefault: number) => number(byDefault, TEMPO_RANGE);
 export const PulseEnv = envSchema({
   ...natsEnv,
   ...backbeatEnv,
+  /** The name of this pulse. Default: the name in its data folder, otherwise the host name. Set it in containers. */
   BACKBEAT_NODE: z.string().regex(NODE_PATTERN, `must be ${NODE_FORM}`).optional(),
+  /** Where this pulse listens for its peers. */
   BACKBEAT_RAFT_BIND: z.string().default('127.0.0.1:7420'),
-  /** `name@host:port` of all nodes, this one included. Empty: a cluster of one node. */
+  /** All pulses, this one included: name@host:port, separated by commas. */
   BACKBEAT_RAFT_PEERS: list(),
+  /** The same on all pulses. Required beyond the loopback address, unless there is TLS. */
   BACKBEAT_RAFT_SECRET: secret().optional(),
-  /** Accepted too, during a rotation. */
+  /** While you replace the secret: the old one, until every node has the new one. */
   BACKBEAT_RAFT_SECRET_PREVIOUS: secret().optional(),
   /**
-   * Mutual TLS on the Raft port, in PEM: all three or none. The certificate's common name is the node's name.
+   * Mutual TLS between pulses. Set all three (PEM, usually by _FILE) or none. The common name of the certificate is the name of the
+   * node.
    */
   BACKBEAT_RAFT_TLS_CERT: z.string().optional(),
   BACKBEAT_RAFT_TLS_KEY: secret().optional(),
   BACKBEAT_RAFT_TLS_CA: z.string().optional(),
+  /** The Raft log. Each pulse needs a folder of its own. */
   BACKBEAT_DATA_DIR: z.string().optional(),
-  /** Ed25519 in PEM. Signs the frames. */
-  BACKBEAT_SIGNING_KEY: secret().optional(),
-  /** The value of the header `Backbeat-Key`. Default: this node's name. */
-  BACKBEAT_SIGNING_KEY_NAME: z.string().optional(),
+  /** The beats of a bar, the same on all pulses. */
   BACKBEAT_BAR_LENGTH: integer(4, { min: 1, max: 10_000 }),
-  /** `--bpm`. Has priority over the longer name. */
+  /**
+   * The first tempo of a new cluster, under either name. `whoosh up` begins with 30, and the sample with 120. Later, only `whoosh
+   * tempo set` changes it.
+   */
   BACKBEAT_BPM: requiredNumber(TEMPO_RANGE).optional(),
   BACKBEAT_TEMPO_BPM: tempo(2),
+  /** Limits for changes of the tempo. */
   BACKBEAT_MIN_BPM: tempo(TEMPO_BPM_MIN),
   BACKBEAT_MAX_BPM: tempo(TEMPO_BPM_MAX),
+  /** The bearer token for changes on the admin port, the same on all pulses. */
   BACKBEAT_ADMIN_TOKEN: secret().optional(),
   BACKBEAT_ADMIN_TOKEN_PREVIOUS: secret().optional(),
-  /** Contains the default data folder. */
+  /**
+   * The key with which a pulse or agent-sim signs its messages (Ed25519, PEM, usually BACKBEAT_SIGNING_KEY_FILE), and its name. Each
+   * process has its own key. Default name: the name of the node, the id of the agent or the prefix of the fleet.
+   */
+  BACKBEAT_SIGNING_KEY: secret().optional(),
+  BACKBEAT_SIGNING_KEY_NAME: z.string().optional(),
+  /** @see services/orchestrator/src/config.ts */
   WHOOSH_STATE_DIR: z.string().default('.whoosh'),
 });
 export type PulseEnv = Readonly<EnvOf<typeof PulseEnv>>;

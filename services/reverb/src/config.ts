@@ -20,6 +20,7 @@ export const Env = z.object({
   ...databaseEnv,
   ...backbeatEnv,
   ...trustEnv,
+  /** @see services/pulse/src/config.ts */
   BACKBEAT_NODE: z.string().min(1).max(128).default(hostname()),
   BACKBEAT_BAR_LENGTH: integer(4, { min: 1, max: 10_000 }),
 });

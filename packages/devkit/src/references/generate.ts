@@ -1,8 +1,13 @@
-/** `make gen`: writes docs/reference. */
+/** `make gen`: writes the files of the settings, and docs/reference, which reads one of them. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '@whoosh/launcher';
+import { settingFiles } from '../settings/files.ts';
 import { referencePages } from './pages.ts';
 
-for (const [file, content] of Object.entries(referencePages()))
-  writeFileSync(join(repositoryRoot, file), content);
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [file, content] of Object.entries(files)) writeFileSync(join(repositoryRoot, file), content);
+}
+
+write(await settingFiles());
+write(referencePages());

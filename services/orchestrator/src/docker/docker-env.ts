@@ -6,41 +6,42 @@ const MIB = 1_024 * 1_024;
 
 /** Settings of agents in a Docker Swarm. */
 export const dockerEnv = {
-  WHOOSH_DOCKER_ENABLED: flag(true).describe('Whether this service may use Docker'),
-  WHOOSH_DOCKER_HOST: z.string().min(1).optional().describe('Has priority over DOCKER_HOST'),
-  DOCKER_HOST: z
-    .string()
-    .min(1)
-    .optional()
-    .describe('The Docker Engine, such as tcp://docker-proxy:2375. Default: /var/run/docker.sock'),
-  WHOOSH_DOCKER_NETWORK: z
-    .string()
-    .min(1)
-    .default('chorus_net')
-    .describe('The network of agents, with or without the name of its stack'),
-  WHOOSH_AGENT_PROXY: z
-    .url({ protocol: /^http$/ })
-    .optional()
-    .describe('The proxy for outgoing connections of agents, such as http://egress:3128'),
-  WHOOSH_DOCKER_PLACEMENT: list().describe(
-    'Where agents run, such as node.labels.agents==true. Default: on workers, if the swarm has any',
+  /**
+   * The images that `image` in a .whoosh.yaml may name, such as
+   * registry.example.com/android:3,registry.example.com/ios:*,registry.example.com/team/* A name without a tag means latest. Only an
+   * entry with * or with the digest allows a digest.
+   */
+  WHOOSH_REPOSITORY_IMAGES: list().refine(
+    (entries) => entries.every(isImageListEntry),
+    'each entry must have the form host/name:tag, host/name@sha256:…, host/name:* or host/path/*, with the name in lower case',
   ),
-  WHOOSH_DOCKER_MOUNT_SOCKET: flag(false).describe(
-    'Gives agents the Docker socket. Any process in an agent then has root on its node',
-  ),
-  WHOOSH_REPOSITORY_IMAGES: list()
-    .refine(
-      (entries) => entries.every(isImageListEntry),
-      'each entry must have the form host/name:tag, host/name@sha256:…, host/name:* or host/path/*, with the name in lower case',
-    )
-    .describe('The images that `image` in a .whoosh.yaml may name'),
-  WHOOSH_REGISTRY_ADDRESS: z.string().min(1).optional().describe('The registry that needs a login'),
+  /** false: WHOOSH does not use Docker, so agents run as processes in development, and otherwise not at all. */
+  WHOOSH_DOCKER_ENABLED: flag(true),
+  /**
+   * The Docker Engine (or DOCKER_HOST), and the network of agents with or without the name of its stack.
+   * @example unix:///var/run/docker.sock
+   */
+  WHOOSH_DOCKER_HOST: z.string().min(1).optional(),
+  DOCKER_HOST: z.string().min(1).optional(),
+  WHOOSH_DOCKER_NETWORK: z.string().min(1).default('chorus_net'),
+  /**
+   * The proxy for outgoing connections of agents, see egress below. Without it, agents have none.
+   * @example http://egress:3128
+   */
+  WHOOSH_AGENT_PROXY: z.url({ protocol: /^http$/ }).optional(),
+  /** Where in the swarm agents run, such as node.labels.agents==true. Default: on workers, if there are any. */
+  WHOOSH_DOCKER_PLACEMENT: list(),
+  /** Gives agents the Docker socket. Any program in an agent then has root on its node. */
+  WHOOSH_DOCKER_MOUNT_SOCKET: flag(false),
+  /** The registry of the image, if it needs a login. Docker gets it only for images whose name begins with this address. */
+  WHOOSH_REGISTRY_ADDRESS: z.string().min(1).optional(),
   WHOOSH_REGISTRY_USERNAME: z.string().min(1).optional(),
   WHOOSH_REGISTRY_TOKEN: secret().optional(),
-  WHOOSH_AGENT_CPUS_MAX: number(1, { min: 0.01 }).describe('What one agent may use'),
+  /** What one agent may use in a swarm, and what a node must have free for it. */
+  WHOOSH_AGENT_CPUS_MAX: number(1, { min: 0.01 }),
   WHOOSH_AGENT_MEMORY_MAX_MIB: integer(1_024, { min: 64 }),
   WHOOSH_AGENT_PROCESSES_MAX: integer(1_024, { min: 16 }),
-  WHOOSH_AGENT_CPUS_RESERVED: number(0.5, { min: 0 }).describe('What a node must have free for one agent'),
+  WHOOSH_AGENT_CPUS_RESERVED: number(0.5, { min: 0 }),
   WHOOSH_AGENT_MEMORY_RESERVED_MIB: integer(512, { min: 4 }),
 };
 export type DockerEnv = z.infer<z.ZodObject<typeof dockerEnv>>;
