@@ -165,10 +165,18 @@ export const ROUND_OUTCOMES = [
   'changes_requested',
 ] as const;
 
+/** `model`: a provider or a budget has refused the agent's calls. `work`: anything else, which another plan could avoid. */
+export const FAILURE_CAUSES = ['work', 'model', 'project_budget'] as const;
+export type FailureCause = (typeof FAILURE_CAUSES)[number];
+
 export const RoundResult = z.object({
   round: z.int().min(1),
   outcome: z.enum(ROUND_OUTCOMES),
   reason: z.string().nullable().describe('The question, or why the round failed or changed nothing'),
+  cause: z
+    .string()
+    .optional()
+    .describe(`Of a failure, for programs. ${describeCodes(FAILURE_CAUSES)}`),
   feedback: z.int().min(0).describe('The number of the newest feedback that the agent has read'),
   is_answer: z.boolean().optional().describe('With `no_change`: the agent has answered a question'),
   head: z.string().optional().describe('The pushed or reviewed commit'),

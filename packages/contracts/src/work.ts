@@ -6,7 +6,7 @@ import { Id, Timestamp } from './common.ts';
 import { call, keyedCall } from './define.ts';
 import { ProjectWork } from './project.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
-import { PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
+import { FAILURE_CAUSES, PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
 
 const GitObjectId = z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/);
@@ -165,6 +165,10 @@ export const TaskWork = z.object({
   title: z.string(),
   body: z.string().describe('The text when the attempt began. Later edits reach no agent'),
   labels: z.array(z.string()).optional().describe('Those that the issue has now'),
+  takes_cause: z
+    .boolean()
+    .optional()
+    .describe('Whether a result may have a `cause`. Earlier releases reject it'),
   request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
   project: ProjectWork.optional().describe('Set for a step of a brief'),
   comments: z
@@ -283,12 +287,15 @@ export type Suggestion = z.infer<typeof Suggestion>;
 export const NEEDS_CONTAINER =
   'Code from a fork or from an author without write access runs only in a container, and this agent has none of its own: an operator can set `WHOOSH_AGENT_RUNTIME=swarm`, without `WHOOSH_DOCKER_MOUNT_SOCKET`.';
 
+const CAUSE = z.enum(FAILURE_CAUSES).optional().describe('With `failed`: its code');
+
 export const submitResult = call('monitor', 'task.submit_result', {
   request: z.strictObject({
     id: Id,
     attempt: ATTEMPT,
     round: ROUND,
     outcome: z.enum(['done', 'no_change', 'question', 'failed']),
+    cause: CAUSE,
     head: GitObjectId.nullable().describe('The pushed commit; null when nothing was pushed'),
     agent: text(100).min(1).describe('The name of the profile, for the pull request'),
     title: text(TITLE_CHARACTERS_MAX).min(1).optional().describe('Of the pull request'),
@@ -332,6 +339,7 @@ export const submitReview = call('monitor', 'task.submit_review', {
     attempt: ATTEMPT,
     round: ROUND,
     outcome: z.enum(['approved', 'changes_requested', 'failed']),
+    cause: CAUSE,
     head: GitObjectId.nullable().describe('The reviewed commit'),
     agent: text(100).min(1),
     summary: text(SUMMARY_CHARACTERS_MAX).min(1),

@@ -15,6 +15,7 @@ import {
   fitReview,
   readableBy,
   type ReviewResult,
+  withKnownCause,
 } from './domain/fit-submission.ts';
 import { isTrial, mayPush } from './domain/goal.ts';
 import { trustedInstalls } from './environment/trusted-installs.ts';
@@ -25,7 +26,7 @@ import { trialRound } from './trial/trial-round.ts';
 import { answerRound } from './work/answerer.ts';
 import { executeRound } from './work/executor.ts';
 import { reviewRound } from './work/reviewer.ts';
-import { reasonOf } from './work/reason-of.ts';
+import { type FailedRound, failureOf } from './work/reason-of.ts';
 import { FolderLimit } from './work/folder-limit.ts';
 import { type Round } from './work/round.ts';
 import { RoundFolder } from './work/round-folder.ts';
@@ -126,12 +127,12 @@ async function workOf(
   const failed = { outcome: 'failed' as const, head: null };
   const reason = (cause: unknown) => {
     if (signal.aborted) throw cause;
-    return reasonOf(cause, log);
+    return failureOf(cause, log);
   };
   if (role === 'reviewer') {
-    const failedReview = (summary: string): ReviewResult => ({
+    const failedReview = (why: FailedRound): ReviewResult => ({
       ...failed,
-      summary,
+      ...why,
       findings: [],
       feedback: answeredFeedback,
     });
@@ -141,13 +142,13 @@ async function workOf(
     log.info({ outcome: review.outcome, head: review.head }, 'round ended');
     if (review.outcome === 'failed') transcript.add({ kind: 'error', text: review.summary });
     return ({ rest, taskId }, common, rejection) => {
-      const sent = rejection === undefined ? review : failedReview(rejected(rejection));
+      const sent = rejection === undefined ? withKnownCause(task, review) : failedReview(rejected(rejection));
       return rest.submitReview(taskId, { ...fitReview(sent), ...common });
     };
   }
-  const failedResult = (summary: string): ExecutorResult => ({
+  const failedResult = (why: FailedRound): ExecutorResult => ({
     ...failed,
-    summary,
+    ...why,
     notices: [],
     checks: [],
     has_checks: false,
@@ -162,7 +163,7 @@ async function workOf(
   return ({ rest, taskId }, common, rejection) => {
     const sent =
       rejection === undefined
-        ? readableBy(task, result)
+        ? withKnownCause(task, readableBy(task, result))
         : { ...failedResult(rejected(rejection)), head: result.head };
     return rest.submitResult(taskId, { ...fitResult(sent), ...common });
   };
@@ -173,8 +174,8 @@ function chooseWork(task: work.TaskWork): (round: Round) => Promise<ExecutorResu
   return task.request?.goal === 'answer' ? answerRound : executeRound;
 }
 
-function rejected(reason: string): string {
-  return `The agent has finished, but its result was rejected: ${reason}`;
+function rejected(reason: string): FailedRound {
+  return { summary: `The agent has finished, but its result was rejected: ${reason}` };
 }
 
 async function openRound(

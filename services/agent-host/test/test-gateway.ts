@@ -54,6 +54,7 @@ export class TestGateway implements AsyncDisposable {
   unavailableModelCalls = 0;
   /** Then the model relay rejects each call. */
   isBudgetExhausted = () => false;
+  exhaustedScope = 'task';
   /** The reported waits for the model provider. */
   readonly waits: (tasks.ProviderWait | null)[] = [];
   overlaps = (): claimedWork.Overlap[] => [];
@@ -316,6 +317,7 @@ export class TestGateway implements AsyncDisposable {
       response.writeHead(402, {
         'content-type': 'application/json',
         [RELAY_HEADERS.error]: 'budget_exhausted',
+        [RELAY_HEADERS.budget]: this.exhaustedScope,
       });
       response.end(JSON.stringify({ type: 'error', error: { type: 'billing_error', message } }));
       return;

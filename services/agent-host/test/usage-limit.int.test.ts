@@ -117,22 +117,31 @@ test('an agent with its own login reports the limit in its error', async () => {
   expect(host.prompts()).toHaveLength(2);
 });
 
-test('an exhausted budget is the reason of the result, whatever the agent says', async () => {
-  await using provider = await startProvider();
-  await using gateway = await TestGateway.start(TASK);
-  gateway.modelUrl = provider.url;
-  gateway.isBudgetExhausted = () => true;
-  await using host = await startHost(gateway, {
-    natsUrl: NO_NATS,
-    profile: callingProfile([{ says: 'Oh.' }]),
-  });
-  await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
-  expect(gateway.results[0]).toMatchObject({
-    outcome: 'failed',
-    summary: 'The budget of this task of $5.00 is used up.',
-  });
-  expect(host.prompts()).toHaveLength(1);
-});
+test.each([
+  ['task', true, 'model'],
+  ['project', true, 'project_budget'],
+  ['project', undefined, undefined],
+])(
+  'an exhausted %s budget is the reason of the result, whatever the agent says (takes_cause: %s)',
+  async (scope, takesCause, cause) => {
+    await using provider = await startProvider();
+    await using gateway = await TestGateway.start({ ...TASK, takes_cause: takesCause });
+    gateway.exhaustedScope = scope;
+    gateway.modelUrl = provider.url;
+    gateway.isBudgetExhausted = () => true;
+    await using host = await startHost(gateway, {
+      natsUrl: NO_NATS,
+      profile: callingProfile([{ says: 'Oh.' }]),
+    });
+    await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
+    expect(gateway.results[0]).toMatchObject({
+      outcome: 'failed',
+      summary: 'The budget of this task of $5.00 is used up.',
+    });
+    expect(gateway.results[0]?.cause).toBe(cause);
+    expect(host.prompts()).toHaveLength(1);
+  },
+);
 
 test('an agent continues after an outage of the model relay, and after its token has expired', async () => {
   await using provider = await startProvider();

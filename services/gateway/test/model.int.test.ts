@@ -56,7 +56,10 @@ beforeAll(async () => {
     }),
   );
   run.other.serve(usage.reserveUsage, async (request) => {
-    if (isExhausted) throw new CallError('budget_exhausted', 'The budget of this task is used up.');
+    if (isExhausted)
+      throw new CallError('budget_exhausted', 'The budget of this task is used up.', {
+        details: { scope: 'task' },
+      });
     const isRepeated = reserved.some(({ id }) => id === request.id);
     if (!isRepeated) reserved.push(request);
     return Promise.resolve({ reserved_usd: 0, is_repeated: isRepeated });
@@ -265,6 +268,7 @@ describe.each(APIS)('$name', ({ path, key, body, overloaded }) => {
     const answer = await ask();
     expect([answer.status, answer.body.error.message]).toEqual([402, 'The budget of this task is used up.']);
     expect(answer.headers.get(RELAY_HEADERS.error)).toBe('budget_exhausted');
+    expect(answer.headers.get(RELAY_HEADERS.budget)).toBe('task');
     expect(model.calls).toEqual([]);
   });
 

@@ -30,7 +30,7 @@ test(
     const project = await mergePlan(on, { [PLAN_FILE]: planText(['a', 'b', 'c:a', 'd:a', 'e']) });
     await project.untilSteps({ a: 'in_work', b: 'in_work', e: 'in_work' });
     await project.submit('a', { outcome: 'failed', summary: 'It took too long.' });
-    await project.submit('e', { outcome: 'failed', summary: 'The model provider answered 402: no credit.' });
+    await project.submit('e', { outcome: 'failed', summary: 'There is no credit.', cause: 'model' });
     await project.untilSteps({ a: 'failed', e: 'failed' });
     const { rows } = await sql.query('select kind, body from brief_points');
     expect(rows).toEqual([{ kind: 'failed_step', body: expect.stringContaining('It took too long.') }]);

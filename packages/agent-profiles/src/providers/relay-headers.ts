@@ -6,6 +6,8 @@ export const RELAY_HEADERS = {
   error: 'x-whoosh-error',
   /** Beside such an error: the connection to the provider has failed. `transient` or `final`. */
   connection: 'x-whoosh-connection',
+  /** Beside such an error: the scope of the budget that is used up. */
+  budget: 'x-whoosh-budget',
   /** The tools and settings that the relay has removed from the request, separated by commas. */
   removed: 'x-whoosh-removed',
 } as const;

@@ -9,7 +9,7 @@ export interface TurnEnd {
   readonly stop: 'ended' | 'cancelled' | 'refused' | 'limit';
   readonly message: string;
   /** Why the last model call was refused for good. The agent may have finished before it. */
-  readonly refusal?: string;
+  readonly refusal?: Failure;
 }
 
 /** A sign that the agent works. */

@@ -1,5 +1,5 @@
 import { classifyAgentError, type Failure } from '@whoosh/agent-profiles/providers';
-import { isPassing } from '../domain/failed-call.ts';
+import { isPassing, ModelFailure } from '../domain/failed-call.ts';
 import { AgentUnusable, type CodingAgent, ProviderUnavailable, type TurnEnd } from './coding-agent.ts';
 import { type ModelCalls } from './model-calls.ts';
 
@@ -40,7 +40,7 @@ export class LimitedAgent implements CodingAgent {
       lasting.signal.throwIfAborted();
       const failure = signal.aborted ? undefined : calls?.failure;
       if (failure !== undefined && isPassing(failure)) throw new ProviderUnavailable(failure);
-      return failure === undefined ? end : { ...end, refusal: failure.reason };
+      return failure === undefined ? end : { ...end, refusal: failure };
     } catch (cause) {
       if (!(cause instanceof AgentUnusable)) throw cause;
       const failure = calls === undefined ? classifyAgentError(cause.message, Date.now()) : calls.failure;
@@ -55,5 +55,7 @@ export class LimitedAgent implements CodingAgent {
 }
 
 function errorOf(failure: Failure): Error {
-  return isPassing(failure) ? new ProviderUnavailable(failure) : new AgentUnusable(failure.reason);
+  return isPassing(failure)
+    ? new ProviderUnavailable(failure)
+    : new AgentUnusable(failure.reason, { cause: new ModelFailure(failure) });
 }

@@ -1,6 +1,13 @@
 import { type Failure } from '@whoosh/agent-profiles/providers';
 import { expect, test } from 'vitest';
-import { isAnswerOfProxy, isWorthShowing, pauseAfter, repeatAfterMs } from './failed-call.ts';
+import {
+  failureCause,
+  isAnswerOfProxy,
+  isWorthShowing,
+  ModelFailure,
+  pauseAfter,
+  repeatAfterMs,
+} from './failed-call.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -66,4 +73,13 @@ test.each([
   [failure('transient', { isUnreachable: true }), 10_000, true],
 ])('%j after %s ms is shown: %s', (one, waitedMs, expected) => {
   expect(isWorthShowing(one, { waitedMs, now: 0 })).toBe(expected);
+});
+
+test('the cause of a failed round comes from the model call, or from what an agent with its own login prints', () => {
+  const after = (call: Failure) => failureCause(new Error('Any words.', { cause: new ModelFailure(call) }));
+  expect(after(failure('final'))).toBe('model');
+  expect(after(failure('ours', { budget: 'day' }))).toBe('model');
+  expect(after(failure('ours', { budget: 'project' }))).toBe('project_budget');
+  expect(failureCause(new Error('Invalid API key · Please run /login'))).toBe('model');
+  expect(failureCause(new Error('It took too long.'))).toBe('work');
 });

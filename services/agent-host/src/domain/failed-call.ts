@@ -1,5 +1,6 @@
 /** What the host does after a model call has failed: repeat it, let the agent wait, or give up. */
 import { type Failure } from '@whoosh/agent-profiles/providers';
+import { type tasks } from '@whoosh/contracts';
 import { type Backoff, backoffCeilingMs, type Instant } from '@whoosh/stdx';
 
 const MINUTE_MS = 60_000;
@@ -91,4 +92,25 @@ export function isWorthShowing(
 ): boolean {
   if (isUnreachable === true) return waitedMs >= UNREACHABLE_SHOWN_AFTER_MS;
   return waitedMs + Math.max(0, (endsAt ?? now) - now) > SHOWN_AFTER_MS;
+}
+
+/** The `cause` of an error that a failed model call has led to. */
+export class ModelFailure extends Error {
+  readonly budget: string | undefined;
+
+  constructor({ reason, budget }: Failure) {
+    super(reason);
+    this.budget = budget;
+  }
+}
+
+/** What agents with their own login print. The host does not see their model calls. */
+const OWN_LOGIN_REFUSED =
+  /credit balance|insufficient.(?:quota|balance)|usage limit|invalid api key|not logged in/i;
+
+export function failureCause(error: unknown): tasks.FailureCause {
+  if (!(error instanceof Error)) return 'work';
+  if (error.cause instanceof ModelFailure)
+    return error.cause.budget === 'project' ? 'project_budget' : 'model';
+  return OWN_LOGIN_REFUSED.test(error.message) ? 'model' : 'work';
 }

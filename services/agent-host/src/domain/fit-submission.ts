@@ -63,6 +63,14 @@ export function readableBy(
   return { ...known, notices: [...(proof?.weakened ?? []), ...(result.notices ?? [])] };
 }
 
+/** A monitor or gateway of an earlier release rejects a result with a cause. */
+export function withKnownCause<Result extends Pick<ExecutorResult, 'cause'>>(
+  { takes_cause: takesCause }: Pick<work.TaskWork, 'takes_cause'>,
+  result: Result,
+): Result {
+  return takesCause === true || result.cause === undefined ? result : { ...result, cause: undefined };
+}
+
 function fitProof({ tests, weakened, note, ...proof }: proofs.Proof): proofs.Proof {
   return {
     ...proof,

@@ -26,7 +26,7 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
     if (read !== undefined) return read;
     const last = turns.refusal === undefined ? await turns.take(REPORT_PROMPT) : '';
     const again = readFindings(last, project.criteria);
-    if (again === undefined) throw new RoundFailure(turns.refusal ?? noResult(last.trim() || first.trim()));
+    if (again === undefined) throw turns.failure(noResult(last.trim() || first.trim()));
     return again;
   };
   let findings = await ask(

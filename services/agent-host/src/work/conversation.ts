@@ -72,8 +72,7 @@ export class Conversation {
     // Without the model, the agent cannot complete its result.
     const last = this.#turns.refusal === undefined ? await this.#turn(incompletePrompt(unanswered())) : '';
     const answer = this.#read(last) ?? first;
-    if (answer === undefined)
-      throw new RoundFailure(this.#turns.refusal ?? noResult(last.trim() || message.trim()));
+    if (answer === undefined) throw this.#turns.failure(noResult(last.trim() || message.trim()));
     this.unanswered.push(...unanswered());
     return answer;
   }

@@ -31,7 +31,7 @@ import { Conversation } from './conversation.ts';
 import { Points } from './points.ts';
 import { prepare, type Prepared } from './prepare.ts';
 import { handOver, readPullChange } from './pull-request.ts';
-import { reasonOf } from './reason-of.ts';
+import { failureOf } from './reason-of.ts';
 import { endOfWork, type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
@@ -105,7 +105,7 @@ class Executor {
       if (signal.aborted) throw cause;
       const result = await this.#result(head);
       const checks = head === this.#prepared.branch.head ? result.checks : [];
-      return { ...result, outcome: 'failed', checks, summary: reasonOf(cause, log) };
+      return { ...result, outcome: 'failed', checks, ...failureOf(cause, log) };
     }
   }
 

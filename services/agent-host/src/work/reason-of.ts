@@ -1,5 +1,7 @@
+import { type tasks } from '@whoosh/contracts';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { AgentUnusable } from '../coding-agent/coding-agent.ts';
+import { failureCause } from '../domain/failed-call.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';
 import { RoundFailure } from './round.ts';
@@ -13,4 +15,13 @@ export function reasonOf(cause: unknown, log: Log): string {
   log.error({ err: cause }, 'round failed unexpectedly');
   const message = cause instanceof Error ? cause.message : String(cause);
   return `An unexpected error on the machine of the agent ended the work: ${message}`;
+}
+
+export interface FailedRound {
+  readonly summary: string;
+  readonly cause?: tasks.FailureCause;
+}
+
+export function failureOf(error: unknown, log: Log): FailedRound {
+  return { summary: reasonOf(error, log), cause: failureCause(error) };
 }

@@ -35,7 +35,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
   });
   const answer =
     readReviewerAnswer(await turns.take(prompt)) ?? readReviewerAnswer(await turns.take(VERDICT_PROMPT));
-  if (answer === undefined) throw new RoundFailure(turns.refusal ?? 'The reviewer gave no verdict.');
+  if (answer === undefined) throw turns.failure('The reviewer gave no verdict.');
   return {
     outcome: verdictOf(answer),
     head: to,

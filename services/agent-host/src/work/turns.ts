@@ -10,7 +10,7 @@ import {
   type TurnEnd,
 } from '../coding-agent/coding-agent.ts';
 import { type Activity } from '../domain/activity.ts';
-import { pauseAfter } from '../domain/failed-call.ts';
+import { ModelFailure, pauseAfter } from '../domain/failed-call.ts';
 import { CUT_PROMPT, repeatedPrompt, withHistory } from '../domain/follow-ups.ts';
 import { turnLimit, type TurnLimits } from '../domain/turn-limit.ts';
 import { ProviderWait } from './provider-wait.ts';
@@ -55,7 +55,7 @@ export class Turns implements AsyncDisposable {
   #progress: number | null = null;
   #begun = 0;
   #isInTurn = false;
-  #refusal: string | undefined;
+  #refusal: Failure | undefined;
 
   private constructor(round: TurnsOptions, limits: TurnLimits, state: Activity['state']) {
     this.#round = round;
@@ -84,7 +84,13 @@ export class Turns implements AsyncDisposable {
 
   /** Why the last model call of the last turn was refused for good. */
   get refusal(): string | undefined {
-    return this.#refusal;
+    return this.#refusal?.reason;
+  }
+
+  /** The error for a turn without a result. A refused model call explains it better than `reason`. */
+  failure(reason: string): RoundFailure {
+    const refusal = this.#refusal;
+    return new RoundFailure(refusal?.reason ?? reason, refusal && { cause: new ModelFailure(refusal) });
   }
 
   get isResumed(): boolean {
@@ -171,7 +177,7 @@ export class Turns implements AsyncDisposable {
     const { signal, log, report, transcript, endPrograms } = this.#round;
     signal.throwIfAborted();
     const pause = pauseAfter(failure, { waitedMs: this.#wait.waitedMs, now: Date.now() });
-    if ('end' in pause) throw new TurnLimit(pause.end);
+    if ('end' in pause) throw new TurnLimit(pause.end, { cause: new ModelFailure(failure) });
     const elapsed = new ElapsedTime();
     const until = isoTime(Date.now() + pause.ms);
     this.#wait.onPause(failure, pause.ms);
@@ -211,7 +217,8 @@ export class Turns implements AsyncDisposable {
     const watch = setInterval(() => {
       const { failure, waitedMs } = this.#wait;
       const pause = failure && pauseAfter(failure, { waitedMs, now: Date.now() });
-      if (pause !== undefined && 'end' in pause) limit.abort(new TurnLimit(pause.end));
+      if (failure && pause && 'end' in pause)
+        limit.abort(new TurnLimit(pause.end, { cause: new ModelFailure(failure) }));
       else if (this.#workMs >= this.#turnEndsAtMs) limit.abort(new TurnLimit(tooLong));
       else if (this.#isSilent()) limit.abort(new TurnLimit(STALLED));
     }, CHECK_INTERVAL_MS);

@@ -25,6 +25,7 @@ import { relaySignal } from '../relay/forward.ts';
 import { readAgentWork } from '../relay/read-agent-work.ts';
 import { relayErrors } from '../relay/relay-errors.ts';
 import { RunningRequests } from '../relay/running-requests.ts';
+import { type Failure } from '../domain/failure.ts';
 import { CallBudget } from './call-budget.ts';
 import { budgetSubject } from './domain/budget-subject.ts';
 import { callProvider, ConnectionFailed, readErrorBody } from './call-provider.ts';
@@ -79,8 +80,11 @@ export class ModelRelay {
     this.#budget = new CallBudget(options.bus, options.log);
     for (const provider of usage.MODEL_PROVIDERS) {
       const path = `/model/${provider}`;
-      const send = (response: Response, failure: Parameters<typeof modelError>[1]) =>
-        void response.setHeader(RELAY_HEADERS.error, failure.code).json(modelError(provider, failure));
+      const send = (response: Response, failure: Failure): void => {
+        const { scope } = failure.details;
+        if (typeof scope === 'string') response.setHeader(RELAY_HEADERS.budget, scope);
+        response.setHeader(RELAY_HEADERS.error, failure.code).json(modelError(provider, failure));
+      };
       this.router.use(
         path,
         setRouteName(`${path}/…`),

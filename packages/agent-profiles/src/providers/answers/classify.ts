@@ -15,6 +15,8 @@ export interface Failure {
   /** When the provider wants the next call, if it tells. */
   readonly endsAt?: Instant | undefined;
   readonly code?: string;
+  /** The scope of the budget that is used up. */
+  readonly budget?: string;
   /** No connection to the provider was made. */
   readonly isUnreachable?: boolean;
 }
@@ -48,8 +50,9 @@ export function classify(status: number, headers: Headers, body: unknown, now: I
   if (ours !== undefined) {
     const reason = message ?? `WHOOSH has refused the model call (${String(ours)}).`;
     const kind = headers[RELAY_HEADERS.connection];
-    if (kind !== 'transient' && kind !== 'final') return { kind: 'ours', code: String(ours), reason };
-    return { kind, reason, isUnreachable: true };
+    if (kind === 'transient' || kind === 'final') return { kind, reason, isUnreachable: true };
+    const budget = headers[RELAY_HEADERS.budget];
+    return { kind: 'ours', code: String(ours), reason, ...(typeof budget === 'string' && { budget }) };
   }
   const kind = kindOf(status, headers, error, message ?? '');
   const said = message === undefined ? '.' : `: ${message.replace(/(?<![.!?…])$/, '.')}`;

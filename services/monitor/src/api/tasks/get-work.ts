@@ -87,6 +87,7 @@ export function getWork(deps: Dependencies) {
       url: task.url,
       ...instructions,
       labels: [...task.labels],
+      takes_cause: true,
       ...(current.request && { request: current.request }),
       comments: [...context.comments],
       ...(context.allComments !== undefined && { all_comments: context.allComments }),

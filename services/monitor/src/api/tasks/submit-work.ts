@@ -59,7 +59,10 @@ export function submitReview(deps: SubmitWorkDeps) {
 }
 
 type Submitted = Omit<NewResult, 'taskId' | 'at'> &
-  Pick<RequestResult, 'is_answer' | 'suggestion'> & { readonly feedback: number };
+  Pick<RequestResult, 'is_answer' | 'suggestion'> & {
+    readonly feedback: number;
+    readonly cause?: contract.FailureCause | undefined;
+  };
 
 /** Stores the result with its event. A job then creates or updates the pull request. */
 async function submit(

@@ -76,16 +76,25 @@ export function roundResult({
   outcome,
   summary,
   feedback,
+  cause,
   is_answer: isAnswer,
 }: {
   readonly round: number;
   readonly outcome: work.RoundRecord['outcome'];
   readonly summary: string;
   readonly feedback: number;
+  readonly cause?: string | undefined;
   readonly is_answer?: boolean | undefined;
 }) {
   const hasReason = outcome === 'no_change' || outcome === 'question' || outcome === 'failed';
   // PostgreSQL accepts no JSON with half of a character, and would reject the whole result.
   const reason = hasReason ? summary.slice(0, REASON_CHARACTERS_MAX).toWellFormed() : null;
-  return { round, outcome, reason, feedback, ...(isAnswer === true && { is_answer: true }) };
+  return {
+    round,
+    outcome,
+    reason,
+    feedback,
+    ...(outcome === 'failed' && cause !== undefined && { cause }),
+    ...(isAnswer === true && { is_answer: true }),
+  };
 }

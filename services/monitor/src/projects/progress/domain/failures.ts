@@ -1,9 +1,7 @@
-/** Whether a change of the plan could help after a failure. The result of an agent gives its reason only as text. */
+/** Whether a change of the plan could help after a failure. */
 import { type tasks } from '@whoosh/contracts';
+import { failureCauseOf } from '../../../tasks/domain/deprecated/sentences.ts';
 
-/** The errors of the budgets and the model relay, and those that agents with their own login print. */
-const NO_MODEL =
-  /WHOOSH_BUDGET_|The model provider answered|WHOOSH has refused the model call|has stopped waiting|credit balance|insufficient.(?:quota|balance)|usage limit|invalid api key|not logged in/i;
 /** The causes of a draft that agents have tried to repair. */
 const UNREPAIRED: ReadonlySet<string> = new Set<tasks.DraftCause>([
   'review_blocking',
@@ -13,9 +11,9 @@ const UNREPAIRED: ReadonlySet<string> = new Set<tasks.DraftCause>([
   'conflict',
 ]);
 
-export function causeOfFailure(reason: string): 'project_budget' | 'model' | 'work' {
-  if (reason.includes('WHOOSH_BUDGET_PROJECT')) return 'project_budget';
-  return NO_MODEL.test(reason) ? 'model' : 'work';
+/** A team that fails without a failed round has not been refused a model call. */
+export function causeOfFailure(result: tasks.RoundResult | null): string {
+  return result?.outcome === 'failed' ? (result.cause ?? failureCauseOf(result.reason ?? '')) : 'work';
 }
 
 export function isUnrepaired(draftCauses: readonly string[]): boolean {

@@ -43,8 +43,12 @@ const stepOf = (step: number, more: Partial<StoredStep> = {}): StoredStep => ({
   merged: undefined,
   ...more,
 });
-const result = (outcome: tasks.RoundResult['outcome'], reason: string | null = null) => ({
-  result: { round: 1, outcome, reason, feedback: 0 },
+const result = (
+  outcome: tasks.RoundResult['outcome'],
+  reason: string | null = null,
+  cause?: tasks.FailureCause,
+) => ({
+  result: { round: 1, outcome, reason, cause, feedback: 0 },
 });
 const pull = (state: tasks.PullRequestView['state'], cause?: tasks.DraftCause) => ({
   pullRequest: {
@@ -123,6 +127,14 @@ test.each<[string, Partial<StoredStep>, string]>([
   ['a failed gap', { ...FAILED, kind: 'gap' }, 'failed person'],
   ['a failed trial', { ...FAILED, kind: 'trial' }, 'failed nothing'],
   ['a failed step with a new text', { ...FAILED, marks: { outdatedAttempt: 1 } }, 'waiting start'],
+  ['a refused model call', worked(result('failed', 'Any words.', 'model')), 'failed person'],
+  ['a used-up budget', worked(result('failed', 'Any words.', 'project_budget')), 'waiting budget'],
+  [
+    'failed work that names a budget',
+    worked(result('failed', 'WHOOSH_BUDGET_PROJECT', 'work')),
+    'failed amendment',
+  ],
+  // An agent of an earlier release sends no cause.
   ['no credit', worked(result('failed', 'The model provider answered 400: low credit')), 'failed person'],
   ["the task's budget", worked(result('failed', 'Raise WHOOSH_BUDGET_TASK.')), 'failed person'],
   ["the project's budget", worked(result('failed', 'Raise WHOOSH_BUDGET_PROJECT.')), 'waiting budget'],

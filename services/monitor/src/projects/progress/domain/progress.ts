@@ -90,20 +90,22 @@ function beforeWork({ attempt, status, notStarted, isQuestion }: StepTask, start
 function duringWork(task: StepTask, work: StepWork): Progress {
   const { pullRequest: pull, result } = work;
   const team = presentTeamState(work.team, task, result === null ? [] : [result]);
+  const cause = causeOfFailure(result);
   if (task.status === 'completed' && hasChangedNothing(work)) return unchanged(work);
   if (task.status === 'cancelled' && task.step?.kind === 'trial')
-    return failed(result?.reason ?? team.reason);
+    return failed(result?.reason ?? team.reason, cause);
   if (task.status === 'cancelled')
     return needsPerson('waiting', 'Its work was stopped. To start again, set its label anew.');
   if (pull?.state === 'closed')
     return needsPerson('in_review', `Its pull request #${pull.number} is closed, and its issue is open.`);
   if (task.stuck !== null) return needsPerson('in_work', task.stuck);
-  if (team.feedback === null && task.status === 'waiting') return failed(team.reason);
+  if (team.feedback === null && task.status === 'waiting')
+    return failed(team.reason, result?.round === team.round ? cause : 'work');
   if (!team.isIdle || work.feedback > (team.feedback ?? Infinity) || (result?.round ?? 0) > team.round)
     return inWork(task);
   if (result?.round !== team.round)
     return needsPerson('in_work', `Its last round has ended without a result: ${team.reason ?? 'no reason'}`);
-  if (result.outcome === 'failed') return failed(result.reason, team.isReviewRound);
+  if (result.outcome === 'failed') return failed(result.reason, cause, team.isReviewRound);
   if (result.outcome === 'question') return asks(result.reason);
   if (pull !== null) return inReview(pull, work);
   return hasChangedNothing(work) ? unchanged(work) : inWork(task);
@@ -122,9 +124,8 @@ function inReview(
     : needsPerson('in_review', reason);
 }
 
-function failed(why: string | null, isReviewer = false): Progress {
+function failed(why: string | null, cause: string, isReviewer = false): Progress {
   const reason = why ?? 'No reason was given.';
-  const cause = causeOfFailure(reason);
   if (cause === 'project_budget') return { status: 'waiting', next: 'budget', reason };
   if (isReviewer) return needsPerson('in_review', `Its reviewer has failed: ${reason}`);
   return { status: 'failed', next: cause === 'work' ? 'amendment' : 'person', reason };

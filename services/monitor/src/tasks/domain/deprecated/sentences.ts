@@ -19,3 +19,11 @@ const DRAFT_REASONS: readonly (readonly [tasks.DraftCause, RegExp])[] = [
 export function draftCausesOf(reason: string): tasks.DraftCause[] {
   return DRAFT_REASONS.flatMap(([cause, pattern]) => (pattern.test(reason) ? [cause] : []));
 }
+
+const NO_MODEL =
+  /WHOOSH_BUDGET_|The model provider answered|WHOOSH has refused the model call|has stopped waiting|credit balance|insufficient.(?:quota|balance)|usage limit|invalid api key|not logged in/i;
+
+export function failureCauseOf(reason: string): tasks.FailureCause {
+  if (reason.includes('WHOOSH_BUDGET_PROJECT')) return 'project_budget';
+  return NO_MODEL.test(reason) ? 'model' : 'work';
+}
