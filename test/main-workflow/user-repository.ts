@@ -105,7 +105,7 @@ export class UserRepository {
     readonly head: { readonly sha: string };
   }> {
     const { rest, gitea } = this.#whoosh;
-    const ended = /Pull request #(\d+)\*\* is (?:ready|a draft, because)/;
+    const ended = /Pull request #(\d+)\*\* is (?:ready|merged|a draft, because)/;
     const number = await until(
       async () => {
         const { items } = await rest.get<{ items: tasks.TaskView[] }>(

@@ -55,7 +55,7 @@ async function newPage(): Promise<Page> {
 }
 
 beforeAll(async () => {
-  whoosh = await startWhoosh({ inOneProcess: true, env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
+  whoosh = await startWhoosh({ env: { DEV_AGENTS: '0', DEV_PULSES: '1' } });
   await asAdmin('repos', 'add', REPOSITORY);
   proxy = await proxyBelow('/whoosh/', whoosh.rest.base);
   browser = await chromium.launch({

@@ -23,9 +23,7 @@ test('steps are merged into the project branch, and the project is done when a p
   const { result, stage } = await project.untilNeed('Please review and merge');
   expect([stage, await project.tipOf('main')]).toEqual(['needs_you', main]);
   expect(await on.dev.issue(REPO, a.task.number!)).toMatchObject({ state: 'closed' });
-  expect(await project.untilComment(a.task.number!, '**Pull request')).toContain(
-    `WHOOSH merges it into \`${BRANCH}\``,
-  );
+  await project.untilComment(a.task.number!, `**Pull request #${a.number}** is merged.`);
   expect(await on.dev.pull(REPO, result!.number)).toMatchObject({
     title: 'Project: Notes',
     base: { ref: 'main' },

@@ -144,8 +144,8 @@ async function bookCost(
 ) {
   await whoosh.database.query(
     `insert into model_calls (id, agent_id, task_id, repository, provider, model, status, reserved_cost, cost, input_tokens,
-       has_unknown_price, reserved_at, settled_at)
-     values ($1, 'agent', $2, $3, 'anthropic', $4, 'settled', $5, $5, 10, true, now(), now())`,
+       has_unknown_price, reserved_at, settled_at, repository_id)
+     values ($1, 'agent', $2, $3, 'anthropic', $4, 'settled', $5, $5, 10, true, now(), now(), (select repository_id from tasks where id = $2))`,
     [randomUUID(), taskId, repository, model, usd * 1_000_000],
   );
 }

@@ -1,4 +1,4 @@
-import { type backbeat } from '@whoosh/contracts';
+import type { backbeat } from '@whoosh/contracts';
 import { activityOf, type Activity } from './activity.ts';
 import { messageOf, type Api } from './api.ts';
 import { isOpenTask } from './counts.ts';

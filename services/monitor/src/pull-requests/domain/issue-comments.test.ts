@@ -42,6 +42,15 @@ test.each([
   );
 });
 
+test('a ready step says where WHOOSH merges it', () => {
+  const { body } = pullRequestComment(8, READY, {
+    isDraft: false,
+    isByPerson: false,
+    ownMerge: { into: 'p' },
+  });
+  expect(body).toBe('**Pull request #8** is ready. WHOOSH merges it into `p`.');
+});
+
 test('a change that was held back is named', () => {
   const notices = ['`ci.yml` was not changed: only people change workflows.'];
   const result = {
