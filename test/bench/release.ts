@@ -11,6 +11,8 @@ import { startTeamGitea } from './systems/team-gitea.ts';
 import { startWorkingWhoosh } from './systems/working-whoosh.ts';
 
 export const RELEASE = '2d83196c';
+/** What `startRelease` starts, as the name of a baseline. */
+export const BASELINE = IS_SHORT ? 'this checkout again' : 'the release';
 
 const run = promisify(execFile);
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { processorSeconds, processTree } from '../../counts/processor-time.ts';
 import { addRepository } from '../../main-workflow/main-workflow.ts';
-import { startRelease } from '../release.ts';
+import { BASELINE, startRelease } from '../release.ts';
 import { type Row, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
@@ -25,7 +25,7 @@ export const idleCost: Row = {
       what,
       figure: own[name],
       unit,
-      baseline: { what: 'the release', figure: release[name] },
+      baseline: { what: BASELINE, figure: release[name] },
       aim: { ratioMax },
     });
     return {

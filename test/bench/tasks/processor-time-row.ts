@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '@whoosh/testkit';
 import { processorSeconds } from '../../counts/processor-time.ts';
 import { UserRepository } from '../../main-workflow/user-repository.ts';
-import { startRelease } from '../release.ts';
+import { BASELINE, startRelease } from '../release.ts';
 import { faultsOf, IS_SHORT, type Row, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
@@ -65,14 +65,14 @@ export const processorTime: Row = {
           what: 'processor time per task',
           figure: now.processorMs,
           unit: 'ms',
-          baseline: { what: 'the release', figure: release.processorMs },
+          baseline: { what: BASELINE, figure: release.processorMs },
           aim: { ratioMax: 0.2 },
         },
         {
           what: `${TASKS} tasks at once, until all are ready`,
           figure: now.seconds,
           unit: 's',
-          baseline: { what: 'the release', figure: release.seconds },
+          baseline: { what: BASELINE, figure: release.seconds },
         },
       ],
       figures: { tasks: TASKS, processor_ms: now.processorMs, seconds: now.seconds },
