@@ -5,7 +5,7 @@ import { pathList } from '../domain/path-list.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
 import { Points } from '../work/points.ts';
 import { prepare, type Prepared } from '../work/prepare.ts';
-import { type Round, RoundFailure } from '../work/round.ts';
+import { type Round } from '../work/round.ts';
 import { startTurns } from '../work/start-turns.ts';
 import { laterFeedbackPrompt, REPORT_PROMPT, trialPrompt } from './domain/prompt.ts';
 import { type Findings, readFindings } from './domain/report.ts';

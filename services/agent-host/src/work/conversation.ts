@@ -5,7 +5,6 @@ import { incompletePrompt } from '../domain/follow-ups.ts';
 import { noResult } from '../domain/no-result.ts';
 import { explainPoints } from '../domain/points.ts';
 import { type Points } from './points.ts';
-import { RoundFailure } from './round.ts';
 import { steerTurn } from './steer.ts';
 import { type Turns } from './turns.ts';
 
