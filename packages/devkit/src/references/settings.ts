@@ -2,12 +2,8 @@
  * The reference of settings, from `.env.example`. There, `# --- name` begins a section, and a comment describes the settings
  * that follow it without another comment in between.
  */
+import { type SettingGroup } from '../settings/declarations.ts';
 import { code, page, plain, table } from './markdown.ts';
-
-export interface SettingGroup {
-  readonly settings: { readonly name: string; readonly value: string }[];
-  meaning: string;
-}
 
 export interface SettingSection {
   readonly title: string;

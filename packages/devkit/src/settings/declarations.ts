@@ -2,7 +2,11 @@
  * Reads the settings that a schema declares. A comment describes the settings that follow it without another comment in between.
  * `@example value` replaces the default that is shown, and `@see file` marks settings that another schema describes.
  */
-import { type SettingGroup } from '../references/settings.ts';
+
+export interface SettingGroup {
+  readonly settings: { readonly name: string; readonly value: string }[];
+  meaning: string;
+}
 
 /** The part of a zod type that leads to its default. */
 export interface SettingType {
