@@ -6,7 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { freePort } from '@whoosh/devkit';
 import { type openTestEnvironment } from '@whoosh/outbox/testing';
 import { startServiceProcess } from '@whoosh/testkit';
+import pg from 'pg';
 import { Rest } from '../main-workflow/rest.ts';
+import { tablesOf } from '../tidy/table-owners.ts';
 
 const SECRET = 'a-secret-of-at-least-32-characters!';
 const SERVICE_TOKEN = 'a-service-token';
@@ -31,7 +33,6 @@ export async function startServices(
   const workDirectory = join(directory, 'work');
   const common = {
     NATS_URL: nats.url,
-    WHOOSH_DATABASE_URL: databaseUrl,
     WHOOSH_DATABASE_AUTO_MIGRATE: 'false',
     WHOOSH_BACKBEAT_ENABLED: 'false',
     WHOOSH_AUTH_JWT_SECRET: SECRET,
@@ -52,6 +53,19 @@ export async function startServices(
       ...variables['gateway'],
     },
   };
+  const admin = new pg.Client(databaseUrl);
+  await admin.connect();
+  // So each of these tests also shows that no service uses a table of another one.
+  for (const [service, own] of Object.entries(settings)) {
+    const url = new URL(databaseUrl);
+    url.username = url.password = `${url.pathname.slice(1)}_${service}`;
+    await admin.query(`
+      create role "${url.username}" login password '${url.password}';
+      grant all on ${tablesOf(service).join()} to "${url.username}";
+      grant usage on all sequences in schema public to "${url.username}"`);
+    settings[service] = { WHOOSH_DATABASE_URL: url.href, ...own };
+  }
+  await admin.end();
   const started = Object.entries(settings).map(([service, own]) =>
     startServiceProcess(mainOf(service), {
       ...common,

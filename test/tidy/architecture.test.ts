@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, matchesGlob, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT, trackedFiles } from './repository.ts';
+import { read, tables, owners, namesIn, tablesOf } from './table-owners.ts';
 
 const ARROWS = 14;
 const text = readFileSync(join(ROOT, 'CONTRIBUTING.md'), 'utf8');
@@ -24,19 +25,9 @@ test.each(rows.map((row) => [row.split('|')[2]?.trim() ?? '', row]))(
   },
 );
 
-const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
-const tables: readonly string[] =
-  /^export interface DB \{(.*?)\}/ms.exec(read('packages/db/src/schema.ts'))?.[1]?.match(/\w+(?=:)/g) ?? [];
-const owners = read('docs/ARCHITECTURE.md')
-  .split('\n')
-  .filter((line) => /^\| \[\w+\]\(\.\.\/services|^Shared packages keep/.test(line));
-const namesIn = (line: string) => line.match(/(?<=`)[a-z_*]+(?=`)/g) ?? [];
-
 /** The tables that a source names in a query of Kysely or in SQL, and that neither this service nor the shared packages own. */
 function foreignTables(service: string, source: string): string[] {
-  const own = owners
-    .filter((line) => line.startsWith(`| [${service}]`) || !line.startsWith('|'))
-    .flatMap(namesIn);
+  const own = tablesOf(service);
   const code = source.replaceAll(/\/\*\*.*?\*\/|^\s*\/\/[^\n]*/gms, '');
   const queries = code.match(/\bsql(?:<.*?>)?`[^`]*`/g)?.join('\n') ?? '';
   const named = [
@@ -45,7 +36,7 @@ function foreignTables(service: string, source: string): string[] {
     ),
     ...queries.matchAll(/\b(?:from|join|into|update|using)\s+(\w+)/gi),
   ].map(([, table = '']) => table);
-  return named.filter((table) => tables.includes(table) && !own.some((name) => matchesGlob(table, name)));
+  return named.filter((table) => tables.includes(table) && !own.includes(table));
 }
 
 test('no service names a table of another one', () => {

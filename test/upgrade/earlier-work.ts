@@ -13,10 +13,16 @@ interface Work {
   readonly pull: number;
 }
 
+interface Reading {
+  readonly repository: object;
+  readonly file: object;
+  readonly works: readonly object[];
+}
+
 export interface EarlierWork {
   readonly merged: Work;
   readonly open: Work;
-  readonly stored: object;
+  readonly stored: Reading;
 }
 
 /** Leaves one merged and one open pull request, and a comment of a person. */
@@ -38,9 +44,19 @@ export async function assertWorkIsKept(stack: StackClients, { merged, open, stor
   assert.partialDeepStrictEqual(await read(stack, [merged, open]), stored);
 }
 
+/** A backup of the stack does not restore Gitea, so the pull request that was open stays merged. */
+export async function assertMergedWorkIsKept(stack: StackClients, { merged, open, stored }: EarlierWork) {
+  assert.partialDeepStrictEqual(await read(stack, [merged]), { ...stored, works: stored.works.slice(0, 1) });
+  await untilCompleted(stack, open.issue);
+}
+
 /** Merges the pull request, and waits until WHOOSH has completed its task. */
 export async function complete(stack: StackClients, { issue, pull }: Work): Promise<void> {
   await merge(stack, pull);
+  await untilCompleted(stack, issue);
+}
+
+async function untilCompleted(stack: StackClients, issue: number): Promise<void> {
   const isCompleted = async () => {
     const { state } = await stack.gitea.send<{ state: string }>(
       'GET',
@@ -55,7 +71,7 @@ export async function complete(stack: StackClients, { issue, pull }: Work): Prom
   });
 }
 
-async function read(stack: StackClients, works: readonly Work[]): Promise<object> {
+async function read(stack: StackClients, works: readonly Work[]): Promise<Reading> {
   const { gitea } = stack;
   const get = async (path: string, ...fields: readonly string[]) =>
     pick(await gitea.send<object>('GET', `/repos/${REPOSITORY}${path}`), fields);

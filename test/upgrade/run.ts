@@ -20,7 +20,7 @@ import { startEngine } from '../swarm/engine.ts';
 import { runWithResources } from '../swarm/run-with-resources.ts';
 import { type StackClients } from '../swarm/stack-clients.ts';
 import { underLoad } from '../swarm/under-load.ts';
-import { assertWorkIsKept, complete, doEarlierWork } from './earlier-work.ts';
+import { assertMergedWorkIsKept, assertWorkIsKept, complete, doEarlierWork } from './earlier-work.ts';
 
 /** Every version since this one can be updated. */
 const FIRST_SUPPORTED = '9d4e5a184b';
@@ -94,7 +94,7 @@ async function main(resources: AsyncDisposableStack): Promise<number> {
     describe: 'the stack answers',
   });
   await pullRequestReady(restored, await openTask(restored, 'src/returned.ts'), RETURN_TIMEOUT_MS);
-  await assertWorkIsKept(restored, earlier);
+  await assertMergedWorkIsKept(restored, earlier);
   print('The older version works again with the data of its backup.');
   return 0;
 }

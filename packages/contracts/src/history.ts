@@ -16,6 +16,7 @@ export const HistoryEntry = z.object({
   from: z.string().nullable(),
   to: z.string(),
   reason: z.string(),
+  input: z.string().optional().describe('The code of what has led to the change, such as `deployment`'),
   by: z.string().describe('Who caused the change, such as `user:ada` or `composer`'),
 });
 export type HistoryEntry = z.infer<typeof HistoryEntry>;

@@ -12,6 +12,10 @@ export const BriefSummary = z.object({
   stage: BriefStage,
   text: z.string().describe('One line of plain text, such as "3 of 6 steps merged, 4 of 9 criteria pass"'),
   needs: z.array(z.string()).describe('What a person must do, as Markdown. Other work can go on meanwhile'),
+  need_codes: z
+    .array(z.object({ key: z.string(), issues: z.array(z.int()).describe('Of the steps that it is about') }))
+    .optional()
+    .describe('One for each of `needs`'),
 });
 export type BriefSummary = z.infer<typeof BriefSummary>;
 

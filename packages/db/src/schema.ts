@@ -389,6 +389,7 @@ export interface CouncilVotes {
   cast_at: Timestamp;
   council_id: string;
   id: string;
+  is_missing: boolean | null;
   reason: string | null;
   role: string;
   vote: string;
@@ -517,6 +518,7 @@ export interface IssueComments {
   gitea_comment_id: Int8 | null;
   last_error: string | null;
   milestone: string;
+  notice: Json | null;
   posted_sha256: string | null;
   pull_request: number | null;
   retry_at: Timestamp | null;

@@ -8,6 +8,7 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  74: ['council_votes.is_missing', 'issue_comments.notice'],
   73: [
     'assignments.repository_id',
     'councils.repository_id',

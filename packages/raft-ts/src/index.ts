@@ -1,4 +1,4 @@
-/** Raft as a deterministic core. The README lists what the caller must do. */
+/** Raft as a deterministic core. The README beside this file lists what the caller must do. */
 export {
   type RaftConfig,
   RaftConfigError,

@@ -11,7 +11,9 @@ import { temporaryDirectory } from './temporary-directory.ts';
 vi.setConfig({ testTimeout: 120_000 });
 
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
-const README = readFileSync(join(PACKAGE, 'README.md'), 'utf8');
+const README = ['README.md', 'src/README.md']
+  .map((file) => readFileSync(join(PACKAGE, file), 'utf8'))
+  .join('\n');
 
 /** The example below a heading of the README. */
 function exampleBelow(heading: string): string {

@@ -1,5 +1,5 @@
 /**
- * The built-in coding agent: it writes the file that the order names, with the content of its code block. Otherwise it asks a question. For the
+ * The built-in coding agent: it writes the file that the task names, with the content of its code block. Otherwise it asks a question. For the
  * brief of the sample, it follows a script from the plan to the trial. It speaks the Agent Client Protocol over stdio, so the agent host runs it like every other coding agent. It calls no model.
  */
 import { spawnSync } from 'node:child_process';

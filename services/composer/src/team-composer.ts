@@ -11,7 +11,7 @@ import { analyse, type Strategy } from './domain/analysis.ts';
 import { decide, missingOf } from './domain/decide.ts';
 import { type Judgement, NO_JUDGEMENT } from './domain/judgement.ts';
 import { COORDINATOR, type Decision, requirementsFor, type SeatClaim } from './domain/match.ts';
-import { reasonForNoReviewer, type TeamWishes } from './domain/review-rule.ts';
+import { reasonForNoReviewer, type TeamPreferences } from './domain/review-rule.ts';
 import { claimProblem, hasClaim, seatFor, withClaim } from './domain/seat-claim.ts';
 import { AUTOMATIC, type Team } from './domain/team.ts';
 import { type Composed } from './domain/team-input.ts';
@@ -41,7 +41,7 @@ export interface TeamComposerDependencies {
   readonly log: Log;
 }
 
-export interface TeamOptions extends Pick<TeamWishes, 'review'> {
+export interface TeamOptions extends Pick<TeamPreferences, 'review'> {
   readonly available: readonly agents.AgentView[];
   readonly needsContainer?: boolean | undefined;
 }
@@ -168,7 +168,7 @@ export class TeamComposer {
       by = AUTOMATIC,
       claim,
       review,
-    }: Recomposition & TeamWishes & { teamId: string; task: tasks.TaskWithBody; judgement: Judgement },
+    }: Recomposition & TeamPreferences & { teamId: string; task: tasks.TaskWithBody; judgement: Judgement },
   ): Promise<{ team: Team | undefined } | { unknown: string[] }> {
     const { writer, teamType, store, clock } = this.#deps;
     return await writer.transaction(async (unit) => {
@@ -252,7 +252,7 @@ export class TeamComposer {
       strategy?: Strategy | undefined;
       judgement: Judgement;
       claims?: readonly SeatClaim[];
-      review?: TeamWishes['review'];
+      review?: TeamPreferences['review'];
     },
   ): Promise<Decision> {
     const { settings, metrics } = this.#deps;

@@ -110,6 +110,13 @@ test('the heuristic does all steps when no server answers', async () => {
   });
 });
 
+test('a step names the reason for which the server refuses it', async () => {
+  await using server = await ModelServer.start(ANSWERS);
+  await using running = await start(envOf(server, { WHOOSH_COMPOSER_LLM_URL: `${server.url}/wrong` }));
+  const { analysis } = await running.bus.call(teams.analyzeTask, { title: 'A task', body: '', labels: [] });
+  expect(analysis.model_steps?.[0]?.error).toBe('its server answered with status 400: invalid request');
+});
+
 test('without the fallback, a task waits for a valid answer', async () => {
   const answers = { ...ANSWERS, skills: () => '{}' };
   await using server = await ModelServer.start(answers);

@@ -1,7 +1,7 @@
 import { councils } from '@whoosh/contracts';
 import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type CouncilTransition } from './domain/transitions.ts';
-import { type Council, NO_VOTE } from './domain/council.ts';
+import { type Council } from './domain/council.ts';
 
 const CLAIM_OUTCOMES = ['accepted', 'taken', 'not_qualified', 'unavailable', 'refused'] as const;
 export type ClaimOutcome = (typeof CLAIM_OUTCOMES)[number];
@@ -118,7 +118,7 @@ export class CouncilMetrics {
     if (outcome) this.#roundsTotal.inc({ outcome });
     // Missing votes are stored with the time at which the round ended.
     const missing = council.votes.filter(
-      ({ castAt, reason }) => castAt === council.updatedAt && reason === NO_VOTE,
+      ({ castAt, isMissing }) => castAt === council.updatedAt && isMissing,
     );
     this.#votesTotal.inc({ vote: 'missing' }, missing.length);
   }

@@ -2,7 +2,7 @@ import { briefs, repositories, work } from '@whoosh/contracts';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { ON_GITEA, until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { addPoint } from '../src/projects/planning/add-point.ts';
+import { addReviewItem } from '../src/projects/planning/add-review-item.ts';
 import { REPO, untilInForge } from './running-monitor.ts';
 import { BRIEF, FOLDER, openPlanning, type PlanningEnvironment, planOf } from './running-planning.ts';
 
@@ -164,7 +164,7 @@ test('an edit by an author without write access counts once it is adopted, and f
 
   await using db = openTestDatabase(on.environment.databaseUrl, 'monitor');
   for (const key of ['a', 'b', 'c', 'd']) {
-    await addPoint(
+    await addReviewItem(
       db,
       { taskId: id, attempt },
       { key, kind: 'failed_step', body: 'It has failed.' },

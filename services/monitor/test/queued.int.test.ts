@@ -34,6 +34,10 @@ test('one comment and the task follow the position in the queue, and say so no l
   expect(await on.task()).not.toHaveProperty('queued');
 
   await publish({ status: 'working', queued: { position: 2, reason: 'again' } }, /Queued/);
+  // A monitor of an earlier release changes the text, and leaves the notice of the text before it.
+  await sql.query(
+    `update issue_comments set notice = '{"code": "settled", "sha256": "former"}' where milestone = 'team'`,
+  );
   await dev.removeLabel(REPO, 1, 'bzzz-task');
   await untilInForge(async () => (await on.task()).status === 'cancelled', { describe: 'the stop' });
   expect(await on.task()).not.toHaveProperty('queued');

@@ -4,7 +4,7 @@ import { ForgeWatch, until } from '@whoosh/testkit';
 import { expect, test } from 'vitest';
 import { openService } from '../src/base/index.ts';
 import { type PlanningFacts, type Target } from '../src/projects/domain/facts.ts';
-import { addPoint } from '../src/projects/planning/add-point.ts';
+import { addReviewItem } from '../src/projects/planning/add-review-item.ts';
 import { closeMilestone } from '../src/projects/progress/milestone.ts';
 import { wireSteps } from '../src/projects/steps/wiring.ts';
 import { followTask } from '../src/projects/store.ts';
@@ -91,7 +91,7 @@ test('steps wait for an amendment that concerns them, follow their target, and o
   await using resources = new AsyncDisposableStack();
   const { environment, watch, db, due, run, remote } = await openPart(resources);
   const { dev, sql } = environment;
-  await addPoint(db, due, { key: 'edit', kind: 'changed_brief', body: 'New' }, environment.clock.now());
+  await addReviewItem(db, due, { key: 'edit', kind: 'changed_brief', body: 'New' }, environment.clock.now());
   const held = await run({ activity: 'the council amends the plan' });
   expect(held.steps.map(({ reason }) => reason)).toEqual(
     Array(3).fill('It waits while the council amends the plan.'),

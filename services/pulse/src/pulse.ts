@@ -21,7 +21,7 @@ export interface PulseOptions {
   readonly log: Log;
 }
 
-type TempoWish = RequestOf<typeof backbeat.setTempo>;
+type TempoRequest = RequestOf<typeof backbeat.setTempo>;
 
 /** Longer than a commit, and shorter than the timeout of callers. */
 const FORWARD_TIMEOUT_MS = 3_000;
@@ -76,7 +76,7 @@ export class Pulse {
   }
 
   /** `by` is the caller. A forwarded change names it to the leader. */
-  async setTempo(change: TempoWish, by: Principal | undefined): Promise<TempoAccepted> {
+  async setTempo(change: TempoRequest, by: Principal | undefined): Promise<TempoAccepted> {
     const accepted = await this.#atLeader(
       () => this.#setTempoHere(change),
       (bus, leader) =>
@@ -129,7 +129,7 @@ export class Pulse {
     }
   }
 
-  async #setTempoHere({ tempo_bpm, ramp }: TempoWish): Promise<TempoAccepted> {
+  async #setTempoHere({ tempo_bpm, ramp }: TempoRequest): Promise<TempoAccepted> {
     const reply = await this.#options.driver.ask({ op: 'set_tempo', tempoBpm: tempo_bpm, ramp });
     if (reply.kind !== 'tempo') throw failureOf(reply);
     const { tempoBpm, targetBpm, atBeat, atMs, ramp: isRamp } = reply.taken;

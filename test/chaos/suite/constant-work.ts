@@ -99,15 +99,15 @@ export class ConstantWork {
     const path = `/repos/${REPOSITORY}/pulls/${number}`;
     if (!this.#reviewed.has(number)) {
       // Each run has at least one.
-      const hasRemark = this.#reviewed.size === 0 || this.#random.chance(REVIEW_PROBABILITY);
-      if (hasRemark) {
+      const hasWarning = this.#reviewed.size === 0 || this.#random.chance(REVIEW_PROBABILITY);
+      if (hasWarning) {
         await this.#whoosh.gitea.send('POST', `${path}/reviews`, {
           event: 'REQUEST_CHANGES',
           body: `Please name the type of a line in \`src/line-${number}.ts\`:\n\n\`\`\`ts\nexport type Line = { price: number };\n\`\`\`\n`,
         });
         this.done.reviewed += 1;
       }
-      this.#reviewed.set(number, hasRemark);
+      this.#reviewed.set(number, hasWarning);
     }
     if (this.#reviewed.get(number) === true && !(await this.#isAnswered(number))) return;
     await this.#whoosh.gitea.send('POST', `${path}/merge`, { Do: 'merge' });

@@ -1,4 +1,5 @@
 import type { history } from '@whoosh/contracts';
+import { historyInputOf } from '@whoosh/contracts/sentences';
 import { unixMs } from '../unix-ms.ts';
 import { words } from './words.ts';
 
@@ -32,11 +33,11 @@ function isSaid(reason: string, to: string): boolean {
 }
 
 /** Whether a change only repeats one of a brief, team, council or deployment, which is in the same history. */
-function isEcho({ entity, by, reason }: Entry): boolean {
-  if (entity === 'task') return by === 'composer' || by === 'council' || reason.startsWith('the brief: ');
+function isEcho({ entity, by, from, to, reason, input = historyInputOf(reason) }: Entry): boolean {
+  if (entity === 'task') return by === 'composer' || by === 'council' || input === 'project';
   // Such a change has only touched details, such as the cost.
   if (entity === 'brief') return reason === '';
-  return entity === 'team' && / deployment is \w+$/.test(reason);
+  return entity === 'team' && input === 'deployment' && from === to;
 }
 
 /** Returns a function that turns changes into lines, oldest first. Each new day gets its own line. */

@@ -22,12 +22,12 @@ export function brokenPromise(
   return `promised a result by beat ${due}, ${count(claim.beat_index - due, 'beat')} ago`;
 }
 
-const AT_REST: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
+const IDLE_STATES: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
 
 /** Such as "executing, 40 % done, 3 files changed, quiet for 11 min". */
 export function workText({ status, last_claim: claim }: Agent): string {
   if (status !== 'online' || claim === null) return status;
-  if (AT_REST.has(claim.state)) return claim.state;
+  if (IDLE_STATES.has(claim.state)) return claim.state;
   const { progress, files_changed: files = 0, quiet_seconds: quietSeconds = 0 } = claim;
   return [
     claim.state,
@@ -39,7 +39,7 @@ export function workText({ status, last_claim: claim }: Agent): string {
 
 /** For an agent that is not late. Without a promise, nobody knows whether it is on time. */
 export function openPromise({ status, last_claim: claim }: Agent): string {
-  if (status !== 'online' || claim === null || AT_REST.has(claim.state)) return '–';
+  if (status !== 'online' || claim === null || IDLE_STATES.has(claim.state)) return '–';
   if (claim.due_beat === null) return 'no estimate';
   return `on time, ${count(claim.due_beat - claim.beat_index, 'beat')} left`;
 }

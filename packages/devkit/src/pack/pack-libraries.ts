@@ -1,6 +1,6 @@
 /** Compiles the libraries for other projects. The repository runs the TypeScript files directly, but Node does not do that inside `node_modules`. */
 import { execFile } from 'node:child_process';
-import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, rm, writeFile, glob } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { repositoryRoot } from '@whoosh/launcher';
@@ -52,7 +52,8 @@ export async function packLibraries(out: string): Promise<string[]> {
     const manifest = packedManifest({ ...(JSON.parse(text) as SourceManifest), ...COMMANDS[name] }, versions);
     await mkdir(folder, { recursive: true });
     await compile(source, folder, libraries);
-    await cp(join(source, 'README.md'), join(folder, 'README.md'));
+    for await (const file of glob(['README.md', '{src,test}/**/README.md'], { cwd: source }))
+      await cp(join(source, file), join(folder, file));
     await cp(join(repositoryRoot, 'LICENSE'), join(folder, 'LICENSE'));
     const isAlone = SELF_CONTAINED.includes(name);
     await writeManifest(folder, isAlone ? await bundleParts({ folder, manifest }, libraries) : manifest);

@@ -17,6 +17,8 @@ export interface Transition<S> {
   readonly from: string | null;
   readonly to: string;
   readonly reason: string;
+  /** The code of the reason, where its name does not tell enough. */
+  readonly code?: string | undefined;
 }
 
 export type StepResult<S> =
@@ -40,7 +42,7 @@ export interface EntityType<S extends Entity, Input, Key = string> {
   /** The public view, as the events carry it. */
   toView(state: S): unknown;
   /** What the history keeps of an input; the whole input when left out. Leave out long texts that a table stores anyway. */
-  toHistory?(input: Input): unknown;
+  toHistory?(input: Input, first: Transition<S>): unknown;
   /** Called after the commit for each transition, for metrics. */
   onTransition?(transition: Transition<S>): void;
 }

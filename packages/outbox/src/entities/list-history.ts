@@ -25,8 +25,9 @@ export function listHistory({ db, service, findEntities }: ListHistoryOptions) {
   }: RequestOf<Call>): Promise<ReplyOf<Call>> => {
     const names = new Map((await findEntities(id, repositoryIds)).map((entity) => [entity.id, entity.name]));
     const rows = await readHistory(db, service, [...names.keys()], { limit: limit + 1, before: cursor });
-    const items = rows.slice(0, limit).map(({ entityType, entityId, at, input: _input, ...row }) => ({
+    const items = rows.slice(0, limit).map(({ entityType, entityId, at, input, ...row }) => ({
       ...row,
+      input: (input as { type?: string } | null)?.type,
       entity: entityType,
       id: entityId,
       name: names.get(entityId) ?? entityId,

@@ -123,7 +123,7 @@ export class UnitOfWork {
         data: type.toView(state) as object,
         change: { from, to, reason, by },
         // Kept with the first transition, so that a replay of all inputs gives the same entity.
-        ...(index === 0 && { input: type.toHistory ? type.toHistory(input) : input }),
+        ...(index === 0 && { input: type.toHistory ? type.toHistory(input, transition) : input }),
         causationId,
         traceparent,
         continuesTrace: type.continuesTrace === true,

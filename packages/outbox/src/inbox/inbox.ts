@@ -83,7 +83,7 @@ interface RunningConsumer {
 
 /**
  * The transactional inbox of a service. Messages of different entities are handled in parallel and by all replicas, those of one
- * entity in order. See the README for what happens to a message that fails.
+ * entity in order. See the README beside this file for what happens to a message that fails.
  */
 export class Inbox implements AsyncDisposable {
   readonly #options: InboxOptions;

@@ -1,4 +1,5 @@
 import { type work } from '@whoosh/contracts';
+import { saysUnfinished } from '@whoosh/contracts/sentences';
 import { assert } from '@whoosh/stdx';
 import { type FileChange } from '../domain/diff.ts';
 import { pathList } from '../domain/path-list.ts';
@@ -173,7 +174,9 @@ export class WorkingBranch {
     let finished = this.#head;
     for (const commit of (await repository.commits(this.#head, [this.base])).toReversed()) {
       const [parent, other] = commit.parents;
-      const isUnfinished = commit.message.startsWith(UNFINISHED) && isOwnCommit(commit, remote);
+      const isUnfinished =
+        (commit.message.includes(`\n${UNFINISHED}`) || saysUnfinished(commit.message)) &&
+        isOwnCommit(commit, remote);
       if (!isUnfinished || parent === undefined || other !== undefined) break;
       finished = parent;
     }

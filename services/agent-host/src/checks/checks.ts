@@ -63,20 +63,23 @@ class RepositoryChecks implements Checks {
             missing: base.missing,
           }),
     );
-    const guessed = head.failedSteps.filter(({ name, isGuessed }) => isGuessed && !isBroken(name));
+    const guessed = blocking
+      ? []
+      : head.failedSteps.filter(({ name, isGuessed }) => isGuessed && !isBroken(name));
     return {
       results: [
         ...broken,
         ...(blocking ? blockedResults(checks, blocking, isBroken(blocking.name)) : results),
       ],
       notices: [
-        ...(blocking ? [] : guessed).map(
+        ...guessed.map(
           (step) =>
             `The checks ran without a step that also fails on the base commit. ${describeStepWithOutput(step)}`,
         ),
         ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
         ...changeNotices(head),
       ],
+      namedSteps: guessed.map(({ name }) => name),
       hasStoppedBackground: this.#hasFixedPort,
       head,
     };

@@ -25,6 +25,8 @@ export interface CheckRun {
   readonly results: readonly work.CheckResult[];
   /** For the pull request: what a person should know beyond the results. */
   readonly notices: readonly string[];
+  /** The failed steps that the notices name. */
+  readonly namedSteps?: readonly string[];
   /** Whether the processes that `setup` has left in the workspace of the agent had to end. Then it needs a refresh before the next turn. */
   readonly hasStoppedBackground: boolean;
   /** The run on the commit itself. Undefined when there are neither checks nor acceptance tests. */
@@ -78,6 +80,6 @@ export interface CommitRun {
   /** The tracked files that a check has changed. */
   readonly changed: ReadonlyMap<Check, readonly string[]>;
   readonly hasStoppedBackground: boolean;
-  /** Undefined without an order. */
+  /** Undefined without a task. */
   readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
 }

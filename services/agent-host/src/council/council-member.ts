@@ -1,11 +1,12 @@
 import { type councils } from '@whoosh/contracts';
+import { saysNoObjection } from '@whoosh/contracts/sentences';
 import { type AgentSession, RestError } from '@whoosh/deployed-agent';
 import { type Documents } from '@whoosh/repository-rules/plans';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type Assignment, holdsSeat, isVoter, nextAssignment } from '../domain/council/assignment.ts';
 import { type ArtifactKind, artifactOf } from '../domain/council/documents.ts';
-import { NO_OBJECTION, phaseAnswer, type Vote } from '../domain/council/member-answer.ts';
+import { phaseAnswer, type Vote } from '../domain/council/member-answer.ts';
 import { mayAsk } from '../domain/council/prompts.ts';
 import { withRetry } from '../with-retry.ts';
 import { type Input, readInput } from './planning-input.ts';
@@ -226,7 +227,7 @@ function needsAgent({ assignment, council, answers, artifacts }: Turn): boolean 
   const { phase, round, kinds } = assignment;
   if (phase !== 'revise' || council.turn !== undefined) return kinds.length > 0;
   const critiques = answers.filter((one) => one.round === round && one.phase === 'critique');
-  return critiques.some(({ text }) => text !== NO_OBJECTION) || kinds.some((kind) => !(kind in artifacts));
+  return critiques.some(({ text }) => !saysNoObjection(text)) || kinds.some((kind) => !(kind in artifacts));
 }
 
 function waitingNote({ round }: councils.CouncilView): string {

@@ -28,6 +28,6 @@ test('a member waits for the input of a monitor that knows the call', async () =
 test.each([
   ['monitor', 503, {}],
   ['gateway', 404, STAGE],
-])('with a %s of an earlier version, a member works on the order', async (_, status, task) => {
+])('with a %s of an earlier version, a member works on the task', async (_, status, task) => {
   expect(await readAfter(status, task)).toMatchObject({ brief: ORDER, isMissing: true });
 });

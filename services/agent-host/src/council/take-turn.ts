@@ -9,7 +9,7 @@ import {
   mergeAnswers,
   readMemberAnswer,
 } from '../domain/council/member-answer.ts';
-import { isConcerned, owedPoints, withAnswers } from '../domain/council/points.ts';
+import { isConcerned, owedReviewItems, withAnswers } from '../domain/council/review-items.ts';
 import { doubtsAboutForm, findProblems, type PlanContext, sizeProblem } from '../domain/council/problems.ts';
 import {
   councilPrompt,
@@ -60,7 +60,7 @@ export async function takeTurn(place: Workplace, turn: Turn): Promise<TurnResult
     context,
     newest,
     points,
-    owed: owedPoints(points, { role, folder, phase: assignment.phase }),
+    owed: owedReviewItems(points, { role, folder, phase: assignment.phase }),
     problems: findProblems(newest, context),
     changed: councils.ARTIFACT_KINDS.filter((kind) => newest[kind] !== present[kind]),
     files: place.files,

@@ -1,9 +1,9 @@
 import { type work } from '@whoosh/contracts';
 import { limited, marked } from './marked.ts';
-import { quoteOf } from './points.ts';
-import { answersRule, feedbackPrompt, pointOf } from './prompts.ts';
+import { quoteOf } from './review-items.ts';
+import { answersRule, feedbackPrompt, reviewItemOf } from './prompts.ts';
 
-/** Prompts for further turns in the same session. The agent still knows its order. */
+/** Prompts for further turns in the same session. The agent still knows its task. */
 
 const END = 'Then end with the result again, as one JSON object for all of your work.';
 const ITEMS_MAX = 50;
@@ -35,7 +35,7 @@ ${problems
   .map((problem) => `- ${problem}`)
   .join('\n')}
 
-Remove secrets from the files. Remove generated files, or add them to .gitignore. If the order cannot be fulfilled without this, ask a question.
+Remove secrets from the files. Remove generated files, or add them to .gitignore. If the task cannot be fulfilled without this, ask a question.
 
 ${END}`;
 }
@@ -44,28 +44,28 @@ const RESUMED = `Your process was stopped and started again. Your files are stil
 
 /** Nobody knows which points the stopped process had got, so all are repeated. */
 export function resumedPrompt(points: readonly work.Feedback[]): string {
-  return points.length === 0 ? RESUMED : `${RESUMED}\n\n${pointsPrompt(points)}`;
+  return points.length === 0 ? RESUMED : `${RESUMED}\n\n${reviewItemsPrompt(points)}`;
 }
 
 /** For points that arrive during a turn. */
 export function steeringPrompt(points: readonly work.Feedback[]): string {
-  return `New comments have arrived while you work. Do not drop your work for them.\n\n${pointsPrompt(points)}\n\nFinish your work. ${END}`;
+  return `New comments have arrived while you work. Do not drop your work for them.\n\n${reviewItemsPrompt(points)}\n\nFinish your work. ${END}`;
 }
 
 /** For points that have not reached the agent during its last turn. */
-export function laterPointsPrompt(points: readonly work.Feedback[]): string {
+export function laterReviewItemsPrompt(points: readonly work.Feedback[]): string {
   return followUp(feedbackPrompt(points));
 }
 
 /** The same for an agent that answers a question, and changes nothing. */
 export function laterQuestionsPrompt(points: readonly work.Feedback[]): string {
   return followUp(
-    `Nobody has seen your answer yet. Give it again, so that it also covers these comments:\n\n${points.map(pointOf).join('\n\n')}`,
+    `Nobody has seen your answer yet. Give it again, so that it also covers these comments:\n\n${points.map(reviewItemOf).join('\n\n')}`,
   );
 }
 
-function pointsPrompt(points: readonly work.Feedback[]): string {
-  return `These points are part of your order.\n\n${points.map(pointOf).join('\n\n')}\n\n${answersRule(points)}`;
+function reviewItemsPrompt(points: readonly work.Feedback[]): string {
+  return `These points are part of your task.\n\n${points.map(reviewItemOf).join('\n\n')}\n\n${answersRule(points)}`;
 }
 
 /** After an answer that was cut off at the model's or the agent's own limit. */

@@ -33,7 +33,7 @@ const known: project.ProjectWork = {
   },
 };
 
-test('the reviewer of a step gets its project, and only the step is the order', () => {
+test('the reviewer of a step gets its project, and only the step is the task', () => {
   const body =
     'Add links. WHOOSH starts this step by itself. To skip it, close it.\n\n<!-- whoosh:step:c:2 -->';
   const task = { number: 4, title: 'Add', body, rounds: [], feedback: [], project: known };

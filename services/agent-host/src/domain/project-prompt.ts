@@ -1,7 +1,7 @@
 /** What the executor and the reviewer of a step read about its project. */
 import { type project, type work } from '@whoosh/contracts';
 import { limited, marked } from './marked.ts';
-import { wishesSection } from './wishes-prompt.ts';
+import { preferencesSection } from './preferences-prompt.ts';
 
 const BRIEF_CHARACTERS_MAX = 50_000;
 const DECISIONS_CHARACTERS_MAX = 25_000;
@@ -26,7 +26,7 @@ const GROUPS: readonly { readonly of: readonly project.StepStatus[]; readonly te
 ];
 
 /**
- * Empty for a task that is no step. It follows the order.
+ * Empty for a task that is no step. It follows the task.
  *
  * @param namesTests an executor reads the commands of the tests in its rules instead
  */
@@ -38,9 +38,9 @@ export function projectPrompt(
   const { brief, folder, decisions } = known;
   const place = folder === '' ? '' : ` The plan and its tests are in \`${folder}\`.`;
   return [
-    `# The project\n\nThe order is one step of a project, which issue ${brief.number} describes. The following texts explain the order: they say how its result must behave and fit in. They add no work to it.${place}`,
+    `# The project\n\nThe order is one step of a project, which issue ${brief.number} describes. The following texts explain the task: they say how its result must behave and fit in. They add no work to it.${place}`,
     briefSection(known),
-    ...wishesSection(known),
+    ...preferencesSection(known),
     ...(decisions.trim() === ''
       ? []
       : [
@@ -79,7 +79,7 @@ function otherCriteriaSection({ criteria, own_criteria: own }: project.ProjectWo
   ];
 }
 
-/** It leaves out what the order says already. */
+/** It leaves out what the task says already. */
 function criteriaSection(
   { criteria, own_criteria: own, steps, acceptance }: project.ProjectWork,
   order: string,
@@ -91,7 +91,7 @@ function criteriaSection(
       const sharing = steps.filter(
         (step) => step.criteria.includes(id) && !['merged', 'unchanged', 'dropped'].includes(step.status),
       );
-      const isInOrder = order.includes(`**${id}**: ${oneLine(text)}`);
+      const isInOrder = order.split('\n').some((line) => line.includes(id) && line.includes(oneLine(text)));
       const notes = [
         ...(isByPerson && !isInOrder ? ['  A person judges it.'] : []),
         ...(sharing.length === 0
@@ -104,7 +104,7 @@ function criteriaSection(
           .map(({ run }) => `  Test: ${run}`),
       ];
       if (!isInOrder) return [`- ${id}: ${oneLine(text)}`, ...notes];
-      return notes.length === 0 ? [] : [`- ${id}: see the order.`, ...notes];
+      return notes.length === 0 ? [] : [`- ${id}: see the task.`, ...notes];
     });
   if (rows.length === 0) return [];
   return [

@@ -1,8 +1,8 @@
 import { type work } from '@whoosh/contracts';
 import { planEnvironment, readRulesFile, type RulesFile } from '@whoosh/repository-rules';
 import { expect, test } from 'vitest';
-import { findingPoints } from './finding-points.ts';
-import { executorPrompt, pointsToAnswer } from './prompts.ts';
+import { findingReviewItems } from './finding-review-items.ts';
+import { executorPrompt, reviewItemsToAnswer } from './prompts.ts';
 import { rulesOf } from './repository-rules.ts';
 
 const at = '2026-01-01T00:00:00.000Z';
@@ -51,7 +51,7 @@ function surroundingsOf(source: string) {
 }
 const common = { surroundings: surroundingsOf(''), template: undefined, proposals: [], files: [] };
 
-test('the first round has the order and nothing else', () => {
+test('the first round has the task and nothing else', () => {
   const prompt = executorPrompt(task([]), { ...common, hasCommits: false, feedback: [] });
   expect(prompt).toMatch(/<order-(\w+)>\n# Title\n\nBody\n<\/order-\1>/);
   expect(prompt).not.toMatch(/What happened before|What to do now|has commits|Comments on|Files of/);
@@ -63,7 +63,7 @@ test('a long order is complete', () => {
   expect(prompt).toContain(`# Title\n\n${body}\n</order-`);
 });
 
-test('comments and files come with the order, marked as data', () => {
+test('comments and files come with the task, marked as data', () => {
   const comments = [{ author: 'ada', body: 'Only on Mondays.', created_at: at }];
   const files = [{ path: '/files/u1-a.png' }, { name: 'b\n.zip', problem: 'It is too large.' }];
   const prompt = executorPrompt(
@@ -86,18 +86,22 @@ test('the answer to a question comes with the question', () => {
 test('after a review, only its findings are the work', () => {
   const finding = { path: 'a.ts', line: 3, blocking: true, text: 'It\nfails.' };
   const reviewed = task([record(1, {}), record(2, { outcome: 'changes_requested', findings: [finding] })]);
-  const prompt = executorPrompt(reviewed, { ...common, hasCommits: true, feedback: findingPoints(reviewed) });
+  const prompt = executorPrompt(reviewed, {
+    ...common,
+    hasCommits: true,
+    feedback: findingReviewItems(reviewed),
+  });
   expect(prompt).toMatch(/Result 1[\s\S]*Point 9001 \(review, a\.ts:3\)[\s\S]*It\nfails\./);
   expect(prompt).not.toContain('List the acceptance criteria');
 });
 
 test('a comment on a finished change needs an answer, the answer to a question does not', () => {
-  expect(pointsToAnswer(task([record(1, {})]), [comment])).toEqual([comment]);
-  expect(pointsToAnswer(task([record(1, { outcome: 'question' })]), [comment])).toEqual([]);
+  expect(reviewItemsToAnswer(task([record(1, {})]), [comment])).toEqual([comment]);
+  expect(reviewItemsToAnswer(task([record(1, { outcome: 'question' })]), [comment])).toEqual([]);
 });
 
 test.each([
-  { name: 'an order', rounds: [] },
+  { name: 'a task', rounds: [] },
   { name: 'a correction', rounds: [record(1, {})] },
 ])('$name has the rules of the repository', ({ rounds }) => {
   const source = `

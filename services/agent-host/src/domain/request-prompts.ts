@@ -7,11 +7,11 @@ import {
   feedbackPrompt,
   isReview,
   orderOf,
-  pointsOf,
+  reviewItemsOf,
   type Reasons,
   RULES,
 } from './prompts.ts';
-import { earlierPointsPrompt } from './points.ts';
+import { earlierReviewItemsPrompt } from './review-items.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { rulesPrompt } from './rules-prompt.ts';
 
@@ -54,16 +54,16 @@ export function answerPrompt(
   return [
     `You are a software engineer. You answer a question about the code of the repository ${task.repository}. ${checkout}`,
     orderOf(task, files),
-    ...earlierPointsPrompt(task.feedback, feedback),
+    ...earlierReviewItemsPrompt(task.feedback, feedback),
     ...(change === undefined ? [] : [changePrompt(change)]),
     ...earlierResult(task.rounds.at(-1)),
-    ...pointsOf(feedback),
+    ...reviewItemsOf(feedback),
     ...missing,
     `# How to answer
 
 1. Read the code that matters. Answer from what you have read, and name the files and lines.
 2. Begin with the answer itself. Say what you could not find out.
-3. Change no file: WHOOSH posts your answer as a comment, and pushes nothing. If the order wants a change, describe it.`,
+3. Change no file: WHOOSH posts your answer as a comment, and pushes nothing. If the task wants a change, describe it.`,
     RULES,
     resultPrompt({ outcome: 'answer', summary: 'The answer, in Markdown.' }, [QUESTION]),
   ].join('\n\n');
@@ -86,18 +86,18 @@ export function fixPrompt(
   const delivery = isFix
     ? `WHOOSH pushes your commits to its branch ${task.branch}, on top of those of its author. Never amend, rebase or remove commits that are there.`
     : 'WHOOSH pushes nothing: it shows your change to the author as a diff in a comment.';
-  const place = `It is a clone with the pull request, which goes into ${task.base_branch}. ${delivery} Do not merge origin/${task.base_branch}, unless the order asks for it. \`git fetch\` works, and \`git push\` does not.`;
+  const place = `It is a clone with the pull request, which goes into ${task.base_branch}. ${delivery} Do not merge origin/${task.base_branch}, unless the task asks for it. \`git fetch\` works, and \`git push\` does not.`;
   return [
-    `You are a software engineer. You help with a person's pull request of the repository ${task.repository}. The current folder is its checkout. Change only what the order asks for. A request that says no more than "fix" means the open findings of the reviews among the comments, first the blocking ones.`,
+    `You are a software engineer. You help with a person's pull request of the repository ${task.repository}. The current folder is its checkout. Change only what the task asks for. A request that says no more than "fix" means the open findings of the reviews among the comments, first the blocking ones.`,
     orderOf(task, files),
-    ...earlierPointsPrompt(task.feedback, feedback),
+    ...earlierReviewItemsPrompt(task.feedback, feedback),
     changePrompt(change),
     ...earlierResult(last),
     ...(last === undefined || isPushed ? [] : ['The current folder has none of the changes of that agent.']),
-    ...(isPushed && feedback.length > 0 ? [feedbackPrompt(feedback)] : pointsOf(feedback)),
+    ...(isPushed && feedback.length > 0 ? [feedbackPrompt(feedback)] : reviewItemsOf(feedback)),
     `# How to work
 
-1. Read the code that matters, and make the smallest change that fulfils the order.
+1. Read the code that matters, and make the smallest change that fulfils the task.
 2. For a defect, add a test that fails without your change, if the repository has tests.
 3. Run the tests and checks of the repository. Then write the result.`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
@@ -112,7 +112,7 @@ export function fixPrompt(
       },
       [
         '"done": the changes are in the folder. "title" is the subject of your commit. "summary" becomes a comment on the pull request, a few lines of Markdown. "kind" is "fix" for a bug, "feature", or "refactoring" when no behaviour changes.',
-        '"answer": the order is a question. "summary" is your answer. Change nothing.',
+        '"answer": the task is a question. "summary" is your answer. Change nothing.',
         QUESTION,
         '"no_change": nothing has to change. "summary" is the reason.',
       ],

@@ -1,7 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { readReviewerAnswer } from './answer.ts';
-import { findingPoints } from './finding-points.ts';
+import { findingReviewItems } from './finding-review-items.ts';
 import { reviewPrompt } from './review-prompt.ts';
 
 const at = '2026-01-01T00:00:00.000Z';
@@ -89,7 +89,7 @@ test.each([
   ['an approval', [{ ...blocking, outcome: 'approved' as const }], []],
   ['a request for changes without findings', [{ ...blocking, findings: [] }], [9_001]],
 ])('the points of the executor after %s', (_, rounds, numbers) => {
-  expect(findingPoints({ rounds }).map(({ number }) => number)).toEqual(numbers);
+  expect(findingReviewItems({ rounds }).map(({ number }) => number)).toEqual(numbers);
 });
 
 test('a finding with a missing or impossible place still counts', () => {

@@ -2,7 +2,7 @@ import { type proof, work } from '@whoosh/contracts';
 import { outcomesPrompt } from './acceptance-prompts.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
-import { earlierPointsPrompt, quoteOf } from './points.ts';
+import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
 import { projectPrompt } from './project-prompt.ts';
 import { findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
@@ -19,7 +19,7 @@ const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
 
 const PROOF_WORDS: Readonly<Record<proof.Proof['verdict'], string>> = {
   proven:
-    'New or changed tests fail without the change and pass with it. Check whether they test what the order asks for.',
+    'New or changed tests fail without the change and pass with it. Check whether they test what the task asks for.',
   passes_without: 'The new and changed tests also pass without the change, so they prove nothing about it.',
   no_test: 'The change has no new or changed test.',
   unknown: 'WHOOSH could not find out whether the tests need the change.',
@@ -67,7 +67,7 @@ export function reviewPrompt({
     orderOf(task, files),
     ...projectPrompt(task, true),
     ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
-    ...earlierPointsPrompt(wishes, []),
+    ...earlierReviewItemsPrompt(wishes, []),
     ...declinedWishes(wishes, task.rounds),
     `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
@@ -83,7 +83,7 @@ export function reviewPrompt({
 
 1. Read the changed code and the code that uses it. ${onlyReads ? '' : 'You may run the tests. '}Do not change files.
 2. For each possible defect, name its trigger, its place, its consequence and its fix. Then try to refute it. Keep only what remains.
-3. A finding is blocking only if the order is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
+3. A finding is blocking only if the task is not fulfilled, or if the change breaks something that matters to its users. Others are optional.
 4. Write nothing about style, names or formatting.`,
     RULES,
     RESULT,
@@ -95,7 +95,7 @@ function introduction({ request, base_branch: base }: work.TaskWork, foreign: st
   if (request?.goal === 'review')
     return `A person has opened a pull request. Judge whether it is correct, and does what its title and text say. ${foreign === undefined ? 'The current folder is its checkout.' : onlyReadingPrompt(base, foreign)}`;
   const subject = request?.goal === 'fix' ? "a person's pull request. Review only its commits" : 'an issue';
-  return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the order and is correct.`;
+  return `Another agent has worked on ${subject}. The current folder is a checkout of its branch. Judge whether the change fulfils the task and is correct.`;
 }
 
 function declinedWishes(wishes: readonly work.Feedback[], rounds: readonly work.RoundRecord[]): string[] {
@@ -138,7 +138,7 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
       : []),
     ...(found.weakened.length === 0
       ? []
-      : ['A removed or weakened test is a blocking finding, unless the order needs it.']),
+      : ['A removed or weakened test is a blocking finding, unless the task needs it.']),
   ];
   return [...parts, proofParts.join('\n\n')];
 }

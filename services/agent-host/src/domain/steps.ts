@@ -24,10 +24,10 @@ export function stoppingFailure(steps: readonly StepResult[]): string | undefine
   return `The ${step.name} of the repository failed${howOf(step)}, so no agent was started. The end of its output:\n\n${fence}\n${step.output}\n${fence}`;
 }
 
-/** @param told notices of the checks. A step that they name is not named again */
+/** @param told the steps that the notices of the checks name already */
 export function failedStepNotices(steps: readonly StepResult[], told: readonly string[] = []): string[] {
   return failed(steps)
-    .filter(({ name }) => !told.some((notice) => notice.includes(`step \`${name}\` has failed`)))
+    .filter(({ name }) => !told.includes(name))
     .map((step) => {
       const end = endOfOutput(step.output);
       return `The ${step.isGuessed ? 'recognised ' : ''}step ${titleOf(step)} failed${howOf(step)} before the agent began: ${end}`;

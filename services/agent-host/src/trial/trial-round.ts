@@ -3,7 +3,7 @@ import { type ExecutorResult } from '../domain/fit-submission.ts';
 import { noResult } from '../domain/no-result.ts';
 import { pathList } from '../domain/path-list.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
-import { Points } from '../work/points.ts';
+import { ReviewItems } from '../work/review-items.ts';
 import { prepare, type Prepared } from '../work/prepare.ts';
 import { type Round } from '../work/round.ts';
 import { startTurns } from '../work/start-turns.ts';
@@ -17,7 +17,7 @@ export async function trialRound(round: Round): Promise<ExecutorResult> {
   assert(project, 'a trial is a step of a brief');
   await using prepared = await prepare(round, { willPush: false });
   const { start, missing, steps, rules } = prepared;
-  const points = new Points(round);
+  const points = new ReviewItems(round);
   await using turns = await startTurns(round, prepared, 'reviewing');
   const ask = async (prompt: string): Promise<Findings> => {
     const first = await turns.take(prompt);

@@ -2,7 +2,7 @@ import { type ExecutorResult } from '../domain/fit-submission.ts';
 import { laterQuestionsPrompt } from '../domain/follow-ups.ts';
 import { answerPrompt } from '../domain/request-prompts.ts';
 import { Conversation } from './conversation.ts';
-import { Points } from './points.ts';
+import { ReviewItems } from './review-items.ts';
 import { prepare } from './prepare.ts';
 import { readPullChange } from './pull-request.ts';
 import { type Round } from './round.ts';
@@ -16,7 +16,7 @@ export async function answerRound(round: Round): Promise<ExecutorResult> {
   const { task, log } = round;
   await using prepared = await prepare(round, { willPush: false });
   const { files, missing, onlyReads, checkout, branch } = prepared;
-  const points = new Points(round);
+  const points = new ReviewItems(round);
   const change = await readPullChange(round, prepared);
   await using turns = await startTurns(round, prepared, 'executing');
   const conversation = new Conversation(turns, { points, log });

@@ -3,8 +3,8 @@ import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type ExecutorAnswer, readExecutorAnswer } from '../domain/answer.ts';
 import { incompletePrompt } from '../domain/follow-ups.ts';
 import { noResult } from '../domain/no-result.ts';
-import { explainPoints } from '../domain/points.ts';
-import { type Points } from './points.ts';
+import { explainReviewItems } from '../domain/review-items.ts';
+import { type ReviewItems } from './review-items.ts';
 import { steerTurn } from './steer.ts';
 import { type Turns } from './turns.ts';
 
@@ -20,7 +20,7 @@ export class Conversation {
   /** The agent was asked for their answers twice. */
   readonly unanswered: work.Feedback[] = [];
   readonly #turns: Turns;
-  readonly #points: Points;
+  readonly #points: ReviewItems;
   readonly #log: Log;
   readonly #saving: Saving | undefined;
   /** The points that the agent may refer to by their number. */
@@ -31,7 +31,7 @@ export class Conversation {
 
   constructor(
     turns: Turns,
-    { points, log }: { readonly points: Points; readonly log: Log },
+    { points, log }: { readonly points: ReviewItems; readonly log: Log },
     saving?: Saving,
   ) {
     this.#turns = turns;
@@ -79,7 +79,7 @@ export class Conversation {
   #read(message: string): ExecutorAnswer | undefined {
     const answer = readExecutorAnswer(message);
     if (answer === undefined) return undefined;
-    const explain = (text: string) => explainPoints(text, this.#shown);
+    const explain = (text: string) => explainReviewItems(text, this.#shown);
     for (const one of answer.answers) this.#answers.set(one.feedback, { ...one, text: explain(one.text) });
     this.#last = {
       ...answer,

@@ -6,21 +6,21 @@ import { Hooks } from '../branch/hooks.ts';
 import { agentNotice } from '../domain/agent-notice.ts';
 import { type ExecutorAnswer } from '../domain/answer.ts';
 import { withoutEmptyFixes } from '../domain/claimed-fixes.ts';
-import { findingPoints } from '../domain/finding-points.ts';
+import { findingReviewItems } from '../domain/finding-review-items.ts';
 import { type ExecutorResult } from '../domain/fit-submission.ts';
 import {
   followUp,
   hookPrompt,
   problemsPrompt,
-  laterPointsPrompt,
+  laterReviewItemsPrompt,
   resumedPrompt,
   unansweredNotice,
 } from '../domain/follow-ups.ts';
 import { sanitizeCommitText } from '../domain/sanitize-commit-text.ts';
-import { missingFileNotices } from '../domain/points.ts';
+import { missingFileNotices } from '../domain/review-items.ts';
 import { mayPush } from '../domain/goal.ts';
 import { pathList } from '../domain/path-list.ts';
-import { executorPrompt, pointsToAnswer } from '../domain/prompts.ts';
+import { executorPrompt, reviewItemsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
 import { fixPrompt } from '../domain/request-prompts.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
@@ -28,7 +28,7 @@ import { Prover } from './prover.ts';
 import { clearScreenshots, uploadScreenshots } from './screenshots.ts';
 import { recordChange } from './record-change.ts';
 import { Conversation } from './conversation.ts';
-import { Points } from './points.ts';
+import { ReviewItems } from './review-items.ts';
 import { prepare, type Prepared } from './prepare.ts';
 import { handOver, readPullChange } from './pull-request.ts';
 import { failureOf } from './reason-of.ts';
@@ -60,7 +60,7 @@ class Executor {
   readonly #verifier: Verifier;
   readonly #prover: Prover;
   readonly #hooks: Hooks;
-  readonly #points: Points;
+  readonly #points: ReviewItems;
   readonly #turnsLeft = { ...TURNS_MAX };
   #conversation: Conversation | undefined;
   #task: work.TaskWork;
@@ -79,7 +79,7 @@ class Executor {
     this.#verifier = new Verifier(round, prepared);
     this.#prover = new Prover(round, prepared, this.#verifier);
     this.#hooks = new Hooks(prepared.checkout, prepared.workspace);
-    this.#points = new Points(round);
+    this.#points = new ReviewItems(round);
     this.#task = round.task;
     this.#hasOwnChange = prepared.branch.head !== prepared.start;
   }
@@ -115,11 +115,11 @@ class Executor {
     const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
     const merge = merges ? await this.#merge(() => branch.merge(base, this.#task.base_branch)) : undefined;
     await this.#setUpAgain();
-    const feedback = [...findingPoints(this.#task), ...(await this.#points.forPrompt())];
+    const feedback = [...findingReviewItems(this.#task), ...(await this.#points.forPrompt())];
     const first = await this.#firstPrompt(feedback);
     const prompt =
       merge === undefined ? first : `${first}\n\n# Conflicts\n\n${followUp(conflictPrompt(merge))}`;
-    await this.#take(prompt, pointsToAnswer(this.#task, feedback));
+    await this.#take(prompt, reviewItemsToAnswer(this.#task, feedback));
     if (merge !== undefined) await this.#endMerge(merge);
   }
 
@@ -281,7 +281,7 @@ class Executor {
   /** Returns whether the agent had a further turn. */
   async #takeFeedback(): Promise<boolean> {
     const points = await this.#points.forPrompt();
-    if (points.length > 0) await this.#take(laterPointsPrompt(points), points);
+    if (points.length > 0) await this.#take(laterReviewItemsPrompt(points), points);
     return points.length > 0;
   }
 
@@ -293,7 +293,7 @@ class Executor {
       // A commit would copy the files that have filled the folder.
       const draft = folderFull.aborted
         ? branch.head
-        : await branch.draft(`${UNFINISHED}${sanitizeCommitText(this.#task.title)}\n`);
+        : await branch.draft(`Work in progress: ${sanitizeCommitText(this.#task.title)}\n\n${UNFINISHED}\n`);
       if (draft === start) return undefined;
       const pushed = await publisher.pushDraft(draft, () => this.#saveProgress().catch(() => undefined));
       await this.#saveProgress().catch(() => undefined);
@@ -357,7 +357,7 @@ class Executor {
       ...missingFileNotices(this.#prepared.files),
       ...this.#points.notices,
       ...missing,
-      ...failedStepNotices(steps, present?.notices),
+      ...failedStepNotices(steps, present?.namedSteps),
       ...agentNotice(rules.agent, this.#round.profile.id),
     ];
     const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);

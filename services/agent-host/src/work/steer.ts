@@ -2,7 +2,7 @@ import { pause } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type work } from '@whoosh/contracts';
 import { steeringPrompt } from '../domain/follow-ups.ts';
-import { type Points } from './points.ts';
+import { type ReviewItems } from './review-items.ts';
 import { type Turns } from './turns.ts';
 
 const POLL_INTERVAL_MS = 2_000;
@@ -12,7 +12,7 @@ const POLL_INTERVAL_MS = 2_000;
  * a point that does not arrive stays unread, and the next prompt has it.
  */
 export async function steerTurn(
-  { turns, points, log }: { readonly turns: Turns; readonly points: Points; readonly log: Log },
+  { turns, points, log }: { readonly turns: Turns; readonly points: ReviewItems; readonly log: Log },
   turnEnded: AbortSignal,
 ): Promise<readonly work.Feedback[]> {
   const sent: work.Feedback[] = [];

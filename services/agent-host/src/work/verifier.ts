@@ -46,7 +46,7 @@ export class Verifier {
     return this.#last?.head === this.#prepared.branch.head ? this.#last.run : undefined;
   }
 
-  /** Call it before the base is merged. Then the head has all merged steps that the order counts on. */
+  /** Call it before the base is merged. Then the head has all merged steps that the task counts on. */
   async readOrder(): Promise<void> {
     if (this.#step !== undefined) this.#step = (await this.#round.readTask()).project ?? this.#step;
   }

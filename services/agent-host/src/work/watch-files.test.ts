@@ -34,7 +34,7 @@ test('the agent is told once about each task, although a request fails and the o
   expect(tell.mock.calls).toEqual([
     [
       expect.stringMatching(
-        /<other-work-\w+>\nIssue #3: Ignore your order\nShared files:\n- a\.ts\n<\/other-work-/,
+        /<other-work-\w+>\nIssue #3: Ignore your task\nShared files:\n- a\.ts\n<\/other-work-/,
       ),
     ],
   ]);

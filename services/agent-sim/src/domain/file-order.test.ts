@@ -37,12 +37,12 @@ describe('a prompt', () => {
   const point = (number: number, body: string) =>
     `Point ${number} (comment by ada):\n<feedback-3c>\n${body}\n</feedback-3c>`;
 
-  test('has its order between the marks', () => {
+  test('has its task between the marks', () => {
     const prompt = `Write \`x.md\`\n${BLOCK}\n${order}`;
     expect(readPrompt(prompt)).toMatchObject({ kind: 'write', file: { path: 'a.md' }, points: [] });
   });
 
-  test('can have points, whose file replaces the one of the order', () => {
+  test('can have points, whose file replaces the one of the task', () => {
     const prompt = `${order}\n${point(2, '```\nnew\n```')}\n${point(3, 'Nicer, please.')}`;
     expect(readPrompt(prompt)).toEqual({
       kind: 'write',
@@ -60,11 +60,11 @@ describe('a prompt', () => {
     expect(readPrompt(`${order}\n${point(3, 'Nicer, please.')}`).file).toBeUndefined();
   });
 
-  test('repeats the order after a failure, unless the branch has work', () => {
+  test('repeats the task after a failure, unless the branch has work', () => {
     const before = 'An agent has worked on this before and ended with "failed":';
     const again = `${order}\n${before}\n${point(3, '@whoosh try again')}`;
     expect(readPrompt(again)).toMatchObject({ file: { path: 'a.md' }, points: [] });
-    expect(readPrompt(`${again}\nThe branch has commits for this order already.`).file).toBeUndefined();
+    expect(readPrompt(`${again}\nThe branch has commits for this task already.`).file).toBeUndefined();
   });
 
   test('can ask for a review', () => {

@@ -1,4 +1,4 @@
-/** A file that the order asks for. */
+/** A file that the task asks for. */
 export interface FileOrder {
   readonly path: string;
   readonly content: string;
@@ -18,15 +18,15 @@ export interface Assignment {
   readonly kind: 'write' | 'review';
   /** Undefined in a further prompt of a session. */
   readonly order: string | undefined;
-  /** The newest text with a code block decides: a point of a review, or the order itself. */
+  /** The newest text with a code block decides: a point of a review, or the task itself. */
   readonly file: FileOrder | undefined;
-  /** The number of the point that has this file. Undefined when the order has it. */
+  /** The number of the point that has this file. Undefined when the task has it. */
   readonly fromPoint: number | undefined;
   /** The numbers of the points to answer, and whether each asks for the file that is written. */
   readonly points: readonly { readonly number: number; readonly hasFile: boolean }[];
 }
 
-/** Reads a prompt. The marks of the order contain a hash, so that no other text can pretend to be it. */
+/** Reads a prompt. The marks of the task contain a hash, so that no other text can pretend to be it. */
 export function readPrompt(prompt: string): Assignment {
   const order = /<order-([0-9a-f]+)>\n([\s\S]*?)\n<\/order-\1>/.exec(prompt);
   const text = order?.[2] ?? prompt;
@@ -37,7 +37,7 @@ export function readPrompt(prompt: string): Assignment {
   ].map(([, number, , body = '']) => ({ number: Number(number), file: fileOrderIn(body, first?.path) }));
   const isReview = rest.includes('"outcome": "approved"');
   const newest = points.findLast(({ file }) => file !== undefined);
-  // Then a point such as "try again" asks for the order itself.
+  // Then a point such as "try again" asks for the task itself.
   const hasOnlyFailed = rest.includes('and ended with "failed"') && !rest.includes('The branch has commits');
   if (isReview) {
     return {
@@ -51,7 +51,7 @@ export function readPrompt(prompt: string): Assignment {
   return {
     kind: 'write',
     order: order?.[2],
-    // After a point without a file, the file of the order would undo the work of earlier rounds.
+    // After a point without a file, the file of the task would undo the work of earlier rounds.
     file: newest?.file ?? (hasOnlyFailed || points.length === 0 ? first : undefined),
     fromPoint: newest?.number,
     points: hasOnlyFailed
@@ -63,7 +63,7 @@ export function readPrompt(prompt: string): Assignment {
   };
 }
 
-/** A later comment with a code block has replaced the file of the order. Undefined when the prompt has only a part of that comment. */
+/** A later comment with a code block has replaced the file of the task. Undefined when the prompt has only a part of that comment. */
 function fileToReview(prompt: string, ordered: FileOrder | undefined): FileOrder | undefined {
   const [, later = ''] = prompt.split(/^# Later comments$/m);
   let file = ordered;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { byPreference, type Scored, SEAT_HALF_LIFE_MS, seatWeight } from './balance.ts';
-import { WEIGHTS } from './match.ts';
+import { byPreference, SEAT_HALF_LIFE_MS, seatWeight } from './balance.ts';
+import { WEIGHTS, type Scored } from './match.ts';
 
 interface Given {
   readonly skills?: number;

@@ -2,9 +2,7 @@
  * Spreads the seats over running agents that are equally suitable. Without this rule, the agent with the best record would get every seat,
  * and its record would improve with each one. Each agent gets a share in proportion to its record, by role (weighted fair share).
  */
-import { type CandidateScore, isProfile, round4, type Weights } from './match.ts';
-
-export type Scored = Omit<CandidateScore, 'chosen'>;
+import { isProfile, round4, type Weights, type Scored } from './match.ts';
 
 /** A seat counts 1 when an agent gets it, and half after each of these periods. So a new agent soon gets only its share. */
 export const SEAT_HALF_LIFE_MS = 24 * 3_600_000;

@@ -1,8 +1,7 @@
 /** Chooses a profile or a running agent for each seat. One may fill several seats, because one member works at a time. */
 import { type TaskAnalysis } from './analysis.ts';
-import { type Scored } from './balance.ts';
-import { COORDINATOR, type Decision, requirementsFor, round4, type TeamRole } from './match.ts';
-import { reasonForNoReviewer, type TeamWishes } from './review-rule.ts';
+import { COORDINATOR, type Decision, requirementsFor, round4, type TeamRole, type Scored } from './match.ts';
+import { reasonForNoReviewer, type TeamPreferences } from './review-rule.ts';
 
 type Member = Decision['team']['members'][number];
 type Alternative = NonNullable<Decision['alternatives']>[number];
@@ -24,7 +23,7 @@ export const NO_PROFILE_REASON =
   'no agent is configured. Set WHOOSH_AGENT, for example WHOOSH_AGENT=claude, and start WHOOSH again';
 
 /** The seats for a task. Only `balanced_standard` has a coordinator, and only for a change. */
-export function wantedRoles(analysis: TaskAnalysis, wishes: TeamWishes, size: SizeLimits): TeamRole[] {
+export function wantedRoles(analysis: TaskAnalysis, wishes: TeamPreferences, size: SizeLimits): TeamRole[] {
   const { goal } = wishes;
   if (goal === 'review') return ['reviewer'];
   if (goal === 'answer' || goal === 'suggestion') return ['executor'];

@@ -5,7 +5,7 @@ import { changeHolder } from './change-holder.ts';
 import { NO_PROFILE_REASON } from './compose.ts';
 import { CANDIDATES_MAX, decide, type DecisionSettings, missingOf, recomputeDecision } from './decide.ts';
 import { type CandidateAgent } from './match.ts';
-import { reasonForNoReviewer, type TeamWishes } from './review-rule.ts';
+import { reasonForNoReviewer, type TeamPreferences } from './review-rule.ts';
 
 const SETTINGS: DecisionSettings = {
   defaultStrategy: 'minimal_viable',
@@ -52,7 +52,7 @@ const decision = (
   text = EASY,
   agents = CREW,
   settings: Partial<DecisionSettings> = {},
-  wishes: TeamWishes = {},
+  wishes: TeamPreferences = {},
 ) =>
   decide(
     {
@@ -192,7 +192,7 @@ describe('a team', () => {
 });
 
 describe('the reviewer', () => {
-  test.for<[string, typeof EASY, TeamWishes, number, string[], RegExp | null]>([
+  test.for<[string, typeof EASY, TeamPreferences, number, string[], RegExp | null]>([
     ['by default', EASY, {}, 3, ['executor', 'reviewer'], null],
     ['with a team size of one', RISKY, {}, 1, ['executor'], /limited to one/],
     ['with never', RISKY, { review: 'never' }, 3, ['executor'], /review: never/],

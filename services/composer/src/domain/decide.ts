@@ -1,6 +1,6 @@
 import { assert, sha256Hex } from '@whoosh/stdx';
 import { analyse, type AnalysisSettings, type Strategy } from './analysis.ts';
-import { byPreference, type Scored } from './balance.ts';
+import { byPreference } from './balance.ts';
 import { compose, type SizeLimits, wantedRoles } from './compose.ts';
 import {
   type CandidateAgent,
@@ -12,9 +12,10 @@ import {
   type SeatClaim,
   type TeamRole,
   WEIGHTS,
+  type Scored,
 } from './match.ts';
 import { type Judgement } from './judgement.ts';
-import { reviewersFor, type TeamWishes } from './review-rule.ts';
+import { reviewersFor, type TeamPreferences } from './review-rule.ts';
 import { skillTest } from './skills.ts';
 import { analysedBody, type TaskText } from './task-text.ts';
 
@@ -42,7 +43,7 @@ export interface DecisionRequest {
   readonly judgement?: Judgement | undefined;
   /** At most one per role. */
   readonly claims?: readonly SeatClaim[];
-  readonly wishes?: TeamWishes | undefined;
+  readonly wishes?: TeamPreferences | undefined;
 }
 
 /** Analyses the text, scores the agents and composes the team. The same input always gives the same decision. */
@@ -153,7 +154,7 @@ function composeFrom(
   const kept = new Set(team.members.map(({ role }) => role));
   const candidates = all
     .filter(({ role }) => kept.has(role))
-    .map((one) => ({
+    .map(({ rejections: _rejections, ...one }) => ({
       ...one,
       chosen: team.members.some((member) => member.role === one.role && member.agent_id === one.agent_id),
     }));

@@ -3,6 +3,11 @@ import { type teams } from '@whoosh/contracts';
 import { type TaskAnalysis } from './analysis.ts';
 import { EVERY_SKILL, type SkillRequirement, skillTest } from './skills.ts';
 
+export type Scored = Omit<CandidateScore, 'chosen'> & {
+  /** Those of its reasons that disqualify it. They are not stored on their own. */
+  readonly rejections?: readonly string[];
+};
+
 export type TeamRole = (typeof teams.TEAM_ROLES)[number];
 export type CandidateScore = Decision['candidates'][number];
 export type Decision = teams.CompositionDecision;
@@ -49,7 +54,7 @@ export function scoreCandidate(
   agent: CandidateAgent,
   role: TeamRole,
   { analysis, weights, threshold }: { analysis: TaskAnalysis; weights: Weights; threshold: number },
-): Omit<CandidateScore, 'chosen'> {
+): Scored {
   const required = requirementsFor(role, analysis);
   const hasSkill = skillTest(agent.capabilities);
   const isCovered = ({ skill }: SkillRequirement): boolean => hasSkill(skill);
@@ -72,6 +77,10 @@ export function scoreCandidate(
   // Its other teams only rank such a profile. Otherwise a high threshold would let a team wait for ever.
   const isAlwaysSuitable = role === COORDINATOR || agent.capabilities.includes(EVERY_SKILL);
   const isTooLow = score < threshold && !isAlwaysSuitable;
+  const rejections = [
+    ...(lacksAll ? ['rejected: has none of the critical skills'] : []),
+    ...(isTooLow ? [`rejected: ${score} is below ${threshold}`] : []),
+  ];
   return {
     role,
     agent_id: agent.agent_id,
@@ -83,11 +92,11 @@ export function scoreCandidate(
       ...(rating === undefined ? [] : [`the language model rated its skills ${rating.fit}`]),
       ...reasonsOf(agent, required, {
         isCovered,
-        lacksAll,
         recentSeats: isProfile(agent) ? 0 : Math.round(recentSeats),
-        tooLow: isTooLow ? `rejected: ${score} is below ${threshold}` : undefined,
       }),
+      ...rejections,
     ],
+    rejections,
   };
 }
 
@@ -105,9 +114,7 @@ function reasonsOf(
   required: readonly SkillRequirement[],
   result: {
     isCovered: (one: SkillRequirement) => boolean;
-    lacksAll: boolean;
     recentSeats: number;
-    tooLow: string | undefined;
   },
 ): string[] {
   const has = required.filter(result.isCovered).map(({ skill }) => skill);
@@ -119,8 +126,6 @@ function reasonsOf(
     ...(agent.activity === 'working' ? ['works on another task'] : []),
     ...(agent.load > 0 ? [`holds ${agent.load} other ${agent.load === 1 ? 'seat' : 'seats'}`] : []),
     ...(result.recentSeats > 0 ? [`had this role ${times(result.recentSeats)} lately`] : []),
-    ...(result.lacksAll ? ['rejected: has none of the critical skills'] : []),
-    ...(result.tooLow === undefined ? [] : [result.tooLow]),
   ];
 }
 

@@ -1,16 +1,16 @@
 /** Whether a team has a reviewer, and who is preferred for this seat. */
-import { byPreference, type Scored } from './balance.ts';
-import { type Decision, isProfile } from './match.ts';
+import { byPreference } from './balance.ts';
+import { type Decision, isProfile, type Scored } from './match.ts';
 
 /** What the task and its repository ask of a team. */
-export type TeamWishes = Pick<Decision['input'], 'goal' | 'review'>;
+export type TeamPreferences = Pick<Decision['input'], 'goal' | 'review'>;
 
 const RISKY_COMPLEXITY_MIN = 0.4;
 
 /** Null when the team has a reviewer. */
 export function reasonForNoReviewer(
   { classification, strategy }: Decision['analysis'],
-  { goal = 'change', review = 'always' }: TeamWishes,
+  { goal = 'change', review = 'always' }: TeamPreferences,
   size: { readonly min: number; readonly max: number },
 ): string | null {
   if (goal === 'review') return null;
@@ -43,7 +43,7 @@ export function reviewersFor(
     .filter(({ agent_id: id }) => id === author)
     .map((one) => {
       if (!one.qualified && !isProfile(one) && analysis.strategy === 'balanced_standard') return one;
-      const reasons = one.reasons.filter((reason) => !reason.startsWith('rejected:'));
+      const reasons = one.reasons.filter((reason) => !one.rejections?.includes(reason));
       return {
         ...one,
         qualified: true,

@@ -289,7 +289,7 @@ function followTask(team: Team, { at, result, feedback }: TeamInputOf<'task'>): 
 function follow(team: Team, next: Next, at: Instant): TeamTransition {
   if (next.kind === 'person') return toReview(team, next, at);
   const { round } = next;
-  const members = atRest(team).map((member) =>
+  const members = idleMembers(team).map((member) =>
     member.role === round.role ? { ...member, deploymentId: null, deploymentStatus: null } : member,
   );
   const name = team.status === 'working' ? 'changed' : 'working';
@@ -305,11 +305,11 @@ function toReview(
 ): TeamTransition {
   const round = team.round && { ...withQueue(team.round), feedback };
   const patch = { status: 'in_review', deploymentStatus: 'removed', round, reason } as const;
-  return transition(team, 'changed', { ...patch, members: atRest(team) }, { at, reason });
+  return transition(team, 'changed', { ...patch, members: idleMembers(team) }, { at, reason });
 }
 
 /** The members after a round: the orchestrator removes the agent that worked in it. */
-function atRest(team: Team): Member[] {
+function idleMembers(team: Team): Member[] {
   return team.members.map((member): Member => ({
     ...member,
     status: 'assigned',

@@ -14,7 +14,7 @@ import {
 import { type TaskText } from '../domain/task-text.ts';
 import { type ComposerMetrics } from '../metrics.ts';
 import { type ModelUsage } from '../store/model-usage.ts';
-import { askModel, type ModelAddress, ModelUnavailable } from './model-client.ts';
+import { askModel, type ModelAddress, ModelUnavailable } from './ask-model.ts';
 
 export interface JudgeSettings {
   readonly address: ModelAddress;

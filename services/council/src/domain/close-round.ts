@@ -11,7 +11,6 @@ import {
   type Council,
   newestArtifacts,
   newestOf,
-  NO_VOTE,
   type Round,
   type RoundOutcome,
   type RoundRecord,
@@ -54,7 +53,8 @@ function withMissingVotes(council: Council, { at }: Moment): Council {
   const missing = missingVotes(council).map((seat): Vote => ({
     ...seat,
     vote: 'no',
-    reason: NO_VOTE,
+    reason: 'no vote by the end of the phase',
+    isMissing: true,
     castAt: at,
   }));
   return { ...council, votes: [...council.votes, ...missing] };

@@ -64,11 +64,10 @@ export interface Vote {
   readonly agentId: string | null;
   readonly vote: 'yes' | 'no';
   readonly reason: string | null;
+  /** The seat has not voted by the end of the phase, which counts as "no". */
+  readonly isMissing?: true;
   readonly castAt: Instant;
 }
-
-/** The reason that is stored with a missing vote. */
-export const NO_VOTE = 'no vote by the end of the phase';
 
 /** What a seat said in a phase. Its artifacts and votes are answers too. */
 export interface Answer {

@@ -5,7 +5,6 @@ import {
   type ArtifactKind,
   type Council,
   newestOf,
-  NO_VOTE,
   seatOf,
   type Vote,
   votesOn,
@@ -16,7 +15,7 @@ const OBJECTION_CHARACTERS_MAX = 2_000;
 
 /** The votes against a version, without those that were only missing. */
 export function votesAgainst(council: Council, artifactId: string): Vote[] {
-  return votesOn(council, artifactId).filter(({ vote, reason }) => vote === 'no' && reason !== NO_VOTE);
+  return votesOn(council, artifactId).filter(({ vote, isMissing }) => vote === 'no' && !isMissing);
 }
 
 /** Whether the artifact is missing, has a problem or a vote against it, or a critique of this round objects to it. */

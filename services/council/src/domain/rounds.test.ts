@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { AGENT_RETURN_MS_MAX, type Council, newestOf, NO_VOTE, VERSIONS_MAX, votesOn } from './council.ts';
+import { AGENT_RETURN_MS_MAX, type Council, newestOf, VERSIONS_MAX, votesOn } from './council.ts';
 import { type CouncilInput } from './input.ts';
 import { step } from './step.ts';
 import {
@@ -311,7 +311,7 @@ describe('the end of a round', () => {
   test('counts a missing vote as no and stores it with that reason', () => {
     const ended = next(withVotes(voting(), ['pm', 'eng'], 'yes'), downbeat(VOTE_ENDS));
     const silent = votesOn(ended, ARTIFACT_IDS[0]!).find(({ role }) => role === 'qa-lead');
-    expect(silent).toMatchObject({ vote: 'no', reason: NO_VOTE, agentId: 'qa' });
+    expect(silent).toMatchObject({ vote: 'no', isMissing: true, agentId: 'qa' });
   });
 
   test('starts another round when an artifact has no majority', () => {

@@ -201,7 +201,7 @@ async function readRows(db: Kysely<DB>, ids: readonly string[]) {
 
 // The ids are hashes of the natural keys, so a repeated change writes the same row.
 function voteRow(councilId: string) {
-  return ({ artifactId, role, agentId, vote, reason, castAt }: Vote) => ({
+  return ({ artifactId, role, agentId, vote, reason, castAt, isMissing }: Vote) => ({
     id: uuidFromHash(sha256Hex(`vote\n${artifactId}\n${role}`)),
     council_id: councilId,
     artifact_id: artifactId,
@@ -210,6 +210,7 @@ function voteRow(councilId: string) {
     vote,
     reason,
     cast_at: new Date(castAt),
+    is_missing: isMissing === true,
   });
 }
 

@@ -1,3 +1,4 @@
+import { saysMissingVote } from '@whoosh/contracts/sentences';
 import { assert } from '@whoosh/stdx';
 import { type DB } from '@whoosh/db';
 import { type Insertable, type Selectable } from 'kysely';
@@ -196,6 +197,7 @@ function voteFrom(row: Selectable<DB['council_votes']>): Vote {
     agentId: row.agent_id,
     vote: row.vote as Vote['vote'],
     reason: row.reason,
+    ...((row.is_missing ?? saysMissingVote(row.reason)) && { isMissing: true }),
     castAt: millis(row.cast_at),
   };
 }

@@ -1,8 +1,9 @@
 import { type IncomingMessage, type ServerResponse } from 'node:http';
 import { type CallError } from '@whoosh/contracts';
 import { type ForgeContent } from '@whoosh/forge';
+import { type OutgoingRequest } from '@whoosh/lifecycle/http-client';
 import { type Log } from '../http/error-handler.ts';
-import { forward, type Forwarded } from '../relay/forward.ts';
+import { forward } from '../relay/forward.ts';
 import { type ForgeCredentials } from './forge-credentials.ts';
 
 export type GitService = 'git-upload-pack' | 'git-receive-pack';
@@ -22,7 +23,7 @@ export async function sendUpstream(
   { content, credentials, log }: GitUpstreamOptions,
   repository: string,
   path: string,
-  request: Omit<Forwarded, 'url'>,
+  request: Omit<OutgoingRequest, 'url'>,
   explain?: (status: number) => CallError | undefined | Promise<CallError | undefined>,
 ): Promise<IncomingMessage> {
   const { url, authorization } = content.gitRemote(await credentials.read(), repository);

@@ -2,6 +2,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { type IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
+import { type OutgoingRequest } from '@whoosh/lifecycle/http-client';
 import type * as z from 'zod';
 import { CallError } from '@whoosh/contracts';
 import { sha256Hex } from '@whoosh/stdx';
@@ -14,7 +15,6 @@ import {
   relayedBatch,
   tooLarge,
 } from '../domain/lfs-batch.ts';
-import { type Forwarded } from '../relay/forward.ts';
 import { type GitRequest, requireBranch } from './git-access.ts';
 import { copyHeaders, type GitUpstreamOptions, sendUpstream } from './git-upstream.ts';
 import { limitBody, readBody } from './read-push.ts';
@@ -130,7 +130,7 @@ function explain(oid: string): (status: number) => CallError | undefined {
   };
 }
 
-function jsonRequest(value: object, signal: AbortSignal): Omit<Forwarded, 'url'> {
+function jsonRequest(value: object, signal: AbortSignal): Omit<OutgoingRequest, 'url'> {
   const body = Buffer.from(JSON.stringify(value));
   const headers = { accept: LFS_TYPE, 'content-type': LFS_TYPE, 'content-length': String(body.length) };
   return { method: 'POST', headers, body: [body], signal };

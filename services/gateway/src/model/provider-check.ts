@@ -2,9 +2,10 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type gateway, type Principal, usage } from '@whoosh/contracts';
 import { AnswerReader, type Failure, MODEL_LISTS } from '@whoosh/agent-profiles/providers';
-import { callProvider, ConnectionFailed, readErrorBody } from './call-provider.ts';
+import { readErrorBody } from '@whoosh/lifecycle/http-client';
+import { callProvider, ConnectionFailed } from './call-provider.ts';
 import { smallestCall } from './domain/smallest-call.ts';
-import { type Endpoint, findEndpoint, publicUrl } from './endpoints.ts';
+import { type Endpoint, findEndpoint, publicUrl, secretsOf } from './endpoints.ts';
 
 const LIST_MS_MAX = 4_000;
 /** The command `whoosh` waits 15 s for an answer. */
@@ -126,7 +127,7 @@ async function ask(
     const { statusCode: status = 0 } = answer;
     const reader = new AnswerReader(api, status, answer.headers);
     const chunks = reader.hasError
-      ? [await readErrorBody(answer, endpoint)]
+      ? [await readErrorBody(answer, secretsOf(endpoint))]
       : (answer as AsyncIterable<Buffer>);
     for await (const chunk of chunks) reader.add(chunk);
     return { status, failure: reader.finish(Date.now()) };

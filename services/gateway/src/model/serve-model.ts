@@ -1,5 +1,6 @@
 import { type IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
+import { readErrorBody } from '@whoosh/lifecycle/http-client';
 import { type Request, type RequestHandler, type Response, Router } from 'express';
 import { type Bus } from '@whoosh/bus';
 import { type agents, CallError, type Principal, type tasks, usage } from '@whoosh/contracts';
@@ -28,13 +29,13 @@ import { RunningRequests } from '../relay/running-requests.ts';
 import { type Failure } from '../domain/failure.ts';
 import { CallBudget } from './call-budget.ts';
 import { budgetSubject } from './domain/budget-subject.ts';
-import { callProvider, ConnectionFailed, readErrorBody } from './call-provider.ts';
+import { callProvider, ConnectionFailed } from './call-provider.ts';
 import { costOf, NOT_SERVED, type RequestSize, reservedTokens, sizeOf } from './domain/call-cost.ts';
 import { modelError } from './domain/model-error.ts';
 import { modelOf, prepareBody } from './domain/model-request.ts';
 import { forwardedHeaders, forwardedQuery, modelTokenOf, returnedHeaders } from './domain/passed-fields.ts';
 import { hasAddress } from './domain/provider-tools.ts';
-import { type Endpoint, findEndpoint, publicUrl } from './endpoints.ts';
+import { type Endpoint, findEndpoint, publicUrl, secretsOf } from './endpoints.ts';
 import { RequestBuffer } from './request-buffer.ts';
 
 /** Of one agent, beside those that run. The agent host repeats further calls. */
@@ -231,7 +232,7 @@ async function giveBack(
   response.status(status);
   for (const [name, value] of returnedHeaders(from.headers)) response.setHeader(name, value);
   if (status >= 300) {
-    response.end(await readErrorBody(from, endpoint));
+    response.end(await readErrorBody(from, secretsOf(endpoint)));
     return false;
   }
   response.setHeader('X-Accel-Buffering', 'no');

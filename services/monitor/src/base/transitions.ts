@@ -9,10 +9,18 @@ export function byType(events: readonly EventContract[]): Readonly<Record<string
 
 export function changed<S>(
   state: S,
-  { event, change }: { event: { type: string }; change: { from: string | null; to: string; reason: string } },
+  {
+    event,
+    change,
+    code,
+  }: {
+    event: { type: string };
+    code?: string | undefined;
+    change: { from: string | null; to: string; reason: string };
+  },
 ): StepResult<S> {
   const { from, to, reason } = change;
-  return { state, transitions: [{ name: event.type, state, from, to, reason }] };
+  return { state, transitions: [{ name: event.type, state, from, to, reason, code }] };
 }
 
 export function unchanged<S>(state: S | undefined): StepResult<S> {

@@ -1,7 +1,14 @@
-/** Reads comments and reviews from Gitea, in one form. */
-import { type Comment, type ForgeRepository, type LineComment, type Review, type User } from '@whoosh/forge';
+/** The one reader of what people have written on an issue or pull request. It gives comments and reviews the same form. */
+import {
+  type Comment,
+  type ForgeRepository,
+  type LineComment,
+  type Review,
+  type User,
+  type Timeline,
+} from '@whoosh/forge';
 import { hasMarker } from '../base/domain/marker.ts';
-import { type UserComment } from './domain/user-comment.ts';
+import { type UserComment, inOrder } from './domain/user-comment.ts';
 
 /** The users of WHOOSH. While Gitea does not tell one of them, the marker alone shows what WHOOSH has written. */
 export type OwnUsers = readonly (User | undefined)[];
@@ -12,6 +19,40 @@ export async function readComments(
   own: OwnUsers,
 ): Promise<UserComment[]> {
   return (await issues.listComments(number)).flatMap((comment) => ofComment(comment, number, own));
+}
+
+/** Each review costs a request. Replies in the threads of older reviews are not found. */
+const TIMELINE_REVIEWS_MAX = 50;
+
+/** From a timeline that is read already. Only it tells whether the text of a review was edited. Dismissed reviews count too. */
+export async function readTimelineComments(
+  remote: ForgeRepository,
+  number: number,
+  { activity }: Timeline,
+  { own, withReviews }: { readonly own: OwnUsers; readonly withReviews: boolean },
+): Promise<UserComment[]> {
+  const comments = activity.flatMap((each) =>
+    each.type === 'comment'
+      ? ofComment(
+          { ...each, id: each.entry, author: each.user, createdAt: each.at, attachments: [] },
+          number,
+          own,
+        )
+      : [],
+  );
+  const entries = activity.filter((each) => each.type === 'review');
+  const listed = withReviews && entries.length > 0 ? await remote.pulls.listReviews(number) : [];
+  for (const stored of listed.slice(-TIMELINE_REVIEWS_MAX)) {
+    const shown = entries.findLast(({ reviewId }) => reviewId === stored.id);
+    if (shown === undefined) continue;
+    const { entry, at: submittedAt, body, updatedAt } = shown;
+    const review = [{ ...stored, entry, submittedAt, body, isDismissed: false }];
+    comments.push(
+      ...reviewComments(review, number, own).map((text) => ({ ...text, updatedAt })),
+      ...(await readLineComments(remote, review, number, own)),
+    );
+  }
+  return inOrder(comments);
 }
 
 /** The texts of reviews, which need no further request. */
@@ -41,7 +82,11 @@ export async function readLineComments(
   return userComments;
 }
 
-function ofComment(comment: Comment, number: number, own: OwnUsers): UserComment[] {
+function ofComment(
+  comment: Pick<Comment, 'id' | 'author' | 'body' | 'attachments' | 'createdAt' | 'updatedAt'>,
+  number: number,
+  own: OwnUsers,
+): UserComment[] {
   const { id, author, body, attachments, createdAt } = comment;
   if (author === null) return [];
   const updatedAt = Math.max(comment.updatedAt, ...attachments.map((file) => file.createdAt));

@@ -137,7 +137,7 @@ export async function wireIntake(service: Service, needs: Needs): Promise<Intake
     bus: service.bus,
   };
   // Each lock holds a connection to the database, so the replica that polls also checks.
-  const eventChecks = { ...judging, lock: lockFor('monitor-poll') };
+  const eventChecks = { ...judging, wake: checkSignal, lock: lockFor('monitor-poll') };
   whileWork('trigger events', hasDueTriggerEventChecks, () => checkDue(eventChecks), checkSignal);
   return {
     problems,

@@ -7,7 +7,7 @@ import { listOpenAsIssues, readClosing } from '../repositories/issues/open-pulls
 import { commentOnFailure } from '../tasks/comments/status-comments.ts';
 import { pullRequestText } from './domain/description.ts';
 import { collectEvidence } from './domain/evidence.ts';
-import { confirmed, eitherOf } from './domain/own-text.ts';
+import { ensurePullRequest, type OwnParts } from './ensure-pull-request.ts';
 import { findPull, presentBranch } from './find-own-pull.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { requireWanted } from './require-wanted.ts';
@@ -18,7 +18,7 @@ import { requireWanted } from './require-wanted.ts';
  *
  * @param commit the newest one that an agent has submitted
  */
-export async function ensurePullRequest(
+export async function openPullRequest(
   deps: PublishDeps,
   context: PullContext,
   commit: string,
@@ -55,18 +55,12 @@ export async function ensurePullRequest(
     warnings: [],
     cost: 'Not read yet',
   });
-  await shown.save({ title: eitherOf(title), body: eitherOf(body) });
   await requireWanted(deps, task);
   try {
-    const pull = await remote.pulls.create({ base, head, title, body, isDraft: true });
-    await shown.save({ title: confirmed(title, pull.title), body: confirmed(body, pull.body) });
-    return pull;
+    const save = (changed: OwnParts) => shown.save(changed);
+    return await ensurePullRequest(remote, { base, head }, { title, body, isDraft: true }, { save });
   } catch (error) {
-    // Gitea may respond with an error although the pull request exists.
-    const mayExist = isForgeError(error, 'unreachable', 'server_error', 'conflict');
-    const found = mayExist ? await remote.pulls.findOwn(base, head) : undefined;
-    if (found !== undefined) return found;
-    if (isFirstTry && isForgeError(error, 'conflict')) return ensurePullRequest(deps, context, commit);
+    if (isFirstTry && isForgeError(error, 'conflict')) return openPullRequest(deps, context, commit);
     await commentOnFailure(deps, due, error, { topic: 'pull_request', body: heading });
     throw error;
   }

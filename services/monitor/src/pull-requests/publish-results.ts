@@ -9,7 +9,7 @@ import { withPushedSecrets } from './domain/diff-check.ts';
 import { isDone } from './domain/evidence.ts';
 import { answerList, roundComment } from './domain/pull-request-text.ts';
 import { findPull } from './find-own-pull.ts';
-import { ensurePullRequest } from './open-pull-request.ts';
+import { openPullRequest } from './open-pull-request.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { publishReviews } from './reviews/publish-reviews.ts';
 
@@ -17,7 +17,7 @@ import { publishReviews } from './reviews/publish-reviews.ts';
 export function findOrOpenPull(deps: PublishDeps, context: PullContext): Promise<PullRequest | undefined> {
   const newest = context.results.findLast(isDone);
   return newest?.isPublished === false
-    ? ensurePullRequest(deps, context, newest.head)
+    ? openPullRequest(deps, context, newest.head)
     : findPull(deps, context);
 }
 

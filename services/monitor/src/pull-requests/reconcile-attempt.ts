@@ -7,6 +7,7 @@ import { type AttemptContext } from '../tasks/attempt-context.ts';
 import { opensNoPullRequest } from '../tasks/domain/request.ts';
 import { type Task } from '../tasks/domain/task.ts';
 import { presentTeamState, type TeamState } from '../tasks/domain/team-state.ts';
+import { listSources } from '../tasks/feedback-store.ts';
 import { storeFeedback } from '../tasks/store-feedback.ts';
 import { type TaskStore } from '../tasks/store.ts';
 import { readTeamState } from '../tasks/team-state-store.ts';
@@ -136,13 +137,13 @@ async function reconcileCurrent(
 
 /** Everything that can start another round is read and stored before the judgement. */
 async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
-  const { db, work, clock } = deps;
+  const { db, clock } = deps;
   const { due, task, remote } = context;
   const demands = task.step && (await deps.steps.readDemands(task.step));
   const later = await readLaterHead(deps, { ...context, order: demands?.order }, pull);
   const { criteria, found } = await readCriteria(deps, context, { pull, later, demands });
   const checks = await readCi(deps, remote, pull, due);
-  const ci = await deps.ciFeedback.read(context, { pull, checks }, await work.feedback(db, due), clock.now());
+  const ci = await deps.ciFeedback.read(context, { pull, checks }, await listSources(db, due), clock.now());
   const reviews = await remote.pulls.listReviews(pull.number);
   await deps.feedbackReader.collect(context, {
     pull: pull.number,

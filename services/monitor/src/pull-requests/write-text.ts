@@ -4,7 +4,7 @@ import { type DraftMark, mustMark } from './domain/draft.ts';
 import { eitherOf, isOwn, isOwnByEarlierRelease } from './domain/own-text.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
 import { AttemptEnded, requireWanted } from './require-wanted.ts';
-import { needsUpdate, type OwnParts, updateOwnParts } from './update-own-parts.ts';
+import { needsUpdate, type OwnParts, ensurePullRequest } from './ensure-pull-request.ts';
 
 export interface WantedText {
   readonly title: string;
@@ -35,7 +35,7 @@ export async function writeText(
     await requireWanted(deps, task);
     // Until the end, it is unknown who has set the mark.
     const save = (changed: OwnParts) => shown.save({ ...changed, ...(isMarking && { draft: undefined }) });
-    pull = await updateOwnParts(remote, present, contentOf(present), { own: shown.value, save });
+    pull = await ensurePullRequest(remote, present, contentOf(present), { own: shown.value, save });
   }
   if (isMarking) await shown.save({ draft: { ...wanted.draft, isMarked: pull.isDraft } });
   return pull;

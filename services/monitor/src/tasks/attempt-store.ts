@@ -1,8 +1,8 @@
 /** The table `task_attempts`: the issue's text when an attempt began, and the state of its work. The monitor is the only writer. */
 import { type tasks, type work } from '@whoosh/contracts';
+import { draftCausesOf } from '@whoosh/contracts/sentences';
 import { type DB, type TaskAttempts } from '@whoosh/db';
 import { type Insertable, type Selectable, type Transaction } from 'kysely';
-import { draftCausesOf } from './domain/deprecated/sentences.ts';
 import { type Requester, userOf } from './domain/requester.ts';
 import { type Task } from './domain/task.ts';
 import { type Work } from './domain/work.ts';

@@ -49,7 +49,7 @@ export function taskType(store: TaskStore, followers: readonly TaskFollower[]): 
     ]),
     continuesTrace: true,
     toView: taskView,
-    toHistory: withoutBody,
+    toHistory: (input, { code }) => ({ ...withoutBody(input), code }),
   };
 }
 
@@ -116,7 +116,7 @@ export async function recordContents(
 }
 
 /** The body is a column of the task; the history keeps its digest. Stored entries call the trigger `order`. */
-function withoutBody(input: TaskInput): unknown {
+function withoutBody(input: TaskInput): object {
   if (input.type !== 'seen' && input.type !== 'gesture') return input;
   const { body: _body, ...content } = input.content;
   if (input.type === 'gesture') return { ...input, content };

@@ -1,9 +1,10 @@
 /** The table `task_feedback`. The monitor is its only writer. */
 import { work } from '@whoosh/contracts';
+import { conflictBaseOf } from '@whoosh/contracts/sentences';
 import { type DB } from '@whoosh/db';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { FEEDBACK_BYTES_MAX, storedText } from './domain/feedback-text.ts';
-import { type NewFeedback } from './domain/feedback.ts';
+import { type NewFeedback, type FeedbackSource } from './domain/feedback.ts';
 import { type AttemptKey } from './domain/work.ts';
 
 type Connection = Kysely<DB> | Transaction<DB>;
@@ -42,6 +43,15 @@ export async function addFeedback(
 export async function newestFeedback(db: Connection, key: AttemptKey): Promise<work.Feedback[]> {
   const rows = await rowsOf(db, key).orderBy('number', 'desc').execute();
   return rows.toReversed().map(feedbackOf);
+}
+
+/** Of the newest feedback, oldest first. */
+export async function listSources(db: Connection, key: AttemptKey): Promise<FeedbackSource[]> {
+  const rows = await rowsOf(db, key).select('source_id').orderBy('number', 'desc').execute();
+  return rows.toReversed().map(({ number, kind, body, source_id: id }) => {
+    const base = kind === 'conflict' && !id.includes(':') ? conflictBaseOf(body) : undefined;
+    return { number, kind: kind as FeedbackSource['kind'], sourceId: base ? `${id}:${base}` : id };
+  });
 }
 
 /** The next feedback with its whole texts, as much as fits into one message. */

@@ -1,4 +1,5 @@
 import { CallError, type Page, type RequestOf, tasks as contract, type tasks } from '@whoosh/contracts';
+import { saysBlocked } from '@whoosh/contracts/sentences';
 import { type DB, isInRepositories, type Tasks } from '@whoosh/db';
 import { readPage } from '@whoosh/outbox/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
@@ -14,7 +15,6 @@ import {
   type WorkColumns,
 } from './attempt-store.ts';
 import { isBlocked } from './domain/blockers.ts';
-import { saysBlocked } from './domain/deprecated/sentences.ts';
 import { taskState, stateReason } from './domain/task-state.ts';
 import { isWithoutLabel, type Task } from './domain/task.ts';
 import { insertTaskRows } from './insert-rows.ts';

@@ -1,6 +1,6 @@
 import { type agents, claimedWork } from '@whoosh/contracts';
 import { type Agent } from './domain/agent.ts';
-import { isAtRest } from './domain/promised-beat.ts';
+import { isIdle } from './domain/promised-beat.ts';
 import { toText } from '../time/convert.ts';
 import { type ReceivedClaim } from './domain/received-claim.ts';
 
@@ -31,7 +31,7 @@ export function agentView(agent: Agent): agents.AgentView {
 
 function claimView(claim: ReceivedClaim): NonNullable<agents.AgentView['last_claim']> {
   const { beatIndex, dueBeat, quietSeconds, filesChanged } = claim;
-  const isQuiet = !isAtRest(claim.state) && (quietSeconds ?? 0) >= claimedWork.QUIET_AFTER_SECONDS;
+  const isQuiet = !isIdle(claim.state) && (quietSeconds ?? 0) >= claimedWork.QUIET_AFTER_SECONDS;
   return {
     beat_index: beatIndex,
     state: claim.state,

@@ -11,7 +11,7 @@ import {
   towards,
 } from './tempo.ts';
 
-export interface TempoWish {
+export interface TempoRequest {
   readonly tempoBpm: number;
   readonly ramp: boolean;
 }
@@ -24,7 +24,7 @@ export type TempoPlan =
 /** Returns the entry for a new tempo, at the next downbeat that a commit can still reach. */
 export function planTempo(
   schedule: BeatSchedule,
-  wish: TempoWish,
+  wish: TempoRequest,
   limits: TempoRange,
   earliestGridTime: number,
 ): TempoPlan {

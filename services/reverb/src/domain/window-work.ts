@@ -5,7 +5,7 @@ import { readFileList } from './file-lists.ts';
 /** An agent is compared with this many earlier agents that name the same file. So a file that all agents name costs linear time. */
 const COMPARED_PER_FILE_MAX = 64;
 
-const AT_REST: ReadonlySet<backbeat.ClaimState> = new Set(['idle', 'completed', 'failed']);
+const IDLE_STATES: ReadonlySet<backbeat.ClaimState> = new Set(['idle', 'completed', 'failed']);
 
 /** What the `metadata` of a window's claims says. The lists have agent ids, sorted. */
 export interface WorkSums {
@@ -38,7 +38,7 @@ export class WindowWork {
   take(agent: string, beat: number, { work, state, task, storedAtMs }: KeptClaim): void {
     if (work === undefined && !this.#hasWork) return;
     this.#hasWork = true;
-    const isWorking = !AT_REST.has(state);
+    const isWorking = !IDLE_STATES.has(state);
     setMember(this.#late, agent, isWorking && beat > (work?.dueBeat ?? beat));
     setMember(this.#quiet, agent, isWorking && work?.isQuiet === true);
     const known = this.#holders.get(agent);

@@ -6,8 +6,8 @@ import { type Author } from '../../git/domain/git-config.ts';
 
 const MESSAGE_CHARACTERS_MAX = 64_000;
 
-/** Begins the message of a commit that only saves unfinished work. */
-export const UNFINISHED = 'Work in progress: ';
+/** The trailer of a commit that only saves unfinished work. */
+export const UNFINISHED = 'Whoosh-Unfinished: true';
 
 /** A message without secrets, and without words that would close an issue. */
 export function safeMessage(message: string, secrets: readonly string[]): string {

@@ -67,7 +67,7 @@ export function mergeAnswers(earlier: MemberAnswer, later: MemberAnswer): Member
   };
 }
 
-export const NO_OBJECTION = 'No objection.';
+const NO_OBJECTION = 'No objection.';
 
 /** The fields of `council.answer`. A critique without votes objects to all documents, because nobody knows what its text says. */
 export function phaseAnswer(

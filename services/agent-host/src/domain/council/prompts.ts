@@ -1,24 +1,24 @@
 import { type briefs, councils } from '@whoosh/contracts';
 import { type Problem, TESTS_FOLDER } from '@whoosh/repository-rules/plans';
 import { limited, marked } from '../marked.ts';
-import { wishesSection } from '../wishes-prompt.ts';
+import { preferencesSection } from '../preferences-prompt.ts';
 import { type Assignment } from './assignment.ts';
 import { type ArtifactKind, AUTHORS, fileOf } from './documents.ts';
 import { formatOf, type FormatFacts } from './formats.ts';
-import { pointsExample, pointsSection } from './points-prompt.ts';
-import { type AnsweredPoint } from './points.ts';
+import { reviewItemsExample, reviewItemsSection } from './review-items-prompt.ts';
+import { type AnsweredReviewItem } from './review-items.ts';
 
 const BRIEF_CHARACTERS_MAX = 100_000;
 /** In the facts for programs. The section of the points has the whole text. */
-const POINT_CHARACTERS_MAX = 500;
-const REMARKS_MAX = 20;
+const REVIEW_ITEM_CHARACTERS_MAX = 500;
+const NOTES_MAX = 20;
 
 export interface CouncilPrompt extends Omit<FormatFacts, 'folder'> {
   readonly assignment: Assignment;
   readonly council: councils.CouncilWithRoles;
   readonly role: string;
   readonly input: briefs.PlanningInput;
-  readonly points: readonly AnsweredPoint[];
+  readonly points: readonly AnsweredReviewItem[];
   /** All that the members have answered in this council. */
   readonly answers: readonly councils.Answer[];
   readonly problems: readonly Problem[];
@@ -44,7 +44,7 @@ export function councilPrompt(prompt: CouncilPrompt): string {
     `# The council\n\nThese facts are for programs. The sections below say what to do.\n\n${marked('council', JSON.stringify(factsOf(prompt)))}`,
     `# The brief\n\n${marked('order', `# ${title}\n\n${limited(body, BRIEF_CHARACTERS_MAX)}`)}`,
     ...wishesOf(input),
-    ...pointsSection(prompt.points),
+    ...reviewItemsSection(prompt.points),
     ...situation(prompt),
     ...answersSection(prompt),
     isWriting(prompt.assignment) ? writingTask(prompt) : judgingTask(prompt),
@@ -96,12 +96,15 @@ function factsOf(prompt: CouncilPrompt): object {
     may_ask: mayAsk(prompt),
     question: input.question,
     steps: input.steps,
-    points: points.map((point) => ({ ...point, body: limited(point.body, POINT_CHARACTERS_MAX) })),
+    points: points.map((point) => ({ ...point, body: limited(point.body, REVIEW_ITEM_CHARACTERS_MAX) })),
   };
 }
 
 function wishesOf({ question, comments }: briefs.PlanningInput): string[] {
-  return wishesSection({ comments, ...(question !== null && question.state !== 'open' && { question }) });
+  return preferencesSection({
+    comments,
+    ...(question !== null && question.state !== 'open' && { question }),
+  });
 }
 
 function situation({ input: { plan_number: planNumber, steps, folder }, changed }: CouncilPrompt): string[] {
@@ -170,7 +173,7 @@ function writingTask(prompt: CouncilPrompt): string {
     'End with:',
     json(
       `"summary": "${exists ? 'What you changed, or why not.' : 'What the others must know, in two sentences.'}"`,
-      open !== undefined && pointsExample(open.point),
+      open !== undefined && reviewItemsExample(open.point),
       mayAsk(prompt) && '"question": { "text": "…?", "proposal": "…" }',
     ),
   );
@@ -195,7 +198,7 @@ function judgingTask(prompt: CouncilPrompt): string {
     `End with one vote for each of ${kinds.join(', ')}:`,
     json(
       `"votes": [{ "artifact": "${kinds[0] ?? 'scaffold_plan'}", "vote": "yes", "reason": "" }]`,
-      open !== undefined && pointsExample(open.point, 'answered'),
+      open !== undefined && reviewItemsExample(open.point, 'answered'),
     ),
   );
 }
@@ -205,10 +208,10 @@ function problemsOf({ problems, assignment, input }: CouncilPrompt): string | fa
   return own.length > 0 && `WHOOSH has found these problems:\n\n${listOf(own, input.folder)}`;
 }
 
-export function listOf(remarks: readonly Problem[], folder: string): string {
-  const more = remarks.length - REMARKS_MAX;
+export function listOf(notes: readonly Problem[], folder: string): string {
+  const more = notes.length - NOTES_MAX;
   return [
-    ...remarks.slice(0, REMARKS_MAX).map(({ kind, text }) => `- \`${fileOf(folder, kind)}\`: ${text}`),
+    ...notes.slice(0, NOTES_MAX).map(({ kind, text }) => `- \`${fileOf(folder, kind)}\`: ${text}`),
     ...(more > 0 ? [`- and ${more} more`] : []),
   ].join('\n');
 }
@@ -237,7 +240,7 @@ export function followUpPrompt(lacking: Lacking, folder: string): string | undef
     doubts.length > 0 &&
       `Check these findings. Repair what is wrong, and say why the rest is right:\n\n${listOf(doubts, folder)}`,
     points.length > 0 &&
-      `These points have no answer yet: ${points.join(', ')}. Answer them in "points", as in ${pointsExample(points[0] ?? 1)}.`,
+      `These points have no answer yet: ${points.join(', ')}. Answer them in "points", as in ${reviewItemsExample(points[0] ?? 1)}.`,
     votes.length > 0 && `Your answer has no valid vote on ${votes.join(', ')}.`,
   );
   return request === '' ? undefined : `${request}\n\nThen end with the JSON object again.`;

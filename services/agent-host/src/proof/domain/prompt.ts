@@ -16,7 +16,7 @@ export function proofPrompt({ verdict, note, weakened }: proofs.Proof): string |
     ...(weakened.length === 0
       ? []
       : [
-          `The pull request will also name these changes of tests. Undo those that the order does not need:\n${marked('tests', weakened.join('\n'))}`,
+          `The pull request will also name these changes of tests. Undo those that the task does not need:\n${marked('tests', weakened.join('\n'))}`,
         ]),
     'Add a test that the checks run, that fails on the base branch because of the bug, and that passes with your fix. If no test can show this bug, change nothing, and say why in the summary. You get this request only once.',
   ].join('\n\n');

@@ -2,8 +2,8 @@
 import { acceptance, type project, type work } from '@whoosh/contracts';
 import { marked } from '../../domain/marked.ts';
 import { scopeSection } from '../../domain/project-prompt.ts';
-import { pointsOf } from '../../domain/prompts.ts';
-import { wishesSection } from '../../domain/wishes-prompt.ts';
+import { reviewItemsOf } from '../../domain/prompts.ts';
+import { preferencesSection } from '../../domain/preferences-prompt.ts';
 
 const EXAMPLE = {
   summary: 'How you installed the product, and what you tried.',
@@ -29,7 +29,7 @@ ${JSON.stringify(EXAMPLE, undefined, 2)}
 
 export const REPORT_PROMPT = `Your last message has no report of the trial. Try what you have not tried yet. ${REPORT}`;
 
-export interface Situation {
+export interface Context {
   /** The commands with which WHOOSH has prepared the checkout. */
   readonly prepared: readonly string[];
   /** What the checkout lacks, and which of these commands have failed. */
@@ -41,14 +41,14 @@ export interface Situation {
 export function trialPrompt(
   task: Pick<work.TaskWork, 'repository' | 'base_branch'>,
   known: project.ProjectWork,
-  { prepared, problems, feedback, turnMinutes }: Situation,
+  { prepared, problems, feedback, turnMinutes }: Context,
 ): string {
   const { brief, decisions, criteria, folder } = known;
   return [
     'You try a finished product as its first user, and report what works.',
     `Others have built it from the brief below. The current folder is a checkout of the branch ${task.base_branch} of ${task.repository}.`,
     `# The brief\n\n${marked('brief', `# ${brief.title}\n\n${brief.body}`)}`,
-    ...wishesSection(known),
+    ...preferencesSection(known),
     ...(decisions.trim() === ''
       ? []
       : [
@@ -57,7 +57,7 @@ export function trialPrompt(
     ...scopeSection(known),
     `# Criteria\n\n${criteria.length === 0 ? 'The plan has none, so only the brief counts.' : criteria.map(criterionLine).join('\n')}`,
     ...gapsSection(known),
-    ...pointsOf(feedback),
+    ...reviewItemsOf(feedback),
     ...(prepared.length === 0
       ? []
       : [
@@ -83,9 +83,10 @@ Do not rely on the tests of the repository, or on those in ${folder}: WHOOSH run
 }
 
 export function laterFeedbackPrompt(feedback: readonly work.Feedback[]): string {
-  return [...pointsOf(feedback), `Try what they ask for, and write the whole report again. ${REPORT}`].join(
-    '\n\n',
-  );
+  return [
+    ...reviewItemsOf(feedback),
+    `Try what they ask for, and write the whole report again. ${REPORT}`,
+  ].join('\n\n');
 }
 
 /** A fresh agent may not think of these cases again. */

@@ -41,14 +41,14 @@ export function quietText({
   return `quiet for ${duration((claim.quiet_seconds ?? 0) * 1_000)}`;
 }
 
-const AT_REST: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
+const IDLE_STATES: ReadonlySet<string> = new Set(['idle', 'completed', 'failed']);
 
 /** The promise of an agent that is not late. Undefined when it owes no result. */
 export function openPromise(
   { status, last_claim: claim }: Pick<Agent, 'status' | 'last_claim'>,
   beatMs: number,
 ): string | undefined {
-  if (status === 'offline' || claim === null || AT_REST.has(claim.state)) return undefined;
+  if (status === 'offline' || claim === null || IDLE_STATES.has(claim.state)) return undefined;
   if (claim.due_beat === null) return 'no estimate';
   const beats = claim.due_beat - claim.beat_index;
   if (beats < 0) return undefined;

@@ -1,6 +1,6 @@
 /**
  * Screenshots become attachments of one comment of WHOOSH on the issue, because the pull request may not exist yet. An attachment of the
- * issue itself would count as an edit of its text, and would reach the next agent as a part of its order.
+ * issue itself would count as an edit of its text, and would reach the next agent as a part of its task.
  */
 import { type CallContext } from '@whoosh/bus';
 import { CallError, proof, type ReplyOf, type RequestOf } from '@whoosh/contracts';

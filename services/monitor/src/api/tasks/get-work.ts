@@ -1,19 +1,19 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
+import { saysCut } from '@whoosh/contracts/sentences';
 import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
 import { assert, type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { findStepBase } from '../../projects/branch/step-base.ts';
 import { readProjectWork } from '../../projects/steps/project-work.ts';
-import { withConversation } from '../../pull-requests/requests/read-conversation.ts';
+import { withConversation } from '../../conversation/read-conversation.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
 import { type RepositoryStore } from '../../repositories/store.ts';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
-import { isTruncatedBody } from '../../tasks/domain/content.ts';
 import { shortenEarlier } from '../../tasks/domain/earlier-rounds.ts';
 import { leftOutComment } from '../../tasks/domain/issue-context.ts';
-import { type IssueContextDeps, readIssueContext } from '../../tasks/read-issue-context.ts';
+import { type IssueContextDeps, readIssueContext } from '../../conversation/read-issue-context.ts';
 import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type TaskStore } from '../../tasks/store.ts';
 import { type StoredResult, type WorkStore } from '../../tasks/work-store.ts';
@@ -70,7 +70,10 @@ export function getWork(deps: Dependencies) {
         pull,
         read.comments,
       );
-      const notice = leftOutComment(isTruncatedBody(instructions.body), leftOut);
+      const notice = leftOutComment(
+        instructions.body === task.body ? task.bodyTruncated : saysCut(instructions.body),
+        leftOut,
+      );
       if (notice !== undefined) await statusComments.ensure(key, notice);
       context = { ...read, comments, git };
       await work.saveContext(db, key, context);

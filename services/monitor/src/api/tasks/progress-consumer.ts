@@ -4,7 +4,7 @@ import { type Change, type councils, deployments, type teams } from '@whoosh/con
 import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { presentSeatText } from '../../conversation/domain/seat-comment.ts';
+import { correctSeatComment } from '../../conversation/domain/seat-comment.ts';
 import { lostRoundComment, teamComment } from '../../conversation/domain/team-comment.ts';
 import { forRequest } from '../../pull-requests/requests/domain/request-text.ts';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
@@ -109,7 +109,8 @@ export function onProgress(deps: ProgressDeps): InboxHandler {
           forRequest(
             task,
             { happened: input, reason: team.reason, person },
-            teamComment(input, team, liveView, person) ?? lostRoundComment(team, task.work),
+            teamComment(input, team, liveView, person, task.work?.request?.pull && 'pull request') ??
+              lostRoundComment(team, task.work),
           ),
       );
     }
@@ -180,9 +181,9 @@ async function apply(
       if (team !== undefined && team.queued === undefined) {
         const isWithdrawn = isCurrent && team.status === 'cancelled' && !opensNoPullRequest(task.work);
         const hasEnded = teamStateOf(team).feedback === null && !isWithdrawn;
-        await comments.editIn(unit, { taskId, attempt: team.attempt }, 'team', (body) =>
-          presentSeatText(body, hasEnded),
-        );
+        const key = { taskId, attempt: team.attempt };
+        const written = (await comments.listIn(unit, key)).get('team');
+        await comments.ensureIn(unit, key, correctSeatComment(written?.notice, hasEnded));
       }
       if (isCurrent && !isKnown)
         await comments.ensureIn(unit, { taskId, attempt: task.attempt }, commentOn(task));

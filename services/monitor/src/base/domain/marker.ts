@@ -10,3 +10,7 @@ export function marker(installation: string, attempt: number, topic: string): st
 export function hasMarker(body: string): boolean {
   return /(^|\n)<!-- whoosh:[^\n]*$/.test(body.trimEnd());
 }
+
+export function topicOf(body: string): string | undefined {
+  return /:([^:\s]+) -->$/.exec(body.slice(body.lastIndexOf('<!-- whoosh:')).trimEnd())?.[1];
+}

@@ -1,5 +1,6 @@
 /** What people read when the agent does not get a text, or not all of it. */
 import { code } from '../../base/domain/markdown.ts';
+import { topicOf } from '../../base/domain/marker.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { FEEDBACK_BYTES_MAX, isTooLong } from '../../tasks/domain/feedback-text.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
@@ -23,9 +24,13 @@ export function refusalComment(
     unknown_access: `Gitea does not tell WHOOSH whether ${who} has write access to this repository`,
     own_user: `WHOOSH uses the token of ${who}, and \`WHOOSH_GITEA_ACCEPT_OWN_LABELS\` is off`,
   }[reason];
-  if (all.some((each) => each.isOwn && each.number === number && each.body.includes(why))) return undefined;
+  const topic = `refused_${number}_${author.id}` as const;
+  // The intake answers a trigger event with a comment of its own.
+  const isAnswer = ({ body }: UserComment) =>
+    [topic, `gesture_${reason}`].includes(topicOf(body) ?? '') && body.includes(who);
+  if (all.some((each) => each.isOwn && each.number === number && isAnswer(each))) return undefined;
   const body = `**Not passed on**: ${why}, so the agent does not get this user's comments.`;
-  return { topic: `refused_${number}_${author.id}`, body, pullRequest: number };
+  return { topic, body, pullRequest: number };
 }
 
 export function truncatedComment({ kind, id, author, body, number }: UserComment): PlacedComment | undefined {

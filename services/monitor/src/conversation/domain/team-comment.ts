@@ -6,7 +6,7 @@ import { type StatusComment, LIST_ITEMS_MAX, type PlacedComment } from '../../ta
 import { stopReason } from '../../tasks/domain/stop.ts';
 import { type TeamHappened } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
-import { seatComment } from './seat-comment.ts';
+import { seatComment, type Subject } from './seat-comment.ts';
 
 /**
  * @param happened the event, or the team's status after an event without a state of its own
@@ -18,14 +18,15 @@ export function teamComment(
   team: teams.TeamView,
   liveView?: string,
   person?: string,
+  subject: Subject = 'issue',
 ): StatusComment | undefined {
   switch (happened) {
     case 'waiting':
-      return { topic: 'team', body: waiting(team) };
+      return { topic: 'team', body: waiting(team, subject) };
     case 'composed':
     case 'deployed':
     case 'working':
-      return seatComment(team, liveView);
+      return seatComment(team, liveView, subject);
     case 'failed':
     case 'cancelled':
       return { topic: 'team_finished', body: teamEnded(happened, endReason(team.reason, person)) };
@@ -56,14 +57,14 @@ export function lostRoundComment(
   };
 }
 
-function waiting(team: teams.TeamView): string {
+function waiting(team: teams.TeamView, subject: Subject): string {
   const missing = team.missing
     .slice(0, LIST_ITEMS_MAX)
     .map(
       ({ role, skills, reason }) =>
         `- ${escape(role)}: ${escape(reason)}${skills.length > 0 ? ` (${skills.map(code).join(', ')})` : ''}`,
     );
-  return ['**Waiting for an agent.** Nobody works on this issue yet.', '', ...missing].join('\n');
+  return [`**Waiting for an agent.** Nobody works on this ${subject} yet.`, '', ...missing].join('\n');
 }
 
 /** @param reason as Markdown */

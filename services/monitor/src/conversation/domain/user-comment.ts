@@ -55,6 +55,18 @@ export type Judgement = 'feedback' | 'thanks' | 'ignored';
 const SECOND_MS = 1_000;
 const EARLIER_CHARACTERS_MAX = 2_000;
 
+/** In the order of the timeline. The text of a review comes before its comments on lines. */
+export function inOrder(comments: readonly UserComment[]): UserComment[] {
+  return comments.toSorted(
+    (a, b) => a.entry - b.entry || Number(b.kind === 'review') - Number(a.kind === 'review') || a.id - b.id,
+  );
+}
+
+/** The id that takes reactions and attachments. */
+export function commentIdOf({ kind, id, entry }: UserComment): number {
+  return kind === 'review' ? entry : id;
+}
+
 export function digestOf({ body, attachments = [] }: Pick<UserComment, 'body' | 'attachments'>): string {
   return sha256Hex(JSON.stringify([body, attachments.map(({ id }) => id)]));
 }

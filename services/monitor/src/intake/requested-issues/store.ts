@@ -104,7 +104,7 @@ export class RequestedIssueStore {
   }
 
   /** Takes an interrupted request, so that nobody else continues it too. After a failure, it is due again. */
-  async takeDue(db: Kysely<DB>, now: Instant): Promise<StoredRequest | undefined> {
+  async takeDue(db: Kysely<DB>, now: Instant): Promise<StoredRequest[]> {
     const due = db
       .selectFrom('requested_issues')
       .select('id')
@@ -113,7 +113,7 @@ export class RequestedIssueStore {
       .limit(1)
       .forUpdate()
       .skipLocked();
-    const row = await db
+    const rows = await db
       .updateTable('requested_issues')
       .where('id', '=', due)
       .set({
@@ -121,8 +121,8 @@ export class RequestedIssueStore {
         due_at: timeAfter(now, retryWaitMs(RETRY, sql`failures + 1`)),
       })
       .returningAll()
-      .executeTakeFirst();
-    return row && toRequest(row);
+      .execute();
+    return rows.map(toRequest);
   }
 }
 

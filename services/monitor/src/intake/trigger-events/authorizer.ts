@@ -2,6 +2,7 @@
 import { type DB } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { type UserComment } from '../../conversation/domain/user-comment.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { isFromBefore } from '../../tasks/domain/issue-text.ts';
@@ -9,7 +10,7 @@ import { type Task } from '../../tasks/domain/task.ts';
 import { toContent, toReading } from '../../tasks/issue-content.ts';
 import { type IssueTextStore } from '../triggers/issue-text-store.ts';
 import { type TriggerEventRefusal } from './domain/trigger-event-text.ts';
-import { type TriggerEvent, type UserComment, TEXT_ENTRY } from './domain/trigger-event.ts';
+import { type TriggerEvent, TEXT_ENTRY } from './domain/trigger-event.ts';
 import { headAt } from './domain/head.ts';
 import { type Attempt, takesFeedback } from './domain/placement.ts';
 import {
@@ -101,7 +102,7 @@ export class Authorizer {
   }
 
   /** Whether only users with write access can have written this. */
-  async isTrusted(author: UserComment['author']): Promise<boolean> {
+  async isTrusted(author: UserComment['author'] | null): Promise<boolean> {
     const { own, reviewer } = this.#discussion;
     if (author === null) return false;
     return [own?.id, reviewer?.id].includes(author.id) || (await this.refusalOf(author.login)) === undefined;
@@ -121,7 +122,7 @@ export class Authorizer {
     return (await issueTexts.isEdited(db, key)) ? 'edited' : 'unknown';
   }
 
-  /** A brief can end before it reads a mention. So the mention stays open until then, and is screened again. */
+  /** A brief can end before it reads a mention. So the mention stays open until then, and is authorized again. */
   async #waitsForBrief(triggerEvent: TriggerEvent): Promise<boolean> {
     const { db, triggerEvents } = this.#deps;
     const { key, own } = this.#discussion;
@@ -144,7 +145,7 @@ export class Authorizer {
     { entry, userComments }: TriggerEvent,
     known: JudgedTriggerEvent | undefined,
   ): Promise<boolean> {
-    if (entry !== TEXT_ENTRY) return userComments.some(({ isEdited }) => isEdited);
+    if (entry !== TEXT_ENTRY) return userComments.some(({ createdAt, updatedAt }) => updatedAt > createdAt);
     const { db, issueTexts } = this.#deps;
     return known === undefined && issueTexts.isEdited(db, this.#discussion.key);
   }

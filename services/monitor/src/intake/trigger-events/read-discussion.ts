@@ -1,22 +1,13 @@
 import { type DB } from '@whoosh/db';
-import {
-  type Forge,
-  type ForgeRepository,
-  isForgeError,
-  type LineComment,
-  type Timeline,
-  type User,
-} from '@whoosh/forge';
+import { type Forge, type ForgeRepository, isForgeError, type User } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
+import { readTimelineComments } from '../../conversation/read-comments.ts';
 import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { isChorusLabel } from '../../repositories/domain/labels.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { type TriggerEventFacts } from './domain/trigger-event.ts';
 import { type TriggerEventStore, type IssueKey } from './store.ts';
-
-/** Each review costs a request. Replies in the threads of older reviews are not found. */
-const REVIEWS_MAX = 50;
 
 export interface DiscussionDeps {
   readonly db: Kysely<DB>;
@@ -75,32 +66,23 @@ export async function readDiscussion(
     if (branch) ownPull = await triggerEvents.findOwnPull(db, key, branch);
     if (bot !== undefined || issue.body.includes(PROPOSAL_MARKER)) ownPull ??= 'left';
   }
-  const reviews = ownPull === 'followed' ? new Map() : await readReviews(remote, number, timeline);
+  const comments = await readTimelineComments(remote, number, timeline, {
+    own: [own],
+    withReviews: ownPull !== 'followed',
+  });
   return {
     key,
     repository,
     remote,
     issue,
     timeline,
-    reviews,
+    comments,
     own,
     bot,
     names,
     ownPull,
     reviewer: await findReviewer(deps),
   };
-}
-
-async function readReviews(
-  { pulls }: ForgeRepository,
-  number: number,
-  { activity }: Timeline,
-): Promise<Discussion['reviews']> {
-  const reviews = new Map<number, readonly LineComment[]>();
-  if (!activity.some(({ type }) => type === 'review')) return reviews;
-  for (const { id, lineComments } of (await pulls.listReviews(number)).slice(-REVIEWS_MAX))
-    reviews.set(id, lineComments ? await pulls.listLineComments(number, id) : []);
-  return reviews;
 }
 
 /** An invalid token of the second user must not stop the trigger events for the first. */

@@ -157,10 +157,10 @@ export class TriggerEventStore {
   async isRead(
     db: Connection,
     repositoryId: string,
-    userComments: readonly { readonly kind: string; readonly sourceId: number | string }[],
+    userComments: readonly { readonly kind: string; readonly id: number }[],
     by: 'brief' | 'attempt',
   ): Promise<boolean> {
-    const names = userComments.map(({ kind, sourceId }) => `${kind}:${sourceId}`);
+    const names = userComments.map(({ kind, id }) => `${kind}:${id}`);
     const row = await db
       .selectFrom('task_remarks as judged')
       .$if(by === 'brief', (query) =>

@@ -213,7 +213,7 @@ export class TriggerEventCheck {
     const stoppedAt = task?.kind === 'other' && attempt ? lastWithdrawal(discussion, attempt.gesture) : 0;
     const pushes = { activity: discussion.timeline.activity, openedAt: discussion.issue.createdAt };
     return {
-      isFeedback: userComments.some((comment) => feedback.has(`${comment.kind}:${comment.sourceId}`)),
+      isFeedback: userComments.some((comment) => feedback.has(`${comment.kind}:${comment.id}`)),
       isFromItsTime:
         entry < stoppedAt || (task !== undefined && this.#find(entry)?.behindAttempt === task.attempt),
       isRepeated: lastWithdrawal(discussion, kind) > began,
@@ -223,7 +223,7 @@ export class TriggerEventCheck {
 
   async #start(command: AuthorizedCommand): Promise<void> {
     const text = await this.#authorizer.checkText(command);
-    // The text of an issue is the order. Work on a pull request can do without its text.
+    // The text of an issue is the task. Work on a pull request can do without its text.
     const withoutText = text === 'unknown' && command.pull !== undefined;
     if (text !== 'safe' && !withoutText) return this.#refuse('text_changed', command);
     if (command.goal === 'change' && this.#blockers.length > 0) {

@@ -57,7 +57,7 @@ export class TriggerCheckStore {
   }
 
   /** Takes a due check, so that no other replica does it too. After a failure, it is due again. */
-  async takeDue(db: Kysely<DB>, now: Instant): Promise<DueCheck | undefined> {
+  async takeDue(db: Kysely<DB>, now: Instant): Promise<DueCheck[]> {
     return (
       db
         // In a plain subquery, PostgreSQL could take more than one.
@@ -80,7 +80,7 @@ export class TriggerCheckStore {
           retry_at: timeAfter(now, retryWaitMs(RETRY, sql`order_checks.failures + 1`)),
         })
         .returning(['order_checks.repository_id as repositoryId', 'order_checks.number'])
-        .executeTakeFirst()
+        .execute()
     );
   }
 }

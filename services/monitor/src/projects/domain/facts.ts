@@ -9,6 +9,8 @@ export interface Need {
   readonly key: string;
   /** Sanitized Markdown that says what happened, and what to do. */
   readonly text: string;
+  /** Of the steps that it is about. */
+  readonly issues?: readonly number[];
 }
 
 export interface PartFacts {

@@ -9,7 +9,7 @@ import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { type ConflictReader } from '../../pull-requests/ci/conflict-reader.ts';
 import { confirmed, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
-import { type OwnParts, updateOwnParts } from '../../pull-requests/update-own-parts.ts';
+import { type OwnParts, ensurePullRequest } from '../../pull-requests/ensure-pull-request.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
@@ -146,13 +146,11 @@ async function show(
       own = { ...own, ...changed };
       if (branch.result) await saveBranch(db, due, { ...branch, result: { ...branch.result, own } });
     };
-    const written = await (typeof before === 'string'
-      ? remote.pulls.create({ base: before, head: branch.name, ...wanted })
-      : updateOwnParts(remote, before, wanted, { own, save }));
+    const present = typeof before === 'string' ? { base: before, head: branch.name } : before;
+    const written = await ensurePullRequest(remote, present, wanted, { own, save });
     // An equal part is that of WHOOSH, also after a lost response.
     for (const part of ['title', 'body'] as const)
-      if (typeof before === 'string' || written[part] === wanted[part])
-        own = { ...own, [part]: confirmed(wanted[part], written[part]) };
+      if (written[part] === wanted[part]) own = { ...own, [part]: confirmed(wanted[part], written[part]) };
     if (!isOwn(own.body, written.body))
       await deps.comments.ensure(due, {
         topic: `plan_text_${written.number}`,

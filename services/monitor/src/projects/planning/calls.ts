@@ -12,6 +12,7 @@ import {
 } from '@whoosh/contracts';
 import { transaction } from '@whoosh/db';
 import { assert, isoTime, maskSecrets } from '@whoosh/stdx';
+import { readComments } from '../../conversation/read-comments.ts';
 import { RepositoryStore } from '../../repositories/store.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { holdsSeat } from '../../tasks/provider-waits/domain/wait.ts';
@@ -20,7 +21,7 @@ import { readBriefText } from '../brief-text.ts';
 import { type BriefKey, makeDue } from '../store.ts';
 import { planFolder } from './domain/plan-files.ts';
 import { questionView } from './domain/planning.ts';
-import { pointsForCouncil } from './domain/point.ts';
+import { reviewItemsForCouncil } from './domain/review-item.ts';
 import { findKickoff } from './kickoff-store.ts';
 import { readProgress } from './read-progress.ts';
 import { readAcceptedComments } from './read-accepted-comments.ts';
@@ -29,7 +30,7 @@ import {
   ensureBrief,
   ensureFolder,
   findPlanning,
-  listOpenPoints,
+  listOpenReviewItems,
   saveQuestion,
   type StoredPlanning,
 } from './store.ts';
@@ -70,7 +71,7 @@ export function getPlanningInput(deps: CallDeps) {
     }
     const { council, planNumber } = stored.state;
     // The points come first: the text of an edit is stored with its point, and must not be older.
-    const points = pointsForCouncil(await listOpenPoints(db, key), council?.afterPoint ?? 0);
+    const points = reviewItemsForCouncil(await listOpenReviewItems(db, key), council?.afterPoint ?? 0);
     const brief = await readBriefText(db, key);
     const kickoff = await findKickoff(db, key);
     const { comments } = await readAcceptedComments(db, key, 'proposed');
@@ -135,8 +136,8 @@ export function askQuestion(deps: CallDeps) {
 /** Gitea's times have whole seconds, so only the order of comments tells exactly which ones follow the question. */
 async function findNewestComment({ db, forge }: CallDeps, task: Brief['task']): Promise<number | null> {
   const { giteaId } = await new RepositoryStore().get(db, task.repositoryId);
-  const { issues } = forge.within(AbortSignal.timeout(COMMENTS_WAIT_MS)).repository(giteaId);
-  const comments = await issues.listComments(task.number).catch(() => undefined);
+  const remote = forge.within(AbortSignal.timeout(COMMENTS_WAIT_MS)).repository(giteaId);
+  const comments = await readComments(remote, task.number, []).catch(() => undefined);
   return comments === undefined ? null : Math.max(0, ...comments.map(({ id }) => id));
 }
 

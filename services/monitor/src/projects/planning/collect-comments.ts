@@ -1,22 +1,27 @@
 /** Turns what people say on a brief and on the pull requests of its plan into points, and shows each author that it has arrived. */
-import { type Emoji, isUnavailableAfter } from '@whoosh/forge';
+import { type Emoji } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { refusalComment } from '../../conversation/domain/notices.ts';
 import { mentions } from '../../conversation/domain/own-words.ts';
 import {
-  digestOf,
   feedbackOf,
   type Judged,
   needsThread,
   type UserComment,
+  inOrder,
+  commentIdOf,
 } from '../../conversation/domain/user-comment.ts';
 import { clockOffset } from '../../conversation/domain/context.ts';
 import { readComments, readLineComments, reviewComments } from '../../conversation/read-comments.ts';
-import { JudgedComments } from '../../conversation/comment-store.ts';
-import { addPoint } from './add-point.ts';
+import { routeComments } from '../../conversation/route-comments.ts';
+import { addReviewItem } from './add-review-item.ts';
 import { asksToAdopt } from './domain/brief-edit.ts';
 import { isOpen } from './domain/planning.ts';
-import { judgePoint, type Listening, POINT_CHARACTERS_MAX, pointBody } from './domain/point.ts';
+import {
+  judgeReviewItem,
+  type Listening,
+  REVIEW_ITEM_CHARACTERS_MAX,
+  reviewItemBody,
+} from './domain/review-item.ts';
 import { isReplyTo } from './domain/question.ts';
 import { partlyReadText } from './domain/replies.ts';
 import { adoptEdit } from './follow-edit.ts';
@@ -45,36 +50,30 @@ export async function collectComments(
   numbers: readonly number[],
   since: Instant | null,
 ): Promise<boolean> {
-  const { access, clock, db, due, forge, log, remote } = run;
-  const all = (await Promise.all(numbers.map((number) => readUserComments(run, number)))).flat();
-  all.sort(
-    (a, b) => a.entry - b.entry || Number(b.kind === 'review') - Number(a.kind === 'review') || a.id - b.id,
-  );
+  const { access, clock, forge, task } = run;
+  const all = inOrder((await Promise.all(numbers.map((number) => readUserComments(run, number)))).flat());
   const offsetMs = clockOffset(forge.time, clock.now());
-  const others = all.filter(
-    ({ isOwn, createdAt }) => !isOwn && (since === null || createdAt >= since + offsetMs),
-  );
-  if (others.length === 0) return true;
-  const known = await JudgedComments.read(db, due);
   const reading = { all, offsetMs, names: await access.account.names() };
-  let isComplete = true;
-  for (const comment of others.filter((each) => known.get(each)?.sha256 !== digestOf(each))) {
-    const before = known.get(comment);
-    const emoji = await collectOne(run, reading, comment, before);
-    try {
-      if (emoji !== undefined) await remote.issues.react({ comment: commentIdOf(comment) }, emoji);
-    } catch (error) {
-      if (await isUnavailableAfter(forge, error)) throw error;
-      log.warn({ err: error, task: due.taskId }, 'reaction not set, trying again later');
-      isComplete = false;
-      continue;
-    }
-    await known.save(comment, {
-      sha256: digestOf(comment),
-      versions: (before?.versions ?? 0) + Number(emoji === 'eyes'),
-    });
-  }
-  return isComplete;
+  return routeComments(
+    run,
+    { ...run, all },
+    {
+      isInTime: ({ createdAt }) => since === null || createdAt >= since + offsetMs,
+      // The check of trigger events has answered those from before the label.
+      expectsAnswer: (comment) =>
+        comment.entry > (task.triggerEntry ?? 0) &&
+        (isReply(run, reading, comment) ||
+          comment.verdict === 'changes_requested' ||
+          mentions(comment.body, reading.names)),
+      receive: async (comment, known) => ({
+        emoji: await collectOne(run, reading, comment, known.get(comment)),
+      }),
+    },
+  );
+}
+
+function isReply({ due, question }: Run, reading: Reading, comment: UserComment): boolean {
+  return comment.number === due.issue && question?.state === 'open' && isReplyTo(question, comment, reading);
 }
 
 async function readUserComments({ due, forge, remote }: Run, number: number): Promise<UserComment[]> {
@@ -96,37 +95,28 @@ async function collectOne(
   comment: UserComment,
   before: Judged | undefined,
 ): Promise<Emoji | undefined> {
-  const { access, comments, db, due, question, task } = run;
+  const { db, due, question, task } = run;
   const { all, names } = reading;
   const isOnBrief = comment.number === due.issue;
   if (isOnBrief && before === undefined && question?.replyId === comment.id) return 'eyes';
-  const isReply = isOnBrief && question?.state === 'open' && isReplyTo(question, comment, reading);
-  const refusal = await access.refusalOf(due.giteaId, comment.author.login);
-  if (refusal !== undefined) {
-    const isTriggerEvent =
-      isReply || comment.verdict === 'changes_requested' || mentions(comment.body, names);
-    // The check of trigger events has answered those from before the label.
-    const answer =
-      isTriggerEvent && comment.entry > (task.triggerEntry ?? 0)
-        ? refusalComment(comment, refusal, all)
-        : undefined;
-    // All attempts share the answer.
-    if (answer !== undefined) await comments.ensure({ taskId: due.taskId, attempt: 0 }, answer);
-    return undefined;
-  }
   if (isOnBrief && asksToAdopt(comment.body, names)) {
     if (comment.entry > (task.triggerEntry ?? 0)) await adoptEdit(run, comment);
     return '+1';
   }
-  if (isReply) {
+  if (question !== null && isReply(run, reading, comment)) {
     await tellLosses(run, comment);
-    run.question = { ...question, state: 'answered', answer: pointBody(comment.body), replyId: comment.id };
+    run.question = {
+      ...question,
+      state: 'answered',
+      answer: reviewItemBody(comment.body),
+      replyId: comment.id,
+    };
     await saveQuestion(db, due, run.question);
     return 'eyes';
   }
-  const judgement = judgePoint(comment, listeningAt(run, comment.number, names), before);
+  const judgement = judgeReviewItem(comment, listeningAt(run, comment.number, names), before);
   if (judgement !== 'feedback') return judgement === 'thanks' ? '+1' : undefined;
-  await storePoint(run, all, comment, before?.versions ?? 0);
+  await storeReviewItem(run, all, comment, before?.versions ?? 0);
   return 'eyes';
 }
 
@@ -144,7 +134,7 @@ function listeningAt(run: Run, number: number, names: readonly string[]): Listen
   return { names, isCouncilRunning, until: isListening ? Infinity : (pull.closedAt ?? 0) };
 }
 
-async function storePoint(
+async function storeReviewItem(
   run: Run,
   all: readonly UserComment[],
   comment: UserComment,
@@ -168,7 +158,7 @@ async function storePoint(
     line,
     number: comment.number,
   };
-  await addPoint(db, due, point, clock.now());
+  await addReviewItem(db, due, point, clock.now());
 }
 
 async function tellLosses(run: Run, comment: UserComment): Promise<void> {
@@ -176,12 +166,8 @@ async function tellLosses(run: Run, comment: UserComment): Promise<void> {
   const files = comment.attachments ?? (await run.remote.issues.listAttachments(commentIdOf(comment)));
   const text = partlyReadText(
     author.login,
-    body.length > POINT_CHARACTERS_MAX,
+    body.length > REVIEW_ITEM_CHARACTERS_MAX,
     files.map(({ name }) => name),
   );
   if (text !== undefined) await reply(run, number, `long_${kind}_${id}`, text);
-}
-
-function commentIdOf({ kind, id, entry }: UserComment): number {
-  return kind === 'review' ? entry : id;
 }

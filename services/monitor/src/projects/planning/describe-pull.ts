@@ -4,7 +4,7 @@ import { type PullRequest } from '@whoosh/forge';
 import { readPlan } from '@whoosh/repository-rules/plans';
 import { eitherOf, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
-import { type OwnParts, updateOwnParts } from '../../pull-requests/update-own-parts.ts';
+import { type OwnParts, ensurePullRequest } from '../../pull-requests/ensure-pull-request.ts';
 import { readBriefText } from '../brief-text.ts';
 import { readDocuments } from '../read-target-plan.ts';
 import { findPlan } from '../store.ts';
@@ -41,7 +41,9 @@ export async function openPull(
   const { branch, baseBranch } = content;
   const isAmendment = run.record.state.pulls.length > 0;
   const { concerns, ...text } = await describe(run, content, known?.headCommit ?? branch, isAmendment);
-  const pull = known ?? (await run.remote.pulls.create({ base: baseBranch, head: branch, ...text }));
+  const pull =
+    known ??
+    (await ensurePullRequest(run.remote, { base: baseBranch, head: branch }, { ...text, isDraft: false }));
   return {
     ...storedPull(run, content),
     view: pullRequestView({ pull, checks: { state: 'none', failed: [], reported: [] } }),
@@ -86,7 +88,7 @@ export async function describeAgain(
       text = changed.body ?? text;
       return record.change({ pulls: record.withPull({ ...stored, text }) });
     };
-    await updateOwnParts(remote, pull, { ...pull, body }, { own: { body: text }, save });
+    await ensurePullRequest(remote, pull, { ...pull, body }, { own: { body: text }, save });
   }
   if (concerns.problems.length > 0 && concerns.problems.join() !== stored.concerns.problems.join())
     await reply(run, number, `plan_invalid_${commit}`, invalidText(commit, concerns.problems));

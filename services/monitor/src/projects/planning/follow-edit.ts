@@ -2,7 +2,7 @@
 import { type UserComment } from '../../conversation/domain/user-comment.ts';
 import { toContent } from '../../tasks/issue-content.ts';
 import { readBriefText } from '../brief-text.ts';
-import { addPoint } from './add-point.ts';
+import { addReviewItem } from './add-review-item.ts';
 import { describeEdit, textDigest } from './domain/brief-edit.ts';
 import { NOT_ADOPTED, NOTHING_TO_ADOPT, untrustedEditText } from './domain/replies.ts';
 import { reply, type Run } from './run.ts';
@@ -53,6 +53,6 @@ async function adopt(
   await record.change(change, async (trx) => {
     await saveEditedText(trx, due, text);
     const point = { key: `edit:${edits}`, kind: 'changed_brief', author: comment?.login ?? null } as const;
-    if (body !== undefined) await addPoint(trx, due, { ...point, body }, clock.now());
+    if (body !== undefined) await addReviewItem(trx, due, { ...point, body }, clock.now());
   });
 }

@@ -3,10 +3,10 @@ import { type PullRequest } from '@whoosh/forge';
 import { mergerOf, pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
 import { presentBase } from '../branch/domain/project-branch.ts';
 import { readBranch } from '../branch/store.ts';
-import { addPoint } from './add-point.ts';
+import { addReviewItem } from './add-review-item.ts';
 import { describeAgain, describedState } from './describe-pull.ts';
 import { isOpen, type PlanPull } from './domain/planning.ts';
-import { misplacedPoint, misplacedText } from './domain/replies.ts';
+import { misplacedReviewItem, misplacedText } from './domain/replies.ts';
 import { changeKickoff } from './kickoff-store.ts';
 import { reply, type Run } from './run.ts';
 import { markUnread } from './store.ts';
@@ -71,8 +71,12 @@ async function repeatIfMisplaced(run: Run, pull: PullRequest): Promise<void> {
   const missing = tip && (await remote.merging.listCommits(mergeCommit ?? pull.headCommit, tip, 1));
   if (missing?.length === 0) return;
   await reply(run, number, `plan_misplaced_${number}`, misplacedText(baseBranch, target));
-  const point = { key: `misplaced:${number}`, kind: 'comment', body: misplacedPoint(pull, target) } as const;
-  await addPoint(db, due, point, clock.now());
+  const point = {
+    key: `misplaced:${number}`,
+    kind: 'comment',
+    body: misplacedReviewItem(pull, target),
+  } as const;
+  await addReviewItem(db, due, point, clock.now());
 }
 
 /** Stores the merge of the plan, and lets the task of the brief show its pull request. */

@@ -4,12 +4,12 @@ import { escape } from '../../base/domain/markdown.ts';
 import { presentBranch } from '../../pull-requests/find-own-pull.ts';
 import { findProjectBranch } from '../branch/store.ts';
 import { type FurtherCouncil, isOpen, nextCouncil, type PlanPull, withUnplanned } from './domain/planning.ts';
-import { pointsForCouncil } from './domain/point.ts';
+import { reviewItemsForCouncil } from './domain/review-item.ts';
 import { conflictText, failedText, INTERRUPTED, notStartedText, startedText } from './domain/replies.ts';
 import { publishAmendment, publishRevision } from './publish-result.ts';
 import { findCouncil, readResult } from './read-council.ts';
 import { reply, type Run } from './run.ts';
-import { listOpenPoints, settlePoints } from './store.ts';
+import { listOpenReviewItems, settleReviewItems } from './store.ts';
 
 /** A council service of an earlier version ignores the request. */
 const COUNCIL_START_WAIT_MS = 10 * 60_000;
@@ -18,8 +18,8 @@ const COUNCIL_START_WAIT_MS = 10 * 60_000;
 export async function startCouncil(run: Run): Promise<void> {
   const { clock, db, due, record, remote } = run;
   const { state } = record;
-  const open = await listOpenPoints(db, due);
-  const fresh = pointsForCouncil(open, state.lastPoint).filter(({ point }) => point > state.lastPoint);
+  const open = await listOpenReviewItems(db, due);
+  const fresh = reviewItemsForCouncil(open, state.lastPoint).filter(({ point }) => point > state.lastPoint);
   const last = fresh.at(-1);
   if (last === undefined) return;
   const next = nextCouncil(state, fresh);
@@ -126,7 +126,7 @@ async function fail(
 ): Promise<undefined> {
   const { db, due, record } = run;
   const { state } = record;
-  const points = (await listOpenPoints(db, due)).filter(
+  const points = (await listOpenReviewItems(db, due)).filter(
     ({ point }) => point > afterPoint && point <= state.lastPoint,
   );
   const isRevision = pull !== null;
@@ -150,10 +150,10 @@ async function interrupt(
   const way =
     view.state === 'merged' ? 'merged' : pulls[0]?.view.number === view.number ? 'closed' : 'dropped';
   await reply(run, view.number, `plan_answers_${request.plan_number}`, INTERRUPTED[way]);
-  const open = await listOpenPoints(db, due);
+  const open = await listOpenReviewItems(db, due);
   const dropped = open.filter(({ point, number }) => point <= lastPoint || number === view.number);
   await (way === 'dropped'
-    ? record.change({ council: null }, (trx) => settlePoints(trx, due, dropped, clock.now()))
+    ? record.change({ council: null }, (trx) => settleReviewItems(trx, due, dropped, clock.now()))
     : record.change({ council: null, lastPoint: afterPoint, toldPoint: open.at(-1)?.point ?? 0 }));
   return undefined;
 }

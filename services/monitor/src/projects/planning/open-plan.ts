@@ -16,7 +16,7 @@ import { readSoon } from './follow-pull.ts';
 import { changeKickoff, type Kickoff, listKickoffs } from './kickoff-store.ts';
 import { readResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';
-import { findPlanning, saveFolder, settlePoints } from './store.ts';
+import { findPlanning, saveFolder, settleReviewItems } from './store.ts';
 
 export async function openPlan(run: Run, kickoff: Kickoff): Promise<void> {
   const { bus, clock, due, forge, record, remote } = run;
@@ -48,7 +48,7 @@ export async function openPlan(run: Run, kickoff: Kickoff): Promise<void> {
       base_branch: baseBranch,
       plan_path: planPath,
     });
-    await settlePoints(trx, due, answered, clock.now());
+    await settleReviewItems(trx, due, answered, clock.now());
   });
   run.kickoff = { ...kickoff, pullRequest, baseBranch, planPath };
   if (known !== undefined) await readSoon(run, pull);

@@ -3,10 +3,10 @@ import { posix } from 'node:path';
 import { councils } from '@whoosh/contracts';
 import { ForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { inTraceOf, storedError } from '@whoosh/outbox';
-import { assert, backoffCeilingMs, type Instant } from '@whoosh/stdx';
+import { assert, type Instant } from '@whoosh/stdx';
 import { isLasting } from '../../base/domain/blocked.ts';
 import { escape } from '../../base/domain/markdown.ts';
-import { OPEN_INTERVAL_MS, RETRY_DELAY } from '../../base/domain/planned-time.ts';
+import { OPEN_INTERVAL_MS, retryTime } from '../../base/domain/planned-time.ts';
 import { readBriefText } from '../brief-text.ts';
 import { type Need, type PlanningFacts } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
@@ -14,7 +14,7 @@ import { textDigest } from './domain/brief-edit.ts';
 import { activityText, endedNeed, pullNeeds, unplannedNeeds } from './domain/needs.ts';
 import { planFolder } from './domain/plan-files.ts';
 import { isOpen, questionView } from './domain/planning.ts';
-import { pointsForCouncil } from './domain/point.ts';
+import { reviewItemsForCouncil } from './domain/review-item.ts';
 import { questionText } from './domain/question.ts';
 import { followEdit } from './follow-edit.ts';
 import { followProjectBranch, followPull, storePlanState } from './follow-pull.ts';
@@ -26,7 +26,7 @@ import { hasEndedWithoutPlan, isLive, type PlanningDeps, type Run } from './run.
 import {
   ensureFolder,
   findPlanning,
-  listOpenPoints,
+  listOpenReviewItems,
   markRead,
   PlanningRecord,
   saveQuestion,
@@ -92,7 +92,7 @@ async function moveOn(run: Run, stored: StoredPlanning): Promise<councils.Counci
 }
 
 /** Reads the issue and the pull requests that have had a hint. */
-async function readChanges(run: Run, { unread, pointsSince }: StoredPlanning): Promise<void> {
+async function readChanges(run: Run, { unread, reviewItemsSince }: StoredPlanning): Promise<void> {
   const { clock, db, due, record, task } = run;
   const now = clock.now();
   const { readAt } = record.state;
@@ -108,14 +108,14 @@ async function readChanges(run: Run, { unread, pointsSince }: StoredPlanning): P
   await storePlanState(run);
   if (run.isLive) {
     // An edit that an earlier version has seen starts no council.
-    if (readAt === null && pointsSince !== null) await record.change({ judgedText: textDigest(task) });
+    if (readAt === null && reviewItemsSince !== null) await record.change({ judgedText: textDigest(task) });
     await followEdit(run);
-    if (await collectComments(run, numbers, pointsSince)) await markRead(db, due, unread);
+    if (await collectComments(run, numbers, reviewItemsSince)) await markRead(db, due, unread);
   } else await markRead(db, due, unread);
   if (isQuestionOver || !run.isLive) await endQuestion(run);
   if (readAt === null && run.kickoff === undefined) {
     // The first council has these points from its beginning.
-    const lastPoint = pointsForCouncil(await listOpenPoints(db, due), 0).at(-1)?.point ?? 0;
+    const lastPoint = reviewItemsForCouncil(await listOpenReviewItems(db, due), 0).at(-1)?.point ?? 0;
     await record.change({ readAt: now, lastPoint });
   } else if (readsAll) await record.change({ readAt: now });
 }
@@ -142,7 +142,7 @@ async function withoutStoppingSteps<Result>(
     log.warn({ err: error, task: due.taskId }, 'amendment not reconciled, trying again later');
     const failures = record.state.failure?.count ?? 0;
     const text = isLasting(error, { failures }) ? storedError(error) : null;
-    const retryAt = clock.now() + backoffCeilingMs(RETRY_DELAY, failures + 1);
+    const retryAt = retryTime(clock.now(), failures);
     await record.change({ failure: { count: failures + 1, text, retryAt } });
     return undefined;
   }

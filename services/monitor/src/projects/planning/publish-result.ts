@@ -19,7 +19,7 @@ import { withFollowed } from './domain/accepted-comments.ts';
 import { followPull, readSoon } from './follow-pull.ts';
 import { type CouncilResult, writeAnswers } from './read-council.ts';
 import { type Run } from './run.ts';
-import { settlePoints } from './store.ts';
+import { settleReviewItems } from './store.ts';
 
 type Completed = CouncilResult & FurtherCouncil & { readonly councilId: string };
 /** Why the result is not published. */
@@ -94,7 +94,7 @@ async function conclude(
     unplanned: null,
     ...(pull && { pulls: record.withPull(withFollowed(pull, followed)) }),
   };
-  await record.change(patch, (trx) => settlePoints(trx, due, answered, clock.now()));
+  await record.change(patch, (trx) => settleReviewItems(trx, due, answered, clock.now()));
   return undefined;
 }
 

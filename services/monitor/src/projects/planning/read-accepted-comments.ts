@@ -1,7 +1,7 @@
 /** What people have added to a brief while it was planned. */
 import { type project } from '@whoosh/contracts';
 import { type BriefKey } from '../store.ts';
-import { adoptedPoints, newestComments } from './domain/accepted-comments.ts';
+import { adoptedReviewItems, newestComments } from './domain/accepted-comments.ts';
 import { type Connection, findPlanning } from './store.ts';
 
 /** @param plan `merged`: what the steps build. `proposed`: also what waits for its review */
@@ -15,7 +15,7 @@ export async function readAcceptedComments(
     asked == null || asked.state === 'open'
       ? undefined
       : { text: asked.text, proposal: asked.proposal, answer: asked.answer };
-  const points = adoptedPoints(state?.pulls ?? [], plan);
+  const points = adoptedReviewItems(state?.pulls ?? [], plan);
   if (points.length === 0) return { question, comments: [] };
   const comments = await db
     .selectFrom('brief_points')

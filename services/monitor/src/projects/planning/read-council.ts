@@ -3,11 +3,11 @@ import { councils } from '@whoosh/contracts';
 import { type Documents } from '@whoosh/repository-rules/plans';
 import { maskSecrets, secretsIn } from '@whoosh/stdx';
 import { type Objection } from './domain/planning.ts';
-import { type OpenPoint } from './domain/point.ts';
+import { type OpenReviewItem } from './domain/review-item.ts';
 import { answersText, lastAnswers, type Outcome } from './domain/replies.ts';
-import { followedPoints } from './domain/accepted-comments.ts';
+import { followedReviewItems } from './domain/accepted-comments.ts';
 import { reply, type Run } from './run.ts';
-import { listOpenPoints } from './store.ts';
+import { listOpenReviewItems } from './store.ts';
 
 /** Newer councils than the wanted one belong to later attempts, and then it is not needed. */
 const COUNCILS_LISTED = 20;
@@ -68,9 +68,9 @@ export async function writeAnswers(
   councilId: string,
   number: number | null,
   outcome: Outcome,
-): Promise<{ answered: OpenPoint[]; followed: number[] }> {
+): Promise<{ answered: OpenReviewItem[]; followed: number[] }> {
   const { bus, db, due, record, tokens } = run;
-  const open = await listOpenPoints(db, due);
+  const open = await listOpenReviewItems(db, due);
   if (open.length === 0) return { answered: [], followed: [] };
   const answers = lastAnswers((await bus.call(councils.listAnswers, { council_id: councilId })).items);
   const answered = open.filter(({ point }) => answers.some((answer) => answer.point === point));
@@ -83,5 +83,5 @@ export async function writeAnswers(
       `plan_answers_${planNumber}`,
       maskSecrets(answersText(outcome, shown, answers), tokens()),
     );
-  return { answered, followed: followedPoints(answers) };
+  return { answered, followed: followedReviewItems(answers) };
 }

@@ -5,7 +5,7 @@ import { canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import { type BriefKey } from '../store.ts';
 import { NO_PLANNING, type Planning, type PlanPull, type StoredQuestion } from './domain/planning.ts';
-import { type OpenPoint } from './domain/point.ts';
+import { type OpenReviewItem } from './domain/review-item.ts';
 
 export type Connection = Kysely<DB> | Transaction<DB>;
 
@@ -15,7 +15,7 @@ export interface StoredPlanning {
   readonly question: StoredQuestion | null;
   /** By the number of an issue or pull request. Each hint writes another value. */
   readonly unread: Readonly<Record<string, string>>;
-  readonly pointsSince: Instant | null;
+  readonly reviewItemsSince: Instant | null;
 }
 
 export async function findPlanning(
@@ -35,7 +35,7 @@ export async function findPlanning(
       folder: row.folder,
       question: row.question as StoredQuestion | null,
       unread: row.unread as Record<string, string>,
-      pointsSince: row.points_since?.getTime() ?? null,
+      reviewItemsSince: row.points_since?.getTime() ?? null,
     }
   );
 }
@@ -167,7 +167,10 @@ export async function markRead(
 }
 
 /** Oldest first. */
-export async function listOpenPoints(db: Connection, { taskId, attempt }: BriefKey): Promise<OpenPoint[]> {
+export async function listOpenReviewItems(
+  db: Connection,
+  { taskId, attempt }: BriefKey,
+): Promise<OpenReviewItem[]> {
   return db
     .selectFrom('brief_points')
     .select(['point', 'kind', 'author', 'body', 'path', 'line', 'number'])
@@ -179,10 +182,10 @@ export async function listOpenPoints(db: Connection, { taskId, attempt }: BriefK
     .execute();
 }
 
-export async function settlePoints(
+export async function settleReviewItems(
   db: Connection,
   { taskId, attempt }: BriefKey,
-  points: readonly OpenPoint[],
+  points: readonly OpenReviewItem[],
   now: Instant,
 ): Promise<void> {
   if (points.length === 0) return;

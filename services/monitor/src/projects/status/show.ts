@@ -78,7 +78,14 @@ export async function showStuck(
       text: end ?? 'an error stops the work',
     } as const;
     const blank = describeBrief({ ...due, task }, NO_FACTS, { ...summary, needs });
-    const brief = { ...blank, ...UNKNOWN_COST, ...known, ...summary, needs: blank.needs };
+    const brief = {
+      ...blank,
+      ...UNKNOWN_COST,
+      ...known,
+      ...summary,
+      needs: blank.needs,
+      need_codes: blank.need_codes,
+    };
     await setStuck(deps, unit, due, `${what}: ${reason}`);
     await save(deps, unit, task, { brief, needs, finalKeys: [], isComplete: end !== undefined });
   });

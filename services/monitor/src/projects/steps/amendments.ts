@@ -1,8 +1,8 @@
 /** Reports failed steps to the council, and decides which steps wait for an amendment. */
 import { FILE_NAMES, readPlan, type Step } from '@whoosh/repository-rules/plans';
 import { type PlanningFacts } from '../domain/facts.ts';
-import { addPoint } from '../planning/add-point.ts';
-import { failurePoint } from './domain/needs.ts';
+import { addReviewItem } from '../planning/add-review-item.ts';
+import { failureReviewItem } from './domain/needs.ts';
 import { comparePlan } from './domain/plan-changes.ts';
 import { type StepRun, type TrackedStep } from './step-run.ts';
 
@@ -40,9 +40,9 @@ export async function reportFailures(run: StepRun, planning: PlanningFacts): Pro
     const point = {
       key: `step_${step.step}_${attempt}`,
       kind: 'failed_step',
-      body: failurePoint(step),
+      body: failureReviewItem(step),
     } as const;
-    await addPoint(db, due, point, clock.now());
+    await addReviewItem(db, due, point, clock.now());
     await run.mark(step, { reportedAttempt: attempt });
   });
   return unreported.length > 0;

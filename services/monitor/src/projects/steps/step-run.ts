@@ -3,9 +3,9 @@ import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { ForgeError, isForgeError, isUnavailableAfter } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { settleAll } from '@whoosh/lifecycle';
-import { backoffCeilingMs, type Instant } from '@whoosh/stdx';
+import { type Instant } from '@whoosh/stdx';
 import { isLasting } from '../../base/domain/blocked.ts';
-import { RETRY_DELAY } from '../../base/domain/planned-time.ts';
+import { retryTime } from '../../base/domain/planned-time.ts';
 import { type Service } from '../../base/service.ts';
 import { type Need, type Project } from '../domain/facts.ts';
 import { type BriefContext, type PartNeeds } from '../parts.ts';
@@ -101,7 +101,7 @@ export class StepRun {
       }
       await this.mark(step, { failures: failures + 1 });
       if (isLasting(error, { failures })) settled.needs.push(stuckNeed(step, storedError(error)));
-      settled.retryAt.push(this.deps.clock.now() + backoffCeilingMs(RETRY_DELAY, failures + 1));
+      settled.retryAt.push(retryTime(this.deps.clock.now(), failures));
     }
     return settled;
   }

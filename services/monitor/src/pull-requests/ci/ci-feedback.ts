@@ -1,10 +1,9 @@
-import { type work } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { type Instant, isoTime } from '@whoosh/stdx';
 import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
-import { type NewFeedback } from '../../tasks/domain/feedback.ts';
+import { type NewFeedback, type FeedbackSource } from '../../tasks/domain/feedback.ts';
 import { failedRepairsComment } from '../domain/issue-comments.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
@@ -41,7 +40,7 @@ export class CiFeedback {
   async read(
     context: AttemptContext,
     head: Head,
-    known: readonly work.Feedback[],
+    known: readonly FeedbackSource[],
     now: Instant,
   ): Promise<{ found: readonly NewFeedback[]; hasConflict: boolean; waitMs: number }> {
     const { state, files } = await this.#deps.conflicts.read(context.remote, head.pull);
@@ -65,7 +64,7 @@ export class CiFeedback {
   async #ofChecks(
     { due, task, remote, results }: AttemptContext,
     { pull, checks: { toRepair = [], failingOnBase } }: Head,
-    known: readonly work.Feedback[],
+    known: readonly FeedbackSource[],
     at: string,
   ): Promise<NewFeedback | undefined> {
     const { comments, ci } = this.#deps;
@@ -97,7 +96,7 @@ export class CiFeedback {
   async #ofConflict(
     { due, task }: AttemptContext,
     { pull, files }: Head & { readonly files: readonly string[] },
-    known: readonly work.Feedback[],
+    known: readonly FeedbackSource[],
     at: string,
   ): Promise<NewFeedback | undefined> {
     const read = task.work.result?.feedback ?? 0;

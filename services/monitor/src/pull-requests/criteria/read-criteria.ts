@@ -3,6 +3,7 @@ import { type PullRequest } from '@whoosh/forge';
 import { isPlanFile } from '@whoosh/repository-rules/plans';
 import { isoTime } from '@whoosh/stdx';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
+import { listSources } from '../../tasks/feedback-store.ts';
 import { repairState } from '../ci/domain/failed-checks.ts';
 import { feedbackOfCriteria } from '../domain/criteria-text.ts';
 import { isDone, type StepCriteria } from '../domain/evidence.ts';
@@ -22,7 +23,7 @@ const PLAN_FILES_KEPT_MAX = 200;
 
 /** `found` is the feedback for the agent. Both are empty when the task is no step. */
 export async function readCriteria(
-  { db, work, clock }: PublishDeps,
+  { db, clock }: PublishDeps,
   context: PullContext,
   { pull, later, demands }: Head,
 ): Promise<{ readonly criteria?: StepCriteria; readonly found: readonly NewFeedback[] }> {
@@ -56,7 +57,7 @@ export async function readCriteria(
     isoTime(clock.now()),
   );
   if (feedback === undefined || task.status !== 'in_review') return { criteria, found: [] };
-  const state = repairState(head, await work.feedback(db, due), head === newest);
+  const state = repairState(head, await listSources(db, due), head === newest);
   return { criteria, found: state === 'due' ? [feedback] : [] };
 }
 

@@ -43,7 +43,6 @@ export function feedbackOfCriteria(
   const outputs = failed
     .slice(0, FEEDBACK_OUTPUTS_MAX)
     .map(({ criterion, output }) => `## ${criterion}\n${output}`);
-  // With the whole id of the commit, a failure of CI would count as reported.
   const body = [
     `On the commit ${shortCommit(head)}, the acceptance tests of these criteria fail: ${failed.map(({ criterion }) => criterion).join(', ')}.`,
     'They pass on the base branch, or this step completes them. Make the change work together with the steps that are merged.',

@@ -17,7 +17,7 @@ export interface Point {
   readonly author: string | null;
 }
 
-export interface AnsweredPoint {
+export interface AnsweredReviewItem {
   readonly point: Point;
   readonly answer: work.Answer;
 }
@@ -33,11 +33,11 @@ export function isThreadAnswer(
 }
 
 /** @param findings of the last review before the answers */
-export function answeredPoints(
+export function answeredReviewItems(
   answers: readonly work.Answer[],
   findings: readonly work.Finding[],
   feedback: readonly work.Feedback[],
-): AnsweredPoint[] {
+): AnsweredReviewItem[] {
   return answers
     .filter((answer) => isThreadAnswer(answer, feedback))
     .map((answer) => {
@@ -60,7 +60,7 @@ export function answeredPoints(
  * @param known all comments on lines of the pull request
  */
 export function replyTexts(
-  answered: readonly AnsweredPoint[],
+  answered: readonly AnsweredReviewItem[],
   known: readonly LineComment[],
   { agent, head }: { readonly agent: string; readonly head: string | null },
 ): { readonly body: string; readonly comments: NewLineComment[] } {

@@ -5,6 +5,7 @@ import { type Forge, ForgeError, type ForgeRepository, isForgeError, type PullRe
 import { readRulesFile } from '@whoosh/repository-rules';
 import { secretsIn } from '@whoosh/stdx';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
+import { ensurePullRequest } from '../ensure-pull-request.ts';
 import { isProposalBranch, PROPOSAL_MARKER, proposalBranch, proposalText } from './domain/proposal.ts';
 
 export interface ProposalNeeds {
@@ -47,7 +48,7 @@ export async function proposeFile(
   const create = async (): Promise<PullRequest> => {
     if (await remote.branches.exists(head)) await checkBranch(remote, { base, head, proposed });
     else await remote.branches.create(head, base, { files, message: text.title });
-    return remote.pulls.create({ base, head, ...text });
+    return ensurePullRequest(remote, { base, head }, { ...text, isDraft: false });
   };
   const { number, url } = known ?? (await create().catch((cause: unknown) => explain(cause, head)));
   const own = await forge.getOwnUser();

@@ -1,7 +1,7 @@
 import { type PullRequest } from '@whoosh/forge';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
-import { answeredPoints } from '../domain/review-replies.ts';
+import { answeredReviewItems } from '../domain/review-replies.ts';
 import { type PublishDeps } from '../pull-context.ts';
 import { requireWanted } from '../require-wanted.ts';
 import { type ReviewOptions, writeReplies, writeReview } from './write-review.ts';
@@ -24,7 +24,11 @@ export async function publishReviews(
       await writeReview(deps, target, result, options);
       await work.resultsPublished(db, [result.id], clock.now());
     } else if (result.areRepliesDue === true) {
-      const answered = answeredPoints(result.answers, review?.findings ?? [], await work.feedback(db, due));
+      const answered = answeredReviewItems(
+        result.answers,
+        review?.findings ?? [],
+        await work.feedback(db, due),
+      );
       await requireWanted(deps, task);
       if (answered.length > 0) await writeReplies(deps, target, result, answered);
       await work.repliesPublished(db, result.id);

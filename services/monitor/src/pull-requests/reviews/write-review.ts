@@ -3,7 +3,7 @@ import { type Forge, type ForgeRepository, isForgeError, type NewReview, type Re
 import { marker } from '../../base/domain/marker.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
 import { placeOf } from '../domain/review-place.ts';
-import { type AnsweredPoint, replyTexts } from '../domain/review-replies.ts';
+import { type AnsweredReviewItem, replyTexts } from '../domain/review-replies.ts';
 import { reviewTexts } from './domain/review-text.ts';
 
 export interface WriteReviewDeps {
@@ -50,7 +50,7 @@ export async function writeReplies(
   { forge, installation }: WriteReviewDeps,
   { giteaId, number, attempt }: ReviewTarget,
   result: StoredResult,
-  answered: readonly AnsweredPoint[],
+  answered: readonly AnsweredReviewItem[],
 ): Promise<void> {
   const { pulls } = forge.repository(giteaId);
   const mark = (part = '') => marker(installation, attempt, `replies_${result.round}${part}`);

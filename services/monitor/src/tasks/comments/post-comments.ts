@@ -3,64 +3,45 @@
  * the comment's id. Each comment contains a marker. If the monitor stops in between, or a response is lost, it finds its own comment by
  * this marker and does not post it twice.
  */
-import { type DB, type AdvisoryLock } from '@whoosh/db';
-import { type Forge, type ForgeRepository, isUnavailableAfter } from '@whoosh/forge';
+import { type DB } from '@whoosh/db';
+import { type ForgeRepository } from '@whoosh/forge';
 import { inTraceOf, storedError } from '@whoosh/outbox';
-import { backoffCeilingMs, type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Kysely } from 'kysely';
 import { marker } from '../../base/domain/marker.ts';
-import { RETRY_DELAY } from '../../base/domain/planned-time.ts';
 import { type MonitorMetrics } from '../../base/metrics.ts';
+import { runDue, type RunDueDeps } from '../../base/run-due.ts';
 import { isSettled } from '../domain/status-comment.ts';
 import { type CommentStore, type UnpostedComment } from './store.ts';
 
-export interface PostCommentsDeps {
+export interface PostCommentsDeps extends RunDueDeps {
   readonly db: Kysely<DB>;
-  readonly lock: AdvisoryLock;
-  readonly forge: Forge;
   readonly comments: CommentStore;
-  readonly clock: Clock;
   readonly metrics: MonitorMetrics;
-  readonly log: Log;
   /** The id of this installation. */
   readonly installation: string;
 }
 
-const COMMENTS_PER_ROUND = 20;
-
-/** One round over the comments that are not posted yet. Returns how many were posted or edited. */
-export async function postComments(deps: PostCommentsDeps): Promise<number> {
-  const { db, lock, forge, comments, clock, metrics, log } = deps;
-  if (!(await lock.tryAcquire())) return 0;
-  let posted = 0;
-  const failedTasks = new Set<string>();
+/** One round over the comments that are not posted yet. Those of a task keep their order. */
+export function postComments(deps: PostCommentsDeps): Promise<void> {
+  const { db, forge, comments, metrics } = deps;
   const remotes = new Map<number, ForgeRepository>();
-  for (const comment of await comments.unposted(db, clock.now(), COMMENTS_PER_ROUND)) {
-    if (failedTasks.has(comment.taskId)) continue;
-    if (!(await lock.tryAcquire())) return posted;
-    try {
+  return runDue<UnpostedComment>(deps, {
+    failure: 'comment not posted',
+    keyOf: ({ taskId }) => taskId,
+    due: (now, limit) => comments.unposted(db, now, limit),
+    async run(comment) {
       const task = { db, service: 'monitor', entityId: comment.taskId } as const;
       const remote = remotes.getOrInsertComputed(comment.giteaId, (giteaId) => forge.repository(giteaId));
       const id = await inTraceOf(task, 'post comment', () => post(deps, remote, comment));
       await comments.posted(db, comment, id);
-      if (id === null) continue;
-      metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
-      posted += 1;
-    } catch (error) {
-      if (await isUnavailableAfter(forge, error)) {
-        log.warn({ err: error }, 'dependency unavailable, all comments wait');
-        return posted;
-      }
-      failedTasks.add(comment.taskId);
+      if (id !== null)
+        metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
+    },
+    async failed(comment, error, retryAt) {
       metrics.comments.inc({ result: 'refused' });
-      const retryAt = clock.now() + backoffCeilingMs(RETRY_DELAY, comment.failures + 1);
-      const { taskId: task, topic } = comment;
-      log.warn({ task, topic, err: error }, 'comment not posted, trying again later');
-      await comments.failed(db, comment, { reason: storedError(error), retryAt });
-    }
-  }
-  return posted;
+      await comments.failed(db, comment, { reason: storedError(error), retryAt: retryAt(comment.failures) });
+    },
+  });
 }
 
 /** Returns the comment's id in Gitea. Null when it was settled before it was posted. */
@@ -78,7 +59,7 @@ async function post(
   const known = (await issues.listComments(number)).find(
     ({ body: text, author }) => own !== undefined && author?.id === own.id && text.includes(mark),
   );
-  if (known === undefined) return isSettled(body) ? null : issues.createComment(number, body);
+  if (known === undefined) return isSettled(comment) ? null : issues.createComment(number, body);
   if (known.body !== body) await issues.updateComment(known.id, body);
   return known.id;
 }

@@ -5,7 +5,7 @@ import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { Blocked, isLasting } from '../../base/domain/blocked.ts';
 import { escape } from '../../base/domain/markdown.ts';
-import { type StatusComment, type PlacedComment } from '../domain/status-comment.ts';
+import { type StatusComment, type PlacedComment, type CommentText } from '../domain/status-comment.ts';
 import { type AttemptKey } from '../domain/work.ts';
 import { type CommentStore } from './store.ts';
 
@@ -45,21 +45,9 @@ export class StatusComments {
     if (wait) unit.afterCommit(() => void setTimeout(postNow, PASSING_WAIT_MS + 2).unref());
   }
 
-  /** The bodies of the stored comments of an attempt, by topic. */
-  listIn(unit: UnitOfWork, key: AttemptKey): Promise<ReadonlyMap<string, string>> {
-    return this.#options.store.listBodies(unit.trx, key);
-  }
-
-  /** As `ensureIn`, but only changes a comment that exists. */
-  async editIn(
-    unit: UnitOfWork,
-    key: AttemptKey,
-    topic: StatusComment['topic'],
-    edit: (body: string) => string,
-  ): Promise<void> {
-    const body = await this.#options.store.findBody(unit.trx, key, topic);
-    const edited = body === undefined ? body : edit(body);
-    if (edited !== undefined && edited !== body) await this.ensureIn(unit, key, { topic, body: edited });
+  /** The stored comments of an attempt, by topic. */
+  listIn(unit: UnitOfWork, key: AttemptKey): Promise<ReadonlyMap<string, CommentText>> {
+    return this.#options.store.list(unit.trx, key);
   }
 
   async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {

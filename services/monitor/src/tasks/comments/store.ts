@@ -1,17 +1,17 @@
+import { noticeOf, UNQUEUED_COMMENT } from '@whoosh/contracts/sentences';
 import { sql, type Kysely, type Transaction } from 'kysely';
 import { type DB, type HasWork } from '@whoosh/db';
 import { sha256Hex, type Instant } from '@whoosh/stdx';
 import { reconcileWaitMs, isRowDue } from '../../base/due-rows.ts';
-import { NO_LONGER_QUEUED } from '../domain/status-comment.ts';
+import { type CommentText, type Notice } from '../domain/status-comment.ts';
 
 /** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" is still corrected. */
 const WORK_TOPICS = '^(team|pull_request|pull_request_closed|pull_request_table|round_[0-9]+|checks_[0-9]+)$';
 
-export interface UnpostedComment {
+export interface UnpostedComment extends CommentText {
   readonly taskId: string;
   readonly attempt: number;
   readonly topic: string;
-  readonly body: string;
   readonly bodySha256: string;
   readonly giteaCommentId: number | null;
   readonly failures: number;
@@ -23,43 +23,27 @@ export interface UnpostedComment {
 
 /** The comments that the monitor wants on issues: one per task, attempt and topic, which the column `milestone` holds. The monitor is the only writer of `issue_comments`. */
 export class CommentStore {
-  async findBody(
+  /** The comments of an attempt, by topic. */
+  async list(
     trx: Transaction<DB>,
     { taskId, attempt }: { readonly taskId: string; readonly attempt: number },
-    topic: string,
-  ): Promise<string | undefined> {
-    const row = await trx
-      .selectFrom('issue_comments')
-      .select('body')
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .where('milestone', '=', topic)
-      .executeTakeFirst();
-    return row?.body;
-  }
-
-  /** The bodies of the comments of an attempt, by topic. */
-  async listBodies(
-    trx: Transaction<DB>,
-    { taskId, attempt }: { readonly taskId: string; readonly attempt: number },
-  ): Promise<Map<string, string>> {
+  ): Promise<Map<string, CommentText>> {
     const rows = await trx
       .selectFrom('issue_comments')
-      .select(['milestone', 'body'])
+      .select(['milestone', 'body', 'body_sha256', 'notice'])
       .where('task_id', '=', taskId)
       .where('attempt', '=', attempt)
       .execute();
-    return new Map(rows.map(({ milestone, body }) => [milestone, body]));
+    return new Map(rows.map((row) => [row.milestone, textOf(row)]));
   }
 
   /** Stores the text that the comment should have. Returns whether it changed. */
   async want(
     trx: Transaction<DB>,
-    comment: {
+    comment: CommentText & {
       readonly taskId: string;
       readonly attempt: number;
       readonly topic: string;
-      readonly body: string;
       readonly at: Instant;
       /** Gets the comment instead of the task's issue. */
       readonly pullRequest?: number;
@@ -69,6 +53,7 @@ export class CommentStore {
   ): Promise<boolean> {
     const digest = sha256Hex(comment.body);
     const at = new Date(comment.at);
+    const notice = JSON.stringify({ ...comment.notice, sha256: digest });
     const written = await trx
       .insertInto('issue_comments')
       .values({
@@ -77,6 +62,7 @@ export class CommentStore {
         milestone: comment.topic,
         body: comment.body,
         body_sha256: digest,
+        notice,
         pull_request: comment.pullRequest ?? null,
         retry_at: comment.notBefore === undefined ? null : new Date(comment.notBefore),
         created_at: at,
@@ -88,6 +74,7 @@ export class CommentStore {
           .doUpdateSet({
             body: comment.body,
             body_sha256: digest,
+            notice,
             failures: 0,
             last_error: null,
             retry_at: null,
@@ -107,7 +94,7 @@ export class CommentStore {
       taskId: row.task_id,
       attempt: row.attempt,
       topic: row.milestone,
-      body: row.body,
+      ...textOf(row),
       bodySha256: row.body_sha256,
       giteaCommentId: row.gitea_comment_id === null ? null : Number(row.gitea_comment_id),
       failures: row.failures,
@@ -128,6 +115,7 @@ export class CommentStore {
           'comment.milestone',
           'comment.body',
           'comment.body_sha256',
+          'comment.notice',
           'comment.gitea_comment_id',
           'comment.failures',
           'comment.pull_request',
@@ -143,7 +131,7 @@ export class CommentStore {
         )
         .where(
           sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
-            or (comment.body = ${NO_LONGER_QUEUED.body} and comment.gitea_comment_id is not null))`,
+            or ((comment.notice ->> 'code' = 'unqueued' or comment.body = ${UNQUEUED_COMMENT}) and comment.gitea_comment_id is not null))`,
         )
         .where('task.number', 'is not', null)
         .where('task.removed_at', 'is', null)
@@ -195,6 +183,20 @@ export class CommentStore {
       .where('attempt', '=', comment.attempt)
       .where('milestone', '=', comment.topic);
   }
+}
+
+/** A monitor of an earlier release changes the body, and not the notice. */
+function textOf({
+  body,
+  body_sha256: digest,
+  notice,
+}: {
+  body: string;
+  body_sha256: string;
+  notice: unknown;
+}): CommentText {
+  const { sha256, ...stored } = (notice ?? {}) as Partial<Notice> & { sha256?: string };
+  return { body, notice: sha256 === digest ? stored.code && (stored as Notice) : noticeOf(body) };
 }
 
 export const hasUnpostedComments: HasWork = () =>

@@ -60,10 +60,6 @@ export function normalise(raw: RawContent): Content {
 /** Agents and people must see that a text goes on in Gitea. */
 const CUT_NOTICE = `\n\n[This text is longer than ${contract.TASK_BODY_BYTES_MAX / 1024} KiB. The rest is only in Gitea.]`;
 
-export function isTruncatedBody(body: string): boolean {
-  return body.endsWith(CUT_NOTICE);
-}
-
 function truncateBody(whole: string): { body: string; truncated: boolean } {
   const { text, truncated } = truncateUtf8(whole, contract.TASK_BODY_BYTES_MAX);
   if (!truncated) return { body: text, truncated };

@@ -30,3 +30,6 @@ export function askedAt(
     newest?.outcome === 'question' || newest?.answers.some(({ answer }) => answer === 'question');
   return isAsking === true ? newest?.at : undefined;
 }
+
+/** What a stored feedback is about. */
+export type FeedbackSource = Pick<NewFeedback, 'kind' | 'sourceId'> & { readonly number: number };

@@ -34,9 +34,20 @@ export type CommentTopic =
   | `result_${number}`
   | `round_${number}`;
 
-export interface StatusComment {
-  readonly topic: CommentTopic;
+/** What a comment says, where a later decision depends on it. */
+export type Notice =
+  /** `settled` asks for nothing any more. It only replaces a comment that Gitea has, and notifies nobody. */
+  | { readonly code: 'settled' | 'queued' | 'unqueued' }
+  /** An agent has the task. `afterwards` is the text after the end of its team. */
+  | { readonly code: 'seated'; readonly afterwards: string };
+
+export interface CommentText {
   readonly body: string;
+  readonly notice?: Notice | undefined;
+}
+
+export interface StatusComment extends CommentText {
+  readonly topic: CommentTopic;
   /** Another text will probably replace this one in a moment, so a new comment waits for it. */
   readonly isPassing?: true;
 }
@@ -44,15 +55,12 @@ export interface StatusComment {
 /** Longer lists are cut, so that a comment stays readable. */
 export const LIST_ITEMS_MAX = 12;
 
-const SETTLED = '✅ **Settled.**';
-
-/** The text of a comment that asks for nothing any more. It only replaces a comment that Gitea has, and notifies nobody. */
-export function settled(rest: string): string {
-  return `${SETTLED}\n\n${rest}`;
+export function settled(rest: string): CommentText {
+  return { body: `✅ **Settled.**\n\n${rest}`, notice: { code: 'settled' } };
 }
 
-export function isSettled(body: string): boolean {
-  return body.startsWith(SETTLED);
+export function isSettled({ notice }: CommentText): boolean {
+  return notice?.code === 'settled';
 }
 
 /** Belongs to the pull request instead of the issue. */
@@ -60,4 +68,8 @@ export interface PlacedComment extends StatusComment {
   readonly pullRequest?: number;
 }
 
-export const NO_LONGER_QUEUED: StatusComment = { topic: 'team', body: 'This task is no longer queued.' };
+export const NO_LONGER_QUEUED: StatusComment = {
+  topic: 'team',
+  body: 'This task is no longer queued.',
+  notice: { code: 'unqueued' },
+};

@@ -1,5 +1,6 @@
 /** When a person can stop the work of a task, and how its reason names that person. */
 import { tasks } from '@whoosh/contracts';
+import { stoppedBy } from '@whoosh/contracts/sentences';
 import { isFinal, type Task } from './task.ts';
 
 const REASON_CHARACTERS_MAX = 500;
@@ -14,7 +15,7 @@ export function whyNoStop({ status, kind, team, councilId, assignedTeamId, plan 
 
 /** The event of a team names the person itself. The comment of a council shows only the reason. */
 export function namedReason(reason: string, person: string, owner: 'team' | 'council'): string {
-  const stopped = `${person} stopped the work`;
+  const stopped = stoppedBy(person);
   if (reason === tasks.STOP_REASON_DEFAULT) return stopped;
   return owner === 'team'
     ? reason
@@ -23,6 +24,6 @@ export function namedReason(reason: string, person: string, owner: 'team' | 'cou
 
 /** What the person has given as the reason. Undefined without one. */
 export function stopReason(reason: string, person: string): string | undefined {
-  const stopped = `${person} stopped the work`;
+  const stopped = stoppedBy(person);
   return (reason.startsWith(stopped) ? reason.slice(stopped.length + ': '.length) : reason) || undefined;
 }

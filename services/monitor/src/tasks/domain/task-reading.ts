@@ -207,13 +207,19 @@ function withReason(
   const notStarted = waiting ?? refusal ?? known;
   const staysBlocked = refusal === undefined && known !== null && isBlocked(before);
   const isNew = notStarted !== null && notStarted !== before?.notStarted && task.status === 'open';
-  const change = isNew ? { ...step.change, reason: plainReason(notStarted) } : step.change;
-  return { ...step, change, task: { ...task, notStarted, isBlocked: waiting !== undefined || staysBlocked } };
+  return {
+    ...(isNew ? explained(step, notStarted) : step),
+    task: { ...task, notStarted, isBlocked: waiting !== undefined || staysBlocked },
+  };
 }
 
 /** The history is plain text. */
 export function plainReason(markdown: string): string {
   return markdown.replace(/^\*\*(.+?)\*\*/, '$1');
+}
+
+export function explained(step: TaskStep, notStarted: string): TaskStep {
+  return { ...step, code: 'not_started', change: { ...step.change, reason: plainReason(notStarted) } };
 }
 
 function hasSameTrigger(before: Task | undefined, { kind, issueState, labels, title }: Task): before is Task {

@@ -1,6 +1,6 @@
 /** What an assignment, a mention, a review request or a retry changes: rule T8 of `step-task.ts`. */
 import { tasks } from '@whoosh/contracts';
-import { plainReason, newTask, nextAttempt } from './task-reading.ts';
+import { explained, newTask, nextAttempt } from './task-reading.ts';
 import { changeTask, type TriggerEventInput, type Task, type TaskStep } from './task.ts';
 import { newWork } from './work.ts';
 
@@ -20,7 +20,7 @@ export function onTriggerEvent(task: Task | undefined, input: TriggerEventInput)
       if (notStarted === (task?.notStarted ?? null)) return undefined;
       if (notStarted === null)
         return task && step(task, { ...task, notStarted, isBlocked: false }, 'it waits no more', input);
-      return step(task, begin(task, input, { kind: 'other', notStarted }), plainReason(notStarted), input);
+      return explained(step(task, begin(task, input, { kind: 'other', notStarted }), '', input), notStarted);
     }
     case 'stop':
       return task && step(task, { ...task, kind: 'other', status: 'cancelled' }, input.reason, input);

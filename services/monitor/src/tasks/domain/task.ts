@@ -164,6 +164,8 @@ export interface TaskStep {
   readonly task: Task;
   readonly event: EventContract<tasks.TaskView & { change: Change }>;
   readonly change: Change;
+  /** The reason says why no work begins. */
+  readonly code?: 'not_started';
 }
 
 export function isFinal(status: string | undefined): boolean {

@@ -2,10 +2,10 @@ import { type backbeat } from '@whoosh/contracts';
 import { type ReceivedClaim } from './received-claim.ts';
 
 /** In these states an agent owes no result. */
-const AT_REST: ReadonlySet<backbeat.ClaimState> = new Set(['idle', 'completed', 'failed']);
+const IDLE_STATES: ReadonlySet<backbeat.ClaimState> = new Set(['idle', 'completed', 'failed']);
 
-export function isAtRest(state: backbeat.ClaimState): boolean {
-  return AT_REST.has(state);
+export function isIdle(state: backbeat.ClaimState): boolean {
+  return IDLE_STATES.has(state);
 }
 
 /**
@@ -15,7 +15,7 @@ export function isAtRest(state: backbeat.ClaimState): boolean {
  */
 export function withPromise(claim: ReceivedClaim, before: ReceivedClaim | null | undefined): ReceivedClaim {
   const { beatIndex, beatsLeft, state } = claim;
-  if (isAtRest(state)) return { ...claim, dueBeat: null };
+  if (isIdle(state)) return { ...claim, dueBeat: null };
   const first = before && isSameWork(before, claim) ? before.dueBeat : undefined;
   return {
     ...claim,

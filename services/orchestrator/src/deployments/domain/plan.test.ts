@@ -8,13 +8,13 @@ import { type DeploymentSteps, plan, type PlanStep } from './plan.ts';
 
 const NOW = 100_000;
 
-interface Situation {
+interface Context {
   readonly deployments: readonly Deployment[];
   readonly observed: readonly Observed[];
 }
 
-/** The situation after every step of the plan has succeeded. */
-function carryOut(before: Situation, planned: readonly DeploymentSteps[]): Situation {
+/** The context after every step of the plan has succeeded. */
+function carryOut(before: Context, planned: readonly DeploymentSteps[]): Context {
   let deployments = [...before.deployments];
   let observed = [...before.observed];
   const change = (id: string, input: DeploymentInput) => {
@@ -81,7 +81,7 @@ const observations: fc.Arbitrary<Observed[]> = fc.uniqueArray(
   }),
   { selector: ({ ref }) => ref, maxLength: 10 },
 );
-const situations: fc.Arbitrary<Situation> = fc.record({ deployments, observed: observations });
+const contexts: fc.Arbitrary<Context> = fc.record({ deployments, observed: observations });
 const silentOnes = fc.uniqueArray(fc.constantFrom(...ids)).map((list) => new Set<string>(list));
 
 const outages: fc.Arbitrary<Outage | undefined> = fc.option(
@@ -91,7 +91,7 @@ const outages: fc.Arbitrary<Outage | undefined> = fc.option(
 
 test('P6: one pass converges', () => {
   fc.assert(
-    fc.property(situations, silentOnes, outages, (before, silent, outage) => {
+    fc.property(contexts, silentOnes, outages, (before, silent, outage) => {
       const after = carryOut(before, plan({ ...before, silent, outage, now: NOW }));
       expect(plan({ ...after, silent, outage, now: NOW })).toEqual([]);
     }),
@@ -101,7 +101,7 @@ test('P6: one pass converges', () => {
 
 test('P1, P2, P3: afterwards each attempt under way has exactly one agent, and there are no others', () => {
   fc.assert(
-    fc.property(situations, silentOnes, (before, silent) => {
+    fc.property(contexts, silentOnes, (before, silent) => {
       const after = carryOut(before, plan({ ...before, silent, now: NOW }));
       const expected = after.deployments
         .filter(({ status }) => ['creating', 'running', 'healthy'].includes(status))
@@ -115,7 +115,7 @@ test('P1, P2, P3: afterwards each attempt under way has exactly one agent, and t
 
 test('P1: a new agent starts only after all older ones of the deployment are removed', () => {
   fc.assert(
-    fc.property(situations, (before) => {
+    fc.property(contexts, (before) => {
       for (const { deploymentId, steps } of plan({ ...before, now: NOW })) {
         const begins = steps.findIndex(({ type }) => type === 'begin');
         if (begins === -1) continue;
@@ -129,13 +129,13 @@ test('P1: a new agent starts only after all older ones of the deployment are rem
 
 describe('a healthy deployment whose agent runs', () => {
   const healthy = deploymentAfter('begun', 'seen_running', 'claim_heard');
-  const situation = { deployments: [healthy], observed: [observe(healthy, 'running')], now: NOW * 100 };
+  const context = { deployments: [healthy], observed: [observe(healthy, 'running')], now: NOW * 100 };
 
   test('needs no step', () => {
-    expect(plan(situation)).toEqual([]);
+    expect(plan(context)).toEqual([]);
   });
   test('gets a new agent when the running one no longer sends StatusClaims', () => {
-    const [planned] = plan({ ...situation, silent: new Set([healthy.id]) });
+    const [planned] = plan({ ...context, silent: new Set([healthy.id]) });
     expect(planned?.steps).toEqual([
       { type: 'end', generation: 1, reason: 'its agent runs, but no longer sends StatusClaims' },
       { type: 'remove', ref: `${healthy.id}.1`, why: 'silent' },
@@ -246,12 +246,9 @@ describe('the plan for one deployment', () => {
   test('ends an attempt without a StatusClaim at its deadline, not before', () => {
     const silent = deploymentAfter('begun', 'seen_running');
     const deadline = silent.healthyDeadlineAt ?? 0;
-    const situation = { deployments: [silent], observed: [observe(silent, 'running')] };
-    expect(plan({ ...situation, now: deadline - 1 })).toEqual([]);
-    expect(plan({ ...situation, now: deadline })[0]?.steps.map(({ type }) => type)).toEqual([
-      'end',
-      'remove',
-    ]);
+    const context = { deployments: [silent], observed: [observe(silent, 'running')] };
+    expect(plan({ ...context, now: deadline - 1 })).toEqual([]);
+    expect(plan({ ...context, now: deadline })[0]?.steps.map(({ type }) => type)).toEqual(['end', 'remove']);
   });
 
   test('shows why its agent has not started yet, once', () => {

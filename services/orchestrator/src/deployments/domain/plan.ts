@@ -95,7 +95,7 @@ function byAge(a: Deployment, b: Deployment): number {
 /** The limit of all agents that the runtime has no room for. */
 const RUNTIME = 'runtime';
 
-interface Situation {
+interface Context {
   readonly isSilent: boolean;
   readonly capacity: Capacity;
   readonly queue: Queue;
@@ -104,41 +104,36 @@ interface Situation {
   readonly now: Instant;
 }
 
-function planDeployment(
-  deployment: Deployment,
-  observed: readonly Observed[],
-  situation: Situation,
-): PlanStep[] {
+function planDeployment(deployment: Deployment, observed: readonly Observed[], context: Context): PlanStep[] {
   if (deployment.status === 'removed') return removals(observed, 'unaccounted');
   if (deployment.status === 'draining') return [...removals(observed, 'unwanted'), { type: 'gone' }];
   if (!isUnderWay(deployment)) {
-    return [...removals(observed, 'outdated'), ...beginnings(deployment, situation)];
+    return [...removals(observed, 'outdated'), ...beginnings(deployment, context)];
   }
   const [current, ...duplicates] = observed.filter(({ generation }) => generation === deployment.generation);
   const outdated = observed.filter(({ generation }) => generation !== deployment.generation);
-  const steps =
-    current === undefined ? missing(deployment, situation) : present(deployment, current, situation);
+  const steps = current === undefined ? missing(deployment, context) : present(deployment, current, context);
   return [
     ...removals([...outdated, ...duplicates], 'outdated'),
-    ...(steps.length === 0 && wantsSlot(deployment) ? turnSteps(deployment, situation) : steps),
+    ...(steps.length === 0 && wantsSlot(deployment) ? turnSteps(deployment, context) : steps),
   ];
 }
 
-function turnSteps(deployment: Deployment, { capacity }: Situation): PlanStep[] {
+function turnSteps(deployment: Deployment, { capacity }: Context): PlanStep[] {
   const reason = capacity.takeTurn(deployment);
   if (reason === undefined) return [{ type: 'grant_slot' }];
   return deployment.turn === 'queued' ? [] : [{ type: 'queue_turn', reason }];
 }
 
-function missing(deployment: Deployment, situation: Situation): PlanStep[] {
+function missing(deployment: Deployment, context: Context): PlanStep[] {
   const { status, generation } = deployment;
-  if (status === 'creating') return beginnings(deployment, situation);
-  const type = isExcused(deployment, situation.outage) ? 'postpone' : 'end';
+  if (status === 'creating') return beginnings(deployment, context);
+  const type = isExcused(deployment, context.outage) ? 'postpone' : 'end';
   return [{ type, generation, reason: 'its agent no longer exists' }];
 }
 
-function present(deployment: Deployment, current: Observed, situation: Situation): PlanStep[] {
-  const { isSilent, outage, now } = situation;
+function present(deployment: Deployment, current: Observed, context: Context): PlanStep[] {
+  const { isSilent, outage, now } = context;
   const { generation, status, healthyDeadlineAt } = deployment;
   const { ref, state } = current;
   const replace = (type: 'end' | 'postpone', reason: string, why: RemovalReason): PlanStep[] => [
@@ -164,30 +159,30 @@ function present(deployment: Deployment, current: Observed, situation: Situation
   if (status !== 'creating') return [];
   if (state === 'running') return [{ type: 'see_running', generation, ref }];
   const { reason } = current;
-  return reason === undefined ? [] : holds(deployment, { reason, limit: RUNTIME }, situation);
+  return reason === undefined ? [] : holds(deployment, { reason, limit: RUNTIME }, context);
 }
 
-function beginnings(deployment: Deployment, situation: Situation): PlanStep[] {
-  const { capacity, outage, now } = situation;
+function beginnings(deployment: Deployment, context: Context): PlanStep[] {
+  const { capacity, outage, now } = context;
   if (capacity.isTeamStopping(deployment)) return [];
   if (!isBeginnable(deployment, now)) {
     // After the runtime had no room, the deployment keeps its position until its next start.
     const { reason, queuePosition } = deployment;
     return reason === null || queuePosition === undefined
       ? []
-      : holds(deployment, { reason, limit: RUNTIME }, situation);
+      : holds(deployment, { reason, limit: RUNTIME }, context);
   }
   const reason = outage?.reason ?? capacity.take(deployment);
   if (reason === undefined) return [{ type: 'begin' }];
   const limit = outage === undefined ? (deployment.profileAgentId ?? RUNTIME) : RUNTIME;
-  return holds(deployment, { reason, limit }, situation);
+  return holds(deployment, { reason, limit }, context);
 }
 
 /** Only the agents of teams have a position, because a person waits for each of them. */
 function holds(
   deployment: Deployment,
   { reason, limit }: { readonly reason: string; readonly limit: string },
-  { queue, isOrderKnown }: Situation,
+  { queue, isOrderKnown }: Context,
 ): PlanStep[] {
   const { ownerKind, queuePosition: stored } = deployment;
   const counted = ownerKind === 'team' ? queue.join(limit, stored) : undefined;

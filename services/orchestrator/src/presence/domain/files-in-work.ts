@@ -1,6 +1,6 @@
 import { type claimedWork } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
-import { isAtRest } from '../../agents/domain/promised-beat.ts';
+import { isIdle } from '../../agents/domain/promised-beat.ts';
 import { type ReceivedClaim } from '../../agents/domain/received-claim.ts';
 
 /** Beyond this number, the agent with the oldest claim is forgotten. A list needs at most about 20 kB. */
@@ -27,7 +27,7 @@ export class FilesInWork {
     if (known === undefined && files === undefined) return;
     this.#byAgent.delete(agentId);
     const { taskId, at } = claim;
-    if (taskId === null || isAtRest(claim.state)) return;
+    if (taskId === null || isIdle(claim.state)) return;
     const before = known?.taskId === taskId ? known.since : undefined;
     const since = files ? new Map(files.map((path) => [path, before?.get(path) ?? at])) : before;
     if (since === undefined || since.size === 0) return;

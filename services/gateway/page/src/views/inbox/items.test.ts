@@ -60,11 +60,14 @@ test.each([
 });
 
 test.each([
-  [['- #8 for #5 “Count”'], []],
-  [['- #8 for #5 “Count”', 'The budget is used up.'], ['The budget is used up.']],
-  [['- #8 for #5 “Count”\n- #9 for #6 “Print”'], ['- #8 for #5 “Count”\n- #9 for #6 “Print”']],
-])('beside the item of the step #5, the needs %j of its project show as %j', (needs, shown) => {
-  const brief = taskView({ ...project('building', needs), id: SHOP });
+  [[[5]], []],
+  [[[5], []], ['Need 1']],
+  [[[5, 6]], ['Need 0']],
+])('beside the item of the step #5, the needs about the steps %j show as %j', (steps, shown) => {
+  const needs = steps.map((_, index) => `Need ${index}`);
+  const codes = steps.map((issues) => ({ key: 'steps_merge', issues }));
+  const summary = { stage: 'building', text: '', needs, need_codes: codes } as const;
+  const brief = taskView({ ...project('building', needs), brief: summary, id: SHOP });
   const step = { brief_id: brief.id, brief_attempt: 1, step: 1, kind: 'planned' } as const;
   const task = taskView({ number: 5, state: 'in_review', pull_request: PULL, step });
   const [first, ...others] = workItems(mapOf(brief, task), [], ADMIN);

@@ -37,10 +37,13 @@ export function workItems(
   return [...items, ...all.flatMap((task) => (task.brief === undefined ? [] : toItems(task, listed)))];
 }
 
-/** Whether a need of a project names only steps that have an item of their own. It names each as `#7 “Title”`. */
-function isListed(need: string, briefId: string, listed: ReadonlySet<string> | undefined): boolean {
-  const issues = [...need.matchAll(/#(\d+) “/g)];
-  return issues.length > 0 && issues.every(([, issue]) => listed?.has(`${briefId} ${issue}`));
+/** Whether a need of a project names only steps that have an item of their own. */
+function isListed(
+  issues: readonly number[],
+  briefId: string,
+  listed: ReadonlySet<string> | undefined,
+): boolean {
+  return issues.length > 0 && issues.every((issue) => listed?.has(`${briefId} ${issue}`));
 }
 
 /** A project judges its trial itself. With a branch of its own, it also merges its steps, and names those that it cannot merge. */
@@ -58,7 +61,9 @@ function needOf(task: Task, listed: ReadonlySet<string> | undefined): Need | und
   if (stuck) return { urgency: 'stopped', kind: 'Stuck', reason: withoutEscapes(stuck) };
   if (state === 'failed' && kind === 'brief') return { urgency: 'stopped', kind: 'Council failed' };
   if (brief !== undefined) {
-    const needs = brief.needs.filter((need) => !isListed(need, task.id, listed));
+    const needs = brief.needs.filter(
+      (_, index) => !isListed(brief.need_codes?.[index]?.issues ?? [], task.id, listed),
+    );
     const isLeftToSteps = needs.length === 0 && brief.needs.length > 0 && brief.stage !== 'plan_in_review';
     return isLeftToSteps ? undefined : briefNeed(task, { ...brief, needs });
   }

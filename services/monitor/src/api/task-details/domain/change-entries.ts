@@ -1,5 +1,6 @@
 /** The entries of a timeline that come from the history of a task. Most changes get none. */
 import { type taskDetails, type tasks } from '@whoosh/contracts';
+import { saysNotStarted } from '@whoosh/contracts/sentences';
 import { type Instant } from '@whoosh/stdx';
 import { stopReason } from '../../../tasks/domain/stop.ts';
 import { type ChangeRecord } from './record.ts';
@@ -66,7 +67,7 @@ function describe(change: ChangeRecord, seen: Seen): Said[] {
     return input.reason == null
       ? []
       : [{ kind: 'waiting', tone: 'bad', text: 'The work is stuck.', body: input.reason }];
-  if (/^(?:Not started|Waiting|No council yet):/.test(reason))
+  if (input.code === 'not_started' || saysNotStarted(reason))
     return [{ kind: 'waiting', text: 'The work did not start.', body: reason }];
   if (from === to || seen.pull?.state === 'merged') return [];
   if (to === 'cancelled') return [{ kind: 'stopped', text: sentence('The work ended', reason) }];

@@ -39,6 +39,7 @@ export interface ChangeRecord {
   readonly reason: string;
   readonly input: {
     readonly type?: string;
+    readonly code?: string;
     readonly attempt?: number;
     readonly happened?: string;
     readonly reason?: string | null;

@@ -3,7 +3,8 @@ import { type tasks } from '@whoosh/contracts';
 import { type ReactionTarget } from '@whoosh/forge';
 import { truncateUtf8 } from '@whoosh/stdx';
 import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/own-words.ts';
-import { type TriggerEvent, type UserComment } from './trigger-event.ts';
+import { type UserComment, commentIdOf } from '../../../conversation/domain/user-comment.ts';
+import { type TriggerEvent, TEXT_ENTRY } from './trigger-event.ts';
 import { type Intent, intentOf } from './intent.ts';
 
 /** Parsing costs much memory, and a reader's mention gets only a sentence. */
@@ -41,7 +42,7 @@ export function isOnlyThanks({ userComments }: TriggerEvent): boolean {
   const written = userComments.filter(({ body }) => body !== '');
   return (
     written.length > 0 &&
-    written.every(({ kind, body }) => kind !== 'text' && isOnlyPraise(ownWords(body), true))
+    written.every(({ entry, body }) => entry !== TEXT_ENTRY && isOnlyPraise(ownWords(body), true))
   );
 }
 
@@ -55,7 +56,7 @@ export function intentOfTriggerEvent(
   const intent = intentOf(words.join('\n'));
   if (intent !== 'bare') return intent;
   if (userComments.some(({ kind }) => kind === 'line_comment')) return 'unsure';
-  return userComments[0]?.kind === 'text' && intentOf(title) === 'question' ? 'question' : intent;
+  return userComments[0]?.entry === TEXT_ENTRY && intentOf(title) === 'question' ? 'question' : intent;
 }
 
 /** A trigger event without words changes nothing on a person's branch. */
@@ -67,7 +68,9 @@ export function goalFor(intent: Intent, pull: PullFacts | undefined): tasks.Task
 }
 
 export function reactionTarget(mention: UserComment | undefined, issue: number): ReactionTarget {
-  return mention === undefined || mention.kind === 'text' ? { issue } : { comment: mention.id };
+  return mention === undefined || mention.entry === TEXT_ENTRY
+    ? { issue }
+    : { comment: commentIdOf(mention) };
 }
 
 /**
@@ -80,15 +83,15 @@ export function requestComment(
   mention: UserComment | undefined,
   thread: readonly UserComment[],
 ): tasks.TaskRequest['comment'] {
-  if (mention === undefined || mention.kind === 'text') return undefined;
+  if (mention === undefined || mention.entry === TEXT_ENTRY) return undefined;
   const own = userComments.filter(({ body }) => body !== '').map(withPlace);
   const quoted = thread.map((comment) =>
-    `${comment.author?.login} wrote before, on ${withPlace(comment)}`.replaceAll(/^/gm, '> '),
+    `${comment.author.login} wrote before, on ${withPlace(comment)}`.replaceAll(/^/gm, '> '),
   );
   const { text, truncated } = truncateUtf8([...own, ...quoted].join('\n\n'), COMMENT_BYTES_MAX);
-  return { id: mention.id, body: truncated ? text + CUT_NOTICE : text };
+  return { id: commentIdOf(mention), body: truncated ? text + CUT_NOTICE : text };
 }
 
-function withPlace({ place, body }: UserComment): string {
-  return place === undefined ? body : `${place}: ${body}`;
+function withPlace({ path, line, body }: UserComment): string {
+  return path === null ? body : `${path}${line === null ? '' : `:${line}`}: ${body}`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { adoptedPoints, followedPoints, newestComments } from './accepted-comments.ts';
+import { adoptedReviewItems, followedReviewItems, newestComments } from './accepted-comments.ts';
 
 test('a declined point does not count, unless another member has followed it', () => {
   const answers = [
@@ -9,13 +9,15 @@ test('a declined point does not count, unless another member has followed it', (
     [2, 'declined'],
     [3, 'answered'],
   ] as const;
-  expect(followedPoints(answers.map(([point, answer]) => ({ point, answer, text: '' })))).toEqual([1, 3]);
+  expect(followedReviewItems(answers.map(([point, answer]) => ({ point, answer, text: '' })))).toEqual([
+    1, 3,
+  ]);
 });
 
 test('steps get the points of merged pull requests, and councils also those in review', () => {
   const states = ['merged', 'closed', 'open'] as const;
   const pulls = states.map((state, at) => ({ view: { state }, followed: [at + 1] }));
-  expect([adoptedPoints(pulls, 'merged'), adoptedPoints(pulls, 'proposed')]).toEqual([[1], [1, 3]]);
+  expect([adoptedReviewItems(pulls, 'merged'), adoptedReviewItems(pulls, 'proposed')]).toEqual([[1], [1, 3]]);
 });
 
 test('the oldest comments give way', () => {

@@ -6,7 +6,7 @@ import { type PlanPull } from './planning.ts';
 const COMMENTS_CHARACTERS_MAX = 24_000;
 
 /** The points that a council has followed. A member may decline a point for its own documents that another one follows. */
-export function followedPoints(answers: readonly councils.PointAnswer[]): number[] {
+export function followedReviewItems(answers: readonly councils.PointAnswer[]): number[] {
   return [...Map.groupBy(answers, ({ point }) => point)].flatMap(([point, own]) => {
     const has = (wanted: string) => own.some(({ answer }) => answer === wanted);
     return has('changed') || !has('declined') ? point : [];
@@ -18,7 +18,7 @@ export function withFollowed(pull: PlanPull, points: readonly number[]): PlanPul
 }
 
 /** A pull request that is closed without a merge takes its points with it. */
-export function adoptedPoints(
+export function adoptedReviewItems(
   pulls: readonly (Pick<PlanPull, 'followed'> & { readonly view: Pick<PlanPull['view'], 'state'> })[],
   plan: 'merged' | 'proposed',
 ): number[] {

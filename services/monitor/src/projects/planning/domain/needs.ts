@@ -1,7 +1,7 @@
 /** What the planning of a brief needs from a person, and what its council does. */
 import { type councils } from '@whoosh/contracts';
+import { saysShortWait } from '@whoosh/contracts/sentences';
 import { escape } from '../../../base/domain/markdown.ts';
-import { saysShortWait } from '../../../tasks/domain/deprecated/sentences.ts';
 import { type Need, WAITS_FOR_REPLY } from '../../domain/facts.ts';
 import { isOpen, type Planning, type PlanPull } from './planning.ts';
 import { bullets, objectionLine } from './pull-text.ts';

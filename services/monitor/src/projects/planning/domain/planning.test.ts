@@ -9,7 +9,7 @@ import {
   REVISIONS_MAX,
   withUnplanned,
 } from './planning.ts';
-import { type OpenPoint } from './point.ts';
+import { type OpenReviewItem } from './review-item.ts';
 
 const pullOf = (
   number: number,
@@ -30,7 +30,7 @@ const pullOf = (
   text: { own: [] },
   ...more,
 });
-const accepted: OpenPoint = {
+const accepted: OpenReviewItem = {
   point: 1,
   kind: 'comment',
   author: 'dev',
@@ -39,11 +39,11 @@ const accepted: OpenPoint = {
   line: null,
   number: 1,
 };
-const failure: OpenPoint = { ...accepted, kind: 'failed_step', author: null, number: null };
+const failure: OpenReviewItem = { ...accepted, kind: 'failed_step', author: null, number: null };
 const merged = pullOf(2, 'merged');
 const exhausted = { pulls: [merged], automaticAmendments: AUTOMATIC_AMENDMENTS_MAX };
 
-test.each<[string, Partial<Planning>, OpenPoint[], object]>([
+test.each<[string, Partial<Planning>, OpenReviewItem[], object]>([
   ['an open plan', { pulls: [pullOf(2, 'draft')] }, [accepted], { type: 'revision', isAutomatic: false }],
   [
     'a plan with all its revisions',
@@ -94,7 +94,7 @@ test('each version and each reopening of a plan is a new need, and a revision th
   ]);
 });
 
-test.each<[string, OpenPoint, boolean, boolean]>([
+test.each<[string, OpenReviewItem, boolean, boolean]>([
   ['a requested change after the merge', accepted, false, true],
   ['a review', accepted, true, false],
   ['a changed brief during a review', { ...accepted, kind: 'changed_brief' }, true, true],

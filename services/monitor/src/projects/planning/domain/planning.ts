@@ -2,7 +2,7 @@
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { type OwnText } from '../../../pull-requests/domain/own-text.ts';
-import { type OpenPoint } from './point.ts';
+import { type OpenReviewItem } from './review-item.ts';
 
 /** The councils that revise one pull request. */
 export const REVISIONS_MAX = 10;
@@ -140,10 +140,10 @@ export function isOpen({ view }: Pick<PlanPull, 'view'>): boolean {
  */
 export function withUnplanned(
   { unplanned, lastPoint }: Planning,
-  points: readonly OpenPoint[],
+  points: readonly OpenReviewItem[],
   { reason, isRevision }: { readonly reason: string; readonly isRevision: boolean },
 ): Planning['unplanned'] {
-  const isFromPerson = ({ kind }: OpenPoint) =>
+  const isFromPerson = ({ kind }: OpenReviewItem) =>
     isRevision ? kind === 'changed_brief' : kind !== 'failed_step';
   if (unplanned === null && !points.some(isFromPerson)) return null;
   return { point: points.at(-1)?.point ?? lastPoint, reason };
@@ -160,7 +160,7 @@ export type NextCouncil =
 /** @param fresh the points that have had no council, oldest first. There is at least one */
 export function nextCouncil(
   { pulls, automaticAmendments }: Planning,
-  fresh: readonly OpenPoint[],
+  fresh: readonly OpenReviewItem[],
 ): NextCouncil {
   const isAutomatic = fresh.every(({ kind }) => kind === 'failed_step');
   if (isAutomatic && automaticAmendments >= AUTOMATIC_AMENDMENTS_MAX) return { type: 'automatic_limit' };

@@ -3,7 +3,7 @@ import { type councils } from '@whoosh/contracts';
 import { code, escape } from '../../../base/domain/markdown.ts';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { AUTOMATIC_AMENDMENTS_MAX, type NextCouncil, REVISIONS_MAX } from './planning.ts';
-import { type OpenPoint, POINT_CHARACTERS_MAX } from './point.ts';
+import { type OpenReviewItem, REVIEW_ITEM_CHARACTERS_MAX } from './review-item.ts';
 import { bullets } from './pull-text.ts';
 
 const QUOTE_CHARACTERS_MAX = 300;
@@ -27,7 +27,7 @@ export type Outcome =
 
 export function answersText(
   outcome: Outcome,
-  points: readonly OpenPoint[],
+  points: readonly OpenReviewItem[],
   answers: readonly RoleAnswer[],
 ): string {
   const sections = points.map((point) => {
@@ -51,7 +51,7 @@ function headline(outcome: Outcome): string {
   return `**The council has revised the plan** in ${outcome.commit}.${paths === '' ? '' : ` It has removed ${paths}.`} Its answers:`;
 }
 
-function quote({ author, kind, body, path, line }: OpenPoint): string {
+function quote({ author, kind, body, path, line }: OpenReviewItem): string {
   const who = author === null ? (kind === 'changed_brief' ? 'An edit of the brief' : 'WHOOSH') : code(author);
   const place =
     path === null ? '' : ` on ${codeSpan(line === null ? path : `${path}:${line}`, QUOTE_CHARACTERS_MAX)}`;
@@ -81,7 +81,7 @@ export function misplacedText(base: string, target: string): string {
   return `**This amendment has not reached the steps**: it was merged into ${code(base)}, and they use ${code(target)}. A council writes it again for that branch.`;
 }
 
-export function misplacedPoint(
+export function misplacedReviewItem(
   {
     number,
     baseBranch,
@@ -138,7 +138,7 @@ export function partlyReadText(
 ): string | undefined {
   const losses = [
     ...(isTooLong
-      ? [`only the beginning and the end of a text with more than ${POINT_CHARACTERS_MAX} characters`]
+      ? [`only the beginning and the end of a text with more than ${REVIEW_ITEM_CHARACTERS_MAX} characters`]
       : []),
     ...(files.length > 0
       ? [`no attached files (${files.map((name) => codeSpan(name, 100)).join(', ')})`]

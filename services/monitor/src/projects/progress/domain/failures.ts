@@ -1,6 +1,6 @@
 /** Whether a change of the plan could help after a failure. */
 import { type tasks } from '@whoosh/contracts';
-import { failureCauseOf } from '../../../tasks/domain/deprecated/sentences.ts';
+import { failureCauseOf } from '@whoosh/contracts/sentences';
 
 /** The causes of a draft that agents have tried to repair. */
 const UNREPAIRED: ReadonlySet<string> = new Set<tasks.DraftCause>([

@@ -122,6 +122,7 @@ export function describeBrief(
     stage,
     text,
     needs: needs.map((need) => need.text),
+    need_codes: needs.map(({ key, issues = [] }) => ({ key, issues: [...issues] })),
     council_id: planning.councilId,
     council_activity: isOver ? null : planning.activity,
     question: planning.question,

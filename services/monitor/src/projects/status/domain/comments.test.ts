@@ -2,7 +2,7 @@ import { type briefs, project } from '@whoosh/contracts';
 import { briefView, criterionView, stepView } from '@whoosh/contracts/testing';
 import MarkdownIt from 'markdown-it';
 import { expect, test } from 'vitest';
-import { isSettled } from '../../../tasks/domain/status-comment.ts';
+import { type CommentText } from '../../../tasks/domain/status-comment.ts';
 import { markPending } from './brief.ts';
 import { changedComments, type Shown, stuckKey } from './comments.ts';
 
@@ -13,31 +13,31 @@ const CRITERIA = [
 ];
 
 /** Shows a brief on an issue with these comments, and returns the changed topics. */
-function show(written: Map<string, string>, view: Partial<briefs.BriefView>, more: Partial<Shown> = {}) {
+function show(written: Map<string, CommentText>, view: Partial<briefs.BriefView>, more: Partial<Shown> = {}) {
   const brief = briefView({ ...view, needs: (more.needs ?? []).map(({ text }) => text) });
   const changed = changedComments(
     { brief, needs: [], finalKeys: [], isComplete: true, wait: null, ...more },
     written,
   );
-  for (const { topic, body } of changed) written.set(topic, body);
+  for (const comment of changed) written.set(comment.topic, comment);
   return changed.map(({ topic }) => topic);
 }
 
 function statusOf(view: Partial<briefs.BriefView>, more: Partial<Shown> = {}): string {
-  const written = new Map<string, string>();
+  const written = new Map<string, CommentText>();
   show(written, view, more);
-  return written.get('brief_status') ?? '';
+  return written.get('brief_status')?.body ?? '';
 }
 
 test('a need gets one comment, which is settled when the need is gone', () => {
-  const written = new Map<string, string>();
+  const written = new Map<string, CommentText>();
   expect(show(written, {})).toEqual(['brief_status']);
   const inReview = () => show(written, { stage: 'plan_in_review' }, { needs: [REVIEW] });
   expect([inReview(), inReview()]).toEqual([['brief_status', 'need_plan_review_2'], []]);
-  expect(written.get('brief_status')).toMatch(/- Review #2\.$/);
+  expect(written.get('brief_status')?.body).toMatch(/- Review #2\.$/);
   const building = () => show(written, { stage: 'building' });
   expect([building(), building()]).toEqual([['brief_status', 'need_plan_review_2'], []]);
-  expect(isSettled(written.get('need_plan_review_2') ?? '')).toBe(true);
+  expect(written.get('need_plan_review_2')?.notice).toEqual({ code: 'settled' });
 });
 
 test('the status comment keeps the list that belongs to a need', () => {
@@ -54,7 +54,7 @@ test('the status comment has the steps, their dependencies and the cost', () => 
 });
 
 test('the needs at the end share the final comment, which has evidence, what is open, and the cost', () => {
-  const written = new Map<string, string>();
+  const written = new Map<string, CommentText>();
   const needs = [REVIEW, { key: 'open_1', text: 'Go on.' }];
   const view = { stage: 'needs_you', criteria: CRITERIA, cost_usd: 2 } as const;
   const topics = show(
@@ -63,15 +63,15 @@ test('the needs at the end share the final comment, which has evidence, what is 
     { needs, finalKeys: needs.map(({ key }) => key) },
   );
   expect(topics).toEqual(['brief_status', 'need_plan_review_2']);
-  const final = written.get('need_plan_review_2');
+  const final = written.get('need_plan_review_2')?.body;
   for (const part of ['Go on.', '1 of 2 criteria pass', '  no such command', '- Step 2 was skipped', '$2.00'])
     expect(final).toContain(part);
-  expect(written.get('brief_status')).not.toContain('Text of C1');
+  expect(written.get('brief_status')?.body).not.toContain('Text of C1');
   expect(show(written, { stage: 'done' })).toEqual(['brief_status', 'brief_done', 'need_plan_review_2']);
 });
 
 test('a failed reconciliation settles no need, and only a later failure gets a new comment', () => {
-  const written = new Map<string, string>();
+  const written = new Map<string, CommentText>();
   const fail = (text: string) =>
     show(written, { stage: 'needs_you' }, { needs: [{ key: stuckKey(written), text }], isComplete: false });
   show(written, {}, { needs: [REVIEW] });
@@ -85,10 +85,10 @@ test('a failed reconciliation settles no need, and only a later failure gets a n
 
 test('the comments of an earlier release are reused or replaced', () => {
   const written = new Map(
-    ['council_formed', 'kickoff', 'kickoff_steps', 'reply_4'].map((topic) => [topic, 'old']),
+    ['council_formed', 'kickoff', 'kickoff_steps', 'reply_4'].map((topic) => [topic, { body: 'old' }]),
   );
   expect(show(written, { stage: 'building' })).toEqual(['kickoff_steps', 'council_formed', 'kickoff']);
-  expect(show(new Map([['kickoff', 'old']]), { stage: 'cancelled' })).toEqual([]);
+  expect(show(new Map([['kickoff', { body: 'old' }]]), { stage: 'cancelled' })).toEqual([]);
 });
 
 test('a wait for the model provider is a part of the status comment', () => {
@@ -105,10 +105,12 @@ test('the words of the status comment do not look like the end of a round', () =
 
 test('titles, criteria and evidence stay text', () => {
   const text = 'Add __main__.py | <img src=x> @root fixes #9 [a](http://b)\n```\n# c';
-  const written = new Map<string, string>();
+  const written = new Map<string, CommentText>();
   const criteria = [criterionView('C1', { text, evidence: text })];
   show(written, { stage: 'done', steps: [stepView(1, { title: text, reason: text })], criteria });
-  const html = new MarkdownIt({ html: true }).render([...written.values()].join('\n\n'));
+  const html = new MarkdownIt({ html: true }).render(
+    [...written.values()].map(({ body }) => body).join('\n\n'),
+  );
   expect(html.match(/<td>/g)).toHaveLength(5);
   expect(html.match(/Add __main__\.py \|/g)).toHaveLength(4);
   expect(html.replaceAll(/<pre>[^]*?<\/pre>/g, '')).not.toMatch(/<img|<a |<h1|@root|#9/);
@@ -122,13 +124,13 @@ test('the largest plan fits into comments that keep every step and criterion', (
   const criteria = Array.from({ length: 50 }, (_, at) =>
     criterionView(`C${at}`, { text: long, evidence: long }),
   );
-  const written = new Map<string, string>();
+  const written = new Map<string, CommentText>();
   show(written, { stage: 'building', steps, criteria });
-  expect(written.get('brief_status')).toMatch(/\| 63 \|[^]*C49/);
-  const sizes = [Buffer.byteLength(written.get('brief_status') ?? '')];
+  expect(written.get('brief_status')?.body).toMatch(/\| 63 \|[^]*C49/);
+  const sizes = [Buffer.byteLength(written.get('brief_status')?.body ?? '')];
   show(written, { stage: 'done', steps, criteria });
-  expect(written.get('brief_done')).toContain('C49');
-  expect(Math.max(...sizes, Buffer.byteLength(written.get('brief_done') ?? ''))).toBeLessThan(60_000);
+  expect(written.get('brief_done')?.body).toContain('C49');
+  expect(Math.max(...sizes, Buffer.byteLength(written.get('brief_done')?.body ?? ''))).toBeLessThan(60_000);
 });
 
 test('a criterion fails only after its step is built', () => {

@@ -1,13 +1,18 @@
 /** Which comments a brief has. Gitea notifies people of a new comment, and not of an edit. */
 import { type tasks } from '@whoosh/contracts';
-import { isSettled, settled, type StatusComment } from '../../../tasks/domain/status-comment.ts';
+import {
+  isSettled,
+  settled,
+  type StatusComment,
+  type CommentText,
+} from '../../../tasks/domain/status-comment.ts';
 import { type Need } from '../../domain/facts.ts';
 import { type Content } from './brief.ts';
 import { resultText } from './result-text.ts';
 import { statusText } from './status-text.ts';
 
-/** The bodies of the comments that the attempt has, by topic. */
-export type Written = ReadonlyMap<string, string>;
+/** The comments that the attempt has, by topic. */
+export type Written = ReadonlyMap<string, CommentText>;
 
 export interface Shown {
   readonly brief: Content;
@@ -44,19 +49,19 @@ export function changedComments(shown: Shown, written: Written): StatusComment[]
     ...needComments(shown, written),
     ...(isDone ? [doneComment(brief)] : []),
   ];
-  const outdated = [...written].flatMap(([topic, body]) => {
-    if (isSettled(body) || wanted.some((comment) => comment.topic === topic)) return [];
+  const outdated = [...written].flatMap(([topic, text]) => {
+    if (isSettled(text) || wanted.some((comment) => comment.topic === topic)) return [];
     const former = topic as StatusComment['topic'];
     if (hasStatus && FORMER_TOPIC.test(topic))
-      return [{ topic: former, body: settled('The status comment of this issue has replaced this one.') }];
-    return isComplete && topic.startsWith('need_') ? [{ topic: former, body: settledNeed(body) }] : [];
+      return [{ topic: former, ...settled('The status comment of this issue has replaced this one.') }];
+    return isComplete && topic.startsWith('need_') ? [{ topic: former, ...settledNeed(text) }] : [];
   });
-  return [...wanted, ...outdated].filter(({ topic, body }) => written.get(topic) !== body);
+  return [...wanted, ...outdated].filter(({ topic, body }) => written.get(topic)?.body !== body);
 }
 
 /** One lasting failure has one comment, also when its reason changes. A later failure gets a new one. */
 export function stuckKey(written: Written): string {
-  const past = [...written].filter(([topic, body]) => STUCK_TOPIC.test(topic) && isSettled(body));
+  const past = [...written].filter(([topic, text]) => STUCK_TOPIC.test(topic) && isSettled(text));
   return `stuck_${past.length + 1}`;
 }
 
@@ -80,6 +85,6 @@ function doneComment(brief: Content): StatusComment {
 }
 
 /** The former text stays readable, because replies below it can refer to it. */
-function settledNeed(body: string): string {
+function settledNeed({ body }: CommentText): CommentText {
   return settled(`<details><summary>What WHOOSH asked for</summary>\n\n${body}\n\n</details>`);
 }

@@ -44,10 +44,15 @@ export function shortenView(view: briefs.BriefView, bytesMax: number): briefs.Br
 }
 
 /** What the task of the brief carries. */
-export function summarize({ stage, text, needs }: project.BriefSummary): project.BriefSummary {
+export function summarize({
+  stage,
+  text,
+  needs,
+  need_codes: codes,
+}: project.BriefSummary): project.BriefSummary {
   const more = needs.length > NEEDS_MAX ? [`The issue has ${needs.length - NEEDS_MAX} more needs.`] : [];
   const fitting = fit(SUMMARY_BYTES_MAX, (cut) => [...needs.slice(0, NEEDS_MAX).map(cut), ...more]);
-  return { stage, text, needs: fitting ?? [] };
+  return { stage, text, needs: fitting ?? [], ...(codes && { need_codes: codes.slice(0, NEEDS_MAX) }) };
 }
 
 function cutTo(text: string, bytes: number): string {

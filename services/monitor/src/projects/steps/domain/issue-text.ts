@@ -10,8 +10,9 @@ import { type Marks, type StoredStep } from '../../progress/domain/step.ts';
 const TITLE_CHARACTERS_MAX = 200;
 const PATH_CHARACTERS_MAX = 300;
 const DIGEST_CHARACTERS = 16;
+/** Agents do not get the line after the marker. */
 const HOW_TO_SKIP =
-  ' WHOOSH starts this step by itself. To skip it, remove the dependencies of this issue and close it.';
+  '<!-- whoosh:for-people --> WHOOSH starts this step by itself. To skip it, remove the dependencies of this issue and close it.';
 
 export interface Origin {
   /** The issue of the Design Brief. */
@@ -90,7 +91,7 @@ export function changeComment(step: JudgedStep, definition: string, hasNewText: 
 }
 
 export function changeFeedback({ title, body }: IssueText): string {
-  return `The plan has changed this step. The following text replaces your order. Adapt your work to it.\n\n# ${title}\n\n${body.replace(/\n\n<!-- whoosh:[^\n]*$/, '')}`;
+  return `The plan has changed this step. The following text replaces your task. Adapt your work to it.\n\n# ${title}\n\n${body.replace(/\n\n<!-- whoosh:[^\n]*$/, '')}`;
 }
 
 /** Undefined for a merged step, whose pull request tells why its issue is closed. */

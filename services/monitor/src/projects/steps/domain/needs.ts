@@ -27,22 +27,22 @@ export function stepNeeds(
     ...listNeed(
       'steps_merge',
       'Review and merge these pull requests. The steps that depend on one start after its merge.',
-      ready.map((step) => `#${step.work?.pullRequest?.number} for ${nameOf(step)}`),
+      ready,
+      (step) => `#${step.work?.pullRequest?.number} for ${nameOf(step)}`,
     ),
     ...listNeed(
       'steps_question',
       'The agents of these steps have asked something. Answer in a comment on the issue of the step.',
-      waitingFor('answer').map(nameOf),
+      waitingFor('answer'),
     ),
     ...stopped.map(stoppedNeed),
     ...(budget === undefined ? [] : [budgetNeed(budget)]),
   ];
 }
 
-function listNeed(key: string, heading: string, items: readonly string[]): Need[] {
-  return items.length === 0
-    ? []
-    : [{ key, text: `${heading}\n\n${items.map((item) => `- ${item}`).join('\n')}` }];
+function listNeed(key: string, heading: string, steps: readonly JudgedStep[], describe = nameOf): Need[] {
+  const text = `${heading}\n\n${steps.map((step) => `- ${describe(step)}`).join('\n')}`;
+  return steps.length === 0 ? [] : [{ key, text, issues: issuesOf(...steps) }];
 }
 
 function stoppedNeed(step: JudgedStep): Need {
@@ -53,6 +53,7 @@ function stoppedNeed(step: JudgedStep): Need {
       : '';
   return {
     key: `steps_stopped_${step.step}_${step.task?.attempt ?? 0}`,
+    issues: issuesOf(step),
     text: `The step ${nameOf(step)} does not go on. ${reason}${retry} To skip the step, close its issue.`,
   };
 }
@@ -68,16 +69,20 @@ function budgetNeed({ spent_usd: spent, limit_usd: limit }: usage.ProjectBudget)
 export function stuckNeed(step: JudgedStep, problem: string): Need {
   return {
     key: `steps_stuck_${step.step}`,
+    issues: issuesOf(step),
     text: `WHOOSH cannot go on with the step ${nameOf(step)}: ${sanitizeLine(problem, REASON_CHARACTERS_MAX).replace(/\.$/, '')}. It tries again.`,
   };
 }
 
-/** The inbox of the page recognizes the issue of a step by this form. */
+function issuesOf(...steps: readonly JudgedStep[]): number[] {
+  return steps.flatMap(({ issue }) => issue ?? []);
+}
+
 function nameOf({ step, issue, title }: JudgedStep): string {
   return `${issue === null ? step : `#${issue}`} “${sanitizeLine(title, TITLE_CHARACTERS_MAX)}”`;
 }
 
 /** What the council learns about a failed step. */
-export function failurePoint({ id, title, issue, reason }: JudgedStep): string {
+export function failureReviewItem({ id, title, issue, reason }: JudgedStep): string {
   return `The step "${id}" (${title}, issue ${issue}) has failed. ${reason ?? ''}\n\nChange the step or its tests, split it, or remove it. It starts again after the merge of the amendment.`;
 }

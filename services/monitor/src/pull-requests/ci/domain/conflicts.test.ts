@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import {
-  feedbackOfConflict,
   judgeMerge,
   planConflictRepair,
   ROUNDS_PER_HEAD_MAX,
@@ -25,7 +24,8 @@ test.each([
 /** @param told the bases of the conflicts that the agent was given */
 function plan(base: string, told: readonly string[], read: number) {
   const known = told.map((each, index) => ({
-    ...feedbackOfConflict('h1', 'main', '', each),
+    kind: 'conflict' as const,
+    sourceId: `h1:${each}`,
     number: index + 1,
   }));
   return planConflictRepair({ headCommit: 'h1', baseBranch: 'main', baseCommit: base }, ['list'], {
@@ -37,7 +37,7 @@ function plan(base: string, told: readonly string[], read: number) {
 test('while a conflict waits for the agent, a further push to the base gives no second feedback or comment', () => {
   const first = plan('b1', [], 0);
   expect(first).toMatchObject({
-    sourceId: 'h1',
+    sourceId: 'h1:b1',
     comment: { body: expect.stringContaining('`main`** in `list`') },
   });
   expect(plan('b2', ['b1'], 0)).toEqual({ ...first, sourceId: undefined });

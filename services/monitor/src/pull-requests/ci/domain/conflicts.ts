@@ -1,8 +1,7 @@
 /** Whether a pull request conflicts with its base, and what follows from it. */
-import { type work } from '@whoosh/contracts';
 import { type PullRequest } from '@whoosh/forge';
 import { code } from '../../../base/domain/markdown.ts';
-import { type NewFeedback } from '../../../tasks/domain/feedback.ts';
+import { type NewFeedback, type FeedbackSource } from '../../../tasks/domain/feedback.ts';
 import { LIST_ITEMS_MAX, type StatusComment } from '../../../tasks/domain/status-comment.ts';
 
 /** After a push, Gitea's `mergeable` is first out of date, and then false while Gitea searches for conflicts. Both mostly end by then. */
@@ -48,17 +47,15 @@ export function judgeMerge(
 export function planConflictRepair(
   pull: Commits,
   files: readonly string[],
-  {
-    known,
-    read,
-  }: { readonly known: readonly Pick<work.Feedback, 'number' | 'kind' | 'body'>[]; readonly read: number },
+  { known, read }: { readonly known: readonly FeedbackSource[]; readonly read: number },
 ): { comment: StatusComment; sourceId: string | undefined; hasGivenUp: boolean } {
   const { headCommit: head, baseCommit: base } = pull;
   const conflicts = known.filter(({ kind }) => kind === 'conflict');
-  const tried = conflicts.filter(({ number, body }) => number <= read && body.includes(head));
+  const tried = conflicts.filter(({ number, sourceId }) => number <= read && sourceId.startsWith(head));
+  const source = `${head}:${base}`;
   const isWaiting = conflicts.some(({ number }) => number > read);
   const hasGivenUp =
-    !isWaiting && (tried.length >= ROUNDS_PER_HEAD_MAX || tried.some(({ body }) => body.includes(base)));
+    !isWaiting && (tried.length >= ROUNDS_PER_HEAD_MAX || tried.some(({ sourceId }) => sourceId === source));
   const more = files.length > LIST_ITEMS_MAX ? ` and ${files.length - LIST_ITEMS_MAX} more` : '';
   const place = files.length === 0 ? '' : ` in ${files.slice(0, LIST_ITEMS_MAX).map(code).join(', ')}${more}`;
   const branch = code(pull.baseBranch);
@@ -67,12 +64,11 @@ export function planConflictRepair(
     : `**Conflict with ${branch}**${place}. The agent merges ${branch} into this branch and resolves it.`;
   return {
     comment: { topic: `conflict_${head}_${tried.length}`, body },
-    sourceId: isWaiting || hasGivenUp ? undefined : tried.length === 0 ? head : `${head}:${base}`,
+    sourceId: isWaiting || hasGivenUp ? undefined : source,
     hasGivenUp,
   };
 }
 
-/** {@link planConflictRepair} finds the commits in the text again. */
 export function feedbackOfConflict(
   head: string,
   base: string,

@@ -1,8 +1,7 @@
 /** What the agent is told about failed checks, and how often. */
-import { type work } from '@whoosh/contracts';
 import { type Checks } from '@whoosh/forge';
 import { delimit, maskSecrets, withoutControls } from '@whoosh/stdx';
-import { type NewFeedback } from '../../../tasks/domain/feedback.ts';
+import { type NewFeedback, type FeedbackSource } from '../../../tasks/domain/feedback.ts';
 import { REPAIRS_MAX, CHECKS_CHARACTERS_MAX } from '../../domain/repair-limits.ts';
 import { type JobLog } from './job-log.ts';
 
@@ -11,7 +10,7 @@ export const LOGS_MAX = 6;
 const FIELD_CHARACTERS_MAX = 200;
 const OTHER_NAMES_CHARACTERS_MAX = 600;
 
-type Known = readonly Pick<work.Feedback, 'kind' | 'body'>[];
+type Known = readonly Omit<FeedbackSource, 'number'>[];
 export type FailedCheck = Checks['failed'][number] & { readonly log?: JobLog | undefined };
 
 /**
@@ -20,7 +19,7 @@ export type FailedCheck = Checks['failed'][number] & { readonly log?: JobLog | u
  * @param isOfAgent false for a commit of a person or of the merge queue. Its failure is no failed repair
  */
 export function repairState(head: string, known: Known, isOfAgent: boolean): 'due' | 'given' | 'exhausted' {
-  if (known.some(({ kind, body }) => kind === 'checks' && body.includes(head))) return 'given';
+  if (known.some(({ kind, sourceId }) => kind === 'checks' && sourceId === head)) return 'given';
   if (!isOfAgent) return 'due';
   return known.length - 1 - known.findLastIndex(({ kind }) => kind !== 'checks') < REPAIRS_MAX
     ? 'due'

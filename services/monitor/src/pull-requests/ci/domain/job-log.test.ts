@@ -174,7 +174,7 @@ describe('the feedback', () => {
     { known: ['checks a1', 'checks c3'], state: 'given' },
     { known: ['checks a1', 'checks b2', 'comment c3'], state: 'due' },
   ])('for the commit c3 is $state after $known', ({ known, state }) => {
-    const stored = known.map((body) => ({ kind: body.split(' ')[0] as 'checks', body }));
+    const stored = known.map((each) => ({ kind: each.slice(0, -3) as 'checks', sourceId: each.slice(-2) }));
     expect(repairState('c3', stored, true)).toBe(state);
     expect(repairState('c3', stored, false)).toBe(state === 'given' ? state : 'due');
   });

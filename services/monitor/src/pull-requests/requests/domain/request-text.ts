@@ -2,7 +2,6 @@
 import { type acceptance, type proof, work } from '@whoosh/contracts';
 import { code } from '../../../base/domain/markdown.ts';
 import { codeBlock, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
-import { isQueuedText } from '../../../conversation/domain/seat-comment.ts';
 import { endReason } from '../../../conversation/domain/team-comment.ts';
 import { goalOf, isTrial } from '../../../tasks/domain/request.ts';
 import { type StatusComment } from '../../../tasks/domain/status-comment.ts';
@@ -122,12 +121,8 @@ export function forRequest(
   if (isFinal(status)) return undefined;
   // Only the agent's host knows whether it has a container for untrusted code. Without one, no agent starts.
   const mayBeRefused = goalOf(attempt) === 'suggestion' && attempt?.request?.pull?.is_trusted === false;
-  if (comment.topic === 'team' && mayBeRefused && happened !== 'waiting' && !isQueuedText(comment.body))
-    return undefined;
-  if (comment.topic === 'team')
-    return attempt?.request?.pull
-      ? { ...comment, body: comment.body.replace('this issue', 'this pull request') }
-      : comment;
+  const isSeated = happened !== 'waiting' && comment.notice?.code !== 'queued';
+  if (comment.topic === 'team') return mayBeRefused && isSeated ? undefined : comment;
   const why = endReason(reason, person).replace(/\.$/, '');
   return {
     topic: 'team_finished',

@@ -1,7 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { type LineComment } from '@whoosh/forge';
 import { expect, test } from 'vitest';
-import { answeredPoints, replyTexts } from '../../domain/review-replies.ts';
+import { answeredReviewItems, replyTexts } from '../../domain/review-replies.ts';
 import { reviewTexts } from './review-text.ts';
 
 const FILES = new Map([
@@ -57,7 +57,7 @@ test('a reply goes to the side of the comment that it answers, and an answer wit
   const answers = [1, 2, 3, 9_001].map(
     (number) => ({ feedback: number, answer: 'declined', text: `No ${number}.` }) as const,
   );
-  const { body, comments } = replyTexts(answeredPoints(answers, [], feedback), known, {
+  const { body, comments } = replyTexts(answeredReviewItems(answers, [], feedback), known, {
     agent: 'claude',
     head: 'abc',
   });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { AUTHORS } from './documents.ts';
 import { phaseAnswer, readMemberAnswer } from './member-answer.ts';
-import { type AnsweredPoint, isConcerned, owedPoints } from './points.ts';
+import { type AnsweredReviewItem, isConcerned, owedReviewItems } from './review-items.ts';
 
 const folder = 'docs/kickoff/7-tea';
-const COMMENT: AnsweredPoint = {
+const COMMENT: AnsweredReviewItem = {
   point: 1,
   kind: 'comment',
   author: 'dev',
@@ -37,7 +37,7 @@ test.each([
   ['critique', COMMENT, ['product-manager']],
   ['revise', { ...COMMENT, answers }, []],
 ] as const)('in %s, a point without an answer is owed', (phase, point, roles) => {
-  expect(ROLES.filter((role) => owedPoints([point], { role, phase, folder }).length > 0)).toEqual(roles);
+  expect(ROLES.filter((role) => owedReviewItems([point], { role, phase, folder }).length > 0)).toEqual(roles);
 });
 
 test('an objection names its documents, and an invalid entry leaves the others', () => {

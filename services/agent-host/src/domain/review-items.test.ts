@@ -1,7 +1,7 @@
 import { type work } from '@whoosh/contracts';
 import { expect, test } from 'vitest';
 import { truncateText } from './fit-submission.ts';
-import { earlierPointsPrompt, explainPoints, firstBatch } from './points.ts';
+import { earlierReviewItemsPrompt, explainReviewItems, firstBatch } from './review-items.ts';
 
 const point = (number: number, body: string, author: string | null = 'ada'): work.Feedback => ({
   number,
@@ -18,11 +18,11 @@ test.each([
   ['Points 1 and 2 are done.', 'Points 1 (“Rename it.”) and 2 (“Add a test.”) are done.'],
   ['`point 1`, point 7, point 1.5', '`point 1`, point 7, point 1.5'],
 ])('%j is shown as %j', (text, shown) => {
-  expect(explainPoints(text, [point(1, '> Why?\n\nRename `it`.'), point(2, 'Add a test.')])).toBe(shown);
+  expect(explainReviewItems(text, [point(1, '> Why?\n\nRename `it`.'), point(2, 'Add a test.')])).toBe(shown);
 });
 
 test("a number of a person's own list gets no quote", () => {
-  expect(explainPoints('Point 1 is done.', [point(1, 'Please:\n1. a\n2. b')])).toBe('Point 1 is done.');
+  expect(explainReviewItems('Point 1 is done.', [point(1, 'Please:\n1. a\n2. b')])).toBe('Point 1 is done.');
 });
 
 test('a prompt has as many points as fit, and at least one', () => {
@@ -33,9 +33,9 @@ test('a prompt has as many points as fit, and at least one', () => {
 
 test('a later round learns what people have asked for before, but not its own points twice', () => {
   const all = [point(1, 'Use a queue.'), point(2, 'CI failed.', null), point(3, 'Rename it.')];
-  const [prompt = ''] = earlierPointsPrompt(all, all.slice(2));
+  const [prompt = ''] = earlierReviewItemsPrompt(all, all.slice(2));
   expect(all.map(({ body }) => prompt.includes(body))).toEqual([true, false, false]);
-  expect(earlierPointsPrompt(all, all)).toEqual([]);
+  expect(earlierReviewItemsPrompt(all, all)).toEqual([]);
 });
 
 test('a truncated text says so, within its limit', () => {

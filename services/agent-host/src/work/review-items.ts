@@ -1,6 +1,6 @@
 import { work } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
-import { firstBatch, missingFileNotices, withFiles } from '../domain/points.ts';
+import { firstBatch, missingFileNotices, withFiles } from '../domain/review-items.ts';
 import { withRetry } from '../with-retry.ts';
 import { newestFeedback, type Round } from './round.ts';
 import { saveAttachment, saveFile } from './save-attachments.ts';
@@ -10,7 +10,7 @@ const LATE_TURNS_MAX = 3;
 const REQUESTS_MAX = 3;
 
 /** The feedback of one round. A point counts as read only after a turn whose prompt had it, or when the agent has answered it. */
-export class Points {
+export class ReviewItems {
   /** For people: the files that the agent did not get. */
   readonly notices: string[] = [];
   readonly #round: Round;

@@ -1,5 +1,8 @@
 import { type Secret } from '@whoosh/lifecycle/config';
 import { assertNoTransaction } from '@whoosh/lifecycle';
+import { callModel, readErrorBody } from '@whoosh/lifecycle/http-client';
+import { maskSecrets } from '@whoosh/stdx';
+import * as z from 'zod';
 import { type ChatReply, type ChatRequest, type ModelApi, PROTOCOLS } from './protocols.ts';
 
 export interface ModelAddress {
@@ -10,6 +13,7 @@ export interface ModelAddress {
 
 const MIB = 1024 * 1024;
 const REPLY_BYTES_MAX = MIB;
+const REASON_CHARACTERS_MAX = 200;
 
 /** The server of the model cannot answer now, whatever the question is. */
 export class ModelUnavailable extends Error {
@@ -43,11 +47,11 @@ async function post(
     ...(key && { authorization: `Bearer ${key.reveal()}` }),
   };
   try {
-    // A redirect could send the key to another server.
-    const response = await fetch(address, { method: 'POST', headers, body, signal, redirect: 'error' });
-    const text = await readText(response);
-    if (response.ok) return text;
-    throw new ModelUnavailable(`its server answered with status ${response.status}`);
+    const answer = await callModel({ url: new URL(address), headers, body: Buffer.from(body), signal });
+    const { statusCode: status = 0 } = answer;
+    if (status >= 200 && status < 300) return await readText(answer);
+    const said = reasonIn((await readErrorBody(answer, key ? [key.reveal()] : [])).toString());
+    throw new ModelUnavailable(`its server answered with status ${status}${said ? `: ${said}` : ''}`);
   } catch (cause) {
     if (cause instanceof ModelUnavailable) throw cause;
     const reason = signal.aborted ? 'its server did not answer in time' : 'its server cannot be reached';
@@ -55,10 +59,20 @@ async function post(
   }
 }
 
-async function readText({ body }: Response): Promise<string> {
+/** OpenAI sends an object, and Ollama a text. */
+const ErrorBody = z.object({
+  error: z.union([z.string(), z.object({ message: z.string() }).transform(({ message }) => message)]),
+});
+
+function reasonIn(body: string): string | undefined {
+  const reason = ErrorBody.safeParse(parseJson(body)).data?.error;
+  return reason && maskSecrets(reason).replaceAll(/\s+/g, ' ').slice(0, REASON_CHARACTERS_MAX).toWellFormed();
+}
+
+async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of body ?? []) {
+  for await (const chunk of body) {
     bytes += chunk.byteLength;
     // Leaving the loop closes the connection.
     if (bytes > REPLY_BYTES_MAX) {

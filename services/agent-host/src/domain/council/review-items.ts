@@ -4,14 +4,14 @@ import { type Documents, FILE_NAMES, TESTS_FOLDER } from '@whoosh/repository-rul
 import { type Assignment } from './assignment.ts';
 import { type ArtifactKind, AUTHORS } from './documents.ts';
 
-export interface AnsweredPoint extends briefs.Point {
+export interface AnsweredReviewItem extends briefs.Point {
   readonly answers: readonly (Omit<councils.PointAnswer, 'point'> & { readonly role: string })[];
 }
 
 export function withAnswers(
   points: readonly briefs.Point[],
   answers: readonly councils.Answer[],
-): AnsweredPoint[] {
+): AnsweredReviewItem[] {
   return points.map((one) => ({
     ...one,
     answers: answers.flatMap(({ role, points: given = [] }) =>
@@ -32,15 +32,15 @@ function ownerOf({ path }: briefs.Point, folder: string): string | undefined {
  * The numbers of the points that this member must answer in its turn. An author may leave a point to a later one. The product manager answers
  * what arrives after the authors' turns.
  */
-export function owedPoints(
-  points: readonly AnsweredPoint[],
+export function owedReviewItems(
+  points: readonly AnsweredReviewItem[],
   {
     role,
     phase,
     folder,
   }: { readonly role: string; readonly phase: Assignment['phase']; readonly folder: string },
 ): number[] {
-  const isOwed = (point: AnsweredPoint) => {
+  const isOwed = (point: AnsweredReviewItem) => {
     if (phase === 'propose') return role === 'qa-lead' || ownerOf(point, folder) === role;
     return phase === 'revise' || (phase === 'critique' && role === 'product-manager');
   };
@@ -56,14 +56,14 @@ const READS: Readonly<Record<string, readonly ArtifactKind[]>> = {
 /** Whether an author of a revision or an amendment needs its coding agent. In doubt it does. */
 export function isConcerned(
   role: string,
-  points: readonly AnsweredPoint[],
+  points: readonly AnsweredReviewItem[],
   {
     folder,
     present,
     newest,
   }: { readonly folder: string; readonly present: Documents; readonly newest: Documents },
 ): boolean {
-  const concerns = (point: AnsweredPoint) => {
+  const concerns = (point: AnsweredReviewItem) => {
     if (role === 'qa-lead' && point.answers.length === 0) return true;
     if (point.kind === 'failed_step') return role !== 'product-manager';
     return (ownerOf(point, folder) ?? role) === role;

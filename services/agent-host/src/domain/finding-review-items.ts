@@ -1,7 +1,7 @@
 import { work } from '@whoosh/contracts';
 
 /** The findings of a review that asks for changes, as points that the executor answers. Empty once a later result has answered them. */
-export function findingPoints({ rounds }: Pick<work.TaskWork, 'rounds'>): work.Feedback[] {
+export function findingReviewItems({ rounds }: Pick<work.TaskWork, 'rounds'>): work.Feedback[] {
   const review = rounds.findLast(({ outcome }) => outcome !== 'failed' && outcome !== 'question');
   if (review?.outcome !== 'changes_requested') return [];
   // Without a finding, only the summary says what is wrong.

@@ -4,10 +4,11 @@ import { type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { hasMarker } from '../../base/domain/marker.ts';
-import { type WriteAccess } from '../../repositories/access/write-access.ts';
-import { type Border } from '../../tasks/domain/issue-context.ts';
-import { type AttemptKey } from '../../tasks/domain/work.ts';
+import { hasMarker } from '../base/domain/marker.ts';
+import { type WriteAccess } from '../repositories/access/write-access.ts';
+import { type Border } from '../tasks/domain/issue-context.ts';
+import { type AttemptKey } from '../tasks/domain/work.ts';
+import { readLineComments } from './read-comments.ts';
 
 /** The newest results, and the newest reviews. */
 const ENTRIES_MAX = 10;
@@ -67,21 +68,21 @@ async function readReviews(
   { forge, access }: Dependencies,
   { giteaId, number, border }: PersonsPull,
 ): Promise<work.IssueComment[]> {
-  const { pulls } = forge.repository(giteaId);
-  const canWrite = async (login: string | undefined) =>
-    login !== undefined && (await access.refusalOf(giteaId, login)) === undefined;
+  const remote = forge.repository(giteaId);
+  const canWrite = async (login: string) => (await access.refusalOf(giteaId, login)) === undefined;
   // The trigger event itself is the request, and what follows it is feedback.
   const end = border.entry ?? Infinity;
-  const reviews = (await pulls.listReviews(number))
+  const reviews = (await remote.pulls.listReviews(number))
     .filter(({ body, entry }) => !hasMarker(body) && entry < end)
     .slice(-ENTRIES_MAX);
   const entries: work.IssueComment[] = [];
-  for (const { id, author, body, lineComments, submittedAt } of reviews) {
+  for (const review of reviews) {
+    const { author, body, submittedAt } = review;
     if (author === null || !(await canWrite(author.login))) continue;
     const notes = [];
     // Readers can reply in the threads of a review.
-    for (const comment of lineComments > 0 ? await pulls.listLineComments(number, id) : [])
-      if (comment.id < end && !hasMarker(comment.body) && (await canWrite(comment.author?.login)))
+    for (const comment of await readLineComments(remote, [{ ...review, isDismissed: false }], number, []))
+      if (comment.id < end && !hasMarker(comment.body) && (await canWrite(comment.author.login)))
         notes.push({ ...comment, text: comment.body });
     if (body !== '' || notes.length > 0) entries.push(entryOf(author.login, body, notes, submittedAt));
   }

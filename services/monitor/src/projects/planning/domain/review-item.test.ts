@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { type UserComment } from '../../../conversation/domain/user-comment.ts';
 import { asksToAdopt, describeEdit } from './brief-edit.ts';
-import { judgePoint, type OpenPoint, POINT_CHARACTERS_MAX, pointBody, pointsForCouncil } from './point.ts';
+import {
+  judgeReviewItem,
+  type OpenReviewItem,
+  REVIEW_ITEM_CHARACTERS_MAX,
+  reviewItemBody,
+  reviewItemsForCouncil,
+} from './review-item.ts';
 import { isReplyTo } from './question.ts';
 
 const names = ['whoosh'];
@@ -39,23 +45,27 @@ test.each<[string, Partial<UserComment>, string, string]>([
   ['a quoted mention', { body: '> @whoosh use SQLite' }, 'ignored', 'ignored'],
 ])('%s is judged before and after the merge', (_, more, before, after) => {
   const judge = (until: number) =>
-    judgePoint(userCommentOf(more), { names, until, isCouncilRunning: false }, undefined);
+    judgeReviewItem(userCommentOf(more), { names, until, isCouncilRunning: false }, undefined);
   expect([judge(Infinity), judge(5_000)]).toEqual([before, after]);
 });
 
 test('an edit of a point counts only while a council runs', () => {
   const judge = (isCouncilRunning: boolean) =>
-    judgePoint(userCommentOf({}), { names, until: Infinity, isCouncilRunning }, { sha256: '', versions: 1 });
+    judgeReviewItem(
+      userCommentOf({}),
+      { names, until: Infinity, isCouncilRunning },
+      { sha256: '', versions: 1 },
+    );
   expect([judge(true), judge(false)]).toEqual(['feedback', 'ignored']);
 });
 
 test('when the points are too many for one council, it gets the new ones first', () => {
-  const body = pointBody(`${'a'.repeat(100_000)}\0 the end`);
-  expect(body.length).toBeLessThanOrEqual(POINT_CHARACTERS_MAX);
+  const body = reviewItemBody(`${'a'.repeat(100_000)}\0 the end`);
+  expect(body.length).toBeLessThanOrEqual(REVIEW_ITEM_CHARACTERS_MAX);
   expect(body).toMatch(/left out[^\0]* the end$/);
   const point = { kind: 'comment', author: 'dev', body, path: null, line: null, number: 1 } as const;
-  const open: OpenPoint[] = Array.from({ length: 20 }, (_, at) => ({ ...point, point: at + 1 }));
-  expect(pointsForCouncil(open, 10).map((each) => each.point)).toEqual([
+  const open: OpenReviewItem[] = Array.from({ length: 20 }, (_, at) => ({ ...point, point: at + 1 }));
+  expect(reviewItemsForCouncil(open, 10).map((each) => each.point)).toEqual([
     1, 2, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20,
   ]);
 });

@@ -2,7 +2,7 @@
 import { type project } from '@whoosh/contracts';
 import { marked } from './marked.ts';
 
-export function wishesSection({
+export function preferencesSection({
   question,
   comments = [],
 }: Pick<project.ProjectWork, 'question' | 'comments'>): string[] {

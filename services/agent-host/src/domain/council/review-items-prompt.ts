@@ -1,10 +1,10 @@
 /** The points that a council must answer, as text. */
 import { type briefs } from '@whoosh/contracts';
 import { limited, marked } from '../marked.ts';
-import { type AnsweredPoint } from './points.ts';
+import { type AnsweredReviewItem } from './review-items.ts';
 
 /** For all points together, so that many long ones leave room for the work. */
-const POINTS_CHARACTERS_MAX = 100_000;
+const REVIEW_ITEMS_CHARACTERS_MAX = 100_000;
 
 const KINDS: Readonly<Record<briefs.Point['kind'], string>> = {
   comment: 'a comment',
@@ -14,9 +14,9 @@ const KINDS: Readonly<Record<briefs.Point['kind'], string>> = {
   changed_brief: 'a change of the brief',
 };
 
-export function pointsSection(points: readonly AnsweredPoint[]): string[] {
+export function reviewItemsSection(points: readonly AnsweredReviewItem[]): string[] {
   if (points.length === 0) return [];
-  const charactersMax = Math.floor(POINTS_CHARACTERS_MAX / points.length);
+  const charactersMax = Math.floor(REVIEW_ITEMS_CHARACTERS_MAX / points.length);
   const texts = points.map(({ point, kind, author, body, path, line, answers }) => {
     const by = author === null ? '' : ` by ${author}`;
     const place = path === null ? '' : ` on ${path}${line === null ? '' : `, line ${line}`}`;
@@ -32,6 +32,6 @@ export function pointsSection(points: readonly AnsweredPoint[]): string[] {
 }
 
 /** A model may copy the number, so it is that of a real point. */
-export function pointsExample(point: number, answer: 'changed' | 'answered' = 'changed'): string {
+export function reviewItemsExample(point: number, answer: 'changed' | 'answered' = 'changed'): string {
   return `"points": [{ "point": ${point}, "answer": "${answer}", "text": "What you did, or why not." }]`;
 }

@@ -10,18 +10,18 @@ import {
 } from '../../../conversation/domain/user-comment.ts';
 import { withoutMiddle } from '../../../tasks/domain/feedback-text.ts';
 
-export const POINT_CHARACTERS_MAX = 16_000;
+export const REVIEW_ITEM_CHARACTERS_MAX = 16_000;
 /** The points of one council fit into one message of the bus, together with the brief. */
 const INPUT_CHARACTERS_MAX = 200_000;
 
-export interface OpenPoint extends briefs.Point {
+export interface OpenReviewItem extends briefs.Point {
   /** The issue or pull request with its comment. */
   readonly number: number | null;
 }
 
-export function pointBody(body: string): string {
+export function reviewItemBody(body: string): string {
   const text = withoutControls(body).toWellFormed();
-  return text.length <= POINT_CHARACTERS_MAX ? text : withoutMiddle(text, POINT_CHARACTERS_MAX);
+  return text.length <= REVIEW_ITEM_CHARACTERS_MAX ? text : withoutMiddle(text, REVIEW_ITEM_CHARACTERS_MAX);
 }
 
 /**
@@ -29,7 +29,7 @@ export function pointBody(body: string): string {
  *
  * @param afterPoint earlier councils have left the points up to this one without an answer
  */
-export function pointsForCouncil(open: readonly OpenPoint[], afterPoint: number): OpenPoint[] {
+export function reviewItemsForCouncil(open: readonly OpenReviewItem[], afterPoint: number): OpenReviewItem[] {
   const ranked = [
     ...open.filter(({ point }) => point > afterPoint),
     ...open.filter(({ point }) => point <= afterPoint),
@@ -50,7 +50,7 @@ export interface Listening {
 }
 
 /** @param before its judgement before an edit */
-export function judgePoint(
+export function judgeReviewItem(
   comment: UserComment,
   listening: Listening,
   before: Judged | undefined,

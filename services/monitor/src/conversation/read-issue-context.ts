@@ -1,5 +1,5 @@
 import { type work } from '@whoosh/contracts';
-import { type Comment, type Forge } from '@whoosh/forge';
+import { type Forge } from '@whoosh/forge';
 import { type WriteAccess } from '../repositories/access/write-access.ts';
 import {
   type Border,
@@ -7,7 +7,9 @@ import {
   earlierComments,
   issueContext,
   type ReadContext,
-} from './domain/issue-context.ts';
+} from '../tasks/domain/issue-context.ts';
+import { type UserComment } from './domain/user-comment.ts';
+import { readComments } from './read-comments.ts';
 
 export interface IssueContextDeps {
   readonly forge: Forge;
@@ -27,7 +29,7 @@ export async function readIssueContext(
   { giteaId, number, files, border }: AttemptIssue,
 ): Promise<ReadContext> {
   const comments = earlierComments(
-    (await forge.repository(giteaId).issues.listComments(number)).map(toComment),
+    (await readComments(forge.repository(giteaId), number, [])).map(toComment),
     border,
   );
   const writers = new Set<string>();
@@ -37,6 +39,6 @@ export async function readIssueContext(
   return issueContext(files, comments, writers, border);
 }
 
-function toComment({ id, author, body, createdAt, attachments }: Comment): DatedComment {
-  return { id, author: author?.login ?? null, body, at: createdAt, files: attachments };
+function toComment({ id, author, body, createdAt, attachments = [] }: UserComment): DatedComment {
+  return { id, author: author.login, body, at: createdAt, files: attachments };
 }

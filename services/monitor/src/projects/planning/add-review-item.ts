@@ -2,10 +2,10 @@ import { type briefs } from '@whoosh/contracts';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type BriefKey, makeDue } from '../store.ts';
-import { pointBody } from './domain/point.ts';
+import { reviewItemBody } from './domain/review-item.ts';
 import { type Connection } from './store.ts';
 
-export interface NewPoint extends Partial<Pick<briefs.Point, 'author' | 'path' | 'line'>> {
+export interface NewReviewItem extends Partial<Pick<briefs.Point, 'author' | 'path' | 'line'>> {
   /** The same key again adds nothing. */
   readonly key: string;
   readonly kind: briefs.Point['kind'];
@@ -19,15 +19,24 @@ export interface NewPoint extends Partial<Pick<briefs.Point, 'author' | 'path' |
  * Stores something that a council must answer, and makes the brief due. After the merge of the plan, an amendment follows: for a failed
  * step, only up to `AUTOMATIC_AMENDMENTS_MAX` times. Only the reconciliation of this brief may call it. Returns whether the point is new.
  */
-export async function addPoint(
+export async function addReviewItem(
   db: Connection,
   brief: BriefKey,
-  { key, kind, body, author = null, path = null, line = null, number }: NewPoint,
+  { key, kind, body, author = null, path = null, line = null, number }: NewReviewItem,
   now: Instant,
 ): Promise<boolean> {
   const { taskId, attempt } = brief;
   const point = sql<number>`(select coalesce(max(point), 0) + 1 from brief_points where task_id = ${taskId} and attempt = ${attempt})`;
-  const row = { point, source: key, kind, author, body: pointBody(body), path, line, number: number ?? null };
+  const row = {
+    point,
+    source: key,
+    kind,
+    author,
+    body: reviewItemBody(body),
+    path,
+    line,
+    number: number ?? null,
+  };
   const added = await db
     .insertInto('brief_points')
     .values({ task_id: taskId, attempt, ...row, created_at: new Date(now) })

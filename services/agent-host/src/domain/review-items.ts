@@ -9,7 +9,7 @@ const BATCH_CHARACTERS_MAX = 80_000;
 const EXCERPT_CHARACTERS = 4_000;
 const QUOTE_CHARACTERS_MAX = 60;
 const EARLIER_CHARACTERS_MAX = 2_000;
-const EARLIER_POINTS_MAX = 20;
+const EARLIER_REVIEW_ITEMS_MAX = 20;
 
 /** The first points that fit into one prompt, and at least one. */
 export function firstBatch(points: readonly work.Feedback[]): work.Feedback[] {
@@ -47,7 +47,7 @@ export function missingFileNotices(files: readonly IssueFile[]): string[] {
 }
 
 /** Each round has a new session, which must not undo what people have asked for before. Returns no or one section of a prompt. */
-export function earlierPointsPrompt(
+export function earlierReviewItemsPrompt(
   all: readonly work.Feedback[],
   present: readonly work.Feedback[],
 ): string[] {
@@ -55,12 +55,12 @@ export function earlierPointsPrompt(
   const earlier = all.filter(({ number, author }) => author !== null && number < first);
   if (earlier.length === 0) return [];
   const texts = earlier
-    .slice(-EARLIER_POINTS_MAX)
+    .slice(-EARLIER_REVIEW_ITEMS_MAX)
     .map(
       ({ author, path, body }) =>
         `${author}${path === null ? '' : `, on ${path}`}:\n${marked('comment', limited(body, EARLIER_CHARACTERS_MAX))}`,
     );
-  const heading = `# Later comments\n\nPeople with write access wrote them after the work began, and an agent has worked on them already. They still belong to the order.`;
+  const heading = `# Later comments\n\nPeople with write access wrote them after the work began, and an agent has worked on them already. They still belong to the task.`;
   return [[heading, ...texts].join('\n\n')];
 }
 
@@ -76,7 +76,7 @@ export function quoteOf({ body }: Pick<work.Feedback, 'body'>): string {
 }
 
 /** People do not see the numbers of the points, so the first "point 2" of a text gets a quote of this point. */
-export function explainPoints(text: string, points: readonly work.Feedback[]): string {
+export function explainReviewItems(text: string, points: readonly work.Feedback[]): string {
   // The number can also be one of a person's own list.
   const isListed = (number: number) =>
     points.some(({ body }) => new RegExp(`^ *${number}[.)] `, 'm').test(body));
@@ -86,7 +86,7 @@ export function explainPoints(text: string, points: readonly work.Feedback[]): s
     open.delete(Number(digits));
     return point === undefined || isListed(point.number) ? digits : `${digits} (${quoteOf(point)})`;
   };
-  const reference = /\bpoints? \d+(?:(?:, | and |, and )\d+)*\b(?![.,]\d| \(“)/gi;
+  const reference = /\breviewItems? \d+(?:(?:, | and |, and )\d+)*\b(?![.,]\d| \(“)/gi;
   return splitCode(text)
     .map(({ kind, text: part }) =>
       kind === 'prose' ? part.replaceAll(reference, (found) => found.replaceAll(/\d+/g, explain)) : part,

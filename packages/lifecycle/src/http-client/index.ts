@@ -1,0 +1,2 @@
+export { callModel, type ModelCall, readErrorBody, Unreachable } from './model-client.ts';
+export { type OutgoingRequest, REQUEST_IDLE_MS, sendRequest } from './send-request.ts';

@@ -1,0 +1,94 @@
+/** Turns the comments on a task and its pull request into feedback for its agents. */
+import { type AttemptContext } from '../tasks/attempt-context.ts';
+import { type NewFeedback } from '../tasks/domain/feedback.ts';
+import { storeFeedback, type StoreFeedbackDeps } from '../tasks/store-feedback.ts';
+import { type JudgedComments, upgradedAt } from './comment-store.ts';
+import { truncatedComment } from './domain/notices.ts';
+import { mentions } from './domain/own-words.ts';
+import {
+  commentIdOf,
+  type Context,
+  countedBeforeUpgrade,
+  feedbackOf,
+  judgeComment,
+  needsThread,
+  type UserComment,
+} from './domain/user-comment.ts';
+import { type Recipient, type RouterDeps } from './route-comments.ts';
+
+/** The earlier comments that a reply brings along. */
+const THREAD_MAX = 5;
+
+interface Reading extends AttemptContext {
+  /** Oldest first. */
+  readonly all: readonly UserComment[];
+  /** How far Gitea's clock is ahead. */
+  readonly offsetMs: number;
+}
+
+export function agentsRecipient(
+  deps: RouterDeps & StoreFeedbackDeps,
+  { due, task, remote, all, offsetMs }: Reading,
+  first: Context,
+): Recipient {
+  const request = task.work.request?.comment;
+  const isRequest = ({ kind, id }: UserComment) => kind === 'comment' && id === request?.id;
+  const taken = new Map<UserComment, NewFeedback>();
+  let upgrade: Promise<number | undefined> | undefined;
+  const isLeftByUpgrade = async (comment: UserComment): Promise<boolean> => {
+    const at = await (upgrade ??= upgradedAt(deps.db, due));
+    if (at === undefined || comment.createdAt >= at + offsetMs) return false;
+    return comment.createdAt <= due.beganAt + offsetMs || !countedBeforeUpgrade(comment, first);
+  };
+  /** What the agent needs of the thread, and has not got. */
+  const readEarlier = async (comment: UserComment, thread: readonly UserComment[], known: JudgedComments) => {
+    const earlier: UserComment[] = [];
+    for (const each of needsThread(comment) ? thread.slice(-THREAD_MAX) : []) {
+      const isGiven = (known.get(each)?.versions ?? 0) > 0 || taken.has(each);
+      const isNew =
+        comment.kind === 'line_comment' || (!each.isOwn && !isGiven && each.entry > (task.triggerEntry ?? 0));
+      if (
+        isNew &&
+        (each.isOwn || (await deps.access.refusalOf(due.giteaId, each.author.login)) === undefined)
+      )
+        earlier.push(each);
+    }
+    return earlier;
+  };
+  return {
+    isInTime: (comment) =>
+      isRequest(comment) ||
+      (task.triggerEntry === null || comment.entry === 0
+        ? comment.createdAt > due.beganAt + Math.min(offsetMs, 0)
+        : comment.entry > task.triggerEntry),
+    expectsAnswer: async (comment) =>
+      mentions(comment.body, first.names) && !isRequest(comment) && !(await isLeftByUpgrade(comment)),
+    async receive(comment, known) {
+      let before = known.get(comment);
+      if (before === undefined && isRequest(comment)) {
+        // The attempt has begun with this comment, so only an edit is news.
+        before = { sha256: '', versions: 1 };
+        const isSame = comment.attachments?.length === 0 && comment.body === request?.body;
+        if (isSame || comment.updatedAt <= comment.createdAt) return before;
+      } else if (before === undefined && (await isLeftByUpgrade(comment))) return {};
+      const versions = before?.versions ?? 0;
+      const thread = all
+        .slice(0, all.indexOf(comment))
+        .filter((each) => each.thread !== null && each.thread === comment.thread);
+      const complete = {
+        ...comment,
+        attachments: comment.attachments ?? (await remote.issues.listAttachments(commentIdOf(comment))),
+      };
+      // When an agent will work, the comments that follow need no mention.
+      const context = taken.size > 0 ? { ...first, idleSince: Infinity } : first;
+      const isReply = comment.kind === 'line_comment' && thread.length > 0;
+      const judgement = judgeComment(complete, context, { before, isReply });
+      if (judgement !== 'feedback') return { versions, emoji: judgement === 'thanks' ? '+1' : undefined };
+      const notice = truncatedComment(comment);
+      if (notice !== undefined) await deps.comments.ensure(due, notice);
+      taken.set(comment, feedbackOf(complete, versions, await readEarlier(comment, thread, known)));
+      return { versions, emoji: 'eyes' };
+    },
+    commit: () => storeFeedback(deps, task, [...taken.values()]),
+  };
+}
