@@ -38,7 +38,7 @@ export function packedManifest(
     license,
     type: 'module',
     engines: { node: NODE },
-    files: ['dist'],
+    files: ['dist', '{src,test}/**/README.md'],
     bin: Object.fromEntries(Object.entries(bin).map(([command, file]) => [command, `${builtFrom(file)}.js`])),
     exports: Object.fromEntries(
       Object.entries(exports).map(([entryPoint, file]) => {
