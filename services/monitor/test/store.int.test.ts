@@ -185,8 +185,8 @@ test('planned work does not wait an hour longer when the clock is set back by an
     (await work.due(db, now, 5)).length,
     (await listDue(db, now, 5)).length,
     (await comments.unposted(db, now, 5)).length,
-    (await checks.takeDue(db, now)) === undefined ? 0 : 1,
-    (await requests.takeDue(db, now)) === undefined ? 0 : 1,
+    (await checks.takeDue(db, now)).length,
+    (await requests.takeDue(db, now)).length,
   ];
   expect(await dueAt(at - 1_000)).toEqual([0, 0, 0, 0, 0]);
   expect(await dueAt(at - 3_599_000)).toEqual([1, 1, 1, 1, 1]);

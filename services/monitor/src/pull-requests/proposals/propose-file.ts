@@ -48,7 +48,7 @@ export async function proposeFile(
   const create = async (): Promise<PullRequest> => {
     if (await remote.branches.exists(head)) await checkBranch(remote, { base, head, proposed });
     else await remote.branches.create(head, base, { files, message: text.title });
-    return ensurePullRequest(remote, { base, head }, { ...text, isDraft: false });
+    return ensurePullRequest(remote, { base, head }, text);
   };
   const { number, url } = known ?? (await create().catch((cause: unknown) => explain(cause, head)));
   const own = await forge.getOwnUser();
