@@ -22,6 +22,12 @@ export const Proof = z.object({
     .describe(
       '`proven`: a new or changed test fails on the base and passes with the change. `passes_without`: these tests also pass on the base. `no_test`: the change has none. `unknown`: see `note`',
     ),
+  finding: z
+    .enum(['new_code', 'flaky', 'not_run'])
+    .optional()
+    .describe(
+      'Says more than the verdict `unknown`. `new_code`: the tests assert something and pass, and fail on the base only because a name or module is missing. `flaky`: their results are mixed. `not_run`: the checks run none of them',
+    ),
   kind: z
     .enum(CHANGE_KINDS)
     .describe(
@@ -32,9 +38,14 @@ export const Proof = z.object({
     'They fail on the base and pass with the change. Files, where the runner names no test',
   ),
   weakened: Items.describe('One line of plain text for each test that is removed, skipped or loosened'),
+  weakened_reason: text(PROOF_NOTE_CHARACTERS_MAX)
+    .optional()
+    .describe('Why the agent has changed these tests, in its own words'),
   note: text(PROOF_NOTE_CHARACTERS_MAX).optional().describe('What limits the verdict, in plain text'),
 });
 export type Proof = z.infer<typeof Proof>;
+/** `finding`, or else `verdict`. */
+export type ProofResult = NonNullable<Proof['finding']> | Proof['verdict'];
 
 export const Screenshot = z.object({
   name: text(PROOF_ITEM_CHARACTERS_MAX).min(1),

@@ -78,6 +78,10 @@ export const CheckResult = z.object({
   new_failures: TestNames.optional().describe('Tests that fail only with the change, where a report exists'),
   known_failures: TestNames.optional().describe('Tests that also fail on the base commit'),
   note: text(NOTICE_CHARACTERS_MAX).optional().describe('Why it has this status, in plain text'),
+  has_rewritten: z
+    .boolean()
+    .optional()
+    .describe('True when it passes, but only after tracked files have changed'),
   has_no_tests: z
     .boolean()
     .optional()

@@ -99,13 +99,29 @@ test('a formatter cannot make a later check pass, and every check sees what the 
     { setup: { run: 'echo local > config', isGuessed: false } },
   );
   const { results, notices } = await check({ app: 'bad\n' });
-  expect(results.map(({ status }) => status)).toEqual(['passed', 'failed', 'passed']);
-  expect(results[2]?.note).toBe(notices[0]);
-  expect(notices).toEqual([
-    expect.stringContaining('`setup` has changed `config`.'),
-    expect.stringContaining('`format` has changed `app`.'),
-  ]);
+  expect(results.map(({ status }) => status)).toEqual(['failed_before', 'failed', 'failed_before']);
+  expect(results[2]).toMatchObject({
+    has_rewritten: true,
+    note: expect.stringContaining('has changed `config`.'),
+  });
+  expect(notices).toEqual([expect.stringContaining('`format` has changed `app`.')]);
 });
+
+test.each(['setup', 'check'])(
+  'a lock file that the %s rewrites fails the change that has made it stale',
+  async (who) => {
+    const run = 'cat wanted > deps.lock';
+    const { check } = await open(
+      { test: who === 'check' ? run : 'true' },
+      { wanted: 'a\n', 'deps.lock': '' },
+      who === 'setup' ? { setup: { run, isGuessed: false } } : {},
+    );
+    const statusOf = async (files: Record<string, string>) => (await check(files)).results[0]?.status;
+    expect(await statusOf({ other: '' })).toBe('failed_before');
+    expect(await statusOf({ wanted: 'a\nb\n' })).toBe('failed');
+    expect(await statusOf({ wanted: 'b\n', 'deps.lock': 'b\n' })).toBe('passed');
+  },
+);
 
 test('reads only the reports that the check has written', async () => {
   const report = (name: string) => `<testsuite><testcase name="${name}"><failure/></testcase></testsuite>`;

@@ -1,4 +1,6 @@
 /** The proof with real git and real test runners. Other runners are replayed in `src/proof/domain/runs`. */
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { type Example, proveChange } from './prove-change.ts';
 
@@ -60,9 +62,9 @@ describe('with node:test', () => {
   });
 
   test.each([
-    ['', { verdict: 'proven', tests: ['test/new.test.mjs › negates'], note: note('cannot import') }],
+    ['', { verdict: 'proven', tests: ['negates'], note: '' }],
     ['.skip', { verdict: 'unknown', note: note('no new or changed test runs') }],
-  ])('a failed import counts only for a test that runs: test%s', async (mark, expected) => {
+  ])('a failed import does not hide a test that can do without it: test%s', async (mark, expected) => {
     const text = `${HEADER}import { extra } from '../abs.mjs';\n${testOf('negates', -1, mark)}`;
     expect(await prove({ ...FIX, 'test/new.test.mjs': text })).toMatchObject(expected);
   });
@@ -70,7 +72,7 @@ describe('with node:test', () => {
   test('a test that the check never runs is no proof', async () => {
     expect(await prove({ ...FIX, 'tests/new.mjs': HEADER + testOf('negates', -1) })).toMatchObject({
       verdict: 'unknown',
-      note: 'The checks do not run the new and changed tests.',
+      finding: 'not_run',
     });
   });
 
@@ -79,6 +81,125 @@ describe('with node:test', () => {
     expect(await prove({ ...FIX, 'test/new.test.mjs': text })).toMatchObject({
       verdict: 'unknown',
       note: note('may be skipped'),
+    });
+  });
+
+  const importing = (body: string) => ({
+    'sign.mjs': 'export const sign = Math.sign;\n',
+    'test/sign.test.mjs': `${HEADER}import { sign } from '../sign.mjs';\ntest('signs', () => {\n${body}\n});\n`,
+  });
+
+  test.each([
+    ['a new module', importing('assert.equal(sign(-2), -1);'), 'new_code'],
+    ['a new module, and asserts nothing', importing('sign(-2);'), undefined],
+    [
+      'a new function',
+      {
+        'abs.mjs': 'export const abs = (n) => n;\nabs.all = () => [];\n',
+        'test/abs.test.mjs': `${OLD}test('lists', () => {\n  assert.deepEqual(abs.all(), []);\n});\n`,
+      },
+      'new_code',
+    ],
+  ])('a test that only needs %s is no proof', async (_, change, finding) => {
+    const found = await prove(change);
+    expect([found.verdict, found.finding]).toEqual(['unknown', finding]);
+  });
+
+  /** A counter outside of the checkout stands for chance. */
+  const flakyTest = (folder: string, failsIn: readonly number[]) =>
+    `import fs from 'node:fs';\n${HEADER}test('drains', () => {\n  fs.appendFileSync('${folder}/runs', 'x');\n  assert.ok(![${failsIn.join()}].includes(fs.statSync('${folder}/runs').size));\n});\n`;
+
+  test.each([
+    ['the second run on the base', [2, 4]],
+    ['the third run with the change', [2, 3, 4, 6]],
+    ['the first run with the change', [1, 3, 4, 5]],
+  ])('a test whose result differs in %s is flaky', async (_, failsIn) => {
+    await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+    const found = await prove({ ...FIX, 'test/new.test.mjs': flakyTest(folder.path, failsIn) });
+    expect(found).toMatchObject({ verdict: 'unknown', finding: 'flaky', note: note('drains') });
+    expect(found.results).toMatchObject([{ status: 'passed' }]);
+  });
+
+  test('the repeats of a proof run only its tests', async () => {
+    await using folder = await mkdtempDisposable(`${tmpdir()}/whoosh-runs-`);
+    const found = await prove({ ...FIX, ...NEW }, { 'test/other.test.mjs': flakyTest(folder.path, []) });
+    expect(found.verdict).toBe('proven');
+    expect(
+      await readFile(`${folder.path}/runs`, 'utf8'),
+      'the change, the base, and the base with the test',
+    ).toBe('xxx');
+  });
+
+  describe('the old tests run against the new code', () => {
+    const table = (rows: string) => ({ 'test/cases.json': `[\n${rows}\n]\n` });
+    const base = {
+      ...table('[1, 1],\n[2, 2]'),
+      'test/table.test.mjs': `${HEADER}import rows from './cases.json' with { type: 'json' };\ntest('has a table', () => {\n  for (const [n, wanted] of rows) assert.equal(abs(n), wanted);\n});\n`,
+    };
+    const BROKEN = { 'abs.mjs': 'export const abs = (n) => n * n;\n' };
+    const FAILS = note('"has a table" fails with the change');
+
+    test.each([
+      ['a changed value', { ...BROKEN, ...table('[1, 1],\n[2, 4]') }, [FAILS]],
+      ['a deleted row', { ...BROKEN, ...table('[1, 1]') }, [FAILS, note('1 line fewer')]],
+      ['a stricter assertion', { ...FIX, 'test/abs.test.mjs': OLD.replace('.equal', '.strictEqual') }, []],
+      [
+        'a renamed function',
+        {
+          'abs.mjs': 'export const size = (n) => n;\n',
+          'test/abs.test.mjs': OLD.replaceAll(/abs(?!\.)/g, 'size'),
+          'test/table.test.mjs': base['test/table.test.mjs'].replaceAll(/abs(?!\.)/g, 'size'),
+        },
+        [],
+      ],
+    ])('and judge %s', async (_, change, weakened) => {
+      expect((await prove(change, base)).weakened).toEqual(weakened);
+    });
+  });
+
+  test.each([
+    ['that the package names', { 'package.json': '{\n  "main": "./src/abs-spec.mjs"\n}' }],
+    ['that the product imports', {}],
+  ])('a file %s is no test, whatever its name is', async (name, base) => {
+    const files = {
+      'abs.mjs': "export * from './src/abs-spec.mjs';\n",
+      'src/abs-spec.mjs': 'export const abs = (n) => n;\n',
+    };
+    const direct = (text: string) =>
+      text.replace('../abs', name.includes('package') ? '../src/abs-spec' : '../abs');
+    const found = await prove(
+      { 'src/abs-spec.mjs': FIX['abs.mjs'], 'test/abs.test.mjs': direct(NEW['test/abs.test.mjs']) },
+      {
+        ...files,
+        ...base,
+        ...(name.includes('package') && { 'abs.mjs': '' }),
+        'test/abs.test.mjs': direct(OLD),
+      },
+    );
+    expect(found).toMatchObject({ verdict: 'proven', tests: ['negates'] });
+  });
+
+  test('a file that the runner runs is a test, whatever its name is', async () => {
+    const change = { ...FIX, 'examples/minus.mjs': HEADER + testOf('negates', -1) };
+    const checks = [`${NODE} --test 'test/*.test.mjs' 'examples/*.mjs'`];
+    expect(await prove(change, {}, { checks })).toMatchObject({ verdict: 'proven', tests: ['negates'] });
+  });
+
+  test('Vitest names its tests in a report, also behind a script', async () => {
+    const vitest = new URL('vitest.mjs', import.meta.resolve('vitest/package.json')).pathname;
+    const text = (name: string, input: number) =>
+      `test('${name}', () => {\n  expect(abs(${input})).toBe(1);\n});\n`;
+    const old = `import { abs } from '../abs.mjs';\n${text('keeps 1', 1)}`;
+    const scripts = { test: `${NODE} ${vitest} run --globals && echo done` };
+    const found = await prove(
+      { ...FIX, 'test/abs.test.mjs': old + text('negates (-1)', -1) },
+      { 'test/abs.test.mjs': old, 'package.json': JSON.stringify({ scripts }) },
+      { checks: [`${NODE} --run test`] },
+    );
+    expect(found).toMatchObject({
+      verdict: 'proven',
+      tests: ['test/abs.test.mjs › negates (-1)'],
+      runs: { length: 7 },
     });
   });
 
@@ -142,7 +263,7 @@ describe('with shell scripts, which have no report', () => {
     expect(await prove({ ...FIX, 'tests/minus.sh': testOf(-1) })).toMatchObject({
       verdict: 'proven',
       tests: ['tests/minus.sh'],
-      note: note('exit code'),
+      note: note('evidence is weaker'),
     });
   });
 
@@ -221,9 +342,8 @@ describe('with C and make', () => {
         'tests/minus.c': testOf('g(-1)'),
       }),
     ).toMatchObject({
-      verdict: 'proven',
-      tests: ['tests/minus.c'],
-      note: note('do not compile'),
+      finding: 'new_code',
+      note: note('tests/minus.c'),
       weakened: [],
     });
   });
@@ -252,4 +372,18 @@ test('with unittest, a changed fixture is a changed test', async () => {
     change: { 'size.py': 'size = abs\n', 'tests/sizes.json': '[[1, 1], [-1, 1]]' },
   });
   expect(found).toMatchObject({ verdict: 'proven', tests: [note('test_table')], weakened: [] });
+});
+
+test('with unittest, a test is judged although its file imports a new name', async () => {
+  const file = (names: string, ...lines: string[]) =>
+    `import unittest\nfrom size import ${names}\n\nclass Size(unittest.TestCase):\n${lines.map((line, index) => `    def test_${index}(self):\n        self.assertEqual(${line})\n`).join('\n')}`;
+  const found = await proveChange({
+    checks: ['python3 -m unittest discover -s tests'],
+    base: { 'size.py': 'def size(n):\n    return n\n', 'tests/test_size.py': file('size', 'size(1), 1') },
+    change: {
+      'size.py': 'size = abs\ntwice = lambda n: 2 * n\n',
+      'tests/test_size.py': file('size, twice', 'size(1), 1', 'size(-1), 1', 'twice(1), 2'),
+    },
+  });
+  expect(found).toMatchObject({ verdict: 'proven', tests: ['test_size.Size › test_1'], weakened: [] });
 });

@@ -49,8 +49,8 @@ export async function proveChange({ checks: lines, base, change: files, plan, ti
   const options = origin.options({ source, ...(timeoutMs && { timeoutMs }) });
   await using environment = createEnvironment(options);
   const checks = createChecks({ ...options, environment, folder: join(origin.folder, 'checks') });
-  const { head } = await checks.run(commits, NOTHING_BESIDE);
-  const change = await readChange(repository, commits, { lines, areNew: false });
+  const { head, results } = await checks.run(commits, NOTHING_BESIDE);
+  const change = await readChange(repository, commits, { lines, head, areNew: false });
   const findings = await prove({
     repository,
     commits,
@@ -62,5 +62,5 @@ export async function proveChange({ checks: lines, base, change: files, plan, ti
     beside: NOTHING_BESIDE,
   });
   const runs = origin.transcript.filter(({ status }) => status === 'running').map(({ title }) => title);
-  return { ...findings, note: findings.notes.join(' '), runs };
+  return { ...findings, results, note: findings.notes.join(' '), runs };
 }

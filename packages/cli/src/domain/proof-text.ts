@@ -2,13 +2,21 @@ import type { proof } from '@whoosh/contracts';
 import { words } from './words.ts';
 
 type Found = Pick<proof.Proof, 'verdict' | 'kind' | 'is_kind_claimed'> &
-  Partial<Pick<proof.Proof, 'weakened'>>;
+  Partial<Pick<proof.Proof, 'weakened' | 'finding'>>;
 
 const NEEDS_NONE: ReadonlySet<Found['kind']> = new Set(['documentation', 'tests', 'refactoring']);
 
 /** The verdict, and why a change without proof needs none. */
-export function proofText({ verdict, kind, is_kind_claimed: isClaimed, weakened = [] }: Found): string {
+export function proofText({
+  verdict,
+  finding,
+  kind,
+  is_kind_claimed: isClaimed,
+  weakened = [],
+}: Found): string {
   if (weakened.length > 0) return `failed: tests are removed or weakened (${weakened.join('; ')})`;
+  if (finding !== undefined)
+    return finding === 'new_code' ? 'new code, behaviour not shown' : `the tests are ${words(finding)}`;
   if (verdict === 'proven' || !NEEDS_NONE.has(kind)) return words(verdict);
   return `needs none (only ${kind}${isClaimed ? ', says the agent' : ''}); ${words(verdict)}`;
 }

@@ -1,4 +1,5 @@
 /** Runs the checks on the commit of a change, and on its base when one fails. */
+import { type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
 import { pathList } from '../domain/path-list.ts';
 import { BaseResults } from './base-results.ts';
@@ -9,7 +10,8 @@ import {
   describeStepWithOutput,
   findBlockingStep,
 } from './domain/preparation.ts';
-import { failedResult, ignoredFailureNotices, passedResult } from './domain/verdict.ts';
+import { neededFor } from './domain/static-checks.ts';
+import { failedResult, ignoredFailureNotices, passedResult, needsBase } from './domain/verdict.ts';
 import { runChecks } from './run-checks.ts';
 import {
   type BaseRun,
@@ -30,7 +32,7 @@ class RepositoryChecks implements Checks {
   readonly #options: ChecksOptions;
   readonly #stored: BaseResults;
   /** The last run on a base commit. It also has what is not stored, so that each turn of a round need not repeat it. */
-  #last: { readonly commit: string; readonly checks: number; readonly run: BaseRun } | undefined;
+  #last: { readonly commit: string; readonly checks: readonly Check[]; readonly run: BaseRun } | undefined;
 
   /** Whether a server in the workspace of the agent has been in the way. Then it ends at once, and the checks run only once. */
   #hasFixedPort = false;
@@ -45,8 +47,8 @@ class RepositoryChecks implements Checks {
     if (checks.length === 0 && order === undefined)
       return { results: [], notices: [], hasStoppedBackground: false };
     if (this.#hasFixedPort) await beside.stopBackground();
-    const head = await runChecks(this.#options, { commit: commits.head, checks, order }, beside);
-    const failing = checks.filter((check) => (head.outcomes.get(check)?.exitCode ?? 0) !== 0);
+    let head = await runChecks(this.#options, { commit: commits.head, checks, order }, beside);
+    const failing = [...head.outcomes].flatMap(([check, outcome]) => (needsBase(outcome) ? [check] : []));
     const base =
       commits.base === commits.head || (failing.length === 0 && head.failedSteps.length === 0)
         ? head
@@ -55,14 +57,21 @@ class RepositoryChecks implements Checks {
     const broken = brokenSteps(head.failedSteps, base.steps);
     const isBroken = (name: string): boolean => broken.some((result) => result.name === name);
     const blocking = findBlockingStep(head.failedSteps);
-    const results = [...head.outcomes].map(([check, outcome]) =>
-      outcome.exitCode === 0
-        ? passedResult(check, outcome, preparedNotice(head))
-        : failedResult(check.name, outcome, head.missing, {
-            outcome: base.outcomes.get(check),
-            missing: base.missing,
-          }),
-    );
+    const resultOf = (check: Check, outcome: Outcome): work.CheckResult => {
+      const before = base.outcomes.get(check);
+      return outcome.exitCode === 0
+        ? passedResult(check, outcome, before)
+        : failedResult(check.name, outcome, head.missing, { outcome: before, missing: base.missing });
+    };
+    const isBlamed = (check: Check, outcome: Outcome) =>
+      Boolean(outcome.exitCode) && resultOf(check, outcome).status === 'failed';
+    if (broken.length === 0) head = await this.#repeatFailures(commits.head, head, isBlamed, beside);
+    const results = [...head.outcomes].map(([check, outcome]) => {
+      const [result, flaky] = [resultOf(check, outcome), head.flaky?.get(check)];
+      return flaky
+        ? { ...result, note: [flakyNote(check, flaky), result.note].filter(Boolean).join(' ') }
+        : result;
+    });
     const guessed = blocking
       ? []
       : head.failedSteps.filter(({ name, isGuessed }) => isGuessed && !isBroken(name));
@@ -85,6 +94,38 @@ class RepositoryChecks implements Checks {
     };
   }
 
+  /** A check can fail by chance, so it runs again in a fresh checkout before the change gets the blame. */
+  async #repeatFailures(
+    commit: string,
+    first: CommitRun,
+    isBlamed: (check: Check, outcome: Outcome) => boolean,
+    beside: Beside,
+  ): Promise<CommitRun> {
+    const blamed = [...first.outcomes].filter(([check, outcome]) => isBlamed(check, outcome));
+    if (blamed.length === 0) return first;
+    const checks = neededFor(
+      this.#options.plan.checks,
+      blamed.map(([check]) => check),
+    );
+    const second = await this.runOn({ commit, checks, label: 'again, to rule out chance' }, beside);
+    const [outcomes, texts, flaky] = [
+      new Map(first.outcomes),
+      new Map(first.texts),
+      new Map<Check, string[]>(),
+    ];
+    for (const [check, before] of blamed) {
+      const outcome = second.outcomes.get(check);
+      if (outcome === undefined || outcome.exitCode === null || isBlamed(check, outcome)) continue;
+      outcomes.set(check, outcome);
+      texts.set(check, second.texts.get(check) ?? '');
+      flaky.set(
+        check,
+        failedNames(before).filter((name) => !failedNames(outcome).includes(name)),
+      );
+    }
+    return { ...first, outcomes, texts, flaky };
+  }
+
   runOn(request: RunRequest, beside: Beside): Promise<CommitRun> {
     return runChecks(this.#options, request, beside);
   }
@@ -92,9 +133,8 @@ class RepositoryChecks implements Checks {
   /** With no failing check, only the preparation is of interest. */
   async onBase(commit: string, failing: readonly Check[], beside: Beside): Promise<BaseRun> {
     const { plan, signal, log } = this.#options;
-    // A check can need what an earlier one has built.
-    const checks = plan.checks.slice(0, plan.checks.findLastIndex((check) => failing.includes(check)) + 1);
-    if (this.#last?.commit === commit && this.#last.checks >= checks.length)
+    const checks = neededFor(plan.checks, failing);
+    if (this.#last?.commit === commit && checks.every((check) => this.#last?.checks.includes(check)))
       return { ...this.#last.run, hasStoppedBackground: false };
     const stored = await this.#findStored(commit, failing.length > 0 ? failing : plan.checks.slice(0, 1));
     if (stored !== undefined) return { outcomes: stored, missing: [], hasStoppedBackground: false };
@@ -105,7 +145,7 @@ class RepositoryChecks implements Checks {
         { commit, checks, label: 'without the change and its tests' },
         beside,
       );
-      this.#last = { commit, checks: checks.length, run };
+      this.#last = { commit, checks, run };
       if (run.missing.length === 0)
         for (const [check, outcome] of run.outcomes) await this.#stored.store(commit, check, outcome);
       return run;
@@ -136,14 +176,16 @@ class RepositoryChecks implements Checks {
 }
 
 function changeNotices(run: CommitRun): string[] {
-  const notices = [...run.changed].map(
+  return [...run.changed].map(
     ([{ name }, paths]) =>
       `The check \`${name}\` has changed ${pathList(paths)}. These changes were undone, and are not in the commit.`,
   );
-  return [preparedNotice(run), ...notices].filter((notice) => notice !== undefined);
 }
 
-function preparedNotice({ prepared }: CommitRun): string | undefined {
-  if (prepared.length === 0) return undefined;
-  return `\`install\` or \`setup\` has changed ${pathList(prepared)}. The checks ran with these changes, which are not in the commit.`;
+function failedNames({ inFiles, inOutput }: Outcome): string[] {
+  return (inFiles ?? inOutput)?.failures.map(({ name }) => name) ?? [];
+}
+
+function flakyNote({ name }: Check, tests: readonly string[]): string {
+  return `\`${name}\` is flaky: it has failed once, and not when it was repeated${tests.length > 0 ? ` (${pathList(tests)})` : ''}.`;
 }

@@ -5,10 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
 import { prepareTests } from './acceptance/run-tests.ts';
-import { prepareLine } from './domain/command-line.ts';
-import { type Outcome, outcomeOf, textOf } from './domain/outcome.ts';
+import { type Outcome, type Run } from './domain/outcome.ts';
 import { describeStepWithOutput, findBlockingStep } from './domain/preparation.ts';
-import { watchReports } from './report-files.ts';
+import { runCheck } from './run-check.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
 import { type Beside, type ChecksOptions, type RunRequest, type CommitRun } from './types.ts';
 
@@ -52,18 +51,23 @@ async function runOnce(options: RunPlace, request: RunRequest, processesBeside: 
   const failedSteps = steps.filter(({ status }) => status === 'failed');
   const outcomes = new Map<Check, Outcome>();
   const texts = new Map<Check, string>();
+  const repeats: Run[] = [];
   const changed = new Map<Check, readonly string[]>();
   const tracked = await rememberTrackedFiles(source, workspace);
   const runTests = order && (await prepareTests(order, { workspace, home: place.home, tracked, report }));
   let hasConflict = processesBeside > 0 && failedSteps.some(({ name }) => name === 'setup');
   for (const check of hasConflict || findBlockingStep(failedSteps) ? [] : checks) {
     report({ state: 'executing', notes: `check: ${check.name}` });
-    const line = prepareLine(check.run);
-    const readReports = await watchReports(place.checkout, check.reports);
-    const result = await workspace.run(check.name, line.line);
-    const finished = { isCut: false, ...line, ...result, ...place, reports: await readReports() };
-    outcomes.set(check, outcomeOf(finished));
-    texts.set(check, textOf(finished));
+    const repeat = check === checks.at(-1) ? request.repeat : undefined;
+    for (let count = 1; count < (repeat?.times ?? 1); count += 1) {
+      repeats.push(await runCheck(workspace, place.home, check, { ...repeat, isRepeat: true }));
+      await tracked.restore();
+    }
+    const run = await runCheck(workspace, place.home, check, { ...repeat, isRepeat: repeat !== undefined });
+    if (repeat !== undefined) repeats.push(run);
+    const { text, ...outcome } = run;
+    outcomes.set(check, { ...outcome, rewritten: await tracked.readRewritten() });
+    texts.set(check, text);
     const paths = await tracked.restore();
     if (paths.length > 0) changed.set(check, paths);
   }
@@ -80,6 +84,7 @@ async function runOnce(options: RunPlace, request: RunRequest, processesBeside: 
     outcomes,
     texts,
     prepared: tracked.prepared,
+    repeats,
     changed,
     hasStoppedBackground: false,
     acceptance: tested,

@@ -2,14 +2,26 @@ import { execFile } from 'node:child_process';
 import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { sha256Hex } from '@whoosh/stdx';
 import { type CheckoutSource, type Workspace } from '../environment/types.ts';
 
 const LIST_BYTES_MAX = 64 * 1024 * 1024;
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
+const LOCK_FILES = [
+  '*.lock',
+  '*-lock.json',
+  '*-lock.yaml',
+  '*.lockfile',
+  '*npm-shrinkwrap.json',
+  '*go.mod',
+  '*go.sum',
+];
 
 export interface TrackedFiles {
   /** The files that the preparation has changed. Every check sees them, as it would for a developer. */
   readonly prepared: readonly string[];
+  /** These, and the lock files that a check has changed. See `Outcome`. */
+  readonly readRewritten: () => Promise<Record<string, string>>;
   /** Undoes what a check has changed, and returns the paths. */
   readonly restore: () => Promise<readonly string[]>;
 }
@@ -43,15 +55,36 @@ export async function rememberTrackedFiles(
     }
     return [...changed, ...restored.filter((path) => !kept.has(path))];
   };
-  return { prepared: [...kept.keys()], restore };
+  const readRewritten = async (): Promise<Record<string, string>> => {
+    const diff = await readGit(workspace, [
+      'diff',
+      '--no-renames',
+      '--no-color',
+      '--no-ext-diff',
+      '--no-prefix',
+      '-U0',
+      'HEAD',
+      '--',
+      ...LOCK_FILES,
+    ]);
+    const locks = diff.split(/^diff --git .*\n/m).flatMap((part) => {
+      const path = /^--- (.+?)\t?$/m.exec(part)?.[1];
+      return path === undefined ? [] : [[path, sha256Hex(part.match(/^[+-].*/gm)?.join('\n') ?? '')]];
+    });
+    return Object.fromEntries([...kept.keys().map((path) => [path, '']), ...locks]) as Record<string, string>;
+  };
+  return { prepared: [...kept.keys()], readRewritten, restore };
 }
 
 export function listTrackedFiles(workspace: Workspace): Promise<string[]> {
   return listPaths(workspace, ['ls-files', '-z']);
 }
 
-async function listPaths({ checkout, variables }: Workspace, args: readonly string[]): Promise<string[]> {
+async function listPaths(workspace: Workspace, args: readonly string[]): Promise<string[]> {
+  return (await readGit(workspace, args)).split('\0').filter((each) => each !== '');
+}
+
+async function readGit({ checkout, variables }: Workspace, args: readonly string[]): Promise<string> {
   const options = { cwd: checkout, env: variables, maxBuffer: LIST_BYTES_MAX };
-  const { stdout } = await promisify(execFile)('git', args, options);
-  return stdout.split('\0').filter((each) => each !== '');
+  return (await promisify(execFile)('git', args, options)).stdout;
 }

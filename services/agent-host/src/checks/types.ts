@@ -4,7 +4,7 @@ import { type Check, type EnvironmentPlan } from '@whoosh/repository-rules';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type Activity } from '../domain/activity.ts';
 import { type CheckoutSource, type Environment, type Workspace, type Step } from '../environment/types.ts';
-import { type Outcome } from './domain/outcome.ts';
+import { type Outcome, type Run } from './domain/outcome.ts';
 
 export interface ChecksOptions {
   readonly plan: EnvironmentPlan;
@@ -62,6 +62,8 @@ export interface RunRequest {
   readonly checks: readonly Check[];
   /** The acceptance tests run after the checks. */
   readonly order?: acceptance.AcceptanceOrder | undefined;
+  /** Runs the last check several times, and only with these tests if its runner can choose them. */
+  readonly repeat?: { readonly times: number; readonly only: readonly string[] | undefined };
   /** For the titles in the transcript. */
   readonly label?: string;
 }
@@ -77,6 +79,10 @@ export interface CommitRun {
   readonly texts: ReadonlyMap<Check, string>;
   /** The tracked files that the preparation has changed. */
   readonly prepared: readonly string[];
+  /** The runs of a repeated check. */
+  readonly repeats: readonly Run[];
+  /** The checks that have failed once and then not again, with the tests that have failed. */
+  readonly flaky?: ReadonlyMap<Check, readonly string[]>;
   /** The tracked files that a check has changed. */
   readonly changed: ReadonlyMap<Check, readonly string[]>;
   readonly hasStoppedBackground: boolean;

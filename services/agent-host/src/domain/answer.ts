@@ -8,6 +8,7 @@ const ExecutorAnswer = z.object({
   title: text(200).optional().catch(undefined),
   summary: z.string().min(1),
   description: z.string().trim().min(1).optional().catch(undefined),
+  changed_tests: z.string().trim().min(1).optional().catch(undefined),
   kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
   answers: z
     .array(

@@ -71,11 +71,12 @@ export function withKnownCause<Result extends Pick<ExecutorResult, 'cause'>>(
   return takesCause === true || result.cause === undefined ? result : { ...result, cause: undefined };
 }
 
-function fitProof({ tests, weakened, note, ...proof }: proofs.Proof): proofs.Proof {
+function fitProof({ tests, weakened, note, weakened_reason: reason, ...proof }: proofs.Proof): proofs.Proof {
   return {
     ...proof,
     tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
     weakened: fitList(weakened, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
+    ...(reason !== undefined && { weakened_reason: truncateText(reason, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
   };
 }

@@ -21,7 +21,7 @@ export const RULES = `# Rules
 
 const PROOF = `# Proof
 
-After your turn, WHOOSH applies only your new and changed tests to the base branch, and runs the checks there. A test should fail there and pass with your change. A bug fix needs such a test; documentation and refactoring do not. The pull request begins with this result, and names each test that you remove, skip or loosen.`;
+After your turn, WHOOSH applies only your new and changed tests to the base branch, and runs the checks there. A test should fail there and pass with your change. A bug fix needs such a test, which must fail there because of the bug, and not because it uses a new name; documentation and refactoring do not. The pull request begins with this result, and names each test that you remove, skip or loosen.`;
 
 const DESCRIPTION = `Add "description" to the result: the whole change as it is now, in the form of a first summary. It replaces the text of the pull request. "summary" then says only what this round has changed.`;
 
@@ -38,7 +38,7 @@ End with one message that has only this JSON object in a code block:
 }
 \`\`\`
 
-- "done": the changes are in the folder. "title" is the title of the whole pull request, in the style of the repository, at most 70 characters. "summary" is its text, about ten short lines of Markdown. "kind" is "fix" for a bug, "feature", or "refactoring" when no behaviour changes.
+- "done": the changes are in the folder. "title" is the title of the whole pull request, in the style of the repository, at most 70 characters. "summary" is its text, about ten short lines of Markdown. "kind" is "fix" for a bug, "feature", or "refactoring" when no behaviour changes. If you have changed or removed an existing test, its data or its settings, add "changed_tests" with the reason.
 - "question": you cannot work without an answer. "summary" is one question that a person can answer in a sentence. Change nothing.
 - "answer": the task is a question, and asks for no change. "summary" is your answer from the code. Change nothing.
 - "no_change": nothing has to change. "summary" is the reason.`;

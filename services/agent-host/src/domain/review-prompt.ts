@@ -17,7 +17,10 @@ const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
   could_not_run: 'could not run, so nothing is known',
 };
 
-const PROOF_WORDS: Readonly<Record<proof.Proof['verdict'], string>> = {
+const PROOF_WORDS: Readonly<Record<proof.ProofResult, string>> = {
+  new_code: 'The tests show that the code is new, and no other behaviour.',
+  flaky: 'The new and changed tests are flaky.',
+  not_run: 'The checks do not run the new and changed tests.',
   proven:
     'New or changed tests fail without the change and pass with it. Check whether they test what the task asks for.',
   passes_without: 'The new and changed tests also pass without the change, so they prove nothing about it.',
@@ -129,9 +132,10 @@ function hostResults(record: work.RoundRecord, reviewed: string): string[] {
     ...found.tests.map((test) => `- fails before, passes now: ${test}`),
     ...(found.note === undefined ? [] : [found.note]),
     ...found.weakened.map((test) => `- removed or weakened: ${test}`),
+    ...(found.weakened_reason === undefined ? [] : [`The author's reason: ${found.weakened_reason}`]),
   ];
   const proofParts = [
-    `# The proof\n\nThis comes from WHOOSH, not from the author.${about} ${PROOF_WORDS[found.verdict]}`,
+    `# The proof\n\nThis comes from WHOOSH, not from the author.${about} ${PROOF_WORDS[found.finding ?? found.verdict]}`,
     ...(details.length === 0 ? [] : [marked('proof', details.join('\n'))]),
     ...(found.kind === 'fix' && found.verdict !== 'proven'
       ? ['The change is a bug fix without proof, so check yourself that it repairs the bug.']

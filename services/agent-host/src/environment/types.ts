@@ -30,6 +30,8 @@ export interface Step {
 
 export interface RunOptions {
   readonly input?: string;
+  /** They replace those of the workspace. */
+  readonly variables?: Readonly<Record<string, string>>;
   /** It can only lower the limit of the environment. */
   readonly timeoutMs?: number;
 }

@@ -52,7 +52,8 @@ export class PreparedWorkspace implements Workspace {
   }
 
   run(name: string, line: string, options?: RunOptions): Promise<CommandResult> {
-    const place = { ...this.#parts.place.commands, input: options?.input };
+    const environment = { ...this.variables, ...options?.variables };
+    const place = { ...this.#parts.place.commands, environment, input: options?.input };
     const timeoutMs = Math.min(this.#options.timeoutMs, options?.timeoutMs ?? Infinity);
     return this.#show({ name, run: line }, () => runCommand(line, place, timeoutMs));
   }

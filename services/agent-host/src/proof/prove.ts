@@ -1,39 +1,45 @@
-/** Runs the tests of a change on its base, and compares them with the run of the whole change. */
+/** Runs the tests of a change on its base, and the tests of the base with the change. */
 import { type Check } from '@whoosh/repository-rules';
-import { type Beside, type Checks, type CommitRun } from '../checks/types.ts';
-import { type WorkRepository } from '../git/work-repository.ts';
+import { assert } from '@whoosh/stdx';
+import { isStaticCheck } from '../checks/domain/static-checks.ts';
+import { type CommitRun } from '../checks/types.ts';
 import { type Change, WHOLE } from './domain/change/change.ts';
+import { altersTests } from './domain/change/test-facts.ts';
 import { findWeakened } from './domain/change/weakened.ts';
-import { describeWeakened, findRepaired } from './domain/runs/compare-reports.ts';
-import { isStaticCheck } from './domain/runs/failure-causes.ts';
-import { judgeCheck, type Judgement, type Run } from './domain/runs/judge-check.ts';
-import { noTest, repairedNote, unknown, type Verdict, verdictOf } from './domain/runs/verdict.ts';
-import { commitEdits, type Commits } from './read-change.ts';
+import {
+  describeWeakened,
+  findRepaired,
+  type Compared,
+  findBroken,
+  hasNames,
+} from './domain/runs/compare-reports.ts';
+import { judgeCheck, type Judgement } from './domain/runs/judge-check.ts';
+import { flakyNote } from './domain/runs/repeats.ts';
+import { sourceOf, isNameOf } from './domain/runs/reported-tests.ts';
+import { NO_TEST, repairedNote, unknown, type Verdict, verdictOf } from './domain/runs/verdict.ts';
+import {
+  type ProofOptions,
+  type Proving,
+  repeatProof,
+  runEdits,
+  runLoadable,
+  runOf,
+  type TestedCommit,
+} from './runs.ts';
 
 /** No language accepts this line. */
 const BROKEN_LINE = '\n)( "this file is broken on purpose\n';
+
+const UNKNOWN_RUNNER =
+  'This evidence is weaker: no known test runner names single tests here, so WHOOSH compares exit codes.';
 
 export interface Findings extends Verdict {
   readonly weakened: readonly string[];
 }
 
-export interface ProofOptions {
-  readonly repository: WorkRepository;
-  readonly commits: Commits;
-  readonly change: Change;
-  readonly checks: Checks;
-  /** The checks of the plan, in their order. */
-  readonly all: readonly Check[];
-  /** Whether the base has none of them. */
-  readonly areNew: boolean;
-  /** Their run with the change. */
-  readonly head: CommitRun | undefined;
-  readonly beside: Beside;
-}
-
 /** What the files alone say. `reason` is why the tests do not run. */
 export function withoutRuns(change: Change, reason: string): Findings {
-  const verdict = change.testFiles.some(({ hasNews }) => hasNews) ? unknown(reason) : noTest(change);
+  const verdict = change.testFiles.some(({ hasNews }) => hasNews) ? unknown(reason) : NO_TEST;
   return { ...verdict, weakened: findWeakened(change).map(({ text }) => text) };
 }
 
@@ -42,55 +48,105 @@ export async function prove(options: ProofOptions): Promise<Findings> {
   const testChecks = all.filter(
     (check) => !isStaticCheck(check) || head?.outcomes.get(check)?.inOutput !== undefined,
   );
-  if (head === undefined || testChecks.length === 0 || change.testFiles.length === 0)
+  const touchesTests = change.edits.size > 0 || change.changedCommands.length > 0;
+  if (head === undefined || testChecks.length === 0 || !touchesTests)
     return withoutRuns(
       change,
       'The repository has no check that runs tests. "checks" in .whoosh.yaml can name one.',
     );
   if (head.outcomes.size === 0) return withoutRuns(change, 'The checks could not run with the change.');
+  const proving = { ...options, head, testChecks };
   const base = areNew ? undefined : await checks.onBase(commits.base, testChecks, beside);
-  const compared = testChecks.flatMap((check) => {
+  const both = new Map<Check, Compared>();
+  for (const check of testChecks) {
     const [before, now] = [base?.outcomes.get(check), head.outcomes.get(check)];
-    return before && now ? [{ name: check.name, base: before, head: now }] : [];
-  });
-  const found = findWeakened(change);
-  const weakened = describeWeakened(found, compared, change);
+    if (before && now) both.set(check, { name: check.name, base: before, head: now });
+  }
+  const compared = await withOldTests(proving, both);
+  const found = findWeakened(change, areNew || hasNames(compared));
   const repaired = repairedNote(compared.flatMap((check) => findRepaired(check, found, change)));
   const verdict = !change.testFiles.some(({ hasNews }) => hasNews)
-    ? noTest(change)
+    ? NO_TEST
     : base !== undefined && compared.length < testChecks.length
       ? unknown('The checks could not run on the base.', ...base.missing)
-      : await runTests({ ...options, head }, testChecks, base?.outcomes);
-  return { ...verdict, notes: [...verdict.notes, ...repaired], weakened };
+      : await runNewTests(proving, base?.outcomes);
+  const isKnown =
+    verdict === NO_TEST || testChecks.some((check) => sourceOf(head.outcomes.get(check)) !== undefined);
+  const notes = [...verdict.notes, ...repaired, ...(isKnown ? [] : [UNKNOWN_RUNNER])];
+  return { ...verdict, notes, weakened: describeWeakened(found, compared, change) };
 }
 
-async function runTests(
-  { repository, commits, change, checks, all, head, beside }: ProofOptions & { readonly head: CommitRun },
-  testChecks: readonly Check[],
-  base: CommitRun['outcomes'] | undefined,
-): Promise<Verdict> {
-  // A check can need what an earlier one has built.
-  const needed = all.slice(0, all.findLastIndex((check) => testChecks.includes(check)) + 1);
-  const run = async (edits: Change['edits'], label: string): Promise<CommitRun> => {
-    const commit = await commitEdits(repository, commits, edits);
-    return commit === commits.head ? head : await checks.runOn({ commit, checks: needed, label }, beside);
-  };
-  const tested = await run(change.edits, 'on the base with only the new tests (a failure is the proof)');
-  const broken = tested.failedSteps.find(({ name }) => !head.failedSteps.some((step) => step.name === name));
+/** Runs the base's versions of the tests, their data and their settings against the new code. A failure counts when it happens twice. */
+async function withOldTests(proving: Proving, compared: ReadonlyMap<Check, Compared>): Promise<Compared[]> {
+  const { commits, change } = proving;
+  const { undo } = change;
+  if (undo === undefined || compared.size === 0 || !altersTests(change)) return [...compared.values()];
+  const [from, label] = [{ base: commits.head, head: commits.base }, 'with the tests of the base'];
+  const first = (await Array.fromAsync(runLoadable(proving, from, undo, label))).at(-1);
+  let second: TestedCommit | undefined;
+  const all: Compared[] = [];
+  for (const [check, runs] of compared) {
+    const outcome = first && runOf(first.run, check);
+    let broken = outcome ? findBroken(runs, outcome, undo, first.removed) : [];
+    if (first !== undefined && broken.length > 0) {
+      second ??= await runEdits(proving, from, first, `again ${label}`);
+      const again = runOf(second.run, check);
+      if (again)
+        broken = [...new Set(broken).intersection(new Set(findBroken(runs, again, undo, first.removed)))];
+    }
+    all.push({ ...runs, old: outcome && { outcome, broken } });
+  }
+  return all;
+}
+
+async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undefined): Promise<Verdict> {
+  const { commits, change, head, testChecks } = proving;
+  const judge = ({ run, removed }: TestedCommit) =>
+    testChecks.map((check): Judgement => {
+      const [tested, withChange] = [runOf(run, check), runOf(head, check)];
+      if (tested === undefined || withChange === undefined)
+        return { is: 'unknown', note: `The check "${check.name}" did not start.` };
+      return judgeCheck({ check, base: base?.get(check), tested, head: withChange, removed }, change);
+    });
+  let best: { readonly tested: TestedCommit; readonly judgements: Judgement[] } | undefined;
+  for await (const tested of runLoadable(
+    proving,
+    commits,
+    change,
+    'on the base with only the new tests (a failure is the proof)',
+  )) {
+    const judgements = judge(tested);
+    const has = (is: Judgement['is']) => judgements.some((each) => each.is === is);
+    if (best === undefined || has('proven')) best = { tested, judgements };
+    if (has('proven') || !best.judgements.some(({ is }) => is === 'new_code')) break;
+  }
+  assert(best, 'the tests run at least once');
+  const { tested, judgements } = best;
+  const broken = tested.run.failedSteps.find(
+    ({ name }) => !head.failedSteps.some((step) => step.name === name),
+  );
   if (broken !== undefined)
     return unknown(`The step "${broken.name}" fails without the change, which is no proof.`);
-  if (tested.missing.length > head.missing.length)
-    return unknown('The checkout of the base is incomplete.', ...tested.missing);
-  const judgements = testChecks.map((check): Judgement => {
-    const [without, withChange] = [runOf(tested, check), runOf(head, check)];
-    if (without === undefined || withChange === undefined)
-      return { is: 'unknown', note: `The check "${check.name}" did not start.` };
-    return judgeCheck({ check, base: base?.get(check), tested: without, head: withChange }, change);
-  });
+  if (tested.run.missing.length > head.missing.length)
+    return unknown('The checkout of the base is incomplete.', ...tested.run.missing);
+  for (const [index, check] of testChecks.entries()) {
+    const first = judgements[index];
+    const flaky =
+      head.flaky?.get(check)?.filter((name) => change.tests.some((test) => isNameOf(name, test))) ?? [];
+    if (first?.is === 'proven' || first?.is === 'new_code')
+      judgements[index] = await repeatProof(proving, check, first, tested.commit);
+    else if (flaky.length > 0) judgements[index] = { is: 'flaky', note: flakyNote(flaky) };
+  }
   const verdict = verdictOf(judgements, change);
   if (verdict !== undefined) return verdict;
+
   // A check that still passes with broken test files does not run them.
-  const control = await run(withBrokenTests(change), 'broken tests, to see whether they run');
+  const control = await runEdits(
+    proving,
+    commits,
+    { edits: withBrokenTests(change), removed: [] },
+    'broken tests, to see whether they run',
+  );
   const summary = ({ outcomes }: CommitRun, check: Check): string => {
     const { exitCode, inFiles, inOutput } = outcomes.get(check) ?? {};
     return JSON.stringify([exitCode, inFiles?.failures.length, inOutput?.failures.length]);
@@ -98,16 +154,11 @@ async function runTests(
   const settled = testChecks.map((check, index): Judgement => {
     const judgement = judgements[index];
     if (judgement !== undefined && judgement.is !== 'passing') return judgement;
-    return summary(control, check) === summary(tested, check)
+    return summary(control.run, check) === summary(tested.run, check)
       ? { is: 'not_run' }
       : { is: 'passing', hasRun: true };
   });
   return verdictOf(settled, change) ?? unknown();
-}
-
-function runOf({ outcomes, texts }: CommitRun, check: Check): Run | undefined {
-  const outcome = outcomes.get(check);
-  return outcome && { ...outcome, text: texts.get(check) ?? '' };
 }
 
 function withBrokenTests({ edits, testFiles }: Change): Change['edits'] {

@@ -1,12 +1,30 @@
 /** Reads a change from git, and writes the commits that the proof runs. */
+import { type CommitRun } from '../checks/types.ts';
 import { type FileChange, GONE, isFile, isGone, type Entry } from '../domain/diff.ts';
 import { type WorkRepository } from '../git/work-repository.ts';
 import { testScripts } from './domain/change/build-files.ts';
 import { type Change, divideChange, WHOLE } from './domain/change/change.ts';
 import { type ChangedFile } from './domain/change/changed-file.ts';
+import { importNameOf, isShipped, mayBeShipped } from './domain/change/shipped-files.ts';
+import { isNameOf, SOURCES } from './domain/runs/reported-tests.ts';
 
 /** A larger file is compared only by its id. */
 const FILE_BYTES_MAX = 1024 * 1024;
+
+const SEARCHED_FILES_MAX = 50;
+const IMPORTERS = [
+  '*package.json',
+  '*.[jt]s',
+  '*.[cm][jt]s',
+  '*.[jt]sx',
+  '*.py',
+  '*.go',
+  '*.rs',
+  '*.rb',
+  '*.[ch]',
+  '*.[ch]pp',
+  '*.cc',
+];
 
 export interface Commits {
   readonly base: string;
@@ -16,7 +34,12 @@ export interface Commits {
 export async function readChange(
   repository: WorkRepository,
   { base, head }: Commits,
-  checks: { readonly lines: readonly string[]; readonly areNew: boolean },
+  checks: {
+    readonly lines: readonly string[];
+    readonly areNew: boolean;
+    /** Their run with the change. */
+    readonly head?: CommitRun | undefined;
+  },
 ): Promise<Change> {
   const changes = await repository.changes(base, head);
   const ids = changes.flatMap(({ before, after }) => [before, after].filter(isFile).map(({ id }) => id));
@@ -54,7 +77,40 @@ export async function readChange(
   const makefile = /\bmake\b/.test(lines)
     ? await repository.readFirst(head, ['GNUmakefile', 'Makefile', 'makefile'])
     : '';
-  return divideChange(files, { commands: [lines, ...scripts, makefile].join('\n'), areNew: checks.areNew });
+  const passed = [...(checks.head?.outcomes.values() ?? [])].flatMap((outcome) =>
+    SOURCES.flatMap((source) => outcome[source]?.names ?? []),
+  );
+  return divideChange(files, {
+    commands: [lines, ...scripts, makefile].join('\n'),
+    areNew: checks.areNew,
+    shipped: await findShipped(repository, head, files),
+    hasRun: (test) => passed.some((name) => isNameOf(name, test)),
+  });
+}
+
+async function findShipped(
+  repository: WorkRepository,
+  head: string,
+  files: readonly ChangedFile[],
+): Promise<string[]> {
+  const paths = files
+    .filter(mayBeShipped)
+    .map(({ path }) => path)
+    .slice(0, SEARCHED_FILES_MAX);
+  if (paths.length === 0) return [];
+  const words = paths.flatMap((path) => ['-e', importNameOf(path)]);
+  // It fails when it finds nothing.
+  const found = await repository.run(['grep', '-IFwz', ...words, head, '--', ...IMPORTERS]).catch(() => '');
+  const references = found.split('\n').map((each) => {
+    const [place = '', line = ''] = each.split('\0');
+    return { path: place.slice(head.length + 1), line };
+  });
+  return paths.filter((path) =>
+    isShipped(
+      path,
+      references.filter(({ line }) => line.includes(importNameOf(path))),
+    ),
+  );
 }
 
 /** A commit on the base with these files. It is never pushed. Returns `head` when it has the same files. */

@@ -24,7 +24,7 @@ import { executorPrompt, reviewItemsToAnswer } from '../domain/prompts.ts';
 import { TEMPLATE_PATHS } from '../domain/pull-request-template.ts';
 import { fixPrompt } from '../domain/request-prompts.ts';
 import { failedStepNotices, failedStepsPrompt } from '../domain/steps.ts';
-import { Prover } from './prover.ts';
+import { Prover, unrunTests } from './prover.ts';
 import { clearScreenshots, uploadScreenshots } from './screenshots.ts';
 import { recordChange } from './record-change.ts';
 import { Conversation } from './conversation.ts';
@@ -361,18 +361,19 @@ class Executor {
       ...agentNotice(rules.agent, this.#round.profile.id),
     ];
     const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);
+    const proof = head === null ? undefined : await this.#prover.proofOf(head, this.#task);
     const hasNewTitle =
       title !== undefined && title !== this.#task.rounds.findLast((round) => round.title)?.title;
     return {
       outcome: this.#isDone ? 'done' : outcome === 'question' ? outcome : 'no_change',
       ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
       head,
-      ...(head !== null && { proof: await this.#prover.proofOf(head, this.#task) }),
+      ...(proof && { proof }),
       ...(title && { title }),
       summary,
       ...(description && this.#task.rounds.length > 0 && { description }),
       notices: [...new Set(notices)],
-      checks: [...(present?.results ?? []), ...refusals],
+      checks: [...(present?.results ?? []), ...unrunTests(proof), ...refusals],
       ...(tested && head === branch.head && { acceptance: [...tested] }),
       has_checks: plan.checks.length > 0 || refusals.length > 0,
       ...(plan.recognised.length > 0 && { recognised: [...plan.recognised] }),

@@ -1,5 +1,6 @@
 import { type proof as proofs, type work } from '@whoosh/contracts';
-import { type CheckRun } from '../checks/types.ts';
+import { type CheckRun, type CommitRun } from '../checks/types.ts';
+import { type ExecutorAnswer } from '../domain/answer.ts';
 import { type Prepared } from './prepare.ts';
 import { endOfWork, type Round } from './round.ts';
 import { type Verifier } from './verifier.ts';
@@ -19,6 +20,7 @@ export class Prover {
   readonly #prepared: Prepared;
   readonly #verifier: Verifier;
   readonly #claims: Claim[] = [];
+  #reason: string | undefined;
   #last: { readonly after: CheckRun; readonly change: Change; readonly findings: Findings } | undefined;
 
   constructor(round: Round, prepared: Prepared, verifier: Verifier) {
@@ -28,18 +30,19 @@ export class Prover {
   }
 
   /** Call it with each answer of the agent. */
-  hear({ title, kind }: Claim): void {
+  hear({ title, kind, changed_tests: reason }: ExecutorAnswer): void {
+    this.#reason = reason ?? this.#reason;
     this.#claims.push({ title, kind });
   }
 
-  /** Returns the request for a further turn, when a bug fix has no proof and no earlier round has asked for one. */
+  /** Returns the request for a further turn, unless an earlier round has asked for one. */
   async run(task: work.TaskWork): Promise<string | undefined> {
     const { head } = this.#prepared.branch;
     const after = this.#verifier.present;
     const earlier = task.rounds.findLast(({ outcome }) => outcome === 'done');
     if (after !== undefined && this.#last?.after !== after) {
       const commits = await this.#commits(head);
-      const change = await this.#read(commits);
+      const change = await this.#read(commits, after.head);
       const known =
         earlier?.head === head && earlier.proof?.verdict !== 'unknown' ? earlier.proof : undefined;
       const findings = known
@@ -48,10 +51,10 @@ export class Prover {
       this.#last = { after, change, findings };
     }
     const proof = await this.proofOf(head, task);
-    const wasAsked = earlier?.proof?.kind === 'fix' && earlier.proof.verdict !== 'proven';
+    const wasAsked = earlier?.proof !== undefined && proofPrompt(earlier.proof) !== undefined;
     // A request on the pull request of a person is no bug report.
     const isOwn = (task.request?.goal ?? 'change') === 'change';
-    return proof.kind === 'fix' && isOwn && !wasAsked ? proofPrompt(proof) : undefined;
+    return isOwn && !wasAsked ? proofPrompt(proof) : undefined;
   }
 
   /** For a commit that was not checked, it has only what the files show. */
@@ -59,13 +62,17 @@ export class Prover {
     const isChecked = head === this.#prepared.branch.head && this.#last?.after === this.#verifier.present;
     const last = isChecked ? this.#last : undefined;
     const change = last?.change ?? (await this.#read(await this.#commits(head)));
-    const { verdict, tests, weakened, notes } =
+    const { verdict, finding, tests, weakened, notes } =
       last?.findings ?? withoutRuns(change, 'The round has ended before the tests ran on the base.');
+    const reason =
+      this.#reason ?? task.rounds.findLast(({ proof }) => proof?.weakened_reason)?.proof?.weakened_reason;
     return {
       verdict,
+      ...(finding && { finding }),
       ...kindOf(change, task, this.#claims),
       tests: [...tests],
       weakened: [...weakened],
+      ...(weakened.length > 0 && reason !== undefined && { weakened_reason: reason }),
       ...(notes.length > 0 && { note: notes.join(' ') }),
     };
   }
@@ -74,9 +81,9 @@ export class Prover {
     return { head, base: await this.#prepared.branch.origin(head) };
   }
 
-  #read(commits: Commits): Promise<Change> {
+  #read(commits: Commits, head?: CommitRun): Promise<Change> {
     const lines = this.#verifier.plan.checks.map(({ run }) => run);
-    return readChange(this.#round.git.repository, commits, { lines, areNew: this.#hasNewChecks });
+    return readChange(this.#round.git.repository, commits, { lines, head, areNew: this.#hasNewChecks });
   }
 
   get #hasNewChecks(): boolean {
@@ -108,4 +115,11 @@ export class Prover {
       );
     }
   }
+}
+
+/** The checks have not passed for a change whose tests they do not run, whatever they do on the base. */
+export function unrunTests(proof: proofs.Proof | undefined): work.CheckResult[] {
+  if (proof?.finding !== 'not_run') return [];
+  const note = `Not checked. ${proof.note ?? ''}`;
+  return [{ name: 'the tests of the change', status: 'could_not_run', exit_code: null, output: '', note }];
 }

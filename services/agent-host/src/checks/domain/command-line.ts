@@ -1,15 +1,10 @@
 /** Prepares the shell line of a check, so that its output shows what has run. Whether it passes stays the same. */
 import { type Command, parse } from 'unbash';
+import { type RunnerOption, runnerOptions } from './runners.ts';
 
 /** A chain prints this before its last command. */
 export const LAST_COMMAND_MARK = '[last command of the check]';
 
-/** Without these options, a known failure would keep later tests from running, or hide their output. */
-const OPTIONS = [
-  { command: /^cargo (?:\+\S+ )?test\b/, option: '--no-fail-fast', present: /fail-fast/ },
-  { command: /^(?:\.\/gradlew|gradle)\b/, option: '--continue', present: /-continue/ },
-  { command: /^ctest\b/, option: '--output-on-failure', present: /--output-on-failure|--build-and-test/ },
-];
 const PREPARATION = /^(?:cd|export|source|\.|set|mkdir)$/;
 
 export interface CheckLine {
@@ -18,7 +13,7 @@ export interface CheckLine {
   readonly isChain: boolean;
 }
 
-export function prepareLine(line: string): CheckLine {
+export function prepareLine(line: string, options = runnerOptions({})): CheckLine {
   const script = parse(line);
   const last = script.commands.at(-1)?.command;
   if (last === undefined || (script.errors ?? []).length > 0) return { line, isChain: false };
@@ -32,21 +27,22 @@ export function prepareLine(line: string): CheckLine {
   let prepared = line;
   // From the end, so that the earlier positions stay valid.
   for (const command of commands.toReversed()) {
-    if (command.type === 'Command') prepared = withOption(prepared, command);
+    if (command.type === 'Command') prepared = withOptions(prepared, command, options);
     if (isChain && command === commands.at(-1))
       prepared = `${prepared.slice(0, command.pos)}echo '${LAST_COMMAND_MARK}' && ${prepared.slice(command.pos)}`;
   }
   return { line: prepared, isChain };
 }
 
-function withOption(line: string, { name, end }: Command): string {
+function withOptions(line: string, { name, suffix }: Command, options: readonly RunnerOption[]): string {
   if (name === undefined) return line;
-  const text = line.slice(name.pos, end);
-  for (const { command, option, present } of OPTIONS) {
-    const start = command.exec(text)?.[0];
-    if (start === undefined || present.test(text) || /^\S/.test(text.slice(start.length))) continue;
-    const at = name.pos + start.length;
-    return `${line.slice(0, at)} ${option}${line.slice(at)}`;
+  const { end } = suffix.at(-1) ?? name;
+  const original = line.slice(name.pos, end);
+  let text = original;
+  for (const { command, unless, first, last } of options) {
+    const start = command.exec(original)?.[0];
+    if (start === undefined || unless?.test(original) || /^\S/.test(original.slice(start.length))) continue;
+    text = [start, first, text.slice(start.length).trimStart(), last].filter(Boolean).join(' ');
   }
-  return line;
+  return line.slice(0, name.pos) + text + line.slice(end);
 }

@@ -1,13 +1,15 @@
 /** How one check has ended on one commit, in the form that can be compared and stored. */
 import { work } from '@whoosh/contracts';
+import { withoutControls } from '@whoosh/stdx';
 import * as z from 'zod';
 import { type CheckLine, LAST_COMMAND_MARK } from './command-line.ts';
 import { comparableDigest, findErrors } from './comparable.ts';
+import { withoutPassedGoTests } from './reports/compiled.ts';
 import { readOutput, readReportFiles } from './reports/read-reports.ts';
 import { findAll, numbering, splitLines, type TestReport } from './reports/report.ts';
 
 /** Raise it when the same run would give another outcome, so that stored outcomes are no longer used. */
-export const OUTCOME_VERSION = 2;
+export const OUTCOME_VERSION = 3;
 const ERROR_CHARACTERS_MAX = 200;
 
 const Tests = z.object({
@@ -31,6 +33,8 @@ export const Outcome = z.object({
   errors: z.record(z.string(), z.string()),
   inFiles: Tests.optional(),
   inOutput: Tests.optional(),
+  /** The tracked files that had to change for it. A lock file has the digest of its changed lines. */
+  rewritten: z.record(z.string(), z.string()).optional(),
   /** Which part of the check has not run. */
   gap: z.enum(['time', 'program', 'tests', 'rest', 'chain']).optional(),
 });
@@ -65,14 +69,21 @@ export function outcomeOf(check: FinishedCheck): Outcome {
   const withoutMark = (text: string): string => local(text).replaceAll(`${LAST_COMMAND_MARK}\n`, '');
   const text = withoutMark(check.wholeOutput);
   const lines = splitLines(text);
-  const inFiles = readReportFiles(check.reports.map((report) => report && local(report)));
   const inOutput = readOutput(lines);
+  const written = readReportFiles(check.reports.map((report) => report && local(report)));
+  // A second runner of the check may write no file, or replace that of the first.
+  const inFiles =
+    inOutput?.isCoarse || (written?.passed ?? 0) >= (inOutput?.passed ?? 0) ? written : undefined;
+  const isVerbose = text.includes('=== RUN ');
+  const shown = isVerbose ? withoutPassedGoTests(text) : text;
   const reports = [inFiles, inOutput].filter((report) => report !== undefined);
-  const errors = exitCode === 0 ? [] : [...findErrors(lines)];
+  const errors = exitCode === 0 ? [] : [...findErrors(isVerbose ? splitLines(shown) : lines)];
   return {
     exitCode,
-    output: withoutMark(check.output).slice(-work.CHECK_OUTPUT_CHARACTERS_MAX).toWellFormed(),
-    outputDigest: comparableDigest(exitCode === 0 ? '' : text),
+    output: (isVerbose ? shown : withoutMark(check.output))
+      .slice(-work.CHECK_OUTPUT_CHARACTERS_MAX)
+      .toWellFormed(),
+    outputDigest: comparableDigest(exitCode === 0 ? '' : shown),
     isCut,
     errors: Object.fromEntries(errors.map(([key, line]) => [key, line.slice(0, ERROR_CHARACTERS_MAX)])),
     inFiles: inFiles && testsOf(inFiles),
@@ -83,10 +94,9 @@ export function outcomeOf(check: FinishedCheck): Outcome {
 
 /** The output, and the failures in report files. A runner that writes such a file may print nothing else. */
 export function textOf({ wholeOutput, reports }: FinishedCheck): string {
-  const failures = reports.flatMap(
-    (report) => report?.match(/<(failure|error)\b[^>]*(?:\/>|>[^]*?<\/\1>)/g) ?? [],
-  );
-  return splitLines([wholeOutput, ...failures].join('\n').replaceAll(/&(?:apos|#39);/g, "'")).join('\n');
+  const failures = readReportFiles(reports)?.failures ?? [];
+  const texts = failures.map(({ name, message, detail }) => `${name}\n${message ?? detail ?? ''}`);
+  return splitLines(withoutControls([wholeOutput, ...texts].join('\n'))).join('\n');
 }
 
 /** For a report that is too large to store. */
@@ -134,4 +144,9 @@ function findGap(
   if (scripts.some((script) => script.includes(' && ') && !isLastTest(script))) return 'chain';
   const isStopped = reports.some((report) => report.isStopped || (!report.isComplete && !check.isCut));
   return isStopped || (hasRunTests && commands.some((each) => FAIL_FAST.test(each))) ? 'rest' : undefined;
+}
+
+export interface Run extends Outcome {
+  /** The whole output, and the reports. */
+  readonly text: string;
 }

@@ -35,7 +35,7 @@ describe.each([
   ['mocha', ['math › reads rows'], 'math › adds'],
   ['ava', ['a › reads rows'], 'a › adds'],
   ['pytest', ['test_a.py::Math::test_reads_rows'], 'test_a.py::Math::test_adds'],
-  ['unittest', ['test_reads_rows (test_a.Math.test_reads_rows)'], 'test_adds (test_a.Math.test_adds)'],
+  ['unittest', ['test_a.Math › test_reads_rows'], 'test_a.Math › test_adds'],
   ['rspec', ['spec/a_spec.rb › math reads rows'], 'spec/a_spec.rb › math adds'],
   [
     'go',

@@ -1,6 +1,7 @@
 /** Decides the status of a check. A failure is `failed_before` only when nothing suggests that the change has added to it. */
 import { type work } from '@whoosh/contracts';
 import { type Check } from '@whoosh/repository-rules';
+import { pathList } from '../../domain/path-list.ts';
 import { type Outcome, type Tests } from './outcome.ts';
 
 export interface Base {
@@ -24,20 +25,36 @@ const GAPS: Readonly<Record<NonNullable<Outcome['gap']>, string>> = {
     'It is a chain of commands that also fails on the base commit, so its later commands may not have run. List them as separate checks in `.whoosh.yaml`.',
 };
 
-/** @param note why the pass may not hold for the commit itself */
+/** Whether the result of this outcome depends on that of the base. */
+export function needsBase({ exitCode, rewritten = {} }: Outcome): boolean {
+  return exitCode !== 0 || Object.keys(rewritten).length > 0;
+}
+
+/** A pass is about the commit only when no tracked file had to change for it. */
 export function passedResult(
   { name, isGuessed }: Check,
-  { output, gap }: Outcome,
-  note?: string,
+  { output, gap, rewritten = {} }: Outcome,
+  base?: Outcome,
 ): work.CheckResult {
-  return {
-    name,
-    status: 'passed',
-    exit_code: 0,
-    output,
-    ...(note !== undefined && { note }),
-    ...(isGuessed && gap === 'tests' && { has_no_tests: true }),
-  };
+  const result = { name, exit_code: 0, output };
+  const paths = Object.keys(rewritten);
+  if (paths.length === 0)
+    return { ...result, status: 'passed', ...(isGuessed && gap === 'tests' && { has_no_tests: true }) };
+  const own = paths.filter((path) => base?.rewritten?.[path] !== rewritten[path]);
+  const note = `It passes only after \`install\`, \`setup\` or the check itself has changed ${pathList(own.length > 0 ? own : paths)}.`;
+  return own.length > 0
+    ? {
+        ...result,
+        status: 'failed',
+        has_rewritten: true,
+        note: `${note} Make these changes, and commit them.`,
+      }
+    : {
+        ...result,
+        status: 'failed_before',
+        has_rewritten: true,
+        note: `${note} The base commit needs them too.`,
+      };
 }
 
 /** A pipe or `|| true` can swallow the exit code of a runner. */

@@ -6,10 +6,13 @@ const FILES = {
   code: { path: 'a.js', before: 'a(1);', after: 'a(2);' },
   comment: { path: 'a.js', before: '// teh\na(1);', after: '// the\na(1);' },
   readme: { path: 'README.md', before: 'a', after: 'b' },
-  tests: { path: 'a.test.js', before: undefined, after: "test('a', () => {});" },
+  tests: { path: 'a.test.js', before: undefined, after: "test('a', () => {\n  assert.ok(a());\n});" },
+  empty: { path: 'a.test.js', before: undefined, after: "test('a', () => {});" },
 };
 
 test.each<[keyof typeof FILES, string, string[], Claim[], string]>([
+  ['empty', 'Cover the parser', [], [], 'other'],
+  ['tests', 'Handle empty input', [], [{ kind: 'fix' }], 'claimed fix'],
   ['readme', 'Fix a typo', ['bug'], [{ kind: 'fix' }], 'documentation'],
   ['comment', 'Fix a typo', [], [], 'documentation'],
   ['comment', 'Totals are wrong', ['bug'], [{ kind: 'documentation' }], 'fix'],

@@ -1,6 +1,7 @@
 import { type proof as proofs, type work } from '@whoosh/contracts';
 import { type Change } from './change/change.ts';
 import { codeLines } from './change/code-lines.ts';
+import { assertsSomething } from './change/test-facts.ts';
 
 const BUG_LABEL =
   /^(?:.*[/:] ?|\W+|[a-z]-|(?:type|kind)[ -])?(?:bugs?|bug ?fix|fix|hotfix|defect|regression|crash)\W*$/i;
@@ -26,6 +27,8 @@ export function kindOf(
 ): Kind {
   const known = (kind: proofs.Proof['kind']): Kind => ({ kind, is_kind_claimed: false });
   const isBug = labels.some((label) => BUG_LABEL.test(label)) || BUG_TITLE.test(title);
+  const all = [...rounds.map((round) => ({ title: round.title, kind: round.proof?.kind })), ...claims];
+  const isClaimedFix = all.some((claim) => claim.kind === 'fix' || BUG_TITLE.test(claim.title ?? ''));
   const hasCode = change.product.some(
     ({ path, before, after }) =>
       before === undefined ||
@@ -35,14 +38,16 @@ export function kindOf(
   if (!hasCode && change.files.length > 0) {
     // A comment in the code repairs no bug of the product.
     const isExcuse = isBug && change.product.length > 0 && !ABOUT_TEXT.test(title);
-    if (change.edits.size === 0) return known(isExcuse ? 'fix' : 'documentation');
+    const hasOnlyExamples = change.edits
+      .keys()
+      .every((path) => change.product.some((file) => file.path === path));
+    if (hasOnlyExamples && change.pairs.length === 0) return known(isExcuse ? 'fix' : 'documentation');
     // Tests alone repair no bug of the product.
-    if (!isBug || ABOUT_TESTS.test(title)) return known('tests');
+    const isWanted = ABOUT_TESTS.test(title) || (!isBug && !isClaimedFix);
+    if (isWanted && assertsSomething(change)) return known('tests');
   }
   if (isBug) return known('fix');
-  const all = [...rounds.map((round) => ({ title: round.title, kind: round.proof?.kind })), ...claims];
-  if (all.some((claim) => claim.kind === 'fix' || BUG_TITLE.test(claim.title ?? '')))
-    return { kind: 'fix', is_kind_claimed: true };
+  if (isClaimedFix) return { kind: 'fix', is_kind_claimed: true };
   const kind = all.findLast((claim) => claim.kind === 'feature' || claim.kind === 'refactoring')?.kind;
   return kind === undefined ? known('other') : { kind, is_kind_claimed: true };
 }

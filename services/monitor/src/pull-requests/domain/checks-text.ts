@@ -7,19 +7,20 @@ import { foldedSection, names, type Style } from './inline-text.ts';
 /** For all outputs and test names of one text, so that it stays far below what Gitea and its proxies accept. */
 const DETAILS_CHARACTERS_MAX = 30_000;
 
-type Kind = work.CheckResult['status'] | 'no_tests';
+type Kind = work.CheckResult['status'] | 'no_tests' | 'rewritten';
 
 const LABELS: readonly (readonly [Kind, string])[] = [
   ['failed', 'Failed'],
   ['could_not_run', 'Could not run'],
   ['passed', 'Passed'],
   ['no_tests', 'No error, but no test has run'],
+  ['rewritten', 'Needs changes of tracked files, as on the base'],
   ['failed_before', 'Fails on the base in the same way'],
 ];
 
 /** One line for each kind of result, the worst first. */
 export function checkGroups(checks: readonly work.CheckResult[], style: Style): string[] {
-  // The pass of a check has a note when it ran on other files than those of the commit.
+  // The pass of a check has a note when it was flaky.
   const limits = new Set(checks.flatMap(({ status, note }) => (status === 'passed' && note) || []));
   const groups = LABELS.flatMap(([kind, label]) => {
     const members = checks.filter((check) => kindOf(check) === kind).map(({ name }) => name);
@@ -34,13 +35,14 @@ export function checkGroups(checks: readonly work.CheckResult[], style: Style): 
 /** The reasons and outputs of the checks that have not passed, folded. Empty when all have. */
 export function checkDetails(checks: readonly work.CheckResult[]): string {
   const notPassed = LABELS.flatMap(([kind]) =>
-    checks.filter((check) => check.status !== 'passed' && check.status === kind),
+    checks.filter((check) => check.status !== 'passed' && kindOf(check) === kind),
   );
   if (notPassed.length === 0) return '';
   return foldedSection('Output of the checks that did not pass', detailsOf(notPassed).join('\n\n'));
 }
 
-function kindOf({ status, has_no_tests: hasNoTests }: work.CheckResult): Kind {
+function kindOf({ status, has_no_tests: hasNoTests, has_rewritten: hasRewritten }: work.CheckResult): Kind {
+  if (status === 'failed_before' && hasRewritten === true) return 'rewritten';
   return status === 'passed' && hasNoTests === true ? 'no_tests' : status;
 }
 

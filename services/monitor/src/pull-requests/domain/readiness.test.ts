@@ -368,7 +368,9 @@ describe('title and text', () => {
     const summary = `${'a\n'.repeat(7)}\`\`\`\nx\n\ny\n\`\`\`\n\nlast`;
     const round = { proof: found, checks: [FAILED], notices: lines('notice'), recognised: ['npm'], summary };
     const { body, row } = show({ rounds: [round] });
-    expect(row('Tests removed or weakened')).toMatch(/^\*\*20:\*\* gone 1; .* and 15 more$/);
+    expect(row('Tests removed or weakened')).toMatch(
+      /^\*\*20:\*\* gone 1; .* and 15 more<br>The agent gives no reason$/,
+    );
     const shown = body.replaceAll(/<details>[^]*?<\/details>/g, '');
     expect(shown).toContain('x\n\ny\n```');
     for (const part of ['test 12', 'gone 12', 'notice 12', 'wrong sum', '- npm', 'last'])

@@ -94,14 +94,22 @@ function judgeProof(found: proof.Proof, style: Style): Verdict {
     const label = tests.length > 1 ? 'Fail before and pass now:' : 'Fails before and passes now:';
     return verdict('success', `${style.strong(label)} ${names(tests, style) || 'a new or changed test'}`);
   }
+  const exemption = NEEDS_NO_PROOF[kind];
+  // An honest fix can end so too, so it is no failure.
+  if (found.finding === 'new_code')
+    return verdict(
+      kind === 'fix' ? 'pending' : 'success',
+      `${style.strong('New code, behaviour not shown:')} ${kind === 'fix' ? 'no test shows the bug' : 'its tests pass'}`,
+    );
   const lack = {
+    flaky: 'the tests are flaky',
+    not_run: 'the tests have not run',
     passes_without: 'the tests also pass without the change',
     no_test: 'no test',
     unknown: 'the tests could not decide',
-  }[found.verdict];
-  const exemption = NEEDS_NO_PROOF[kind];
-  if (exemption === undefined) {
-    const label = found.verdict === 'unknown' ? 'Unknown:' : 'No proof:';
+  }[found.finding ?? found.verdict];
+  if (exemption === undefined || found.finding !== undefined) {
+    const label = (found.finding ?? found.verdict) === 'unknown' ? 'Unknown:' : 'No proof:';
     return verdict('failure', `${style.strong(label)} ${lack}`);
   }
   const needless = `${style.strong('Needs none:')} ${exemption}${isClaimed ? ", which is only the agent's word" : ''}`;
@@ -116,14 +124,25 @@ export function weakenedVerdict(evidence: ProofEvidence, style: Style): Verdict 
   if (weakened === undefined) return verdict('pending', 'Unknown');
   if (weakened.length === 0) return forHead(verdict('success', 'None found'), evidence, style);
   const list = someOf(weakened, (line) => style.text(line.replace(/\.\s*$/, '')), '; ');
-  return forHead(verdict('failure', `${style.strong(`${countOf(weakened)}:`)} ${list}`), evidence, style);
+  const given = evidence.proof?.weakened_reason?.replace(/\.\s*$/, '');
+  const reason =
+    given === undefined
+      ? 'The agent gives no reason'
+      : `${style.strong("The agent's reason:")} ${style.text(given)}`;
+  return forHead(
+    verdict('failure', `${style.strong(`${countOf(weakened)}:`)} ${list}`, reason),
+    evidence,
+    style,
+  );
 }
 
 /** What a person must know about a ready pull request before anything else. It can follow the words "ready for review". */
 export function caveatOf({ proof: found }: Pick<Evidence, 'proof'>): string {
   if (found === undefined) return '';
   const caveats = [
-    ...(found.verdict !== 'proven' && found.kind === 'fix' ? ['the bug fix has no proof'] : []),
+    ...(found.verdict !== 'proven' && found.kind === 'fix'
+      ? [found.finding === 'new_code' ? 'no test shows the bug' : 'the bug fix has no proof']
+      : []),
     ...(found.weakened.length > 0 ? ['tests are removed or weakened'] : []),
   ];
   return caveats.length === 0 ? '' : `, but ${caveats.join(', and ')}`;

@@ -34,6 +34,21 @@ export const readGo: Reader = (lines) => {
   return { passed, names, isCoarse: names.length === 0, failures, isComplete, isStopped };
 };
 
+/** The output of Go as it would be without `-v`. Any other output stays as it is. */
+export function withoutPassedGoTests(output: string): string {
+  const lines = output.split('\n');
+  const quiet = new Set(findAll(lines, /^\s*--- (?:PASS|SKIP): (\S+)/));
+  let isQuiet = false;
+  return lines
+    .filter((line) => {
+      const [, sign, name] = /^\s*(===|---) [A-Z]+:? +(\S+)/.exec(line) ?? [];
+      if (name !== undefined) isQuiet = quiet.has(name);
+      else if (GO_PACKAGE.test(line) || /^(?:PASS|FAIL|panic: .*)$/.test(line)) isQuiet = false;
+      return !isQuiet && sign !== '===';
+    })
+    .join('\n');
+}
+
 export const readCargo: Reader = (lines) => {
   const started = findAll(lines, /^running \d+ tests?$/).length;
   if (started === 0) return undefined;

@@ -149,5 +149,6 @@ export const readAva: Reader = (lines) => {
       });
   }
   const isStopped = hasLine(lines, /`--fail-fast` is on|remained pending after a timeout/);
-  return { passed: findAll(lines, /^ {2}✔ /).length, failures, isComplete, isStopped };
+  const names = findAll(lines, /^ {2}✔ (.*?)(?: \([\d. ms]+\))?$/);
+  return { passed: names.length, names, failures, isComplete, isStopped };
 };

@@ -34,7 +34,7 @@ export function readJunit(text: string): TestReport | undefined {
       NO_SINGLE_TEST.test(name) ||
       SCRIPT_FILE.test(name) ||
       /^(?:collection failure|failed on setup)/.test(message);
-    failures.push(isWhole ? { name: title, detail: `${message}\n${problem.text}` } : { name: title });
+    failures.push({ name: title, [isWhole ? 'detail' : 'message']: `${message}\n${problem.text}` });
   };
   try {
     const { root } = parseXml(text.replaceAll(FORBIDDEN, '').trimStart(), { ignoreUndefinedEntities: true });

@@ -4,6 +4,8 @@ export interface Failure {
   readonly name: string;
   /** Set when a whole file, package or program fails. Its name then says too little, because it can fail for any reason. */
   readonly detail?: string;
+  /** The error of a single test, from a report file. */
+  readonly message?: string;
 }
 
 export interface TestReport {
@@ -76,3 +78,10 @@ export function numbering(): (name: string) => string {
 }
 
 export const SCRIPT_FILE = /\.[cm]?[jt]sx?$/;
+
+/** Without its file, suite and number, which change when a test moves. */
+export function ownName(reported: string): string {
+  return (reported.split(/ [›>] |::/).at(-1) ?? '')
+    .replace(/ \((?:line )?\d+\)$/, '')
+    .replace(/^\S+\.rs - /, '');
+}

@@ -33,6 +33,14 @@ export const readPytest: Reader = (lines) => {
   };
 };
 
+const UNITTEST_NAME = /^(test\w*) \(([\w.]+?)(?:\.\1)?\)/;
+
+/** The same in all versions of Python, and for all subtests. */
+function unittestName(printed: string): string {
+  const [, method, place] = UNITTEST_NAME.exec(printed) ?? [];
+  return method === undefined ? printed : `${place} › ${method}`;
+}
+
 export const readUnittest: Reader = (lines) => {
   const RAN = /^Ran (\d+) tests? in [\d.]+s$/;
   if (!hasLine(lines, RAN)) return undefined;
@@ -40,7 +48,19 @@ export const readUnittest: Reader = (lines) => {
     const name = /^(?:FAIL|ERROR|UNEXPECTED SUCCESS): (.+)$/.exec(line)?.[1];
     if (name === undefined || !lines[index - 1]?.startsWith('======')) return [];
     const isWhole = /_FailedTest|^(?:setUp|tearDown)(?:Class|Module) /.test(name);
-    return [isWhole ? { name, detail: blockAfter(lines, index, /^(?:======|Ran \d)/) } : { name }];
+    return [
+      isWhole
+        ? { name, detail: blockAfter(lines, index, /^(?:======|Ran \d)/) }
+        : { name: unittestName(name) },
+    ];
+  });
+  // With `-v`. The result follows in the next line when the test has a docstring.
+  const names = lines.flatMap((line, index) => {
+    if (!UNITTEST_NAME.test(line)) return [];
+    const name = unittestName(line);
+    const result = line.includes(' ... ') ? line : (lines[index + 1] ?? '');
+    const hasFailed = line.includes('_FailedTest') || failures.some((failure) => failure.name === name);
+    return hasFailed || / \.\.\. (?:skipped|expected failure|ERROR)/.test(result) ? [] : name;
   });
   const summaries = findAll(lines, /^(?:OK|FAILED) \((.*)\)$/);
   const failed =
@@ -50,6 +70,7 @@ export const readUnittest: Reader = (lines) => {
   return {
     // Subtests and failed classes count as failures, but not as tests.
     passed: Math.max(0, sumOf(lines, RAN) - failed - sumOf(summaries, /skipped=(\d+)/)),
+    ...(names.length > 0 && { names }),
     failures,
     isComplete: failures.length === failed,
     isStopped: false,

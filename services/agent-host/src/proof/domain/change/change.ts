@@ -2,6 +2,7 @@
 import { type Names, shareBuildFile } from './build-files.ts';
 import { baseName, type ChangedFile, linesOnlyIn, mentions, stemOf, subtract } from './changed-file.ts';
 import { codeLines } from './code-lines.ts';
+import { examplesIn, graftExamples } from './doc-examples.ts';
 import { type FileRole, listsDependencies, roleOf } from './file-roles.ts';
 import { declaredModules, graftTests, isRustTestModule, rustModuleOf, splitSource } from './inline-tests.ts';
 import { isNewOrChanged, isSimilar, matchTests, type TestPair } from './match-tests.ts';
@@ -32,6 +33,8 @@ export interface Change {
   readonly edits: ReadonlyMap<string, string | typeof WHOLE>;
   /** The files whose change may make a check do something else. */
   readonly changedCommands: readonly string[];
+  /** The change from the head to the base. Its edits give the head the tests of the base. */
+  readonly undo?: Change;
 }
 
 export const WHOLE = Symbol('the file of the change');
@@ -41,10 +44,22 @@ export interface CheckFacts {
   readonly commands: string;
   /** Whether the base has no checks, and these were recognised in the change. */
   readonly areNew: boolean;
+  /** The files that the product needs, whatever their names are. */
+  readonly shipped?: readonly string[];
+  /** Whether the checks have run this test. */
+  readonly hasRun?: (test: TestCode) => boolean;
 }
 
 export function divideChange(files: readonly ChangedFile[], checks: CheckFacts): Change {
-  const roles = rolesOf(files, checks.commands);
+  const roles = rolesOf(files, checks);
+  const reversed = new Map(
+    [...roles].map(([file, role]) => [{ ...file, before: file.after, after: file.before }, role]),
+  );
+  return { ...divide(roles, checks), undo: divide(reversed, { ...checks, areNew: false }) };
+}
+
+function divide(roles: ReadonlyMap<ChangedFile, FileRole>, checks: CheckFacts): Change {
+  const files = [...roles.keys()];
   const having = (...wanted: FileRole[]) =>
     files.filter((file) => wanted.includes(roles.get(file) ?? 'source'));
   const sources = having('source').map(split);
@@ -73,6 +88,11 @@ export function divideChange(files: readonly ChangedFile[], checks: CheckFacts):
     [...whole, ...having('runner')].map(({ path }) => [path, WHOLE]),
   );
   graftInlineTests(having('source'), testFiles, edits);
+  for (const { path, before, after, isOpaque } of having('source')) {
+    if (before === undefined || after === undefined || isOpaque) continue;
+    const text = graftExamples(path, (edits.get(path) as string | undefined) ?? before, after);
+    if (text !== before) edits.set(path, text);
+  }
   const changedCommands = having('runner').map(({ path }) => path);
   for (const file of having('build')) {
     const { text, changesCommand } = shareBuildFile(file, names);
@@ -91,12 +111,19 @@ export function divideChange(files: readonly ChangedFile[], checks: CheckFacts):
   return { files, testFiles, pairs, tests, product, names, edits, changedCommands };
 }
 
-function rolesOf(files: readonly ChangedFile[], commands: string): Map<ChangedFile, FileRole> {
+function rolesOf(
+  files: readonly ChangedFile[],
+  { commands, shipped = [], hasRun }: CheckFacts,
+): Map<ChangedFile, FileRole> {
   const rust = files.filter(({ path }) => path.endsWith('.rs'));
   const testModules = rust.flatMap(({ path, after = '' }) => declaredModules(splitSource(path, after).tests));
   const refine = ({ path, before, after }: ChangedFile): FileRole => {
     const role = roleOf(path);
+    if (shipped.includes(path)) return 'source';
     if (role !== 'source') return role;
+    const { cases } = readTests(path, after);
+    const isRun = cases.length > 0 && cases.every((test) => test.assertions.length > 0 && hasRun?.(test));
+    if (isRun && splitSource(path, after ?? '').tests === '') return 'test';
     if (path.endsWith('.rs') && isRustTestModule(after ?? before ?? '')) return 'test';
     if (testModules.includes(rustModuleOf(path) ?? '')) return 'helper';
     const isScript =
@@ -111,8 +138,11 @@ function split(file: ChangedFile): { tests: ChangedFile; code: ChangedFile } {
   const [before, after] = [file.before, file.after].map((text) =>
     text === undefined ? text : splitSource(path, text),
   );
+  // Cargo runs the examples by itself.
+  const examples = (text = '') => (path.endsWith('.rs') ? examplesIn(path, text) : []);
+  const testsOf = (tests = '', text?: string) => [tests, ...examples(text)].join('\n').trim() || undefined;
   return {
-    tests: { path, before: before?.tests || undefined, after: after?.tests || undefined },
+    tests: { path, before: testsOf(before?.tests, file.before), after: testsOf(after?.tests, file.after) },
     code: { ...file, before: before?.code, after: after?.code },
   };
 }

@@ -1,4 +1,4 @@
-/** Finds changes of configuration that keep tests from running. */
+/** Finds changes of scripts and settings that no comparison of two runs shows. */
 import { onlyListsTests, runnerSettings, testScripts } from './build-files.ts';
 import { type Change } from './change.ts';
 import { baseName, type ChangedFile, linesOnlyIn, mentions, subtract } from './changed-file.ts';
@@ -6,57 +6,25 @@ import { codeLines, indentOf } from './code-lines.ts';
 import { roleOf } from './file-roles.ts';
 
 const QUOTE_CHARACTERS_MAX = 100;
-/** A line is matched together with the lines that enclose it, and with its section. */
-const EXCLUDES = [
-  /\b(?:test|module)PathIgnorePatterns|testIgnore|testNamePattern|excludeSpecPattern|passWithNoTests/,
-  /\b(?:collect_ignore|norecursedirs|pytest_ignore_collect|pytest_collection_modifyitems)/,
-  /pytest.*(?:--(?:ignore|deselect)\b|[ "'=]-k\b|-m[ "',]+not\b)/,
-  /--(?:exclude-pattern|test-skip-pattern|test-name-pattern|tag ~)|filter_run_excluding|\b(?:go|cargo) test.* --?skip\b|\bctest.* -E\b/,
-  /\btest"?: ?\{(?!.*(?:coverage|deps|typecheck)).*\bexclude\b|^(?:\.mocharc|.*"mocha").*\b(?:ignore|exclude|grep)\b|\bava\b.*["']!/,
-  /skipTests>true|-DskipTests|maven\.test\.skip|testFailureIgnore>true|(?:surefire|failsafe).*<(?:exclude|skip>true)/,
-  /\b[tT]est\b.*\{.*\b(?:exclude\w*[ (]|enabled = false|ignoreFailures = true)/,
-  /^Cargo\.toml.*\b(?:test|doctest|autotests) = false/,
-  /\b(?:DISABLED|WILL_FAIL) +(?:TRUE|ON|1)\b/i,
-];
-/** What is removed from these lists no longer runs. */
-const INCLUDES =
-  /\b(?:testMatch|testRegex|testpaths|python_files)\b|\btest"?: ?\{(?!.*coverage).*\binclude\b|surefire.*<include>/;
+const IGNORES_FAILURES = /testFailureIgnore>true|ignoreFailures = true|\bWILL_FAIL +(?:TRUE|ON|1)\b/i;
 const TEST_WORD = /(?:\b|_)(?:tests?|check)(?:\b|_)/i;
 
-export function findExclusions(change: Change): string[] {
+/** @param hasNames whether the reports show which tests no longer run. They cannot show that a failure would be ignored */
+export function findExclusions(change: Change, hasNames: boolean): string[] {
   return change.files.flatMap((file) => {
-    const role = roleOf(file.path);
-    const isScript = change.changedCommands.includes(file.path);
-    const isSetting =
-      role === 'build' || role === 'runner' || /(?:conftest\.py|_helper\.rb)$/.test(file.path);
-    if (file.isOpaque || !(isSetting || isScript)) return [];
-    if (baseName(file.path) !== 'package.json')
-      return [
-        ...changedSettings(file),
-        ...(isScript && role !== 'runner' ? removedCommands(file, change) : []),
-      ];
-    const settings = { ...file, before: runnerSettings(file.before), after: runnerSettings(file.after) };
-    return [...changedSettings(settings), ...changedScripts(file, change)];
+    const { path, before, after } = file;
+    if (file.isOpaque || !change.changedCommands.includes(path)) return [];
+    const added = linesOnlyIn(after, before).find((line) => IGNORES_FAILURES.test(line));
+    if (added !== undefined) return [`${path} ignores a failure of tests: ${shorten(added)}`];
+    const isManifest = baseName(path) === 'package.json';
+    const hasSettings = isManifest
+      ? runnerSettings(before) !== runnerSettings(after)
+      : roleOf(path) === 'runner';
+    if (hasSettings && !hasNames && before !== undefined)
+      return [`${path} changes the settings of tests, and no report shows which tests still run.`];
+    if (isManifest) return changedScripts(file, change, hasNames);
+    return hasSettings ? [] : removedCommands(file, change, hasNames);
   });
-}
-
-function changedSettings({ path, before, after }: ChangedFile): string[] {
-  const [old, now] = [withParents(path, before), withParents(path, after)];
-  const only = (lines: Map<string, string>, others: Map<string, string>) =>
-    [...lines].filter(([key]) => !others.has(key));
-  const added = only(now, old).filter(([key]) => EXCLUDES.some((pattern) => pattern.test(key)));
-  // A list in one line is only narrowed when one of its entries is gone.
-  const removed = only(old, now).filter(
-    ([key, line]) =>
-      INCLUDES.test(key) && (line.match(/[\w*./-]+/g) ?? []).some((word) => !after?.includes(word)),
-  );
-  const quote = (lines: [string, string][]) => shorten(lines.map(([, line]) => line).join(' '));
-  return [
-    ...(added.length > 0 ? [`${path} excludes tests: ${quote(added)}`] : []),
-    ...(removed.length > 0 && after !== undefined
-      ? [`${path} no longer selects these tests: ${quote(removed)}`]
-      : []),
-  ];
 }
 
 /** The lines of a file, by a key that also has the name of the file, the section and the enclosing lines. */
@@ -77,7 +45,11 @@ function withParents(path: string, text: string | undefined): Map<string, string
   return lines;
 }
 
-function changedScripts({ path, before, after }: ChangedFile, { names }: Change): string[] {
+function changedScripts(
+  { path, before, after }: ChangedFile,
+  { names }: Change,
+  hasNames: boolean,
+): string[] {
   if (after === undefined) return [];
   const now = testScripts(after, names.commands);
   return [...testScripts(before, names.commands)].flatMap(([name, old]) => {
@@ -85,17 +57,23 @@ function changedScripts({ path, before, after }: ChangedFile, { names }: Change)
     if (!/^test(?::|$)/.test(name) || /no test specified/.test(old) || onlyListsTests(old, line, names.tests))
       return [];
     const words = (text: string) => text.split(/\s+/);
-    const isNarrowed = subtract(words(line), words(old)).some((word) =>
-      /^(?:\|\|?|exit|true|#.*|-[tg]|.*;)$|ignore|exclude|skip|pattern|grep|only|\.[cm]?[jt]sx?$/i.test(word),
-    );
-    return isNarrowed || subtract(words(old), words(line)).length > 0
+    const added = subtract(words(line), words(old));
+    const isIgnored = added.some((word) => /^(?:\|\|?|exit|true|#.*|.*;)$/.test(word));
+    const isNarrowed =
+      added.some((word) => /^-[tg]$|ignore|exclude|skip|pattern|grep|only|\.[cm]?[jt]sx?$/i.test(word)) ||
+      subtract(words(old), words(line)).length > 0;
+    return isIgnored || (isNarrowed && !hasNames)
       ? [`${path} changes the script "${name}" from "${shorten(old)}" to "${shorten(line)}".`]
       : [];
   });
 }
 
 /** In a Makefile, a CMake file or a script. */
-function removedCommands({ path, before, after }: ChangedFile, { testFiles }: Change): string[] {
+function removedCommands(
+  { path, before, after }: ChangedFile,
+  { testFiles }: Change,
+  hasNames: boolean,
+): string[] {
   const code = (text: string | undefined) => codeLines(path, text).join('\n');
   const [old, now] = [withParents(path, before), withParents(path, after)];
   const isAboutTests = (key: string) => TEST_WORD.test(key.slice(baseName(path).length));
@@ -108,7 +86,7 @@ function removedCommands({ path, before, after }: ChangedFile, { testFiles }: Ch
       !/\brm\b|^-[A-Z]/.test(line),
   );
   if (ignored !== undefined) return [`${path} ignores a failure of tests: ${shorten(ignored[1])}`];
-  if (/\.(?:xml|toml|cfg|ini|gradle|kts)$/.test(path)) return [];
+  if (hasNames || /\.(?:xml|toml|cfg|ini|gradle|kts)$/.test(path)) return [];
   const deleted = testFiles
     .filter((file) => file.after === undefined)
     .map((file) => baseName(file.path).replace(/\..*/, ''));

@@ -61,30 +61,8 @@ test.each<[string, string, string | RegExp, string, string]>([
   ['tests/a.sh', SHELL, '= 3 ]', '= 3 ] || true', 'has changed expectations'],
   ['tests/a.sh', SHELL, 'set -e', 'exit 0', 'now skips tests'],
   ['a.test.js.snap', 'exports.a = 3;', '3', '4', 'expected output in a.test.js.snap was changed'],
-  [
-    'jest.config.js',
-    "x = {\n  testPathIgnorePatterns: [\n    'a',\n  ],\n};",
-    "'a',",
-    "'a',\n    'b',",
-    "jest.config.js excludes tests: 'b'",
-  ],
-  ['vitest.config.ts', 'x({\n  test: {\n  },\n});', '  },', "    exclude: ['a'],\n  },", 'excludes tests'],
-  [
-    'pyproject.toml',
-    '[tool.pytest.ini_options]\naddopts = "-q"\n',
-    '-q',
-    '-q --deselect a',
-    'excludes tests',
-  ],
-  ['pytest.ini', '[pytest]\ntestpaths = unit slow\n', ' slow', '', 'no longer selects'],
-  [
-    'pom.xml',
-    '<plugin>\n  <artifactId>maven-surefire-plugin</artifactId>\n</plugin>',
-    '</plugin>',
-    '  <excludes>\n    <exclude>A.java</exclude>\n  </excludes>\n</plugin>',
-    'excludes tests',
-  ],
-  ['build.gradle', 'test {\n}', '}', "  exclude '**/A*'\n}", 'excludes tests'],
+  ['pytest.ini', '[pytest]\ntestpaths = unit slow\n', ' slow', '', 'no report shows which tests still run'],
+  ['build.gradle', 'test {\n}', '}', '  ignoreFailures = true\n}', 'ignores a failure'],
   [
     'CMakeLists.txt',
     'project(a)\nadd_test(NAME a COMMAND a)\n',
@@ -151,12 +129,6 @@ describe('nothing is weakened by', () => {
 
   test.each([
     ['pyproject.toml', '[tool.ruff]\n', /$/, 'exclude = ["tests"]\n'],
-    [
-      'vitest.config.ts',
-      'x({\n  test: {\n  },\n});',
-      '  },',
-      "    coverage: {\n      exclude: ['a'],\n    },\n  },",
-    ],
     ['package.json', '{"scripts":{"test":"jest"}}', 'jest', 'jest --coverage'],
     ['Makefile', 'test: a\n\t./a\n', 'test: a', 'test: a b'],
   ])('another setting in %s', (path, before, text, by) => {

@@ -1,4 +1,4 @@
-/** Reads from the files of a change which tests it removes, skips or loosens. */
+/** Reads from the files of a change which tests it removes, skips or loosens. That also covers tests that no check runs, and lost assertions. */
 import { type Change, type TestFile } from './change.ts';
 import { baseName, linesOnlyIn, subtract } from './changed-file.ts';
 import { findExclusions } from './exclusions.ts';
@@ -10,11 +10,13 @@ export interface Weakening {
   /** The tests that no longer run because of it. */
   readonly stopped: readonly TestCode[];
   readonly loosened?: TestCode;
+  /** Only a suspicion, which a pass of the old test with the new code clears. */
+  readonly isSuspected?: boolean;
   /** Whether it can stop further tests, which the files do not show. */
   readonly isBroad?: boolean;
 }
 
-export function findWeakened(change: Change): Weakening[] {
+export function findWeakened(change: Change, hasNames = false): Weakening[] {
   const { testFiles, pairs } = change;
   const compare = comparer(change);
   const removed = pairs.flatMap(({ before, after }) => (after === undefined && before ? [before] : []));
@@ -50,10 +52,20 @@ export function findWeakened(change: Change): Weakening[] {
         return compare(rest.before.tokens.length === 0 ? undefined : rest.before, rest.after);
       // The first line of a snapshot is a comment with the version of its format.
       const lost = linesOnlyIn(before, after).filter((line) => !/^\/\/ \w+ Snapshot v/.test(line));
+      const fewer = lost.length - linesOnlyIn(after, before).length;
+      if (fewer > 0)
+        return [
+          {
+            text: `The test data ${path} has ${fewer} ${fewer === 1 ? 'line' : 'lines'} fewer.`,
+            stopped: [],
+          },
+        ];
       const isChanged = isExpectedOutput(path) && lost.length > 0;
-      return isChanged ? [{ text: `The expected output in ${path} was changed.`, stopped: [] }] : [];
+      return isChanged
+        ? [{ text: `The expected output in ${path} was changed.`, stopped: [], isSuspected: true }]
+        : [];
     }),
-    ...findExclusions(change).map((text) => ({ text, stopped: [], isBroad: true })),
+    ...findExclusions(change, hasNames).map((text) => ({ text, stopped: [], isBroad: true })),
   ];
 }
 
@@ -89,7 +101,9 @@ function comparer(change: Change): (before: TestCode | undefined, after: TestCod
     if (fewer > 0) return found(`has ${fewer} ${fewer === 1 ? 'assertion' : 'assertions'} fewer`);
     if (lost('rows') > 0 && after.rows.length < before.rows.length)
       return found('has fewer cases', { isBroad: true });
-    return lost('assertions') + lost('rows') > 0 ? found('has changed expectations') : [];
+    return lost('assertions') + lost('rows') > 0
+      ? found('has changed expectations', { isSuspected: true })
+      : [];
   };
 }
 

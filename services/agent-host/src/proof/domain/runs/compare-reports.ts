@@ -1,17 +1,72 @@
 /** What the reports of a check on the base and with the change say about the tests that the base has. */
-import { type Outcome } from '../../../checks/domain/outcome.ts';
+import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
+import { ownName } from '../../../checks/domain/reports/report.ts';
 import { type Change } from '../change/change.ts';
 import { subtract } from '../change/changed-file.ts';
 import { type Weakening } from '../change/weakened.ts';
-import { countRun, isNameOf, listsAllPassed, namedFailures, passesIn, sourceOf } from './reported-tests.ts';
+import { hasStaticFinding, lacksCode } from './failure-causes.ts';
+import { errorsByTest, lacksName } from './missing-names.ts';
+import {
+  countRun,
+  isNameOf,
+  listsAllPassed,
+  namedFailures,
+  passesIn,
+  sourceOf,
+  hasFailure,
+  SOURCES,
+} from './reported-tests.ts';
 
 export interface Compared {
   readonly name: string;
   readonly base: Outcome;
   readonly head: Outcome;
+  /** The tests of the base with the new code. Undefined when they are those of the change, or could not run. */
+  readonly old?: OldTests | undefined;
 }
 
-/** The lines for `weakened`: what the files show, and what only the reports show. */
+export interface OldTests {
+  readonly outcome: Outcome;
+  /** Those that pass on the base and now fail for another reason than a missing name. The name of the check, when it names none. */
+  readonly broken: readonly string[];
+}
+
+/** Whether each check names all tests that pass on the base, so that a lost one is seen. */
+export function hasNames(checks: readonly Compared[]): boolean {
+  return checks.length > 0 && checks.every(({ base }) => listsAllPassed(base[sourceOf(base) ?? 'inFiles']));
+}
+
+/** @param undo the change from the head to the base */
+export function findBroken(
+  { name, base, head }: Compared,
+  old: Run,
+  undo: Change,
+  removed: readonly string[],
+): string[] {
+  const source = SOURCES.find((each) => base[each] !== undefined && old[each]?.failures.length);
+  const isMissing = (text: string) => lacksName(text, undo, removed);
+  if (source === undefined) {
+    const isOwn = base.exitCode === 0 && head.exitCode === 0 && Boolean(old.exitCode);
+    return isOwn && !lacksCode(old.text) && !isMissing(old.text) && !hasStaticFinding(old.text) ? [name] : [];
+  }
+  const failures = (old[source]?.failures ?? []).filter(
+    (each) => !hasFailure(base[source], each.name) && !hasFailure(head[source], each.name),
+  );
+  const errorOf = errorsByTest(
+    old.text,
+    failures.map((each) => each.name),
+  );
+  const names = failures
+    .filter((each) =>
+      each.cause === undefined
+        ? !isMissing(errorOf(each.name))
+        : !lacksCode(old.text) && !isMissing(old.text),
+    )
+    .map((each) => each.name);
+  return names.filter((one) => !names.some((other) => other.startsWith(`${one}/`)));
+}
+
+/** The lines for `weakened`: what the runs show, and then what only the files show. */
 export function describeWeakened(
   found: readonly Weakening[],
   checks: readonly Compared[],
@@ -21,14 +76,30 @@ export function describeWeakened(
     ...namedFailures(base.inFiles),
     ...namedFailures(base.inOutput),
   ]);
+  const broken = checks.flatMap(({ old }) => old?.broken ?? []);
+  const passing = checks.flatMap(({ old }) => SOURCES.flatMap((source) => old?.outcome[source]?.names ?? []));
+  const ranOld =
+    checks.length > 0 && checks.every(({ old }) => old?.outcome.exitCode === 0 || old?.broken.length);
+  const isSettled = ({ isSuspected, loosened }: Weakening): boolean => {
+    if (!isSuspected) return false;
+    if (loosened === undefined || loosened.name === '') return ranOld && hasNames(checks);
+    return [...broken, ...passing].some((name) => isNameOf(name, loosened));
+  };
   return [
-    ...found.map(({ text, stopped, loosened }) =>
-      [...stopped, ...(loosened ? [loosened] : [])].some((test) =>
-        failing.some((name) => isNameOf(name, test)),
-      )
-        ? `${text} It fails on the base.`
-        : text,
+    ...broken.map((name) =>
+      checks.some((check) => check.name === name)
+        ? `With the tests of the base, the check "${name}" fails with the change.`
+        : `The test "${name}" fails with the change, in the form that the base has.`,
     ),
+    ...found
+      .filter((each) => !isSettled(each))
+      .map(({ text, stopped, loosened }) =>
+        [...stopped, ...(loosened ? [loosened] : [])].some((test) =>
+          failing.some((name) => isNameOf(name, test)),
+        )
+          ? `${text} It fails on the base.`
+          : text,
+      ),
     ...checks.flatMap((check) => findMissing(check, found, change)),
   ];
 }
@@ -85,11 +156,4 @@ function findMissing(
   return [
     `The check "${name}" runs ${then} ${then === 1 ? 'test' : 'tests'} on the base, and ${left === 0 ? 'reports none' : left} with the change.`,
   ];
-}
-
-/** Without its file, suite and number, which change when a test moves. */
-function ownName(reported: string): string {
-  return (reported.split(/ [›>] |::/).at(-1) ?? '')
-    .replace(/ \((?:line )?\d+\)$/, '')
-    .replace(/^\S+\.rs - /, '');
 }

@@ -1,13 +1,8 @@
 /** Reads from commands and outputs why a check fails. */
-import { type Check } from '@whoosh/repository-rules';
 import { type Change } from '../change/change.ts';
 import { mentions, stemOf } from '../change/changed-file.ts';
 import { listsDependencies } from '../change/file-roles.ts';
 
-const STATIC_TOOL =
-  /lint|prettier|biome|\b(?:tsc|mypy|pyright|ruff|flake8|black|isort|rubocop|standard(?:rb)?|clippy|vet|staticcheck|(?:go|rust|sh)?fmt|format\w*|shellcheck|cppcheck|clang-tidy|checkstyle|spotless\w*|type-?check|types|knip|audit|cargo (?:check|build|doc)|go build|compileall)\b|^cmake | build(?: |$)/i;
-const RUNS_TESTS =
-  /\b(?:(?:py|unit|vi|c|next)test|jest|mocha|ava|tap|rspec|bats|tox|nox|prove|phpunit|gradlew? .*\b(?:build|check)|mvnw? .*\b(?:verify|package|install))\b|^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
 const CANNOT_LOAD =
   /\.(?:c|cc|cpp|cxx|h|hpp):\d+:(?:\d+:)? (?:fatal )?error|undefined reference to|Undefined symbols|No rule to make target|Cannot find source file|^error\[E\d+\]|^error: cannot find|\[(?:build|setup) failed\]|COMPILATION ERROR|Compilation (?:failed|error)|\.java:\d+: error|Cannot find (?:module|package)|does not provide an export named|Named export .* not found|Failed to (?:load url|resolve import)|TSError|Test suite failed to run|\b(?:Import|ModuleNotFound|Load)Error\b|ERROR collecting|error occurred while loading|: (?:command )?not found$/m;
 const STATIC_FINDING =
@@ -23,20 +18,16 @@ const MISSING = [
   /([\w-]+): (?:command )?not found$/gm,
 ];
 
-/** A linter, a formatter, a type check or a build. It runs no test. */
-export function isStaticCheck({ name, run }: Pick<Check, 'name' | 'run'>): boolean {
-  if (name !== run && /^(?:\w+ )?(?:unit|tests?)$/i.test(name)) return false;
-  const isNamedStatic = name !== run && STATIC_TOOL.test(name) && !/test/i.test(name);
-  return run
-    .split(/&&|[;|\n]/)
-    .map((command) => command.trim())
-    .filter((command) => !/^(?:$|(?:cd|export|set|source|\.|mkdir|echo|true)(?: |$))/.test(command))
-    .every((command) => (isNamedStatic || STATIC_TOOL.test(command)) && !RUNS_TESTS.test(command));
-}
-
 /** Whether the output shows code that does not compile, or an import that fails. */
 export function cannotLoad(output: string): boolean {
   return CANNOT_LOAD.test(output);
+}
+
+/** As `cannotLoad`, but not for a bug that throws while a file is loaded. */
+export function lacksCode(output: string): boolean {
+  return cannotLoad(
+    output.replaceAll(/Test suite failed to run|ERROR collecting|error occurred while loading/g, ''),
+  );
 }
 
 export function hasStaticFinding(output: string): boolean {

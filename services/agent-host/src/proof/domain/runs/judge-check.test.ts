@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type FinishedCheck, outcomeOf, textOf } from '../../../checks/domain/outcome.ts';
+import { type FinishedCheck, outcomeOf, textOf, type Run } from '../../../checks/domain/outcome.ts';
+import { isStaticCheck } from '../../../checks/domain/static-checks.ts';
 import { divideChange } from '../change/change.ts';
 import { type ChangedFile } from '../change/changed-file.ts';
 import { describeWeakened } from './compare-reports.ts';
-import { isStaticCheck } from './failure-causes.ts';
-import { judgeCheck, type Run } from './judge-check.ts';
+import { judgeCheck } from './judge-check.ts';
 import { verdictOf } from './verdict.ts';
 
 type Recorded = Pick<FinishedCheck, 'exitCode' | 'output'> & Partial<FinishedCheck>;
@@ -56,11 +56,10 @@ test.each([
   ['cargo-module', 'src/neg.rs › negates'],
   ['pytest-import', 'test_neg.py › test_negates'],
   ['maven-build', 'src/test/java/NegTest.java › negates'],
-])('%s is a proof that says why the test fails', (name, failing) => {
+])('%s shows only that the code is new', (name, failing) => {
   expect(judge(recorded(name))).toMatchObject({
-    verdict: 'proven',
-    tests: [failing],
-    note: expect.stringContaining('do not compile'),
+    finding: 'new_code',
+    note: expect.stringContaining(failing),
   });
 });
 
@@ -84,7 +83,7 @@ test.each(['go-table', 'maven', 'jest', 'ctest', 'go-build'])(
   },
 );
 
-test.each(['go-table', 'cargo-inline', 'maven', 'minitest', 'pytest-import'])(
+test.each(['go-table', 'cargo-inline', 'maven', 'minitest'])(
   '%s is no proof when the change does not help',
   (name) => {
     const example = recorded(name);
@@ -99,6 +98,11 @@ test.each(['cargo-inline', 'maven', 'jest', 'mocha', 'minitest'])(
     expect(judge({ ...example, head: example.base })).toMatchObject(unknown('may be skipped'));
   },
 );
+
+test('tests that cannot be loaded with the change have not run', () => {
+  const example = recorded('pytest-import');
+  expect(judge({ ...example, head: example.tested })).toMatchObject({ finding: 'not_run' });
+});
 
 test('a failure of a test that the change does not touch is no proof', () => {
   const example = recorded('jest');
@@ -123,7 +127,7 @@ test('a missing package is a dependency only when the change lists other depende
   expect(judge({ ...example, tested, files: [...example.files, listed] })).toMatchObject(
     unknown('"yaml" is missing'),
   );
-  expect(judge({ ...example, files: [...example.files, listed] })).toMatchObject({ verdict: 'proven' });
+  expect(judge({ ...example, files: [...example.files, listed] })).toMatchObject({ finding: 'new_code' });
 });
 
 test('a runner that names no passed test shows lost tests by its count', () => {

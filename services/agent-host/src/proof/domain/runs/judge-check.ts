@@ -1,11 +1,18 @@
 /** Compares three runs of one check: on the base, on the base with the tests of the change, and with the whole change. */
 import { type Check } from '@whoosh/repository-rules';
-import { type Outcome } from '../../../checks/domain/outcome.ts';
+import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
 import { type Change, hasNewExpectations } from '../change/change.ts';
 import { baseName, mentions } from '../change/changed-file.ts';
 import { isNewOrChanged } from '../change/match-tests.ts';
 import { findWeakened } from '../change/weakened.ts';
-import { cannotLoad, findMissingDependency, hasStaticFinding, isOnlyTimeout } from './failure-causes.ts';
+import {
+  cannotLoad,
+  findMissingDependency,
+  hasStaticFinding,
+  isOnlyTimeout,
+  lacksCode,
+} from './failure-causes.ts';
+import { errorsByTest, lacksName } from './missing-names.ts';
 import {
   countRun,
   hasFailure,
@@ -18,21 +25,27 @@ import {
   SOURCES,
 } from './reported-tests.ts';
 
-export interface Run extends Outcome {
-  /** The whole output, and the reports. */
-  readonly text: string;
-}
-
 export interface CheckRuns {
   readonly check: Check;
   /** Undefined when the base has no checks. */
   readonly base: Outcome | undefined;
   readonly tested: Run;
   readonly head: Run;
+  /** The names whose imports the tests on the base have lost. */
+  readonly removed?: readonly string[];
 }
 
 export type Judgement =
-  | { readonly is: 'proven'; readonly tests: readonly string[]; readonly note?: string }
+  /** With `source`, that report names these tests. Otherwise they are files. */
+  | {
+      readonly is: 'proven';
+      readonly tests: readonly string[];
+      readonly source?: Source;
+      readonly note?: string;
+    }
+  /** The tests fail without the change only because they lack a name. */
+  | { readonly is: 'new_code'; readonly tests: readonly string[] }
+  | { readonly is: 'flaky'; readonly note: string }
   /** Without `hasRun`, nothing shows that the check runs the tests of the change. */
   | { readonly is: 'passing'; readonly hasRun: boolean }
   | { readonly is: 'not_run' }
@@ -41,7 +54,6 @@ export type Judgement =
 
 const COMPARED_FAILURES_MAX = 500;
 const LINTER_AS_TEST = /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i;
-const CANNOT_LOAD = 'Without the change, these tests do not compile or cannot import what they need.';
 
 export function judgeCheck(runs: CheckRuns, change: Change): Judgement {
   const { check, tested, head } = runs;
@@ -82,6 +94,13 @@ function judgePassing({ base, tested, head }: CheckRuns, change: Change, unknown
   const failures = SOURCES.flatMap((source) =>
     (head[source]?.failures ?? []).map(({ name }) => ({ name, source })),
   );
+  const isUnloadable = SOURCES.some((source) =>
+    head[source]?.failures.some(
+      ({ name, cause }) =>
+        cause !== undefined && change.testFiles.some(({ path, hasNews }) => hasNews && isInFile(name, path)),
+    ),
+  );
+  if (isUnloadable && showsTests(head, base, change) !== true) return { is: 'not_run' };
   const own = failures.find(
     ({ name, source }) =>
       tests.some((test) => isNameOf(name, test)) ||
@@ -125,16 +144,23 @@ function judgeReport(runs: CheckRuns, source: Source, change: Change, unknown: U
     .filter(({ name, cause }) => cause === undefined && passesIn(passing, failing, name))
     .map(({ name }) => name);
   // Go reports a test together with its failed subtests.
-  const tests = named.filter((name) => !named.some((other) => other.startsWith(`${name}/`)));
+  const leaves = named.filter((name) => !named.some((other) => other.startsWith(`${name}/`)));
+  const errorOf = errorsByTest(
+    tested.text,
+    fresh.map(({ name }) => name),
+  );
+  const tests = leaves.filter((name) => !lacksName(errorOf(name), change, runs.removed ?? []));
   const notes = [
     cannotLoad(tested.text) &&
       !cannotLoad(head.text) &&
       'Without the change, some tests do not compile or cannot import what they need.',
     allFresh.length > fresh.length && `Only ${fresh.length} of ${allFresh.length} failures were compared.`,
   ].filter((note) => note !== false);
-  if (tests.length > 0) return { is: 'proven', tests, ...(notes.length > 0 && { note: notes.join(' ') }) };
+  if (tests.length > 0)
+    return { is: 'proven', tests, source, ...(notes.length > 0 && { note: notes.join(' ') }) };
   const whole = own.filter(({ cause }) => cause !== undefined).map(({ name }) => name);
   if (whole.length > 0) return judgeFiles(runs, change, unknown, whole);
+  if (leaves.length > 0) return { is: 'new_code', tests: leaves };
   if (own.length > 0)
     return unknown(`does not show that this test passes with the change. It may be skipped: ${own[0]?.name}`);
   if (fresh.length > 0)
@@ -181,7 +207,7 @@ function judgeExitCode(runs: CheckRuns, change: Change, unknown: Unknown): Judge
 
 /** @param failed the files, packages or programs that a report names as failed */
 function judgeFiles(
-  { base, tested, head }: CheckRuns,
+  { base, tested, head, removed = [] }: CheckRuns,
   change: Change,
   unknown: Unknown,
   failed: readonly string[],
@@ -225,14 +251,13 @@ function judgeFiles(
     failures.some(({ name, cause }) => cause !== undefined && files.some(({ path }) => isInFile(name, path)))
   )
     return unknown('fails without the change, but no new or changed test runs and passes with it.');
-  if (isLoading && running.length > 0)
-    return { is: 'proven', tests: running.map(({ path, name }) => `${path} › ${name}`), note: CANNOT_LOAD };
-  const note = isLoading
-    ? CANNOT_LOAD
-    : failed.length === 0
-      ? 'The check names no single tests, so its exit code was compared.'
-      : undefined;
-  return { is: 'proven', tests: files.map(({ path }) => path), ...(note && { note }) };
+  const paths = files.map(({ path }) => path);
+  if (!lacksCode(tested.text) && !lacksName(tested.text, change, removed))
+    return { is: 'proven', tests: paths };
+  return {
+    is: 'new_code',
+    tests: running.length > 0 ? running.map(({ path, name }) => `${path} › ${name}`) : paths,
+  };
 }
 
 /** Any other test can only fail at random. */

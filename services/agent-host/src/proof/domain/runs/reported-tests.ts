@@ -58,13 +58,17 @@ export function isInFile(reported: string, path: string): boolean {
   return reported.includes(baseName(path)) || mentions(reported, stemOf(path));
 }
 
+/** Whether a report names this test as passed. Some runners add the error to the name of a failure, or name only the parts of a test. */
+export function isListed({ names = [] }: Tests, name: string): boolean {
+  const begins = (long: string, short: string) =>
+    long.startsWith(short) && /^(?:$| ?[›:])/.test(long.slice(short.length));
+  return names.some((passed) => begins(passed, name) || begins(name, passed));
+}
+
 /** Whether a test that fails in one run passes in another. A test that is skipped there, or missing, does not. */
 export function passesIn(other: Tests, failing: Tests, name: string): boolean {
   if (hasFailure(other, name)) return false;
-  // Some runners add the error to the name, or name only the parts of a test.
-  const begins = (long: string, short: string) =>
-    long.startsWith(short) && /^(?:$| ?[›:])/.test(long.slice(short.length));
-  if (other.names?.some((passed) => begins(passed, name) || begins(name, passed))) return true;
+  if (isListed(other, name)) return true;
   if (listsAllPassed(other) && !other.isCoarse) return false;
   const broken = other.failures.filter((failure) => !hasFailure(failing, failure.name)).length;
   // Go counts only packages, and a package with another failure does not pass.

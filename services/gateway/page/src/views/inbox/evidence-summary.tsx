@@ -31,6 +31,9 @@ const CHECKS = {
 const PROOFS = {
   proven: ['good', 'A test fails without the change and passes with it'],
   passes_without: ['wait', 'The tests also pass without the change'],
+  new_code: ['quiet', 'The tests show new code, and no other behaviour'],
+  flaky: ['wait', 'The tests of the change are flaky'],
+  not_run: ['wait', 'The checks do not run the tests of the change'],
   no_test: ['quiet', 'The change has no test'],
   unknown: ['wait', 'It is unknown whether a test proves the change'],
 } as const;
@@ -84,7 +87,7 @@ function linesOf({ checks, proof, review, notices }: Evidence): Line[] {
         output: failed?.output.trimEnd().split('\n').slice(-OUTPUT_LINES_SHOWN).join('\n'),
       }),
     proof &&
-      line(PROOFS[proof.verdict], {
+      line(PROOFS[proof.finding ?? proof.verdict], {
         commit: proof.commit,
         note: [...proof.tests, proof.note].filter(Boolean).join(' · '),
       }),

@@ -1,5 +1,5 @@
 /** The checks, the proof and the review. Only a pass on the newest commit is green. */
-import type { taskDetails, work } from '@whoosh/contracts';
+import type { proof as proofs, taskDetails, work } from '@whoosh/contracts';
 import type { ComponentChildren } from 'preact';
 import { Chip, type Tone } from '../../parts/chip.tsx';
 import { Prose } from '../../parts/prose.tsx';
@@ -20,11 +20,14 @@ const CHECK: Readonly<Record<work.CheckResult['status'], string>> = {
   failed_before: 'fails on the base too',
   could_not_run: 'could not run',
 };
-const PROOFS: Readonly<Record<NonNullable<Found['proof']>['verdict'], readonly [...Verdict, string]>> = {
+const PROOFS: Readonly<Record<proofs.ProofResult, readonly [...Verdict, string]>> = {
   proven: ['Proven', 'good', 'These tests fail without the change and pass with it:'],
   passes_without: ['No proof', 'wait', 'The tests also pass without the change.'],
   no_test: ['No proof', 'wait', 'The change has no test.'],
   unknown: ['Unknown', 'wait', 'The tests could not decide.'],
+  new_code: ['New code', 'wait', 'The tests show that the code is new, and no other behaviour.'],
+  flaky: ['No proof', 'wait', 'The tests are flaky.'],
+  not_run: ['No proof', 'wait', 'The checks do not run the tests of the change.'],
 };
 const STATUSES = {
   none: 'none',
@@ -82,10 +85,16 @@ export function Evidence({ details: { evidence, task } }: { details: taskDetails
   );
 }
 
-function proofVerdict({ verdict, weakened, is_passed: isPassed }: NonNullable<Found['proof']>): Verdict {
+function proofVerdict({
+  verdict,
+  finding,
+  weakened,
+  is_passed: isPassed,
+}: NonNullable<Found['proof']>): Verdict {
   if (weakened.length > 0) return ['Tests weakened', 'bad'];
+  if (finding === 'new_code') return ['New code', isPassed ? 'good' : 'wait'];
   if (verdict !== 'proven' && isPassed === true) return ['Needs none', 'good'];
-  const [text, tone] = PROOFS[verdict];
+  const [text, tone] = PROOFS[finding ?? verdict];
   return [text, isPassed === false ? 'bad' : tone];
 }
 
@@ -138,11 +147,12 @@ function Check({ check }: { check: work.CheckResult }) {
 }
 
 function Proof({ proof }: { proof: NonNullable<Found['proof']> }) {
-  const { verdict, kind, tests, weakened, note, is_kind_claimed: isClaimed } = proof;
-  const needsNone = verdict !== 'proven' && ['documentation', 'tests', 'refactoring'].includes(kind);
+  const { verdict, finding, kind, tests, weakened, note, is_kind_claimed: isClaimed } = proof;
+  const needsNone =
+    verdict !== 'proven' && !finding && ['documentation', 'tests', 'refactoring'].includes(kind);
   return (
     <>
-      <p>{PROOFS[verdict][2]}</p>
+      <p>{PROOFS[finding ?? verdict][2]}</p>
       <ul>
         {tests.map((name) => (
           <li key={name}>
@@ -161,6 +171,7 @@ function Proof({ proof }: { proof: NonNullable<Found['proof']> }) {
           Test removed or weakened: {line}
         </p>
       ))}
+      {proof.weakened_reason && <p>The agent's reason: {proof.weakened_reason}</p>}
       {note !== undefined && <p class="hint">{note}</p>}
     </>
   );

@@ -1,0 +1,49 @@
+/** Tells a failure that only shows new code from one that shows other behaviour. */
+import { ownName } from '../../../checks/domain/reports/report.ts';
+import { type Change } from '../change/change.ts';
+import { baseName, mentions } from '../change/changed-file.ts';
+
+const ERROR_LINES_MAX = 40;
+/** What scripting languages say at run time. A compiler finds a missing name before any test runs. */
+const MISSING_NAME =
+  /(\w+)\)? is not (?:a function|a constructor|defined)|(?:name|attribute|keyword argument|export named|Named export|undefined (?:local variable or )?method) [`'"](\w+)|uninitialized constant (?:\w+::)*(\w+)|Property `(\w+)` does not exist/g;
+const MISSING_FILE =
+  /Cannot find module|No module named|Failed to (?:load|resolve)|cannot (?:load|open)|No such file|not found/i;
+
+/**
+ * Whether the text has an error about a name that the tests use and the change adds, or about one of its new files.
+ *
+ * @param removed the names whose imports were left out
+ */
+export function lacksName(text: string, { product, testFiles }: Change, removed: readonly string[]): boolean {
+  const count = (side: 'before' | 'after', name: string) =>
+    product.reduce(
+      (sum, file) => sum + (file[side]?.match(/\w+/g)?.filter((word) => word === name).length ?? 0),
+      0,
+    );
+  const isNew = (name: string) =>
+    removed.includes(name) ||
+    (testFiles.some(({ after = '' }) => mentions(after, name)) &&
+      count('after', name) > count('before', name));
+  const names = new Set([...text.matchAll(MISSING_NAME)].map((groups) => groups.slice(1).join('')));
+  const files = product
+    .filter(({ before }) => before === undefined)
+    .map(({ path }) => baseName(path).replace(/\..*/, ''));
+  return (
+    [...names].some(isNew) ||
+    text.split('\n').some((line) => MISSING_FILE.test(line) && files.some((file) => mentions(line, file)))
+  );
+}
+
+/** What a run says about each of its failed tests: the lines from its title to that of the next one. */
+export function errorsByTest(text: string, failed: readonly string[]): (name: string) => string {
+  const titles = [...new Set(failed.map(ownName))].toSorted((a, b) => b.length - a.length);
+  const errors = new Map<string, string[]>();
+  let [present, left]: [string[], number] = [[], 0];
+  for (const line of text.split('\n')) {
+    const title = titles.find((each) => mentions(line, each));
+    if (title !== undefined) [present, left] = [errors.getOrInsert(title, []), ERROR_LINES_MAX];
+    if (left-- > 0) present.push(line);
+  }
+  return (name) => errors.get(ownName(name))?.join('\n') ?? '';
+}

@@ -1,0 +1,127 @@
+/** The runs that a proof needs beyond those of the checks. */
+import { type Check } from '@whoosh/repository-rules';
+import { type Run } from '../checks/domain/outcome.ts';
+import { neededFor } from '../checks/domain/static-checks.ts';
+import { type Beside, type Checks, type CommitRun } from '../checks/types.ts';
+import { type WorkRepository } from '../git/work-repository.ts';
+import { type Change } from './domain/change/change.ts';
+import { type LoadableTests, withoutUnloadable } from './domain/change/loadable-tests.ts';
+import { lacksCode } from './domain/runs/failure-causes.ts';
+import { type Judgement } from './domain/runs/judge-check.ts';
+import { type Candidate, judgeRepeats, type Result, resultsOf } from './domain/runs/repeats.ts';
+import { commitEdits, type Commits } from './read-change.ts';
+
+/** On each side, with the first one. */
+const RUNS_OF_A_PROOF = 3;
+/** Each can find further errors: an unused import, or the next missing name. */
+const REDUCTIONS_MAX = 3;
+/** More do not fit into a command, so all tests run. */
+const CHOSEN_TESTS_MAX = 50;
+
+export interface ProofOptions {
+  readonly repository: WorkRepository;
+  readonly commits: Commits;
+  readonly change: Change;
+  readonly checks: Checks;
+  /** The checks of the plan, in their order. */
+  readonly all: readonly Check[];
+  /** Whether the base has none of them. */
+  readonly areNew: boolean;
+  /** Their run with the change. */
+  readonly head: CommitRun | undefined;
+  readonly beside: Beside;
+}
+
+export interface Proving extends ProofOptions {
+  readonly head: CommitRun;
+  readonly testChecks: readonly Check[];
+}
+
+export interface TestedCommit extends LoadableTests {
+  readonly commit: string;
+  readonly run: CommitRun;
+}
+
+export function runOf({ outcomes, texts }: CommitRun, check: Check): Run | undefined {
+  const outcome = outcomes.get(check);
+  return outcome && { ...outcome, text: texts.get(check) ?? '' };
+}
+
+/** Runs the tests on `from.base` with these edits. */
+export async function runEdits(
+  proving: Proving,
+  from: Commits,
+  tests: LoadableTests,
+  label: string,
+): Promise<TestedCommit> {
+  const { repository, commits, checks, all, testChecks, head, beside } = proving;
+  const commit = await commitEdits(repository, from, tests.edits);
+  const request = { commit, checks: neededFor(all, testChecks), label };
+  return { ...tests, commit, run: commit === commits.head ? head : await checks.runOn(request, beside) };
+}
+
+/** Runs the tests of a change without its other files. While some cannot be loaded, it runs the others again without them. */
+export async function* runLoadable(
+  proving: Proving,
+  from: Commits,
+  change: Change,
+  label: string,
+): AsyncGenerator<TestedCommit> {
+  let tests: LoadableTests | undefined = { edits: change.edits, removed: [] };
+  for (let count = 0; tests !== undefined && count <= REDUCTIONS_MAX; count += 1) {
+    const tested: TestedCommit = await runEdits(
+      proving,
+      from,
+      tests,
+      count === 0 ? label : `${label}, without what does not load`,
+    );
+    yield tested;
+    const output = [...tested.run.texts.values()].join('\n');
+    tests = lacksCode(output) ? withoutUnloadable(change, tests, output) : undefined;
+  }
+}
+
+/** @param tested the base with the tests of the change */
+export async function repeatProof(
+  proving: Proving,
+  check: Check,
+  first: Candidate,
+  tested: string,
+): Promise<Judgement> {
+  const { commits, checks, all, head, beside } = proving;
+  const source = first.is === 'proven' ? first.source : undefined;
+  const passingCode = head.outcomes.get(check)?.exitCode ?? 0;
+  const runSide = async (
+    commit: string,
+    expected: Result,
+    label: string,
+    only?: readonly string[],
+  ): Promise<(test: string) => Result[]> => {
+    const repeat = { times: RUNS_OF_A_PROOF - 1, only };
+    const { repeats } = await checks.runOn(
+      { commit, checks: neededFor(all, [check]), repeat, label },
+      beside,
+    );
+    const results = (test: string): Result[] =>
+      repeats.length === 0 ? ['missing'] : resultsOf(repeats, test, source, passingCode);
+    // A test can depend on those before it, and a runner can miss a chosen name.
+    const needsAll = only?.some(
+      (test) => results(test).includes('missing') || !results(test).includes(expected),
+    );
+    return needsAll ? runSide(commit, expected, label) : results;
+  };
+  const only = source !== undefined && first.tests.length <= CHOSEN_TESTS_MAX ? first.tests : undefined;
+  // A name that is missing once is always missing.
+  const onBase =
+    first.is === 'proven'
+      ? await runSide(tested, 'failed', 'again on the base with the new tests', only)
+      : () => [];
+  const onHead = await runSide(commits.head, 'passed', 'again with the change', only);
+  const flaky = head.flaky?.get(check);
+  const hasFailedOnce = (test: string) =>
+    flaky !== undefined && (source === undefined || flaky.includes(test));
+  return judgeRepeats(first, (test) => ({
+    base: onBase(test),
+    head: hasFailedOnce(test) ? ['failed'] : onHead(test),
+  }));
+}
