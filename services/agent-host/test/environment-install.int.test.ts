@@ -192,3 +192,18 @@ test('after a damaged entry, the task installs by itself and the next task build
   expect(statuses(await repository.open())).toEqual(['install: passed']);
   expect(await outputOf(await repository.open(), 'tail -n 1 installed')).toBe('9999');
 });
+
+test('a stale lock file fails the install with its cause, and without the usage text of npm', async () => {
+  const install = { ...declared('npm ci --offline --no-audit'), key: ['package.json'] };
+  await using repository = new TestRepository(
+    { install },
+    {
+      'package.json': '{"dependencies": {"local": "file:local"}}',
+      'local/package.json': '{"name": "local", "version": "1.0.0"}',
+      'package-lock.json': '{"lockfileVersion": 3, "packages": {"": {}}}',
+    },
+  );
+  const [step] = (await repository.open()).steps;
+  expect(step?.output).toContain('Missing: local@1.0.0 from lock file');
+  expect(step?.output).not.toContain('--install-strategy');
+});

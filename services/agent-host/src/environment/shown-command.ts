@@ -1,3 +1,4 @@
+import { outputWithCause } from '../domain/end-of-output.ts';
 import { shorten } from '../transcript/domain/shorten.ts';
 import { refusedConnections } from './refused-connections.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from './types.ts';
@@ -26,6 +27,11 @@ export async function showCommand(
   const text = shorten(`$ ${run}\n\n${result.output}`, TEXT_CHARACTERS_MAX);
   transcript.add({ ...entry, status: result.exitCode === 0 ? 'done' : 'failed', text });
   return result;
+}
+
+/** For a step of the preparation. The cause of its failure often stands before a long usage text or trace. */
+export function withCause(result: CommandResult): CommandResult {
+  return result.exitCode === 0 ? result : { ...result, output: outputWithCause(result.wholeOutput) };
 }
 
 export function withNotes(result: CommandResult, notes: readonly string[]): CommandResult {

@@ -3,7 +3,7 @@ import { type Installer } from './install/installer.ts';
 import { type Place } from './place.ts';
 import { Command, runCommand } from './run-command.ts';
 import { type Services } from './services/services.ts';
-import { endsPreparation, showCommand, stepOf, withNotes } from './shown-command.ts';
+import { endsPreparation, showCommand, stepOf, withCause, withNotes } from './shown-command.ts';
 import {
   type CommandResult,
   type EnvironmentOptions,
@@ -90,7 +90,7 @@ export class PreparedWorkspace implements Workspace {
     this.#background.push(command);
     const exitCode = await command.wait(this.#options.timeoutMs);
     if (exitCode === null) await command[Symbol.asyncDispose]();
-    return { exitCode, ...(await command.readOutput()) };
+    return withCause({ exitCode, ...(await command.readOutput()) });
   }
 
   #show(

@@ -4,7 +4,7 @@ import { deleteFolder } from '@whoosh/lifecycle';
 import { SecretMask } from '../../domain/environment/secret-mask.ts';
 import { type Place, type PlaceOptions, preparePlace } from '../place.ts';
 import { runCommand } from '../run-command.ts';
-import { endsPreparation, showCommand, withNotes } from '../shown-command.ts';
+import { endsPreparation, showCommand, withCause, withNotes } from '../shown-command.ts';
 import { Tools } from '../tools/tools.ts';
 import { type CommandResult, type TrustedInstall } from '../types.ts';
 import { type Entry, packEntry, readEntry } from './entry.ts';
@@ -77,7 +77,7 @@ async function install(
   let entry: Entry | undefined;
   const result = await showCommand(place.display, { name: 'install', run }, async () => {
     const ended = await runCommand(run, commands, timeoutMs);
-    if (ended.exitCode !== 0) return ended;
+    if (ended.exitCode !== 0) return withCause(ended);
     entry = await saveEntry({ place, before, mask, folder, key, commit });
     return withNotes(ended, entry.manifest.notices);
   });

@@ -4,7 +4,7 @@ import { deleteFolder } from '@whoosh/lifecycle';
 import { type Install } from '@whoosh/repository-rules';
 import { type Place } from '../place.ts';
 import { runCommand } from '../run-command.ts';
-import { resultOf, showCommand, stepOf, withNotes } from '../shown-command.ts';
+import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
 import { type DefaultInstall, type MissingInstall } from './default-install.ts';
 import { type Entry } from './entry.ts';
@@ -79,7 +79,7 @@ export class Installer {
     }
     return await show(async () => {
       const result = await runCommand(described.run, commands, timeoutMs);
-      return result.exitCode === 0 ? result : withNotes(result, notes);
+      return result.exitCode === 0 ? result : withNotes(withCause(result), notes);
     });
   }
 
