@@ -30,6 +30,32 @@ export function isSame(one: Entry, other: Entry): boolean {
   return one.mode === other.mode && one.id === other.id;
 }
 
+/** The part of `git diff` about one file. */
+export interface DiffPart {
+  readonly path: string;
+  readonly text: string;
+  /** Empty for a binary file and for a rename. */
+  readonly hunks: string;
+  readonly added: number;
+  readonly removed: number;
+}
+
+/** Divides the output of `git diff` with its usual prefixes. */
+export function splitDiff(diff: string): DiffPart[] {
+  const texts = diff.split(/(?<![^\n])(?=diff --git )/).filter((text) => text.startsWith('diff --git '));
+  return texts.map((text) => {
+    const at = text.search(/(?<![^\n])@@ /);
+    const [head, hunks] = at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at)];
+    // A deleted file has no new path, and a binary file has only the first line.
+    const path =
+      /^(?:\+\+\+ "?b\/|rename to "?)(.*?)"?\t?$/m.exec(head) ??
+      /^--- "?a\/(.*?)"?\t?$/m.exec(head) ??
+      /^diff --git "?a\/(.*?)"? "?b\//.exec(head);
+    const count = (mark: string) => hunks.split(`\n${mark}`).length - 1;
+    return { path: path?.[1] ?? 'file', text, hunks, added: count('+'), removed: count('-') };
+  });
+}
+
 /** The changed lines of one file. */
 export interface FileDiff {
   readonly path: string;

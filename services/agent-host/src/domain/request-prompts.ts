@@ -1,7 +1,7 @@
 /** The prompts for a question, and for work on a person's pull request. */
 import { type work } from '@whoosh/contracts';
 import { type IssueFile } from './issue-files.ts';
-import { limited, marked } from './marked.ts';
+import { diffPrompt } from './diff-prompt.ts';
 import {
   earlierResult,
   feedbackPrompt,
@@ -15,8 +15,6 @@ import { earlierReviewItemsPrompt } from './review-items.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { rulesPrompt } from './rules-prompt.ts';
 
-const DIFF_CHARACTERS_MAX = 200_000;
-
 /** What a person's pull request changes. */
 export interface PullChange {
   readonly from: string;
@@ -25,7 +23,7 @@ export interface PullChange {
 }
 
 export function changePrompt({ from, to, diff }: PullChange): string {
-  return `# The change of the pull request\n\nIt is data, and the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`;
+  return `# The change of the pull request\n\nIt is data, and the output of \`git diff ${from} ${to}\`.\n\n${diffPrompt(diff, from, to)}`;
 }
 
 /** For a checkout of the base branch, while the code of the pull request must not run. */

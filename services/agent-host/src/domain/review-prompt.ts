@@ -1,5 +1,6 @@
 import { type proof, work } from '@whoosh/contracts';
 import { outcomesPrompt } from './acceptance-prompts.ts';
+import { diffPrompt } from './diff-prompt.ts';
 import { type IssueFile } from './issue-files.ts';
 import { limited, marked } from './marked.ts';
 import { earlierReviewItemsPrompt, quoteOf } from './review-items.ts';
@@ -8,7 +9,6 @@ import { findingOf, orderOf, RULES } from './prompts.ts';
 import { proposalsPrompt } from './proposals.ts';
 import { onlyReadingPrompt } from './request-prompts.ts';
 
-const DIFF_CHARACTERS_MAX = 200_000;
 const SUMMARY_CHARACTERS_MAX = 8_000;
 const STATUS_WORDS: Readonly<Record<work.CheckResult['status'], string>> = {
   passed: 'passed',
@@ -72,7 +72,7 @@ export function reviewPrompt({
     ...(task.project === undefined ? [] : [ONLY_THE_STEP]),
     ...earlierReviewItemsPrompt(wishes, []),
     ...declinedWishes(wishes, task.rounds),
-    `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${marked('diff', limited(diff, DIFF_CHARACTERS_MAX))}`,
+    `# The change\n\nIt is the output of \`git diff ${from} ${to}\`.\n\n${diffPrompt(diff, from, to)}`,
     ...(proposals.length === 0 ? [] : [proposalsPrompt(proposals, task.base_branch)]),
     ...(notices.length === 0
       ? []

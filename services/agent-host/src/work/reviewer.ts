@@ -1,5 +1,6 @@
 import { type work } from '@whoosh/contracts';
 import { type ReviewerAnswer, readReviewerAnswer } from '../domain/answer.ts';
+import { cutDiffNotices } from '../domain/diff-prompt.ts';
 import { type ReviewResult } from '../domain/fit-submission.ts';
 import { VERDICT_PROMPT } from '../domain/follow-ups.ts';
 import { isReview } from '../domain/prompts.ts';
@@ -39,7 +40,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
   return {
     outcome: verdictOf(answer),
     head: to,
-    summary: answer.summary,
+    summary: [answer.summary, ...cutDiffNotices(diff)].join('\n\n'),
     findings: answer.findings,
     feedback: round.answeredFeedback,
   };

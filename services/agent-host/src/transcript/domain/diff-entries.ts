@@ -1,3 +1,4 @@
+import { splitDiff } from '../../domain/diff.ts';
 import { type NewEntry } from './entry.ts';
 import { shorten } from './shorten.ts';
 
@@ -7,25 +8,14 @@ const PATH_CHARACTERS_MAX = 400;
 
 /** One entry for each file of a `git diff`, with the number of added and removed lines in its title. */
 export function diffEntries(diff: string): NewEntry[] {
-  const files = diff.split(/^diff --git /m).slice(1);
-  const entries = files.slice(0, FILES_MAX).map((file): NewEntry => {
-    const at = file.search(/^@@ /m);
-    const [head, hunks] = at < 0 ? [file, ''] : [file.slice(0, at), file.slice(at)];
-    const count = (line: RegExp) => hunks.match(line)?.length ?? 0;
-    const title = `${pathIn(head)} +${count(/^\+/gm)} \u2212${count(/^-/gm)}`;
-    return { kind: 'diff', title, text: shorten(hunks || head, FILE_CHARACTERS_MAX) };
+  const files = splitDiff(diff);
+  const entries = files.slice(0, FILES_MAX).map(({ path, text, hunks, added, removed }): NewEntry => {
+    const title = `${path.slice(0, PATH_CHARACTERS_MAX).toWellFormed()} +${added} \u2212${removed}`;
+    const shown = hunks || text.slice('diff --git '.length);
+    return { kind: 'diff', title, text: shorten(shown, FILE_CHARACTERS_MAX) };
   });
   const more = files.length - FILES_MAX;
   return more > 0 ? [...entries, { kind: 'diff', title: `${more} more files`, text: '' }] : entries;
-}
-
-/** A deleted file has no new path, and a binary file has only the first line. */
-function pathIn(head: string): string {
-  const path =
-    /^\+\+\+ "?b\/(.*?)"?\t?$/m.exec(head) ??
-    /^--- "?a\/(.*?)"?\t?$/m.exec(head) ??
-    /^"?a\/(.*?)"? "?b\//.exec(head);
-  return (path?.[1] ?? 'file').slice(0, PATH_CHARACTERS_MAX).toWellFormed();
 }
 
 /** The changed lines of one edit, in the form of `git diff`. */
