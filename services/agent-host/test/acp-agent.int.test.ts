@@ -77,3 +77,19 @@ test.each([
   using folder = place([], { mcp_servers: { docs: server } });
   await expect(folder.start()).rejects.toThrow(reason);
 });
+
+test('an agent with another version of the protocol does not start', async () => {
+  using folder = place([], {}, { ANNOUNCED_VERSION: '2' });
+  await expect(folder.start()).rejects.toThrow('speaks version 2 of the Agent Client Protocol');
+});
+
+test.each(['flat', 'grouped'])('an agent with its modes in a %s option is made to ask', async (form) => {
+  using folder = place([], {}, { MODE_OPTION: form });
+  await using _agent = await folder.start();
+  expect(readFileSync(join(folder.path, 'option'), 'utf8')).toBe('approval=approve');
+});
+
+test('an agent that keeps the value of its mode option does not start', async () => {
+  using folder = place([], {}, { MODE_OPTION: 'fixed' });
+  await expect(folder.start()).rejects.toThrow('refused the mode "approve"');
+});

@@ -7,7 +7,14 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
-import { agent, methods, ndJsonStream, PROTOCOL_VERSION, RequestError } from '@agentclientprotocol/sdk';
+import {
+  agent,
+  methods,
+  ndJsonStream,
+  PROTOCOL_VERSION,
+  RequestError,
+  type SessionConfigOption,
+} from '@agentclientprotocol/sdk';
 import * as z from 'zod';
 import { type Step } from './step.ts';
 
@@ -24,9 +31,18 @@ const SteeringRequest = z.object({
   _meta: z.object({ steering: z.object({ idleBehavior: z.literal('promptRequired') }) }).optional(),
 });
 
+/** With `fixed`, the agent accepts another mode, but does not change to it. */
+const modeOption = process.env['MODE_OPTION'];
+
+function configOptions(currentValue: string): SessionConfigOption[] {
+  const values = ['auto', 'approve'].map((value) => ({ value, name: value }));
+  const options = modeOption === 'grouped' ? [{ group: 'all', name: 'All', options: values }] : values;
+  return [{ id: 'approval', name: 'Approval', category: 'mode', type: 'select', currentValue, options }];
+}
+
 const connection = agent({ name: 'scripted' })
   .onRequest(methods.agent.initialize, () => ({
-    protocolVersion: PROTOCOL_VERSION,
+    protocolVersion: Number(process.env['ANNOUNCED_VERSION'] ?? PROTOCOL_VERSION),
     agentCapabilities: { loadSession: true },
     agentInfo: { name: process.env['ANNOUNCED_NAME'] ?? 'scripted', version: '1' },
     ...(steps.some((step) => step.steering) && { _meta: { steering: { supported: true } } }),
@@ -42,7 +58,11 @@ const connection = agent({ name: 'scripted' })
   })
   .onRequest(methods.agent.session.new, ({ params }) => {
     folder = params.cwd;
-    return { sessionId: 'session-1' };
+    return { sessionId: 'session-1', ...(modeOption && { configOptions: configOptions('auto') }) };
+  })
+  .onRequest(methods.agent.session.setConfigOption, ({ params: { configId, value } }) => {
+    writeFileSync(join(home, 'option'), `${configId}=${value}`);
+    return { configOptions: configOptions(modeOption === 'fixed' ? 'auto' : String(value)) };
   })
   .onRequest(methods.agent.session.load, ({ params }) => {
     folder = params.cwd;

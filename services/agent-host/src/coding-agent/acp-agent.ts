@@ -91,6 +91,11 @@ export class AcpAgent implements CodingAgent {
         },
         limit,
       );
+      if (announced.protocolVersion !== PROTOCOL_VERSION) {
+        throw new AgentUnusable(
+          `The coding agent speaks version ${announced.protocolVersion} of the Agent Client Protocol, and WHOOSH speaks version ${PROTOCOL_VERSION}. Install a release of the agent that supports version ${PROTOCOL_VERSION}.`,
+        );
+      }
       adapter = adapterNamed(announced.agentInfo?.name) ?? expected;
       if (adapter === expected || isAgain) {
         started.#session = await openSession({ agent, announced, adapter, limit }, options);

@@ -8,7 +8,9 @@ import {
   methods,
   type NewSessionRequest,
   type SendRequestOptions,
+  type SetSessionConfigOptionResponse,
 } from '@agentclientprotocol/sdk';
+import { assert } from '@whoosh/stdx';
 import { type Adapter } from '../../domain/adapters/adapter.ts';
 import { askingMode } from '../../domain/adapters/adapters.ts';
 import { AgentUnusable, type CodingAgentOptions } from '../coding-agent.ts';
@@ -60,19 +62,43 @@ export async function openSession(peer: Peer, options: CodingAgentOptions): Prom
   return { id: sessionId, isResumed: false };
 }
 
+/** An agent offers its modes in `modes`, in a configuration option, or in both. */
 async function setMode(
   { agent, adapter, limit }: Peer,
   sessionId: string,
-  { modes }: LoadSessionResponse,
+  { modes, configOptions }: LoadSessionResponse,
 ): Promise<void> {
-  const modeId = askingMode(adapter, modes?.availableModes.map(({ id }) => id) ?? []);
-  if (modeId === undefined || modeId === modes?.currentModeId) return;
-  await agent.request(methods.agent.session.setMode, { sessionId, modeId }, limit).catch((cause: unknown) => {
+  const listed = modes?.availableModes.map(({ id }) => id) ?? [];
+  const option = findModeOption(configOptions);
+  const modeId = askingMode(adapter, [...listed, ...(option?.values ?? [])]);
+  if (modeId === undefined) return;
+  try {
+    if (option?.values.includes(modeId) && !listed.includes(modeId)) {
+      if (option.current === modeId) return;
+      const request = { sessionId, configId: option.id, value: modeId };
+      const answer = await agent.request<SetSessionConfigOptionResponse>(
+        methods.agent.session.setConfigOption,
+        request,
+        limit,
+      );
+      assert(findModeOption(answer.configOptions)?.current === modeId, 'the agent has changed its mode');
+    } else if (modeId !== modes?.currentModeId) {
+      await agent.request(methods.agent.session.setMode, { sessionId, modeId }, limit);
+    }
+  } catch (cause) {
     throw new AgentUnusable(
       `The coding agent refused the mode "${modeId}", which it needs to ask WHOOSH before each tool. Install its newest version.`,
       { cause },
     );
-  });
+  }
+}
+
+function findModeOption(options: LoadSessionResponse['configOptions']) {
+  // The category is optional.
+  const option = options?.find(({ id, category }) => (category ?? id) === 'mode');
+  if (option?.type !== 'select') return undefined;
+  const choices = option.options.flatMap((entry) => ('group' in entry ? entry.options : [entry]));
+  return { id: option.id, current: option.currentValue, values: choices.map(({ value }) => value) };
 }
 
 /** Agents continue without a server that they cannot start, and say nothing. So the host checks what it can. */
