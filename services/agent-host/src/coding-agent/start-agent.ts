@@ -8,6 +8,7 @@ import { type AgentStart, type CodingAgent, type CodingAgentOptions } from './co
 import { CommandAgent } from './command-agent.ts';
 import { prepareAgent } from './environment.ts';
 import { LimitedAgent } from './limited-agent.ts';
+import { mcpNotices } from './mcp-notices.ts';
 import { ModelCalls } from './model-calls.ts';
 
 export interface AgentPlace {
@@ -39,6 +40,10 @@ export async function startAgent(
     };
     const relay = { url: endpoint, provider, endpoint: profile.endpoint, token: () => session.modelToken };
     calls = resources.use(await ModelCalls.start({ ...relay, watcher, onRemoved, log }));
+  }
+  for (const text of await mcpNotices(profile)) {
+    log.warn({ notice: text }, 'MCP server not usable');
+    transcript.add({ kind: 'error', text });
   }
   const prepared = await prepareAgent({ profile, home, checkout, run, model: calls, workspace });
   const onUpdate: CodingAgentOptions['onUpdate'] = (update) => transcript.read(update);

@@ -3,6 +3,7 @@ import { work } from '@whoosh/contracts';
 import { settleAll } from '@whoosh/lifecycle';
 import { Publisher } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
+import { mcpNotices } from '../coding-agent/mcp-notices.ts';
 import { type Approach, chooseApproach, isTrial, mayPush, TRIAL_APPROACH } from '../domain/goal.ts';
 import { type IssueFile } from '../domain/issue-files.ts';
 import { withProposals } from '../domain/proposals.ts';
@@ -72,10 +73,11 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     willPush && isOwnBranch && left === undefined ? checkPush(round, head) : Promise.resolve(undefined);
   const settled = Promise.allSettled([trial]);
   resources.defer(async () => void (await settled));
-  const [, missing, files] = await settleAll([
+  const [, missing, files, servers] = await settleAll([
     hasCommands(read.plan) ? trial : undefined,
     left === undefined ? createCheckout(round, checkout, base, head) : [],
     saveAttachments(round),
+    mcpNotices(profile),
   ]);
   const environment = resources.use(
     await openEnvironment(round, read.plan, rules, approach.isPrepared ? base : undefined),
@@ -124,7 +126,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     session,
     files,
     pushWarning,
-    missing: [...notices, ...missing],
+    missing: [...notices, ...missing, ...servers],
     steps: workspace.steps,
     onlyReads: approach.onlyReads,
     hasCommits: pushed !== undefined && isOwnBranch,
