@@ -6,6 +6,7 @@ import {
   type Install,
   type RepositoryFiles,
 } from './plan.ts';
+import { planLinters } from './plan-linters.ts';
 import { planTools } from './plan-tools.ts';
 import { findProjects, type FoundProject, PROJECTS_MAX } from './recognise/find-projects.ts';
 import { Folder, quote } from './recognise/project.ts';
@@ -14,19 +15,26 @@ import { readVersionFiles } from './recognise/version-files.ts';
 const NAME_CHARACTERS_MAX = 80;
 const NOTICES_MAX = 10;
 
-/** What the file sets, completed by what the other files of the repository show. */
-export function planEnvironment(file: RulesFile, files: RepositoryFiles): EnvironmentPlan {
+/**
+ * What the file sets, completed by what the other files of the repository show.
+ *
+ * @param today a date such as 2027-01-31. It decides which release of Node.js is the newest LTS release. Without it, this is 26
+ */
+export function planEnvironment(
+  file: RulesFile,
+  files: RepositoryFiles,
+  today: string = '',
+): EnvironmentPlan {
   const found = findProjects(files);
   const projects = found.slice(0, PROJECTS_MAX);
   // The guessed setup completes the guessed install, so it is no use after an install of the repository.
   const installed = projects.filter(
     ({ ownSetup }) => file.install === undefined && !ownSetup?.test(file.setup || ''),
   );
-  const folders = new Set([
-    new Folder(files, ''),
-    ...projects.map(({ folder }) => folder).filter(({ name }) => name !== ''),
-  ]);
-  const pins = [...folders].map(readVersionFiles);
+  const root = new Folder(files, '');
+  const linted = planLinters(file, root, projects, installed);
+  const folders = new Set([root, ...projects.map(({ folder }) => folder).filter(({ name }) => name !== '')]);
+  const pins = [...folders].map((folder) => readVersionFiles(folder, today));
   const fetchesTools = /\bnpm +(i|install) +(-g|--global)\b|\bcorepack\b/.test(
     JSON.stringify([file.install, file.setup]),
   );
@@ -44,13 +52,20 @@ export function planEnvironment(file: RulesFile, files: RepositoryFiles): Enviro
     install: planInstall(file, projects, installed),
     services: Object.entries(file.services).map(([name, service]) => ({ name, ...service })),
     setup: planSetup(file, installed),
-    checks: file.checks?.map(declaredCheck) ?? projects.flatMap(guessedChecks),
+    checks: file.checks?.map(declaredCheck) ?? linted.projects.flatMap(guessedChecks).toSorted(lintersLast),
     env: { ...Object.fromEntries(env.filter(([name]) => !file.secrets.includes(name))), ...file.env },
     path: file.path?.length === 0 ? [] : [...new Set([...(file.path ?? []), ...path])],
     secrets: file.secrets,
     image: file.image,
     recognised: [
-      ...projects.flatMap((project) => describe(project, file, installed.includes(project))),
+      ...linted.projects.flatMap((project, index) =>
+        describe(
+          project,
+          file,
+          installed.some((it) => it === projects[index]),
+        ),
+      ),
+      ...linted.recognised,
       ...(found.length > PROJECTS_MAX
         ? [`Only the first ${PROJECTS_MAX} of ${found.length} projects are used.`]
         : []),
@@ -122,22 +137,30 @@ function declaredCheck(check: NonNullable<RulesFile['checks']>[number]): Check {
 }
 
 function guessedChecks({ folder, checks }: FoundProject): Check[] {
-  return checks.map(({ name, run, reports = [] }) => ({
+  return checks.map(({ name, run, reports = [], isLinter }) => ({
     name: folder.name === '' ? name : `${name} (${folder.name})`,
     run: inFolder(folder, run),
     reports: reports.map((pattern) => folder.pathOf(pattern)),
     isGuessed: true,
+    ...(isLinter && { isLinter }),
   }));
+}
+
+/** To repeat a check on the base, the host also runs all checks before it. */
+function lintersLast(one: Check, other: Check): number {
+  return Number(one.isLinter ?? false) - Number(other.isLinter ?? false);
 }
 
 function describe(project: FoundProject, file: RulesFile, isInstalled: boolean): string[] {
   const checks = project.checks.map(({ name }) => `\`${name}\``).join(' and ');
+  const hasTests = project.checks.some(({ isLinter }) => !isLinter);
   const uses = [
     ...(isInstalled && project.install !== undefined ? ['installs the dependencies'] : []),
     ...(isInstalled && file.setup !== false && (project.setup ?? []).length > 0
       ? ['sets the project up']
       : []),
-    ...(file.checks === undefined ? [checks === '' ? 'has found no tests' : `checks with ${checks}`] : []),
+    ...(file.checks === undefined && !hasTests ? ['has found no tests'] : []),
+    ...(file.checks === undefined && checks !== '' ? [`checks with ${checks}`] : []),
   ];
   if (uses.length === 0) return [];
   const sentence = new Intl.ListFormat('en-GB').format(uses);

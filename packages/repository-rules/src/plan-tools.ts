@@ -21,9 +21,11 @@ export function planTools(
       ...(tool.unless === undefined ? {} : { probe: tool.unless }),
     };
   });
-  const names = [...own, ...needs].map(({ spec }) => packageName(spec));
-  const chosen = needs.filter(({ spec }, index) => names.indexOf(packageName(spec)) === own.length + index);
-  const guessed = chosen.map(({ spec, probe }): Tool => ({ spec, probe, isGuessed: true }));
+  const names = [...own, ...needs].map(({ spec, homeVariable }) => homeVariable ?? packageName(spec));
+  const chosen = needs.filter(
+    (_, index) => names.indexOf(names[own.length + index] ?? '') === own.length + index,
+  );
+  const guessed = chosen.map(({ reason: _reason, ...tool }): Tool => ({ ...tool, isGuessed: true }));
   const listed = chosen.map(({ spec, reason }) => `\`${spec}\`${reason === undefined ? '' : ` (${reason})`}`);
   return {
     tools: [...own, ...guessed],

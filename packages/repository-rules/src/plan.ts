@@ -11,6 +11,8 @@ export interface Tool {
   readonly isGuessed: boolean;
   /** A shell line. When it succeeds, the machine has a fitting program, and nothing is installed. */
   readonly probe?: string;
+  /** It is installed apart from the other tools, which may include another version of it. This variable names its folder, and `PATH` does not. */
+  readonly homeVariable?: string;
 }
 
 export interface Install extends Command {
@@ -30,6 +32,8 @@ export interface Check extends Command {
   readonly name: string;
   /** Glob patterns of the JUnit XML or TAP files that it writes, beyond the usual places. */
   readonly reports: readonly string[];
+  /** True for a recognised lint or type check. It runs no test, so it proves nothing. */
+  readonly isLinter?: boolean;
 }
 
 /** How to prepare and check a checkout, in this order: tools, install, services, setup, checks. */

@@ -55,6 +55,19 @@ test(
   },
 );
 
+test(
+  'a tool with a variable for its folder stays off the PATH',
+  { timeout: INSTALL_TIMEOUT_MS },
+  async () => {
+    const tools = [{ spec: 'jq>=1.7', isGuessed: true, homeVariable: 'JQ_HOME' }];
+    await using repository = new TestRepository({ tools });
+    const workspace = await repository.open();
+    expect(await outputOf(workspace, '"$JQ_HOME/bin/jq" -n 1+1')).toBe('2');
+    expect(workspace.variables['PATH']).not.toContain(workspace.variables['JQ_HOME']);
+    expect(workspace.readableFolders).toContain(workspace.variables['JQ_HOME']);
+  },
+);
+
 test.each(['other-channel::jq', '--file=list', 'https://127.0.0.1/jq.conda'])(
   'the tool %s is refused',
   async (spec) => {

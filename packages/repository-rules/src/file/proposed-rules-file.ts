@@ -37,9 +37,10 @@ function guessedKeys(
 ): Record<string, object | string | undefined> {
   const { install, setup } = plan;
   return {
-    tools: plan.tools.map(({ spec, probe }) =>
-      probe === undefined ? spec : { package: spec, unless: probe },
-    ),
+    // The file cannot name two versions of a package, and recognition goes on to add the second one.
+    tools: plan.tools
+      .filter(({ homeVariable }) => homeVariable === undefined)
+      .map(({ spec, probe }) => (probe === undefined ? spec : { package: spec, unless: probe })),
     install: withInstall && install !== undefined ? { run: install.run, key: install.key } : undefined,
     setup: withInstall ? setup?.run : undefined,
     env: plan.env,

@@ -9,6 +9,7 @@ import { node } from './ecosystems/node.ts';
 import { pip } from './ecosystems/pip.ts';
 import { poetry } from './ecosystems/poetry.ts';
 import { uv } from './ecosystems/uv.ts';
+import { WORKFLOWS } from './find-linters.ts';
 import { type Ecosystem, Folder, type Project } from './project.ts';
 import { VERSION_FILES } from './version-files.ts';
 
@@ -40,7 +41,11 @@ export interface FoundProject extends Project {
 
 /** The files whose texts `planEnvironment` needs. */
 export function filesToRead(paths: readonly string[]): readonly string[] {
-  const patterns = [VERSION_FILES, ...[...LANGUAGES.flat(), ...BUILD_TOOLS].map(({ reads }) => reads)];
+  const patterns = [
+    VERSION_FILES,
+    WORKFLOWS,
+    ...[...LANGUAGES.flat(), ...BUILD_TOOLS].map(({ reads }) => reads),
+  ];
   const wanted = foldersOf({ paths, texts: new Map() }).flatMap((folder) =>
     folder.paths.filter((path) => patterns.some((it) => it.test(path))).map((path) => folder.pathOf(path)),
   );

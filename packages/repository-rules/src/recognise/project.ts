@@ -1,4 +1,5 @@
 import { parse } from 'smol-toml';
+import { parse as parseYaml } from 'yaml';
 import { cleanFile } from '@whoosh/stdx';
 import { type RepositoryFiles } from '../plan.ts';
 import { type ToolNeed } from './tool-needs.ts';
@@ -19,6 +20,15 @@ export interface Project {
   /** Matches a `setup` of the repository that installs or configures this project itself. */
   readonly ownSetup?: RegExp;
   readonly checks: readonly ProjectCheck[];
+  /** The lint and type commands in its manifest that its checks do not include. */
+  readonly linters?: readonly string[];
+  /**
+   * Returns the line that runs a plain lint or type command here. Null when the checks include it already, and undefined when its program may be
+   * missing.
+   *
+   * @param isInstalled whether the guessed install runs
+   */
+  readonly lintLine?: (command: string, isInstalled: boolean) => string | null | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly path?: readonly string[];
 }
@@ -27,6 +37,7 @@ export interface ProjectCheck {
   readonly name: string;
   readonly run: string;
   readonly reports?: readonly string[];
+  readonly isLinter?: boolean;
 }
 
 export interface Ecosystem {
@@ -73,6 +84,10 @@ export class Folder {
     return parseOrUndefined(JSON.parse, this.text(path));
   }
 
+  yaml(path: string): unknown {
+    return parseOrUndefined((text) => parseYaml(text, { logLevel: 'error' }), this.text(path));
+  }
+
   toml(path: string): unknown {
     return parseOrUndefined((text) => parse(text, { integersAsBigInt: 'asNeeded' }), this.text(path));
   }
@@ -100,6 +115,11 @@ export function valueAt(data: unknown, ...keys: readonly string[]): unknown {
 export function textAt(data: unknown, ...keys: readonly string[]): string | undefined {
   const value = valueAt(data, ...keys);
   return typeof value === 'string' ? value : undefined;
+}
+
+/** The texts in a list, or a single text. */
+export function textsAt(data: unknown, ...keys: readonly string[]): string[] {
+  return [valueAt(data, ...keys)].flat().filter((value) => typeof value === 'string');
 }
 
 export function keysAt(data: unknown, ...keys: readonly string[]): string[] {

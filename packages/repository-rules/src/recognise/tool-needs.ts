@@ -5,6 +5,8 @@ export interface ToolNeed {
   /** A package of conda-forge. */
   readonly spec: string;
   readonly probe: string;
+  /** As in `Tool`. */
+  readonly homeVariable?: string;
   /** Why this version, as Markdown. */
   readonly reason?: string | undefined;
 }

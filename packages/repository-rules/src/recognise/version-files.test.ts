@@ -16,6 +16,21 @@ test.each<[Files, string[]]>([
   expect(planOf(files).tools.map(({ spec }) => spec)).toEqual(specs);
 });
 
+test.each([
+  ['lts/*', '2026-12-01', ['nodejs=26']],
+  ['lts/*', '2027-09-30', ['nodejs=26']],
+  ['lts/*', '2027-11-01', ['nodejs=27']],
+  ['lts', '2031-01-01', ['nodejs=30']],
+  ['lts/-1', '2026-12-01', ['nodejs=24']],
+  ['lts/-1', '2028-12-01', ['nodejs=27']],
+  ['lts/Krypton', '2030-01-01', ['nodejs=24']],
+  ['lts/lithium', '2026-12-01', ['nodejs=26']],
+  ['lts/zinc', '2026-12-01', []],
+])('%s in .nvmrc gives on %s %j', (version, day, specs) => {
+  const { tools } = planOf({ '.nvmrc': version }, undefined, day);
+  expect(tools.map(({ spec }) => spec)).toEqual(specs);
+});
+
 test('the plan names the entries that it cannot follow', () => {
   const files = { '.tool-versions': 'elm 0.19', '.python-version': 'pypy3.10', 'rust-toolchain': 'nightly' };
   const said = planOf(files).recognised.join('\n');

@@ -7,17 +7,10 @@ export const VERSION_FILES =
 
 const TOOL_LINES_MAX = 50;
 
-const NODE_LTS: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    fermium: '14',
-    gallium: '16',
-    hydrogen: '18',
-    iron: '20',
-    jod: '22',
-    krypton: '24',
-    '*': '24',
-  }),
-);
+/** Up to this version, only even ones have become LTS releases. Later, each one does, in October of the year that is its number. */
+const LAST_EVEN_LTS = 26;
+const FIRST_LTS = 4;
+const NOVEMBER = 11;
 
 export interface Pins {
   readonly tools: readonly ToolNeed[];
@@ -26,13 +19,13 @@ export interface Pins {
 }
 
 /** Reads the files of version managers. The first entry for a tool counts. */
-export function readVersionFiles(folder: Folder): Pins {
+export function readVersionFiles(folder: Folder, today: string): Pins {
   const tools: ToolNeed[] = [];
   const notices: string[] = [];
   const add = (name: string, version: string | undefined, path: string): void => {
     if (version === undefined || version === 'system') return;
     const file = folder.pathOf(path);
-    const need = needOf(CONDA_NAMES.get(name) ?? name, version, file);
+    const need = needOf(CONDA_NAMES.get(name) ?? name, version, file, today);
     if (need !== undefined) tools.push(need);
     else {
       const entry = `${name} ${version}`.replaceAll(/[^\w .+/*-]/g, '?').slice(0, 80);
@@ -65,7 +58,7 @@ export function readVersionFiles(folder: Folder): Pins {
   return { tools, notices };
 }
 
-function needOf(name: string, version: string, file: string): ToolNeed | undefined {
+function needOf(name: string, version: string, file: string, today: string): ToolNeed | undefined {
   if (!isProgram(name)) return undefined;
   if (name === 'rust' && /^(stable|beta|nightly)/.test(version)) {
     const reason = version.startsWith('stable')
@@ -73,13 +66,24 @@ function needOf(name: string, version: string, file: string): ToolNeed | undefin
       : `conda-forge has only stable Rust, although \`${file}\` names another channel`;
     return { ...anyVersion(name), reason };
   }
-  if (/^(latest|node|stable|lts)$/.test(version)) return anyVersion(name);
-  if (name === 'nodejs' && version.startsWith('lts/')) {
-    const need = pinnedVersion(name, NODE_LTS.get(version.slice(4).toLowerCase()) ?? '', file);
+  if (name === 'nodejs' && /^lts(\/|$)/.test(version)) {
+    const need = pinnedVersion(name, String(findLts(version.slice(4).toLowerCase(), today) ?? ''), file);
     return need && { ...need, reason: `\`${file}\` names an LTS release` };
   }
+  if (/^(latest|node|stable|lts)$/.test(version)) return anyVersion(name);
   // Java has vendors and old numbers, such as `temurin-17.0.9` and `1.8`. Other prefixes name another program, such as `pypy3.10`.
   const number =
     name === 'openjdk' ? version.replace(/^[a-z][a-z0-9-]*-(?=\d)/, '').replace(/^1\./, '') : version;
   return /^v?\d/.test(number) ? pinnedVersion(name, number, file) : undefined;
+}
+
+/** @param name `*` for the newest release line, `-1` for the one before it, or a code name. The code names follow the alphabet */
+function findLts(name: string, today: string): number | undefined {
+  const [year = 0, month = 0] = today.split('-').map(Number);
+  const newest = Math.max(LAST_EVEN_LTS, year - (month < NOVEMBER ? 2001 : 2000));
+  const lines: number[] = [];
+  for (let line = FIRST_LTS; line <= newest; line += line < LAST_EVEN_LTS ? 2 : 1) lines.push(line);
+  if (/^(\*|latest|)$/.test(name)) return newest;
+  if (/^-\d+$/.test(name)) return lines.at(Number(name) - 1);
+  return /^[a-z]+$/.test(name) ? lines[name.charCodeAt(0) - 'a'.charCodeAt(0)] : undefined;
 }

@@ -6,7 +6,7 @@ import { filesToRead } from '../recognise/find-projects.ts';
 export type Files = Readonly<Record<string, string | object>>;
 
 /** Plans as the host does: recognition gets only the texts that it has asked for. Objects become JSON. */
-export function planOf(files: Files, rules?: string): EnvironmentPlan {
+export function planOf(files: Files, rules?: string, today?: string): EnvironmentPlan {
   const file = readRulesFile(rules);
   if (typeof file === 'string') throw new Error(file);
   const paths = Object.keys(files);
@@ -14,7 +14,7 @@ export function planOf(files: Files, rules?: string): EnvironmentPlan {
     const content = files[path];
     return [path, typeof content === 'string' ? content : JSON.stringify(content)] as const;
   });
-  return planEnvironment(file, { paths, texts: new Map(texts) });
+  return planEnvironment(file, { paths, texts: new Map(texts) }, today);
 }
 
 export const NPM_PROJECT = {

@@ -57,7 +57,7 @@ export async function preparePlace(
   };
   const display = { transcript, label };
   const bare = { folder: checkout, environment: base, run, signal };
-  const { prefix, steps, specs } = await tools.provide(bare, display);
+  const { prefix, steps, specs, homes } = await tools.provide(bare, display);
   const path = [...(prefix?.path ?? []), base['PATH']].join(':');
   const python = await createPythonLayer(
     home,
@@ -67,7 +67,7 @@ export async function preparePlace(
   const sources = {
     checkout,
     home,
-    base,
+    base: { ...base, ...homes },
     tools: prefix,
     plan,
     services,
@@ -80,7 +80,11 @@ export async function preparePlace(
     prefix: prefix?.folder,
     toolchain: JSON.stringify([specs, python, await identify(findProgram('node', path))]),
     toolSteps: steps,
-    readableFolders: [...(prefix === undefined ? [] : [prefix.folder]), ...toolchainFolders(base)],
+    readableFolders: [
+      ...(prefix === undefined ? [] : [prefix.folder]),
+      ...Object.values(homes),
+      ...toolchainFolders(base),
+    ],
     commands: { ...bare, environment: workspaceVariables(sources) },
     display,
   };

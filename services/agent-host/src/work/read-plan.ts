@@ -71,7 +71,7 @@ export async function planOf(
     const text = await repository.read(commit, path);
     if (text !== undefined) texts.set(path, text);
   }
-  return planEnvironment(file, { paths, texts });
+  return planEnvironment(file, { paths, texts }, new Date().toISOString());
 }
 
 /**
@@ -85,10 +85,14 @@ export async function planOfChange(
   { file, plan }: ReadPlan,
   isStep: boolean,
 ): Promise<EnvironmentPlan> {
-  const isUnchecked = plan.checks.length === 0;
+  const isUnchecked = !hasTests(plan);
   if (!isUnchecked && !(isStep && plan.install === undefined)) return plan;
   const own = await planOf(repository, head, file);
-  if (isUnchecked && own.checks.length > 0) return own;
+  if (isUnchecked && hasTests(own)) return own;
   const withChecks = { ...own, checks: plan.checks };
   return isStep && canonicalJson(withChecks) !== canonicalJson(plan) ? withChecks : plan;
+}
+
+function hasTests({ checks }: EnvironmentPlan): boolean {
+  return checks.some(({ isLinter }) => !isLinter);
 }

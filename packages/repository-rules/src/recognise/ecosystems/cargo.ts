@@ -17,6 +17,9 @@ export const cargo: Ecosystem = {
       install: { steps: ['cargo fetch'], key: ['**/Cargo.toml', 'Cargo.lock', '.cargo/config*'] },
       ownSetup: /\bcargo +(fetch|build|vendor)\b/,
       checks: [{ name: 'cargo test', run: `cargo test${testsAll ? ' --workspace' : ''} --no-fail-fast` }],
+      // Another target needs a standard library of its own.
+      lintLine: (command) =>
+        /^cargo (clippy|fmt|check)\b(?!.* --target\b)/.test(command) ? command : undefined,
     };
   },
 };

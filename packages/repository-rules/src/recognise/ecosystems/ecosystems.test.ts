@@ -3,6 +3,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { proposedRulesFile } from '../../file/proposed-rules-file.ts';
 import { type Files, planOf } from '../../testing/plan-of.ts';
 
 const installOf = (files: Files) => planOf(files).install?.run;
@@ -79,7 +80,48 @@ dev = []`;
       "install 'mock>=4' pytest",
     ],
     [{ 'requirements.txt': '', 'requirements-dev.txt': '' }, '-r requirements-dev.txt'],
+    [{ 'setup.py': '', 'requirements/ci.in': '' }, '-r requirements/ci.in'],
+    [
+      { 'setup.py': '', 'requirements-test.in': '', 'requirements-test.txt': '' },
+      'gitignore && .venv/bin/python -m pip install -r requirements-test.txt',
+    ],
+    [
+      { 'setup.py': "setup(tests_require=['mock', # why\n 'a[b]>=1'], name='c')" },
+      "install mock 'a[b]>=1' pytest",
+    ],
+    [{ 'setup.py': '', 'setup.cfg': '[options]\ntests_require =\n  mock' }, 'install mock pytest'],
+    [
+      { 'setup.py': '', 'ci/needs.txt': '', 'tox.ini': '[testenv]\ndeps = -r{toxinidir}/ci/needs.txt' },
+      '-r ci/needs.txt',
+    ],
+    [{ 'pyproject.toml': pyproject, 'tox.ini': '[testenv]\nextras = docs, other' }, "-e '.[test,docs]'"],
+    [
+      { 'setup.py': '', 'tox.toml': `[env_run_base]\ndeps = ["a; os_name == 'posix'"]` },
+      "install 'a; os_name == ",
+    ],
+    [
+      { 'pyproject.toml': '[project]\n[tool.hatch.envs.hatch-test]\nextra-dependencies = ["mock"]' },
+      'install mock pytest',
+    ],
+    [{ 'pyproject.toml': '[project]\n[tool.pdm.dev-dependencies]\ntest = ["mock"]' }, 'install mock pytest'],
   ])('%j is installed with %s', (files, line) => expect(installOf({ ...files, ...tests })).toContain(line));
+
+  test.each(['requirements-dev.txt', 'uv.lock', 'poetry.lock'])(
+    'the requirements beside the tests are installed and are a part of the key, also with %s',
+    (other) => {
+      const unused = { 'tests/requirements-docs.txt': '', 'tests/fixtures/a/requirements.txt': '' };
+      const { install } = planOf({
+        'pyproject.toml': pyproject,
+        [other]: '',
+        'tests/requirements.txt': '',
+        ...unused,
+        ...tests,
+      });
+      const expected = [...(other.endsWith('.txt') ? [other] : []), 'tests/requirements.txt'];
+      expect(install?.run.match(/(?<= -r )\S+/g)).toEqual(expected);
+      expect(install?.key).toContain('tests/requirements.txt');
+    },
+  );
 
   test('the setup installs the project itself, if it is a package', () => {
     const poetry = { 'pyproject.toml': pyproject, 'poetry.lock': '' };
@@ -137,6 +179,25 @@ test.each<[Files, string[]]>([
     ['openjdk=11', 'gradle=6'],
   ],
 ])('%j gets %j', (files, tools) => expect(toolsOf(files)).toEqual(tools));
+
+test.each([
+  ['9.1.0', 11, 'openjdk=17'],
+  ['7.2', 21, 'openjdk=11'],
+])('Gradle %s with the toolchain %i also gets %s to run on', (version, toolchain, own) => {
+  const plan = planOf({
+    'build.gradle.kts': `jvmToolchain(${toolchain})`,
+    'gradle/wrapper/gradle-wrapper.properties': `gradle-${version}-bin`,
+  });
+  const homeVariable = `JDK${toolchain}_HOME`;
+  expect(plan.tools.slice(0, 2)).toMatchObject([
+    { spec: own },
+    { spec: `openjdk=${toolchain}`, homeVariable },
+  ]);
+  expect(plan.install?.run).toContain(`installations.fromEnv=${homeVariable}`);
+  const proposed = proposedRulesFile(undefined, plan);
+  expect(proposed).toContain(own);
+  expect(proposed).not.toContain(`openjdk=${toolchain}`);
+});
 
 test('CMake switches the tests on, and only builds a project without tests', () => {
   const tested = 'option(A_BUILD_TESTS "" OFF)\noption(A_FUZZ "" OFF)\nenable_testing()';

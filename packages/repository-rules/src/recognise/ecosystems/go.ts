@@ -1,3 +1,4 @@
+import { GOFMT_CHECK } from '../lint-commands.ts';
 import { type Ecosystem } from '../project.ts';
 import { versionInRange } from '../tool-needs.ts';
 
@@ -18,6 +19,7 @@ export const go: Ecosystem = {
         : { steps: ['go mod download'], key: ['**/go.mod', '**/go.sum', 'go.work'] },
       ownSetup: /\bgo +(mod|get)\b/,
       checks: [{ name: 'go test', run: `go test ${packages}` }],
+      lintLine: (command) => (/^go vet\b/.test(command) || GOFMT_CHECK.test(command) ? command : undefined),
       // Go makes its module cache read-only, and then the home folder cannot be deleted.
       env: { GOFLAGS: '-modcacherw' },
     };

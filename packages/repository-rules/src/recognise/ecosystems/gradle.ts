@@ -1,6 +1,7 @@
+import semver from 'semver';
 import { type Ecosystem } from '../project.ts';
-import { anyVersion, pinnedVersion, versionInRange } from '../tool-needs.ts';
-import { jdkRange, wrapperOr } from './java.ts';
+import { anyVersion, pinnedVersion, type ToolNeed, versionInRange } from '../tool-needs.ts';
+import { javaLintLine, jdkRange, wrapperOr } from './java.ts';
 
 const WRAPPER = 'gradle/wrapper/gradle-wrapper.properties';
 
@@ -23,19 +24,24 @@ export const gradle: Ecosystem = {
     const target = /sourceCompatibility *=? *['"]?(?:JavaVersion\.VERSION_)?(?:1[._])?(\d\d?)/.exec(
       scripts,
     )?.[1];
-    const range = toolchain ?? `${jdkRange(Number(target ?? 8))} ${jdksOfGradle(version)}`;
+    const runsOn = jdksOfGradle(version);
+    const isApart = toolchain !== undefined && !semver.satisfies(`${Number(toolchain)}.0.0`, runsOn);
+    const apart = isApart ? [toolchainJdk(toolchain, folder.pathOf(evidence))] : [];
+    const range = isApart ? runsOn : (toolchain ?? `${jdkRange(Number(target ?? 8))} ${runsOn}`);
     const command = `${folder.has('gradlew') ? wrapperOr('gradlew', 'gradle') : 'gradle'} --no-daemon --console=plain`;
     return {
       name: 'Gradle',
       evidence,
       tools: [
         versionInRange('openjdk', range, folder.pathOf(evidence)),
+        ...apart,
         pinnedVersion('gradle', version ?? '', folder.pathOf(WRAPPER)) ?? anyVersion('gradle'),
       ],
       install: {
-        steps: [`${command} --quiet dependencies`],
+        steps: [...apart.map(announceJdk), `${command} --quiet dependencies`],
         key: ['**/*.gradle', '**/*.gradle.kts', '**/gradle.properties', '**/*.lockfile', 'gradle/**'],
       },
+      lintLine: (line) => javaLintLine(/^(\.\/)?gradlew?$/, command, line),
       ownSetup: /\bgradlew?\b/,
       checks: [
         {
@@ -48,7 +54,20 @@ export const gradle: Ecosystem = {
   },
 };
 
-/** Gradle does not start on a JDK that is newer than itself. */
+/** The JDK that compiles and tests, when Gradle itself needs another one. */
+function toolchainJdk(version: string, file: string): ToolNeed {
+  const homeVariable = `JDK${version}_HOME`;
+  const probe = `test -x "$${homeVariable}/bin/javac"`;
+  return { spec: `openjdk=${version}`, probe, homeVariable, reason: `the toolchain in \`${file}\`` };
+}
+
+/** In this file, the setting also holds for the commands of the agent. */
+function announceJdk({ homeVariable }: ToolNeed): string {
+  const setting = `org.gradle.java.installations.fromEnv=${homeVariable}`;
+  return `mkdir -p "$GRADLE_USER_HOME" && echo ${setting} >> "$GRADLE_USER_HOME/gradle.properties"`;
+}
+
+/** Gradle does not start on a JDK that is newer than itself, and since version 9 on none before 17. */
 function jdksOfGradle(version: string | undefined): string {
   const [major = 9, minor = 1] = version?.split('.').map(Number) ?? [];
   const isBelow = (a: number, b: number): boolean => major < a || (major === a && minor < b);

@@ -1,6 +1,6 @@
 import { type Ecosystem } from '../project.ts';
 import { anyVersion, versionInRange } from '../tool-needs.ts';
-import { jdkRange, wrapperOr } from './java.ts';
+import { javaLintLine, jdkRange, wrapperOr } from './java.ts';
 
 const TARGET =
   /<(?:maven\.compiler\.(?:release|source|target)|java\.version|release|source|target)>(?:1\.)?(\d\d?)</g;
@@ -31,6 +31,7 @@ export const maven: Ecosystem = {
         steps: [`${mvn} --quiet org.apache.maven.plugins:maven-dependency-plugin:3.8.1:go-offline`],
         key: ['**/pom.xml', '.mvn/**'],
       },
+      lintLine: (command) => javaLintLine(/^(\.\/)?mvnw?$/, mvn, command),
       ownSetup: /\bmvnw?\b/,
       checks: [{ name: 'mvn test', run, reports: [`**/${REPORTS}`] }],
     };

@@ -1,5 +1,6 @@
 import { type Ecosystem, type Folder, keysAt, type ProjectCheck, textAt, valueAt } from '../project.ts';
 import { versionInRange } from '../tool-needs.ts';
+import { nodeLinters } from './node-linters.ts';
 import { choosePackageManager, type PackageManager } from './node-package-managers.ts';
 
 const TEST_FILE = /(\.(test|spec)|\/(tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
@@ -31,6 +32,7 @@ export const node: Ecosystem = {
       ownSetup:
         /\b(npm|pnpm|yarn|bun) +(ci|i|install|clean-install)\b|\byarn *($|[;&|]|--)|\bcorepack\b|node_modules(?!\/\.bin)/m,
       checks,
+      ...nodeLinters(manifest, manager, checks),
     };
   },
 };

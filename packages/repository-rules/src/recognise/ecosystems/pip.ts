@@ -1,9 +1,18 @@
 import { type Ecosystem, type Folder, keysAt, quote, valueAt } from '../project.ts';
-import { CREATE_VENV, forTests, PYTHON_FILES, pythonProject, testExtras, VENV_PYTHON } from './python.ts';
+import { CREATE_VENV, PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from './python.ts';
+import {
+  filesOfTests,
+  forTests,
+  installSteps,
+  listedPackages,
+  packagesOfTests,
+  REQUIREMENTS,
+  requirementsFiles,
+  testExtras,
+  testGroups,
+} from './python-requirements.ts';
 
-const REQUIREMENTS = /^(tests?\/)?([\w-]*requirements[\w.-]*|requirements\/[\w.-]+)\.txt$/;
 const PIP = `${VENV_PYTHON} -m pip install`;
-const TOX_DEPENDENCIES_MAX = 30;
 
 export const pip: Ecosystem = {
   reads: new RegExp(`${PYTHON_FILES.source}|${REQUIREMENTS.source}`),
@@ -13,7 +22,10 @@ export const pip: Ecosystem = {
     const isPackage = isProject || folder.has('setup.py') || valueAt(pyproject, 'build-system') !== undefined;
     const all = folder.paths.filter((path) => REQUIREMENTS.test(path));
     const main = folder.find('requirements.txt', 'requirements/base.txt');
-    const files = [...(main === undefined ? [] : [main]), ...forTests(all)];
+    const ofProject = requirementsFiles(folder).filter((path) => /^(requirements\/)?[^/]+$/.test(path));
+    const files = [
+      ...new Set([...(main === undefined ? [] : [main]), ...forTests(ofProject), ...filesOfTests(folder)]),
+    ];
     const evidence = isPackage
       ? folder.find(isProject ? 'pyproject.toml' : 'setup.py', 'pyproject.toml')
       : files[0];
@@ -21,19 +33,23 @@ export const pip: Ecosystem = {
       return undefined;
 
     const { python, runner, ...project } = pythonProject(folder);
-    const extras = isProject ? testExtras(pyproject) : forTests(setuptoolsExtras(folder));
-    const groups = forTests(keysAt(pyproject, 'dependency-groups'));
-    const more = [...new Set([...toxDependencies(folder), ...runner])];
+    const extras = testExtras(folder, [
+      ...keysAt(pyproject, 'project', 'optional-dependencies'),
+      ...keysAt(pyproject, 'tool', 'setuptools', 'dynamic', 'optional-dependencies'),
+      ...keysAt(pyproject, 'tool', 'flit', 'metadata', 'requires-extra'),
+      ...setuptoolsExtras(folder),
+    ]);
+    const groups = testGroups(folder);
+    const more = [...packagesOfTests(folder), ...runner];
     const steps = [
       CREATE_VENV,
-      // Each file has its own command, because hashes in one file would be demanded of all.
-      ...files.map((file) => `${PIP} -r ${quote(file)}`),
+      ...installSteps(PIP, files, []),
       // pip cannot install only the dependencies of a package. The setup installs the package again.
       ...(isPackage ? [`${PIP} -e ${quote(extras.length === 0 ? '.' : `.[${extras.join(',')}]`)}`] : []),
       ...(groups.length === 0
         ? []
         : [`${PIP} 'pip>=25.1'`, `${PIP} ${groups.map((it) => `--group ${it}`).join(' ')}`]),
-      ...(more.length === 0 ? [] : [`${PIP} ${more.map(quote).join(' ')}`]),
+      ...installSteps(PIP, [], more),
     ];
     const copiesFolder = all.some((file) => /^(\.{1,2}\/\w|file:|\.\s*$)/m.test(folder.text(file)));
     return {
@@ -43,9 +59,16 @@ export const pip: Ecosystem = {
       tools: [python],
       install: {
         steps,
-        key: copiesFolder ? ['**'] : ['pyproject.toml', 'setup.py', 'setup.cfg', '*constraints*.txt', ...all],
+        key: copiesFolder
+          ? ['**']
+          : ['pyproject.toml', 'setup.py', 'setup.cfg', '*constraints*.txt', ...new Set([...all, ...files])],
       },
       setup: isPackage ? [`${PIP} -e .`] : [],
+      lintLine: pythonLintLine(folder, [
+        ...files.map((file) => folder.text(file)),
+        ...listedPackages(folder, extras, groups),
+        ...more,
+      ]),
     };
   },
 };
@@ -58,15 +81,4 @@ function setuptoolsExtras(folder: Folder): string[] {
   const section =
     /^\[options\.extras_require\]\n((?:(?!\[).*\n?)*)/m.exec(folder.text('setup.cfg'))?.[1] ?? '';
   return [...new Set([...inCode, ...section.matchAll(/^([\w-]+) *=/gm)].map(([, name = '']) => name))];
-}
-
-/** Many projects list what their tests need only in tox.ini. Entries with options or conditions are left out. */
-function toxDependencies(folder: Folder): string[] {
-  const section = /^\[testenv\]\n((?:(?!\[).*\n?)*)/m.exec(folder.text('tox.ini'))?.[1] ?? '';
-  const lines = /^deps *=(.*(?:\n[ \t].*)*)/m.exec(section)?.[1] ?? '';
-  return lines
-    .split('\n')
-    .map((line) => line.replace(/#.*/, '').trim())
-    .filter((line) => /^[A-Za-z][\w.-]*(\[[\w,-]+\])? *([<>=!~][\d<>=!~.,* ]+)?$/.test(line))
-    .slice(0, TOX_DEPENDENCIES_MAX);
 }

@@ -1,6 +1,15 @@
 import { type Ecosystem, keysAt, valueAt } from '../project.ts';
 import { anyVersion } from '../tool-needs.ts';
-import { CREATE_VENV, forTests, PYTHON_FILES, pythonProject, testExtras, VENV_PYTHON } from './python.ts';
+import { CREATE_VENV, PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from './python.ts';
+import {
+  filesOfTests,
+  forTests,
+  installSteps,
+  listedPackages,
+  packagesOfTests,
+  projectExtras,
+  testExtras,
+} from './python-requirements.ts';
 
 /** Poetry 2 does not run on an older Python. */
 const PYTHON_MINOR_MIN = 9;
@@ -15,14 +24,20 @@ export const poetry: Ecosystem = {
       folder,
       newestWithWheels(folder.text('poetry.lock')),
     );
+    const groups = forTests([...keysAt(settings, 'group'), ...keysAt(pyproject, 'dependency-groups')]);
+    const [extras, files] = [projectExtras(folder), filesOfTests(folder)];
     const install = [
       'poetry install --no-interaction',
-      ...forTests([...keysAt(settings, 'group'), ...keysAt(pyproject, 'dependency-groups')]).map(
-        (it) => `--with ${it}`,
-      ),
-      ...[...testExtras(pyproject), ...forTests(keysAt(settings, 'extras'))].map((it) => `--extras ${it}`),
+      ...groups.map((it) => `--with ${it}`),
+      ...[...extras, ...testExtras(folder, keysAt(settings, 'extras'))].map((it) => `--extras ${it}`),
     ].join(' ');
-    const addRunner = runner.length === 0 ? [] : [`${VENV_PYTHON} -m pip install ${runner.join(' ')}`];
+    const more = installSteps(`${VENV_PYTHON} -m pip install`, files, [
+      ...packagesOfTests(folder),
+      ...runner,
+    ]);
+    const ofGroups = keysAt(settings, 'group')
+      .filter((it) => groups.includes(it) || valueAt(settings, 'group', it, 'optional') !== true)
+      .flatMap((it) => keysAt(settings, 'group', it, 'dependencies'));
     return {
       ...project,
       name: 'Poetry',
@@ -30,9 +45,14 @@ export const poetry: Ecosystem = {
       tools: [python, anyVersion('poetry')],
       install: {
         // Poetry uses an existing `.venv`. Without one, it would install into an active conda environment.
-        steps: [CREATE_VENV, `VIRTUAL_ENV="$PWD/.venv" ${install} --no-root --no-directory`, ...addRunner],
-        key: ['poetry.lock', 'pyproject.toml', 'poetry.toml'],
+        steps: [CREATE_VENV, `VIRTUAL_ENV="$PWD/.venv" ${install} --no-root --no-directory`, ...more],
+        key: ['poetry.lock', 'pyproject.toml', 'poetry.toml', ...files],
       },
+      lintLine: pythonLintLine(folder, [
+        ...listedPackages(folder, extras, groups),
+        ...ofGroups,
+        ...keysAt(settings, 'dev-dependencies'),
+      ]),
       // An application often has no package that Poetry could install.
       setup: [
         `VIRTUAL_ENV="$PWD/.venv" ${install}${hasPackage(folder.paths, pyproject) ? '' : ' --no-root'}`,

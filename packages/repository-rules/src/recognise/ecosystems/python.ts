@@ -1,8 +1,9 @@
 import semver from 'semver';
-import { type Folder, keysAt, type Project, quote, textAt } from '../project.ts';
+import { startsLinter, withoutLauncher } from '../lint-commands.ts';
+import { type Folder, type Project, quote, textAt } from '../project.ts';
 import { type ToolNeed, versionInRange } from '../tool-needs.ts';
 
-export const PYTHON_FILES = /^(pyproject\.toml|setup\.(py|cfg)|(tox|pytest)\.ini)$/;
+export const PYTHON_FILES = /^(pyproject\.toml|setup\.(py|cfg)|(tox|pytest)\.ini|(tox|hatch)\.toml)$/;
 export const VENV_PYTHON = '.venv/bin/python';
 /** Python before 3.13 does not hide the folder from git. */
 export const CREATE_VENV = "python3 -m venv .venv && echo '*' > .venv/.gitignore";
@@ -55,6 +56,27 @@ export function pythonProject(
   };
 }
 
+/** @param requirements the entries, or the files of entries, that the guessed install follows */
+export function pythonLintLine(
+  folder: Folder,
+  requirements: readonly string[],
+): NonNullable<Project['lintLine']> {
+  const names = new Set(
+    requirements
+      .join('\n')
+      .toLowerCase()
+      .match(/^[\w.-]+/gm),
+  );
+  return (command, isInstalled) => {
+    const bare = withoutLauncher(command);
+    const [program = ''] = bare.split(' ');
+    // pre-commit downloads its hooks from other hosts than the registry.
+    if (!isInstalled || !names.has(program) || !startsLinter(bare) || program.startsWith('pre'))
+      return undefined;
+    return folder.name === '' ? bare : `PATH="$PWD/.venv/bin:$PATH" ${bare}`;
+  };
+}
+
 function pythonCommand({ name, paths }: Folder): string {
   const hasSrcLayout =
     paths.some((path) => /^src\/\w+\/__init__\.py$/.test(path)) &&
@@ -102,17 +124,4 @@ function npmRange(specifiers: string): string {
     .replaceAll(/~= */g, '^')
     .replaceAll(/>(?!=)/g, '>=')
     .replaceAll(/===?|,/g, ' ');
-}
-
-/** Chooses among extras, dependency groups or requirements files: those for tests, or else those for development. */
-export function forTests(names: readonly string[]): string[] {
-  const plain = names.filter((name) => /^\w[\w./-]*$/.test(name));
-  const tests = plain.filter((name) => /(^|[-_./])test(s|ing)?($|\.txt$|[-_]requirements)/.test(name));
-  return tests.length > 0
-    ? tests
-    : plain.filter((name) => /(^|[-_./])dev(el|elop|elopment)?($|\.txt$|[-_]requirements)/.test(name));
-}
-
-export function testExtras(pyproject: unknown): string[] {
-  return forTests(keysAt(pyproject, 'project', 'optional-dependencies'));
 }

@@ -1,6 +1,14 @@
-import { type Ecosystem, keysAt, valueAt } from '../project.ts';
+import { type Ecosystem, textsAt, valueAt } from '../project.ts';
 import { versionInRange } from '../tool-needs.ts';
-import { forTests, PYTHON_FILES, pythonProject, testExtras, VENV_PYTHON } from './python.ts';
+import { PYTHON_FILES, pythonLintLine, pythonProject, VENV_PYTHON } from './python.ts';
+import {
+  filesOfTests,
+  installSteps,
+  listedPackages,
+  packagesOfTests,
+  projectExtras,
+  testGroups,
+} from './python-requirements.ts';
 
 export const uv: Ecosystem = {
   reads: PYTHON_FILES,
@@ -8,14 +16,17 @@ export const uv: Ecosystem = {
     if (!folder.has('uv.lock')) return undefined;
     const pyproject = folder.toml('pyproject.toml');
     const { python, runner, ...project } = pythonProject(folder);
+    const [extras, groups, files] = [projectExtras(folder), testGroups(folder), filesOfTests(folder)];
     const sync = [
       'uv sync --frozen',
       ...(valueAt(pyproject, 'tool', 'uv', 'workspace') === undefined ? [] : ['--all-packages']),
-      ...forTests(keysAt(pyproject, 'dependency-groups')).map((group) => `--group ${group}`),
-      ...testExtras(pyproject).map((extra) => `--extra ${extra}`),
+      ...groups.map((group) => `--group ${group}`),
+      ...extras.map((extra) => `--extra ${extra}`),
     ].join(' ');
-    const addRunner =
-      runner.length === 0 ? [] : [`uv pip install --python ${VENV_PYTHON} ${runner.join(' ')}`];
+    const more = installSteps(`uv pip install --python ${VENV_PYTHON}`, files, [
+      ...packagesOfTests(folder),
+      ...runner,
+    ]);
     // uv would download exactly this patch version from GitHub.
     const line = /^(\d+\.\d+)\.\d+/m.exec(folder.text('.python-version'))?.[1];
     return {
@@ -24,10 +35,15 @@ export const uv: Ecosystem = {
       evidence: 'uv.lock',
       tools: [python, { ...versionInRange('uv', '>=0.9', 'uv.lock'), reason: undefined }],
       install: {
-        steps: [`${sync} --no-install-local`, ...addRunner],
-        key: ['uv.lock', 'pyproject.toml', 'uv.toml'],
+        steps: [`${sync} --no-install-local`, ...more],
+        key: ['uv.lock', 'pyproject.toml', 'uv.toml', ...files],
       },
       setup: [`${sync} --inexact`],
+      // uv installs the group `dev` by default.
+      lintLine: pythonLintLine(folder, [
+        ...listedPackages(folder, extras, [...groups, 'dev']),
+        ...textsAt(pyproject, 'tool', 'uv', 'dev-dependencies'),
+      ]),
       env: line === undefined ? {} : { UV_PYTHON: line },
     };
   },

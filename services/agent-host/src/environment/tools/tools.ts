@@ -13,6 +13,11 @@ export interface ProvidedTools {
   readonly steps: readonly Step[];
 }
 
+interface AllTools extends ProvidedTools {
+  /** The folders of the tools that are installed apart, by their variables. */
+  readonly homes: Readonly<Record<string, string>>;
+}
+
 type Options = Pick<EnvironmentOptions, 'plan' | 'cache' | 'run' | 'signal' | 'timeoutMs' | 'report'>;
 
 /** Installs the tools of a plan that the machine lacks. */
@@ -28,8 +33,22 @@ export class Tools implements Disposable {
   }
 
   /** @param place where the probes run. Version managers read files of the checkout */
-  async provide(place: CommandPlace, display: Display): Promise<ProvidedTools> {
+  async provide(place: CommandPlace, display: Display): Promise<AllTools> {
     const { tools } = this.#options.plan;
+    const together = tools.filter(({ homeVariable }) => homeVariable === undefined);
+    const provided = await this.#provide(together, place, display);
+    const steps = [...provided.steps];
+    const homes: Record<string, string> = {};
+    for (const tool of tools) {
+      if (tool.homeVariable === undefined) continue;
+      const { prefix, steps: own } = await this.#provide([tool], place, display);
+      steps.push(...own);
+      if (prefix !== undefined) homes[tool.homeVariable] = prefix.variables['JAVA_HOME'] ?? prefix.folder;
+    }
+    return { ...provided, steps, homes };
+  }
+
+  async #provide(tools: readonly Tool[], place: CommandPlace, display: Display): Promise<ProvidedTools> {
     let provided: ProvidedTools = { prefix: undefined, specs: [], steps: [] };
     let needed: readonly Tool[] = [];
     // A package brings others, such as its own Python, which hide those of the machine. So the probes run again.

@@ -1,0 +1,76 @@
+import { type RulesFile } from './file/rules-file.ts';
+import { findLinters, type Linter } from './recognise/find-linters.ts';
+import { type FoundProject } from './recognise/find-projects.ts';
+import { isPlain } from './recognise/lint-commands.ts';
+import { type Folder, type ProjectCheck } from './recognise/project.ts';
+
+const LINTERS_MAX = 8;
+/** With these limits, the sentence fits into one notice. */
+const NAMED_MAX = 7;
+const NAME_CHARACTERS_MAX = 60;
+
+export interface PlannedLinters {
+  /** The projects, with the linters that can run after their own checks. */
+  readonly projects: readonly FoundProject[];
+  /** A line of Markdown about the other linters, if there are any. */
+  readonly recognised: readonly string[];
+}
+
+/** Each lint or type command of the repository becomes a check, or is named as not run. */
+export function planLinters(
+  { checks: declared }: RulesFile,
+  root: Folder,
+  projects: readonly FoundProject[],
+  installed: readonly FoundProject[],
+): PlannedLinters {
+  const ofManifests = projects.flatMap(({ folder, linters = [] }) =>
+    linters.map((command) => ({
+      command,
+      file: folder.pathOf('package.json'),
+      folder: folder.name,
+      standsAlone: true,
+    })),
+  );
+  const folders = new Map([root, ...projects.map(({ folder }) => folder)].map((it) => [it.name, it]));
+  const added = new Map<string, { readonly project: FoundProject; readonly check: ProjectCheck }>();
+  const notRun = new Map<string, Linter>();
+  for (const linter of [...findLinters(root, [...folders.values()]), ...ofManifests]) {
+    const { command, folder, standsAlone } = linter;
+    const lines = projects
+      .filter((project) => project.folder.name === folder && isPlain(command))
+      .map((project) => ({ project, run: project.lintLine?.(command, installed.includes(project)) }));
+    const { project, run } = lines.find((it) => it.run !== undefined) ?? {};
+    const key = `${folder}\n${run ?? command}`;
+    const isListed = declared?.some((check) =>
+      [command, run ?? command].some((it) => (typeof check === 'string' ? check : check.run).includes(it)),
+    );
+    if (run === null || isListed || added.has(key) || notRun.has(key)) continue;
+    if (project === undefined || run === undefined || !standsAlone || declared || added.size === LINTERS_MAX)
+      notRun.set(key, linter);
+    else added.set(key, { project, check: { name: command, run, isLinter: true } });
+  }
+  return {
+    projects: projects.map((project) => ({
+      ...project,
+      checks: [
+        ...project.checks,
+        ...[...added.values()].flatMap((it) => (it.project === project ? [it.check] : [])),
+      ],
+    })),
+    recognised: notRun.size === 0 ? [] : [describe([...notRun.values()], declared !== undefined)],
+  };
+}
+
+function describe(linters: readonly Linter[], hasOwnChecks: boolean): string {
+  const code = (text: string): string => {
+    const line = text.replaceAll(/[^ -~]|`/g, '?');
+    return `\`${line.length > NAME_CHARACTERS_MAX ? `${line.slice(0, NAME_CHARACTERS_MAX - 1)}…` : line}\``;
+  };
+  const named = linters.slice(0, NAMED_MAX).map(({ command, file }) => `${code(command)} (${code(file)})`);
+  const more = linters.length > NAMED_MAX ? ` and ${linters.length - NAMED_MAX} more` : '';
+  // A check of the file can start them under another name.
+  const beginning = hasOwnChecks
+    ? 'Not run by WHOOSH, unless one of your `checks` starts them'
+    : 'Not run by WHOOSH';
+  return `${beginning}: ${named.join(', ')}${more}.`;
+}
