@@ -47,6 +47,17 @@ test.each<[string, Files, string[], string[]]>([
     [],
   ],
   ['a script starts itself', node({ lint: 'eslint . && npm run lint' }), ['npm run lint'], []],
+  [
+    'a script with a vague name starts only linters',
+    node({
+      check: 'tsc',
+      'lint:js': 'eslint .',
+      format: 'prettier --write .',
+      verify: 'eslint . && ./deploy',
+    }),
+    ['npm run check', 'npm run lint:js'],
+    [],
+  ],
   ['a script changes files', node({ lint: 'eslint --fix .' }), [], ['npm run lint']],
   ['a script needs a program of the machine', node({ lint: 'shellcheck *.sh' }), [], ['npm run lint']],
   [

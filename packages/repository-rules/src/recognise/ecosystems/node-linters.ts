@@ -5,6 +5,8 @@ import { type PackageManager } from './node-package-managers.ts';
 /** These scripts count also when no workflow starts them. */
 const USUAL_SCRIPT =
   /^((test:)?lint|(test:|lint:)?type-?check|(check|test|lint)[-:]types|types:check|(format|fmt|prettier)[-:]check|check[-:](format|fmt))$/;
+/** These count when they start only linters. */
+const VAGUE_SCRIPT = /^(check|format|fmt|prettier|style|eslint|tsc|types|validate|verify)$/;
 const SCRIPT_CALL =
   /^(?:npm|pnpm|yarn|bun)(?: -s| --silent)?(?: run(?:-script)?)?(?: -s| --silent| --if-present)? ([\w:.-]+)( .*)?$/;
 const EXEC = { npm: 'npm exec --no --', pnpm: 'pnpm exec', yarn: 'yarn run' };
@@ -42,12 +44,19 @@ export function nodeLinters(
     return dependencies.includes(PACKAGES.get(program) ?? program);
   };
   const included = new Set(checks.flatMap(({ name }) => expand(name)).map(identity));
-  const usual = scripts.filter((name) => USUAL_SCRIPT.test(name)).map((name) => `${manager} run ${name}`);
+  const programsOf = (command: string) => expand(command).filter((it) => scriptOf(it) === undefined);
+  const isUsual = (name: string): boolean => {
+    if (USUAL_SCRIPT.test(name)) return true;
+    const isVague = VAGUE_SCRIPT.test(name) || (/^lint:[\w-]+$/.test(name) && !scripts.includes('lint'));
+    const programs = isVague ? programsOf(`${manager} run ${name}`) : [];
+    return programs.length > 0 && programs.every((it) => startsLinter(bare(it)) && !changesFiles(it));
+  };
+  const usual = scripts.filter(isUsual).map((name) => `${manager} run ${name}`);
   const nested = new Set(usual.flatMap((command) => expand(command).slice(1)).map(identity));
   return {
     linters: usual.filter((command) => !nested.has(identity(command))),
     lintLine(command) {
-      const programs = expand(command).filter((it) => scriptOf(it) === undefined);
+      const programs = programsOf(command);
       if (programs.length > 0 && programs.every((it) => included.has(identity(it)))) return null;
       if (programs.some((it) => changesFiles(it) || (startsLinter(bare(it)) && !isDependency(it))))
         return undefined;
