@@ -32,6 +32,7 @@ async function open(
     name,
     run,
     isGuessed: false,
+    isLinter: name.endsWith('linter'),
     reports: ['out/*'],
   }));
   const repository = resources.use(new TestRepository({ checks, ...plan }, files));
@@ -122,6 +123,20 @@ test.each(['setup', 'check'])(
     expect(await statusOf({ wanted: 'b\n', 'deps.lock': 'b\n' })).toBe('passed');
   },
 );
+
+test('a recognised linter fails only for a new finding, and is named when it cannot judge', async () => {
+  const { check } = await open(
+    { linter: 'cat findings; false', 'missing linter': 'no-such-program' },
+    { findings: 'a.js:1:1: old\n' },
+  );
+  expect(await check({ findings: 'a.js:2:1: old\n2 files\n' })).toMatchObject({
+    results: [],
+    notices: [expect.stringContaining('Not checked: `linter`'), expect.stringContaining('`missing linter`')],
+  });
+  expect((await check({ findings: 'a.js:1:1: old\nb.js:1:1: new\n' })).results).toMatchObject([
+    { status: 'failed' },
+  ]);
+});
 
 test('reads only the reports that the check has written', async () => {
   const report = (name: string) => `<testsuite><testcase name="${name}"><failure/></testcase></testsuite>`;

@@ -11,7 +11,13 @@ import {
   findBlockingStep,
 } from './domain/preparation.ts';
 import { neededFor } from './domain/static-checks.ts';
-import { failedResult, ignoredFailureNotices, passedResult, needsBase } from './domain/verdict.ts';
+import {
+  failedResult,
+  ignoredFailureNotices,
+  passedResult,
+  needsBase,
+  linterResult,
+} from './domain/verdict.ts';
 import { runChecks } from './run-checks.ts';
 import {
   type BaseRun,
@@ -59,9 +65,12 @@ class RepositoryChecks implements Checks {
     const blocking = findBlockingStep(head.failedSteps);
     const resultOf = (check: Check, outcome: Outcome): work.CheckResult => {
       const before = base.outcomes.get(check);
-      return outcome.exitCode === 0
-        ? passedResult(check, outcome, before)
-        : failedResult(check.name, outcome, head.missing, { outcome: before, missing: base.missing });
+      if (outcome.exitCode === 0) return passedResult(check, outcome, before);
+      const result = failedResult(check.name, outcome, head.missing, {
+        outcome: before,
+        missing: base.missing,
+      });
+      return check.isLinter ? linterResult(result, outcome, before) : result;
     };
     const isBlamed = (check: Check, outcome: Outcome) =>
       Boolean(outcome.exitCode) && resultOf(check, outcome).status === 'failed';
@@ -72,13 +81,19 @@ class RepositoryChecks implements Checks {
         ? { ...result, note: [flakyNote(check, flaky), result.note].filter(Boolean).join(' ') }
         : result;
     });
+    const unrun = results.filter(
+      ({ name, status }) =>
+        status === 'could_not_run' && checks.some((check) => check.name === name && check.isLinter),
+    );
     const guessed = blocking
       ? []
       : head.failedSteps.filter(({ name, isGuessed }) => isGuessed && !isBroken(name));
     return {
       results: [
         ...broken,
-        ...(blocking ? blockedResults(checks, blocking, isBroken(blocking.name)) : results),
+        ...(blocking
+          ? blockedResults(checks, blocking, isBroken(blocking.name))
+          : results.filter((result) => !unrun.includes(result))),
       ],
       notices: [
         ...guessed.map(
@@ -86,6 +101,9 @@ class RepositoryChecks implements Checks {
             `The checks ran without a step that also fails on the base commit. ${describeStepWithOutput(step)}`,
         ),
         ...[...head.outcomes].flatMap(([check, outcome]) => ignoredFailureNotices(check, outcome)),
+        ...unrun.map(
+          ({ name }) => `Not checked: \`${name}\` also fails on the base commit, or cannot run here.`,
+        ),
         ...changeNotices(head),
       ],
       namedSteps: guessed.map(({ name }) => name),

@@ -8,7 +8,8 @@ const RUNS_TESTS =
   /\b(?:(?:py|unit|vi|c|next)test|jest|mocha|ava|tap|rspec|bats|tox|nox|prove|phpunit|gradlew? .*\b(?:build|check)|mvnw? .*\b(?:verify|package|install))\b|^\S*test|\b(?:npm|pnpm|yarn|bun|deno|run|make|just|rake|go|cargo|mvnw?|gradlew?|dotnet|node|(?:ba)?sh|python3?|ruby)\b(?! (?:vet|build|check|clippy|fmt)|.*(?:lint|mypy|flake8|ruff|black)).*test(?![:_-](?:types?|typecheck)\b)/;
 
 /** A linter, a formatter, a type check or a build. It runs no test. */
-export function isStaticCheck({ name, run }: Pick<Check, 'name' | 'run'>): boolean {
+export function isStaticCheck({ name, run, isLinter }: Pick<Check, 'name' | 'run' | 'isLinter'>): boolean {
+  if (isLinter) return true;
   if (name !== run && /^(?:\w+ )?(?:unit|tests?)$/i.test(name)) return false;
   const isNamedStatic = name !== run && STATIC_TOOL.test(name) && !/test/i.test(name);
   return run

@@ -81,6 +81,17 @@ export function failedResult(
   };
 }
 
+/** Nobody has asked for a recognised linter. Where it also fails on the base, only a new finding is the change's. */
+export function linterResult(
+  result: work.CheckResult,
+  head: Outcome,
+  base: Outcome | undefined,
+): work.CheckResult {
+  if (result.status !== 'failed' || !head.exitCode || !base?.exitCode) return result;
+  const hasNewFinding = Object.keys(head.errors).some((key) => !Object.hasOwn(base.errors, key));
+  return hasNewFinding ? result : { ...result, status: 'could_not_run' };
+}
+
 function judge(head: Outcome, missing: readonly string[], { outcome: base, missing: onBase }: Base): Verdict {
   if (base === undefined)
     return failed(['WHOOSH does not know whether it also fails on the base commit.', ...onBase].join(' '));
