@@ -47,6 +47,7 @@ import {
   type User,
   type Webhook,
   type WriteAccess,
+  type Requirements,
 } from './model.ts';
 
 export interface Connection {
@@ -199,10 +200,12 @@ export interface PullRequests {
   listOpen(): Promise<PullRequest[]>;
   /** Rejects with `conflict` when an open one has the same branches. */
   create(pull: NewPullRequest): Promise<PullRequest>;
-  /** Without `body`, the body stays. */
+  /** What is left out stays. The mark of a draft is part of the title. */
   update(
     number: number,
-    change: { readonly title: string; readonly body?: string; readonly isDraft: boolean },
+    change:
+      | { readonly title: string; readonly body?: string; readonly isDraft: boolean }
+      | { readonly body: string },
   ): Promise<PullRequest>;
   close(number: number): Promise<PullRequest>;
   /** Rejects with `not_found` when the branch does not exist. */
@@ -255,14 +258,19 @@ export interface Branches {
   findBlockingRule(name: string): Promise<string | undefined>;
   getChecks(commit: string): Promise<Checks>;
   listMissingChecks(name: string, reported: readonly string[]): Promise<MissingChecks>;
+  /** Also for a token that may not read the rules. A branch that does not exist requires nothing. */
+  getRequirements(name: string): Promise<Requirements>;
 }
 
 export interface Ci {
+  /** Of checks with the same name, the worst counts. Without Actions, their pending jobs are left out: they never run. */
   listChecks(commit: string): Promise<CheckList>;
   /** The events for which the workflows of the head should start the forge's own CI. */
   listEvents(pull: PullRequest): Promise<CiEvent[]>;
   /** The names of the pending checks on which no runner works. Only the forge's own CI tells this. */
   listWaiting(checks: readonly Check[]): Promise<string[]>;
+  /** Whether the default branch has workflows for the forge's own CI, and no runner has ever taken a job of this repository. */
+  lacksRunner(): Promise<boolean>;
   /**
    * Streams the log of a failed check, without timestamps. After a network error, `read` is called again. Undefined for another CI system,
    * and when the log is not found. The search can take several hundred requests, so keep the result.
@@ -299,9 +307,12 @@ export interface Merging {
   findBaseChange(number: number): Promise<Instant | undefined>;
   /** Whether the forge has a key for the commits that it makes. */
   canSign(): Promise<boolean>;
-  /** Merges the base into the branch of a pull request. A branch that is up to date gives `busy`. */
-  updateBranch(number: number): Promise<MergeOutcome>;
-  /** Merges with the default style of the repository, if the pull request still has this head. Only a branch protection looks at CI. */
+  /** Merges the base into the branch of a pull request, or rebases it. A branch that is up to date gives `busy`. */
+  updateBranch(number: number, way?: 'merge' | 'rebase'): Promise<MergeOutcome>;
+  /**
+   * Merges in the `mergeStyle` of the repository, if the pull request still has this head. Only a branch protection looks at CI and reviews. A
+   * style that rebases gives `conflict` for a conflict that a merge commit of the branch has resolved.
+   */
   merge(number: number, head: string): Promise<MergeOutcome>;
 }
 

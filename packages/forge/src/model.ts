@@ -7,6 +7,8 @@ export interface Server {
   readonly product: string;
   readonly version: string;
   readonly capabilities: Capabilities;
+  /** What people should know about this version, as sentences: that it is not tested, and what it lacks. */
+  readonly warnings: readonly string[];
 }
 
 export interface Capabilities {
@@ -14,6 +16,8 @@ export interface Capabilities {
   readonly checkEvents: boolean;
   /** Whether a user with write access can find the logs of the forge's own CI. */
   readonly jobLogs: boolean;
+  /** Whether the token of a sign-in can do only what its scopes allow. */
+  readonly signInScopes: boolean;
 }
 
 /** Compare users by id: after a user was renamed, somebody else can take the old login. */
@@ -32,6 +36,8 @@ export interface TokenCheck {
   readonly isTokenRejected: boolean;
 }
 
+export type MergeStyle = 'merge' | 'squash' | 'rebase-merge' | 'rebase' | 'fast-forward-only';
+
 export interface Repository {
   /** Stays the same when the repository is renamed or transferred. */
   readonly id: number;
@@ -47,6 +53,10 @@ export interface Repository {
   readonly isArchived: boolean;
   readonly hasIssues: boolean;
   readonly hasPullRequests: boolean;
+  /** Whether the forge's own CI is turned on. */
+  readonly hasActions: boolean;
+  /** The default style, or else the first allowed one. Null when none is allowed. */
+  readonly mergeStyle: MergeStyle | null;
   /** The rights of the token's user. */
   readonly canPush: boolean;
   readonly canAdminister: boolean;
@@ -183,6 +193,8 @@ export interface Timeline {
   readonly closedBy: readonly number[];
   /** The login of the user who has closed the issue last. Null for a deleted account, and when nobody has. */
   readonly closer?: string | null;
+  /** The user who has changed the title last, and with it the mark of a draft. Null for a deleted account, and missing when nobody has. */
+  readonly titleEditor?: User | null;
   /** When the first page was read. A later change can be missing. */
   readonly serverTime: Instant | undefined;
 }
@@ -262,6 +274,8 @@ export interface Review {
   readonly commit: string;
   /** The forge has found that a later push has changed the diff. */
   readonly isStale: boolean;
+  /** It counts for the branch protection. The rule can name who may approve, and a new request for a review ends it. */
+  readonly isOfficial: boolean;
   /** How many, with the replies of all users. */
   readonly lineComments: number;
   /** Its entry in the timeline, which takes reactions and attachments as a comment does. 0 when the forge does not tell it. */
@@ -277,6 +291,8 @@ export interface LineComment {
   readonly line: number | null;
   /** `old` counts the lines of the base. Comments with the same path, side and line are one thread. */
   readonly side: 'new' | 'old';
+  /** The line as its author saw it. Null when the forge does not tell, as for a line far from any change. */
+  readonly lineText: string | null;
   readonly createdAt: Instant;
   readonly updatedAt: Instant;
 }
@@ -326,6 +342,13 @@ export interface MissingChecks {
   readonly mayNeedCi: boolean;
 }
 
+/** What the protection of a branch requires before a merge, besides CI. */
+export interface Requirements {
+  readonly approvals: number;
+  /** The required patterns that only WHOOSH can satisfy, each with its statuses that match. */
+  readonly ownChecks: readonly { readonly pattern: string; readonly names: readonly string[] }[];
+}
+
 /** What CI reports about a commit. */
 export interface Checks {
   /** `pending` also when a check was cancelled, has an unknown state or could not be read. */
@@ -358,7 +381,19 @@ export interface Commit {
 export type MergeOutcome =
   | { readonly state: 'done' }
   | { readonly state: 'conflict' }
-  | { readonly state: 'busy' | 'refused'; readonly reason: string };
+  | { readonly state: 'busy'; readonly reason: string }
+  | { readonly state: 'refused'; readonly reason: string; readonly cause?: RefusalCause };
+
+export type RefusalCause =
+  | 'approvals'
+  | 'changes_requested'
+  | 'review_requested'
+  | 'checks'
+  | 'signature'
+  | 'protected_files'
+  | 'merge_permission'
+  | 'push_permission'
+  | 'rebase_permission';
 
 export interface CommitNode {
   readonly id: string;

@@ -53,6 +53,8 @@ export interface SignIn {
   checkApplication(application: Application, redirectUrl: string): Promise<ApplicationProblem | undefined>;
   /** The logins that no visible account has. Anybody who registers one would get what it was meant for. */
   findUnknownLogins(logins: readonly string[]): Promise<string[]>;
+  /** Whether the tokens of people can only read. Some servers ignore the scopes. */
+  hasScopes(): Promise<boolean>;
   /** Returns the address to which the browser goes. */
   start(application: Application, redirectUrl: string): Promise<{ url: string; attempt: Attempt }>;
   /**

@@ -1,9 +1,9 @@
-import { expect, test } from 'vitest';
+import { expect, test, describe } from 'vitest';
 import { isUnavailableAfter } from '../src/index.ts';
 import { MemoryForge } from '../src/memory/index.ts';
 import { issueOf, numbersIn, testConformance } from './conformance.ts';
 import { testMerging } from './merging-conformance.ts';
-import { testPeople } from './people-conformance.ts';
+import { testPeople, testMergeStyles } from './people-conformance.ts';
 import { testPlanning } from './planning-conformance.ts';
 
 const openWorld = () => {
@@ -46,3 +46,5 @@ test.each([
     expect(await isUnavailableAfter(forge, error)).toBe(whileUp);
   },
 );
+
+describe('in each style', () => testMergeStyles(false));

@@ -74,6 +74,7 @@ export function testMerging(openWorld: () => Promise<World>): void {
     expect(await merge(first.number, first.headCommit, reader)).toEqual({
       state: 'refused',
       reason: 'User not allowed to merge PR',
+      cause: 'merge_permission',
     });
     expect(await merge(first.number, second.headCommit)).toEqual({
       state: 'busy',

@@ -25,6 +25,97 @@ async function nextSecond(forge: Forge): Promise<number> {
   return since;
 }
 
+export function testMergeStyles(isGitea: boolean): void {
+  test('each style of merging leaves its own history, and a branch can be rebased, rewound and renamed', async () => {
+    await using shop = await openShop(isGitea);
+    const { admin, dev, bot } = shop;
+    const merge = (number: number, head: string) =>
+      until(async () => {
+        const outcome = await bot.merging.merge(number, head);
+        return !('reason' in outcome && outcome.reason.includes('later')) && outcome;
+      }, IN_GITEA);
+    const styles = ['squash', 'rebase', 'rebase-merge', 'fast-forward-only'] as const;
+    const heads = await Promise.all(
+      styles.map((style) => dev.commit(REPO, { branch: style, files: { [style]: 'a\n' } })),
+    );
+    const shapes = [];
+    for (const [index, style] of styles.entries()) {
+      const { number } = await dev.createPull(REPO, { head: style, title: style });
+      await admin.allowOnly(REPO, style);
+      const { mergeStyle, defaultBranch } = await shop.forge.getRepository(REPO);
+      const [base, first] = [await dev.tipOf(REPO, defaultBranch), heads[index]!];
+      if (style === 'fast-forward-only') {
+        expect(await merge(number, first)).toMatchObject({ state: 'busy' });
+        expect(await bot.merging.updateBranch(number, 'rebase')).toEqual({ state: 'done' });
+      }
+      const head = (await dev.tipOf(REPO, style))!;
+      expect(await merge(number, head)).toEqual({ state: 'done' });
+      const parents = await dev.parents(REPO, 'main');
+      shapes.push([
+        mergeStyle,
+        parents[0] === base,
+        parents.length,
+        (await dev.tipOf(REPO, 'main')) === head,
+      ]);
+    }
+    expect(shapes).toEqual([
+      ['squash', true, 1, false],
+      ['rebase', true, 1, false],
+      ['rebase-merge', true, 2, false],
+      ['fast-forward-only', true, 1, true],
+    ]);
+
+    await dev.forcePush(REPO, 'fast-forward-only', heads[3]!);
+    await dev.renameBranch(REPO, 'fast-forward-only', 'renamed');
+    expect([await dev.tipOf(REPO, 'fast-forward-only'), await dev.tipOf(REPO, 'renamed')]).toEqual([
+      undefined,
+      heads[3],
+    ]);
+  });
+
+  test('a protection shows what it requires, and counts only official approvals', async () => {
+    await using shop = await openShop(isGitea);
+    const { admin, dev, reader, bot } = shop;
+    await dev.commit(REPO, { branch: 'main', files: { list: 'apple\nbanana\ncherry\n' } });
+    const head = await shop.as('bot').commit(REPO, { branch: 'topic', files: { list: 'apple\ncherry\n' } });
+    const { number } = await bot.pulls.create({ base: 'main', head: 'topic', title: 'A', body: '' });
+    await admin.protect(REPO, 'main', {
+      required_approvals: 1,
+      enable_status_check: true,
+      status_check_contexts: ['whoosh/rev*'],
+    });
+    expect(await bot.branches.getRequirements('main')).toEqual({
+      approvals: 1,
+      ownChecks: [{ pattern: 'whoosh/rev*', names: ['whoosh/review'] }],
+    });
+    await dev.setStatus(REPO, head, 'whoosh/review', 'success');
+    await reader.review(REPO, number, { event: 'APPROVED' });
+    const comments = [
+      { path: 'list', old_position: 2, body: 'old' },
+      { path: 'list', new_position: 2, body: 'new' },
+    ];
+    const { id } = await dev.review(REPO, number, { event: 'APPROVED', comments });
+    const lines = (await bot.pulls.listLineComments(number, id)).map(
+      ({ side, lineText }) => `${side} ${lineText}`,
+    );
+    expect(lines.toSorted()).toEqual(['new cherry', 'old banana']);
+    await admin.dismissReview(REPO, number, id);
+    expect(await bot.pulls.listReviews(number)).toMatchObject([
+      { isOfficial: false },
+      { isOfficial: true, isDismissed: true },
+    ]);
+    await until(async () => (await bot.pulls.find(number))?.isMergeable, IN_GITEA);
+    expect(await bot.merging.merge(number, head)).toMatchObject({ state: 'refused', cause: 'approvals' });
+
+    await dev.editIssue(REPO, number, { title: '[WIP] A' });
+    await bot.pulls.update(number, { body: 'Text' });
+    expect([await dev.pull(REPO, number), await bot.issues.getTimeline(number)]).toMatchObject([
+      { title: '[WIP] A', body: 'Text' },
+      { titleEditor: { login: 'dev' } },
+    ]);
+  });
+}
+
 export function testPeople(isGitea: boolean): void {
   test('the timeline has labels, assignments and a reopening, and a deleted label leaves no trace', async () => {
     await using shop = await openShop(isGitea);

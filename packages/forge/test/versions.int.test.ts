@@ -1,5 +1,6 @@
+import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
-import { issueOf, openShop, testConformance } from './conformance.ts';
+import { issueOf, openShop, testConformance, commitOf } from './conformance.ts';
 import { openGiteaWorld } from './gitea-world.ts';
 import { PROFILES } from './version-profiles.ts';
 
@@ -38,4 +39,42 @@ test('after an upgrade, a webhook without the event for checks is incomplete, an
   const after = await webhooks.create(HOOK_URL, 'secret');
   const hooks = new Map((await webhooks.list()).map(({ id, isComplete }) => [id, isComplete]));
   expect([hooks.get(before), hooks.get(after)]).toEqual([false, true]);
+});
+
+test('other servers have no field `draft`, show two jobs of one name, sign with SSH, and refuse after a merge', async () => {
+  await using world = await openGiteaWorld();
+  const { id, bot } = await openShop(world);
+  await bot.branches.create('topic', 'main', commitOf('a.txt'));
+  world.proxy.intercept(async ({ method, path }, forward) => {
+    const response = await forward();
+    const body = response.body as { draft?: boolean; statuses?: object[] | null };
+    if (/\/pulls(\/\d+)?$/.test(path)) delete body.draft;
+    const [green] = path.endsWith('/status') ? (body.statuses ?? []) : [];
+    if (green)
+      body.statuses = [green, { ...green, id: 0, status: 'failure', target_url: 'https://ci.invalid/2' }];
+    if (path === '/signing-key.ssh') return { ...response, status: 200, body: 'ssh-ed25519 AAAA' };
+    const isMerged = method === 'POST' && path.endsWith('/merge') && response.status === 200;
+    return isMerged
+      ? { ...response, status: 403, body: { message: 'insufficient permission to delete head branch' } }
+      : response;
+  });
+  const { number, headCommit, isDraft } = await bot.pulls.create({
+    base: 'main',
+    head: 'topic',
+    title: 'A',
+    body: '',
+    isDraft: true,
+  });
+  expect([isDraft, (await world.gitea.admin.pull('dev/shop', number)).title]).toEqual([true, 'WIP: A']);
+  await world.setCheck(id, headCommit, 'test', 'success');
+  expect([(await bot.branches.getChecks(headCommit)).state, await bot.merging.canSign()]).toEqual([
+    'failure',
+    true,
+  ]);
+  await bot.pulls.update(number, { title: 'A', isDraft: false });
+  const merge = async () => {
+    const outcome = await bot.merging.merge(number, headCommit);
+    return outcome.state !== 'busy' && outcome;
+  };
+  expect(await until(merge, { everyMs: 200 })).toEqual({ state: 'done' });
 });

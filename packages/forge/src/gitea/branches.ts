@@ -4,10 +4,17 @@ import * as z from 'zod';
 import { decodeFile } from '@whoosh/stdx';
 import { ForgeError, isForgeError } from '../errors.ts';
 import { type Branches } from '../forge.ts';
-import { type Checks, type Commit, type MissingChecks, type SignatureRule, type User } from '../model.ts';
+import {
+  type Checks,
+  type Commit,
+  type MissingChecks,
+  type SignatureRule,
+  type User,
+  type Requirements,
+} from '../model.ts';
 import { encodePath } from './domain/address.ts';
 import { listChecks, summarizeChecks } from './checks.ts';
-import { Flag, Text } from './documents.ts';
+import { Flag, Text, orElse } from './documents.ts';
 import { type Api } from './http/api.ts';
 import { emptyWhenHidden, recover } from './http/errors.ts';
 import {
@@ -17,6 +24,7 @@ import {
   type Protection,
   ProtectionDocument,
   RequiredChecksDocument,
+  ownChecks,
 } from './domain/protections.ts';
 import { type RepositoryScope } from './scope.ts';
 
@@ -147,6 +155,18 @@ export class GiteaBranches implements Branches {
 
   async listMissingChecks(name: string, reported: readonly string[]): Promise<MissingChecks> {
     return missingChecks(await this.#api.get(await this.#path(name), RequiredChecksDocument), reported);
+  }
+
+  async getRequirements(name: string): Promise<Requirements> {
+    const branch = await this.#api.find(
+      await this.#path(name),
+      z.looseObject({ required_approvals: orElse(z.number(), 0) }),
+    );
+    if (branch === undefined) return { approvals: 0, ownChecks: [] };
+    return {
+      approvals: branch.required_approvals,
+      ownChecks: ownChecks(RequiredChecksDocument.safeParse(branch).data ?? []),
+    };
   }
 
   /** Only administrators of the repository may read the rules. */

@@ -21,10 +21,13 @@ test('a status of WHOOSH is no check', () => {
   expect(read({ context: 'whoosh/proof' })).toEqual([]);
 });
 
-test('a cancelled job has neither failed nor passed', () => {
-  const checks = read({ description: 'Has been cancelled' });
-  expect(summarizeChecks({ checks, isComplete: true })).toMatchObject({ state: 'pending', failed: [] });
-});
+test.each(['Has been cancelled', 'Canceled after 3s', 'Cancelled after 1m2s', 'Canceled'])(
+  'a job that is "%s" has neither failed nor passed',
+  (description) => {
+    const checks = read({ description });
+    expect(summarizeChecks({ checks, isComplete: true })).toMatchObject({ state: 'pending', failed: [] });
+  },
+);
 
 test.each([
   ['CI / test (20) (push)', 'CI / test (20) (pull_request)'],
@@ -40,4 +43,17 @@ test.each([
   ['', ''],
 ])('the link "%s" becomes "%s"', (link, url) => {
   expect(read({ target_url: link })).toMatchObject([{ url }]);
+});
+
+test.each([
+  ['success', 'failure', 'failed'],
+  ['failure', 'success', 'failed'],
+  ['success', 'pending', 'pending'],
+])('of two jobs with one name, %s and %s count as %s', (newer, older, state) => {
+  expect(
+    toChecks(
+      [newer, older].map((status) => ({ ...STATUS, status })),
+      PAGE,
+    ),
+  ).toMatchObject([{ state }]);
 });

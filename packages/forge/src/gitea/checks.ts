@@ -1,6 +1,7 @@
 /** Reads what CI reports about a commit. */
 import * as z from 'zod';
 import { type Check, type CheckList, type Checks } from '../model.ts';
+import { isOfActions } from './actions/jobs.ts';
 import { isOwnCheck } from './domain/protections.ts';
 import { OptionalTime, orElse, Text } from './documents.ts';
 import { Entries, pagePath, parse } from './http/api.ts';
@@ -10,8 +11,9 @@ import { type RepositoryScope } from './scope.ts';
 const STATUS_PAGES_MAX = 20;
 const FAILED: ReadonlySet<string> = new Set(['error', 'failure']);
 const PASSED: ReadonlySet<string> = new Set(['success', 'warning']);
-/** Actions reports a cancelled job as a failure with this description, in every language of the page. */
-const CANCELLED = 'Has been cancelled';
+/** Actions reports a cancelled job as a failure with one of these descriptions, in every language of the page. */
+const CANCELLED = /^(?:Has been c|C)ancell?ed(?: after \S+)?$/;
+const WORST_FIRST: readonly Check['state'][] = ['failed', 'cancelled', 'pending', 'passed', 'skipped'];
 const ACTIONS_EVENT = / \((push|pull_request)\w*\)$/;
 /** Woodpecker and Drone name the event in a segment, as in `ci/woodpecker/pr/test`. */
 const EVENT_SEGMENT = /\/(?:push|pr|pull_request)(?=\/|$)/;
@@ -41,16 +43,19 @@ export async function listChecks(scope: RepositoryScope, commit: string): Promis
     const statuses = api.readable(path, entries, StatusDocument);
     hasUnreadable ||= statuses.length < entries.length;
     const known = found.size;
-    for (const status of statuses) found.getOrInsert(status.context, status);
+    for (const status of statuses) found.getOrInsert(`${status.context} ${status.target_url}`, status);
     hasEnded = found.size === known;
   }
-  const { url } = await scope.get();
-  return { checks: toChecks([...found.values()], url), isComplete: hasEnded && !hasUnreadable };
+  const { url, hasActions } = await scope.get();
+  const checks = toChecks([...found.values()], url).filter(
+    (check) => hasActions || check.state !== 'pending' || !isOfActions(url, check),
+  );
+  return { checks, isComplete: hasEnded && !hasUnreadable };
 }
 
 /** @param page the address of the repository's page, because the links of Actions are relative */
 export function toChecks(statuses: readonly Status[], page: string): Check[] {
-  return statuses
+  const checks = statuses
     .filter(({ context }) => !isOwnCheck(context))
     .map(({ id, context: name, description, target_url: link, ...status }) => ({
       id,
@@ -62,11 +67,14 @@ export function toChecks(statuses: readonly Status[], page: string): Check[] {
       url: link === '' ? '' : (URL.parse(link, page)?.href ?? link),
       updatedAt: status.updated_at,
     }));
+  // Jobs of two workflows can have the same name.
+  const worst = checks.toSorted((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state));
+  return checks.filter((check) => check === worst.find(({ name }) => name === check.name));
 }
 
 /** Gitea stores any word as a state. An unknown one counts as `pending`. */
 function stateOf(word: string, description: string): Check['state'] {
-  if (FAILED.has(word)) return description === CANCELLED ? 'cancelled' : 'failed';
+  if (FAILED.has(word)) return CANCELLED.test(description) ? 'cancelled' : 'failed';
   if (word === 'skipped') return 'skipped';
   return PASSED.has(word) ? 'passed' : 'pending';
 }

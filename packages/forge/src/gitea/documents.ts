@@ -1,6 +1,7 @@
 /** The parts that many of Gitea's responses share. Each schema yields a neutral type, so no other field goes further. */
 import * as z from 'zod';
 import { type Repository } from '../model.ts';
+import { chooseMergeStyle } from './merge-style.ts';
 
 export const UserDocument = z.object({ id: z.number(), login: z.string() });
 export const Author = UserDocument.nullable().default(null);
@@ -35,6 +36,13 @@ export const RepositoryDocument = z
     archived: Flag,
     has_issues: orElse(z.boolean(), true),
     has_pull_requests: orElse(z.boolean(), true),
+    has_actions: Flag,
+    default_merge_style: Text,
+    allow_merge_commits: Flag,
+    allow_squash_merge: Flag,
+    allow_rebase_explicit: Flag,
+    allow_rebase: Flag,
+    allow_fast_forward_only_merge: Flag,
     permissions: z.object({ admin: z.boolean(), push: z.boolean() }).nullish(),
   })
   .transform((document): Repository => ({
@@ -50,6 +58,14 @@ export const RepositoryDocument = z
     isArchived: document.archived,
     hasIssues: document.has_issues,
     hasPullRequests: document.has_pull_requests,
+    hasActions: document.has_actions,
+    mergeStyle: chooseMergeStyle(document.default_merge_style, {
+      merge: document.allow_merge_commits,
+      squash: document.allow_squash_merge,
+      'rebase-merge': document.allow_rebase_explicit,
+      rebase: document.allow_rebase,
+      'fast-forward-only': document.allow_fast_forward_only_merge,
+    }),
     canPush: document.permissions?.push ?? false,
     canAdminister: document.permissions?.admin ?? false,
   }));

@@ -4,31 +4,21 @@ import * as z from 'zod';
 import { ForgeError, isForgeError } from '../errors.ts';
 import { type Merging } from '../forge.ts';
 import { type CommitNode, type MergeOutcome } from '../model.ts';
-import { Flag, listOf, Text, Time } from './documents.ts';
-import { chooseMergeStyle } from './domain/merge-style.ts';
+import { Flag, listOf, Time, RepositoryDocument } from './documents.ts';
+import { readRefusal, refusedUpdate } from './domain/merge-refusals.ts';
 import { type Api } from './http/api.ts';
-import { recover } from './http/errors.ts';
+import { recover, NO_REASON } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
 import { readTree } from './trees.ts';
 
 /** Gitea merges in a temporary clone, which takes long in a large repository. */
 const MERGE_TIMEOUT_MS = 120_000;
-/** Gitea looks for conflicts, or a branch has moved during the merge. */
-const PASSING = /try again later|out of date/i;
 
 export const CommitDocument = z
   .object({ sha: z.string(), parents: listOf(z.object({ sha: z.string() })) })
   .transform(({ sha, parents }): CommitNode => ({ id: sha, parents: parents.map((parent) => parent.sha) }));
 
-const SettingsDocument = z.object({
-  default_merge_style: Text,
-  default_delete_branch_after_merge: Flag,
-  allow_merge_commits: Flag,
-  allow_squash_merge: Flag,
-  allow_rebase_explicit: Flag,
-  allow_rebase: Flag,
-  allow_fast_forward_only_merge: Flag,
-});
+const SettingsDocument = z.object({ default_delete_branch_after_merge: Flag });
 
 const EventDocument = z.object({ type: z.string(), created_at: Time });
 
@@ -60,40 +50,45 @@ export class GiteaMerging implements Merging {
     return events.findLast(({ type }) => type === 'change_target_branch')?.created_at;
   }
 
+  /** Forgejo shows a key for SSH only for the whole server. */
   async canSign(): Promise<boolean> {
-    for (const file of ['signing-key.gpg', 'signing-key.pub'])
-      if (await this.#api.find(await this.#scope.path(file), z.unknown())) return true;
+    const own = await Promise.all(['gpg', 'pub'].map((kind) => this.#scope.path(`signing-key.${kind}`)));
+    for (const path of [...own, '/signing-key.ssh']) if (await this.#api.find(path, z.unknown())) return true;
     return false;
   }
 
-  async updateBranch(number: number): Promise<MergeOutcome> {
+  async updateBranch(number: number, way: 'merge' | 'rebase' = 'merge'): Promise<MergeOutcome> {
     try {
-      await this.#post(`pulls/${number}/update?style=merge`);
+      await this.#post(`pulls/${number}/update?style=${way}`);
       return { state: 'done' };
     } catch (error) {
       if (isForgeError(error, 'conflict')) return { state: 'conflict' };
-      if (isForgeError(error, 'forbidden'))
-        return { state: 'refused', reason: 'User not allowed to push to the branch' };
-      return outcomeOf(error);
+      return isForgeError(error, 'forbidden') ? refusedUpdate(way) : outcomeOf(error);
     }
   }
 
   async merge(number: number, head: string): Promise<MergeOutcome> {
-    const settings = await this.#api.get(`/repositories/${this.#scope.id}`, SettingsDocument);
-    const style = chooseMergeStyle(settings.default_merge_style, {
-      merge: settings.allow_merge_commits,
-      squash: settings.allow_squash_merge,
-      'rebase-merge': settings.allow_rebase_explicit,
-      rebase: settings.allow_rebase,
-      'fast-forward-only': settings.allow_fast_forward_only_merge,
-    });
-    if (style === undefined) return { state: 'refused', reason: 'The repository allows no merge style' };
-    const deleting = { delete_branch_after_merge: settings.default_delete_branch_after_merge };
+    const { mergeStyle: style, default_delete_branch_after_merge: deletes } = await this.#api.get(
+      `/repositories/${this.#scope.id}`,
+      RepositoryDocument.and(SettingsDocument),
+    );
+    if (style === null) return { state: 'refused', reason: 'The repository allows no merge style' };
     try {
-      await this.#post(`pulls/${number}/merge`, { Do: style, head_commit_id: head, ...deleting });
+      await this.#post(`pulls/${number}/merge`, {
+        Do: style,
+        head_commit_id: head,
+        delete_branch_after_merge: deletes,
+      });
       return { state: 'done' };
     } catch (error) {
-      return outcomeOf(error);
+      const outcome = outcomeOf(error);
+      if (outcome.state !== 'refused') return outcome;
+      // Forgejo refuses after the merge, when the user may not delete the branch.
+      const pull = await this.#api.find(
+        await this.#scope.path(`pulls/${number}`),
+        z.object({ merged: Flag }),
+      );
+      return pull?.merged === true ? { state: 'done' } : outcome;
     }
   }
 
@@ -102,11 +97,12 @@ export class GiteaMerging implements Merging {
   }
 }
 
-/** Gitea responds with 500 and no text when a branch is up to date already, and when an open issue blocks a merge. */
+/** Gitea responds with 500 and no text when a branch is up to date already, cannot be fast-forwarded, or an open issue blocks its merge. */
 function outcomeOf(error: unknown): MergeOutcome {
   if (!(error instanceof ForgeError)) throw error;
   if (error.details?.['status'] === 500) return { state: 'busy', reason: 'Internal Server Error' };
   if (!isForgeError(error, 'rejected', 'conflict', 'forbidden', 'archived')) throw error;
   const reason = error.message.replace(/^.*?\d{3}\)?: /s, '');
-  return { state: PASSING.test(reason) ? 'busy' : 'refused', reason };
+  // For a conflict, Gitea sends the output of git instead of a message.
+  return error.kind === 'conflict' && reason === NO_REASON ? { state: 'conflict' } : readRefusal(reason);
 }

@@ -14,7 +14,7 @@ import {
 import { encodePath } from './domain/address.ts';
 import { closedIssues } from './domain/closing-words.ts';
 import { Author, Flag, listOf, OptionalTime, orElse, Text, Time } from './documents.ts';
-import { bareTitle } from './domain/drafts.ts';
+import { bareTitle, hasDefaultPrefix } from './domain/drafts.ts';
 import { type Api, parse } from './http/api.ts';
 import { recover } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
@@ -43,7 +43,7 @@ const PullDocument = z.object({
   user: Author,
   title: z.string(),
   body: Text,
-  draft: Flag,
+  draft: z.boolean().nullish(),
   merged: Flag,
   created_at: OptionalTime,
   closed_at: OptionalTime,
@@ -92,6 +92,7 @@ const ReviewDocument = z.object({
   body: z.string(),
   dismissed: Flag,
   stale: Flag,
+  official: Flag,
   commit_id: Text,
   comments_count: orElse(z.number(), 0),
   submitted_at: Time,
@@ -106,19 +107,37 @@ const LineCommentDocument = z
     path: z.string(),
     position: z.number().nullish(),
     original_position: z.number().nullish(),
+    diff_hunk: Text,
     created_at: Time,
     updated_at: OptionalTime,
   })
-  .transform(({ id, user, body, path, position, original_position: removedLine, ...times }): LineComment => ({
-    id,
-    author: user,
-    body,
-    path,
-    line: (position === 0 ? removedLine : position) ?? null,
-    side: position === 0 ? 'old' : 'new',
-    createdAt: times.created_at,
-    updatedAt: times.updated_at ?? times.created_at,
-  }));
+  .transform(
+    ({
+      id,
+      user,
+      body,
+      path,
+      position,
+      original_position: removedLine,
+      diff_hunk: hunk,
+      ...times
+    }): LineComment => ({
+      id,
+      author: user,
+      body,
+      path,
+      line: (position === 0 ? removedLine : position) ?? null,
+      side: position === 0 ? 'old' : 'new',
+      // The hunk ends with the line of the comment.
+      lineText:
+        hunk
+          .split('\n')
+          .findLast((line) => /^[ +-]/.test(line))
+          ?.slice(1) ?? null,
+      createdAt: times.created_at,
+      updatedAt: times.updated_at ?? times.created_at,
+    }),
+  );
 
 export class GiteaPullRequests implements PullRequests {
   readonly #scope: RepositoryScope;
@@ -166,6 +185,7 @@ export class GiteaPullRequests implements PullRequests {
   }
 
   async update(number: number, change: Parameters<PullRequests['update']>[1]): Promise<PullRequest> {
+    if (!('title' in change)) return this.#edit(number, change);
     const sent = this.#title(change.title, change.isDraft);
     return this.#settleDraft(await this.#edit(number, { title: sent, body: change.body }), change, sent);
   }
@@ -240,6 +260,7 @@ export class GiteaPullRequests implements PullRequests {
             submittedAt: document.submitted_at,
             commit: document.commit_id,
             isStale: document.stale,
+            isOfficial: document.official,
           },
         ];
       },
@@ -308,7 +329,8 @@ export class GiteaPullRequests implements PullRequests {
     return document && this.#read(document);
   }
 
-  #read({ number, state, title, body, draft: isDraft, head, base, ...document }: PullDocument): PullRequest {
+  #read({ number, state, title, body, draft, head, base, ...document }: PullDocument): PullRequest {
+    const isDraft = draft ?? hasDefaultPrefix(title);
     this.#scope.session.drafts.observe(title, isDraft);
     const hasBranch = head.repo_id === base.repo_id && !head.ref.startsWith('refs/pull/');
     return {

@@ -44,6 +44,7 @@ export async function readTimeline(api: Api, path: string, repositoryId: number)
   );
   const newestEntry = entries.at(-1)?.id ?? 0;
   const closer = entries.findLast(({ type }) => type === 'close')?.user;
+  const titleEditor = entries.findLast(({ type }) => type === 'change_title')?.user;
   return {
     events: entries.flatMap(toEvent),
     activity: entries.flatMap((entry) => toActivity(entry) ?? []),
@@ -51,6 +52,7 @@ export async function readTimeline(api: Api, path: string, repositoryId: number)
     newestEntry,
     closedBy: [...new Set(closedBy)],
     closer: closer == null || closer.id === GHOST_ID ? null : closer.login,
+    ...(titleEditor !== undefined && { titleEditor }),
     serverTime,
   };
 }

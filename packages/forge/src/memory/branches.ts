@@ -1,7 +1,7 @@
 import { type Branches } from '../forge.ts';
 import { summarizeChecks } from '../gitea/checks.ts';
 import { matchesBranch } from '../gitea/domain/glob.ts';
-import { blockingRule, missingChecks } from '../gitea/domain/protections.ts';
+import { blockingRule, missingChecks, ownChecks } from '../gitea/domain/protections.ts';
 import { type Commit } from '../model.ts';
 import { memoryChecks } from './ci.ts';
 import { addCommit, commitAt, push, tipOf } from './history.ts';
@@ -84,5 +84,9 @@ export function memoryBranches(context: Context): Branches {
     getChecks: (hash) => summarizeChecks(memoryChecks(context, hash)),
     listMissingChecks: (name, reported) =>
       missingChecks(protectionOf(context.open(), name)?.requiredChecks ?? [], reported),
+    getRequirements(name) {
+      const rule = isProtected(name) ? protectionOf(context.open(), name) : undefined;
+      return { approvals: rule?.approvals ?? 0, ownChecks: ownChecks(rule?.requiredChecks ?? []) };
+    },
   });
 }

@@ -21,6 +21,7 @@ export function memoryCi(context: Context): Ci {
     ...remote<Omit<Ci, 'readLog'>>({
       listChecks: (commit) => memoryChecks(context, commit),
       listWaiting: () => context.open() && [],
+      lacksRunner: () => context.open() && false,
       listEvents({ headCommit, headBranch: head, baseBranch: base }) {
         const workflows = [...commitAt(context.open(), headCommit).files].filter(([path]) =>
           path.startsWith('.gitea/workflows/'),

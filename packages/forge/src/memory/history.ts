@@ -39,8 +39,12 @@ export function changedPaths(before: Files, after: Files): string[] {
   return [...paths].filter((path) => before.get(path) !== after.get(path)).toSorted();
 }
 
-export function mergeFiles(repository: StoredRepository, ours: StoredCommit, theirs: StoredCommit) {
-  const common = mergeBase(repository, ours, theirs).files;
+export function mergeFiles(
+  repository: StoredRepository,
+  ours: StoredCommit,
+  theirs: StoredCommit,
+  { files: common } = mergeBase(repository, ours, theirs),
+) {
   const files = new Map(ours.files);
   const conflicts: string[] = [];
   for (const path of changedPaths(common, theirs.files)) {
@@ -66,11 +70,13 @@ export function addCommit(
 /** Moves a branch. Its open pull requests get an entry in their timeline. */
 export function push(context: Context, branch: string, commit: StoredCommit): void {
   const repository = context.open('write');
+  const before = repository.branches.get(branch);
+  const isForced = before !== undefined && !historyOf(repository, commit).includes(before);
   repository.branches.set(branch, commit);
   repository.pushedAt = context.now();
   for (const stored of repository.issues) {
     if (stored.pull?.head !== branch || stored.issue.state !== 'open') continue;
     stored.pull.headCommit = commit;
-    stored.activity.push({ ...record(context, stored), type: 'pushed', head: commit.id, isForced: false });
+    stored.activity.push({ ...record(context, stored), type: 'pushed', head: commit.id, isForced });
   }
 }

@@ -81,7 +81,7 @@ function issueView(
 }
 
 function timelineView(repository: StoredRepository, number: number, serverTime: number): Timeline {
-  const { events, activity, comments, pull, closer, dependencies, newestEntry } = storedIssue(
+  const { events, activity, comments, pull, closer, titleEditor, dependencies, newestEntry } = storedIssue(
     repository,
     number,
   );
@@ -103,6 +103,7 @@ function timelineView(repository: StoredRepository, number: number, serverTime: 
     newestEntry,
     closedBy: closing.map(({ issue }) => issue.number),
     closer,
+    ...(titleEditor && { titleEditor }),
     serverTime,
   };
 }
@@ -138,7 +139,8 @@ export function setState(context: Context, stored: StoredIssue, state: Issue['st
 
 export function edit(context: Context, stored: StoredIssue, change: Partial<Issue>): void {
   const { state, ...texts } = change;
-  if (texts.title !== undefined && texts.title !== stored.issue.title) record(context, stored);
+  if (texts.title !== undefined && texts.title !== stored.issue.title)
+    stored.titleEditor = record(context, stored).user;
   Object.assign(stored.issue, texts, { updatedAt: context.now() });
   if (state !== undefined) setState(context, stored, state);
 }

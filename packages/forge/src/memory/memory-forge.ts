@@ -14,13 +14,15 @@ import { memoryPulls } from './pulls.ts';
 import { type Context, refuse, remote, type StoredRepository } from './state.ts';
 
 type Facts = Partial<
-  Pick<Repository, 'fullName' | 'defaultBranch' | 'isArchived' | 'hasIssues' | 'hasPullRequests'>
+  Pick<
+    Repository,
+    'fullName' | 'defaultBranch' | 'isArchived' | 'hasIssues' | 'hasPullRequests' | 'mergeStyle'
+  >
 >;
 
 /**
  * A forge for tests that need speed or a manual clock. People act through {@link as}; the other methods do what the interface does not
- * offer. All repositories are public. It has no organizations, forks, renames, submodules, signatures, CI of its own or deliveries, and it merges
- * only with merge commits.
+ * offer. All repositories are public. It has no organizations, forks, submodules, signatures, CI of its own or deliveries.
  */
 export class MemoryForge {
   /** While it is set, every call fails with this kind. */
@@ -38,9 +40,15 @@ export class MemoryForge {
   createRepository(fullName: string, { isEmpty = false } = {}): number {
     const id = ++this.#lastId;
     const owner = fullName.replace(/\/.*/, '');
-    const features = { isMirror: false, isArchived: false, hasIssues: true, hasPullRequests: true };
+    const features = {
+      isMirror: false,
+      isArchived: false,
+      hasIssues: true,
+      hasPullRequests: true,
+      hasActions: false,
+    };
     const repository: StoredRepository = {
-      facts: { id, fullName, description: '', defaultBranch: 'main', ...features },
+      facts: { id, fullName, description: '', defaultBranch: 'main', mergeStyle: 'merge', ...features },
       roles: new Map([[owner, 'admin']]),
       issues: [],
       labels: new Map(),
@@ -80,7 +88,12 @@ export class MemoryForge {
   protect(
     id: number,
     rule: string,
-    settings: { canPush: boolean; requiredChecks: readonly string[]; needsSignatures?: boolean },
+    settings: {
+      canPush: boolean;
+      requiredChecks: readonly string[];
+      needsSignatures?: boolean;
+      approvals?: number;
+    },
   ): void {
     this.#stored(id).protections.set(rule, { rule, ...settings, users: undefined, hasTeams: false });
   }
@@ -117,7 +130,8 @@ export class MemoryForge {
           this.#answer({
             product: 'Memory',
             version: '1',
-            capabilities: { checkEvents: false, jobLogs: false },
+            capabilities: { checkEvents: false, jobLogs: false, signInScopes: false },
+            warnings: [],
           }),
         getOwnUser: () => this.#answer(user),
         checkToken: () => this.#answer({ login, checks: [] }),

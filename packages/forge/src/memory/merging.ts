@@ -2,6 +2,8 @@ import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import { type Merging } from '../forge.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
 import { matchesCheck } from '../gitea/domain/glob.ts';
+import { readRefusal, refusedUpdate } from '../gitea/domain/merge-refusals.ts';
+import { type MergeOutcome } from '../model.ts';
 import { protectionOf } from './branches.ts';
 import { newestStatuses } from './ci.ts';
 import { addCommit, commitAt, commitsBetween, mergeFiles, push, tipOf } from './history.ts';
@@ -10,12 +12,49 @@ import { memoryBlockers } from './planning.ts';
 import { isDraft } from './pulls.ts';
 import { type Context, remote, type StoredCommit, type StoredPull, storedPull } from './state.ts';
 
+const INTERNAL_ERROR = { state: 'busy', reason: 'Internal Server Error' } as const;
+
 /** Undefined when both have changed a file. */
 function mergeCommit(context: Context, ours: StoredCommit, theirs: StoredCommit): StoredCommit | undefined {
   const { files, conflicts } = mergeFiles(context.open(), ours, theirs);
   return conflicts.length > 0
     ? undefined
     : addCommit(context.open(), context.user.login, [ours, theirs], files);
+}
+
+/** As git does, it leaves merge commits out, and with them their resolutions. Undefined after a conflict. */
+function rebase(context: Context, base: StoredCommit, head: StoredCommit): StoredCommit | undefined {
+  const repository = context.open();
+  const own = commitsBetween(repository, base, head).filter(({ parents }) => parents.length === 1);
+  let tip = base;
+  for (const commit of own.toReversed()) {
+    const parent = commitAt(repository, commit.parents[0] ?? '');
+    const { files, conflicts } = mergeFiles(repository, tip, commit, parent);
+    if (conflicts.length > 0) return undefined;
+    tip = parent === tip ? commit : addCommit(repository, context.user.login, [tip], files);
+  }
+  return tip;
+}
+
+/** The new tip of the base, for a head without a conflict. */
+function mergeInStyle(context: Context, base: StoredCommit, head: StoredCommit): StoredCommit | MergeOutcome {
+  const repository = context.open();
+  const { mergeStyle: style } = repository.facts;
+  if (style === null) return readRefusal('The repository allows no merge style');
+  if (style === 'fast-forward-only')
+    return commitsBetween(repository, head, base).length === 0 ? head : INTERNAL_ERROR;
+  const theirs = style === 'rebase' || style === 'rebase-merge' ? rebase(context, base, head) : head;
+  if (theirs === undefined) return { state: 'conflict' };
+  if (style === 'rebase') return theirs;
+  const { files } = mergeFiles(repository, base, theirs);
+  return addCommit(repository, context.user.login, style === 'squash' ? [base] : [base, theirs], files);
+}
+
+function hasApprovals(context: Context, { pull }: StoredPull): boolean {
+  const given = pull.reviews.filter(
+    (each) => each.verdict === 'approved' && each.isOfficial && !each.isDismissed,
+  );
+  return given.length >= (protectionOf(context.open(), pull.base)?.approvals ?? 0);
 }
 
 function hasRequiredChecks(context: Context, { pull }: StoredPull): boolean {
@@ -40,13 +79,15 @@ export function memoryMerging(context: Context): Merging {
       return files && sha256Hex(canonicalJson(Object.fromEntries(files)));
     },
     canSign: () => context.open() && false,
-    updateBranch(number) {
+    updateBranch(number, way = 'merge') {
       const { pull } = storedPull(context.open(), number);
       const base = tipOf(context.open(), pull.base);
-      if (!canWrite()) return { state: 'refused', reason: 'User not allowed to push to the branch' };
-      if (commitsBetween(context.open(), pull.headCommit, base).length === 0)
-        return { state: 'busy', reason: 'Internal Server Error' };
-      const merged = mergeCommit(context, pull.headCommit, base);
+      if (!canWrite()) return refusedUpdate(way);
+      if (commitsBetween(context.open(), pull.headCommit, base).length === 0) return INTERNAL_ERROR;
+      const merged =
+        way === 'merge'
+          ? mergeCommit(context, pull.headCommit, base)
+          : rebase(context, base, pull.headCommit);
       if (merged === undefined) return { state: 'conflict' };
       push(context, pull.head, merged);
       return { state: 'done' };
@@ -55,15 +96,17 @@ export function memoryMerging(context: Context): Merging {
       const stored = storedPull(context.open(), number);
       const { issue, pull } = stored;
       const base = tipOf(context.open(), pull.base);
-      if (!canWrite()) return { state: 'refused', reason: 'User not allowed to merge PR' };
+      if (!canWrite()) return readRefusal('User not allowed to merge PR');
       if (issue.state === 'closed' || isDraft(stored)) return { state: 'refused', reason: 'It is not open' };
-      const merged = mergeCommit(context, base, pull.headCommit);
-      if (merged === undefined) return { state: 'busy', reason: 'Please try again later' };
+      if (mergeFiles(context.open(), base, pull.headCommit).conflicts.length > 0)
+        return { state: 'busy', reason: 'Please try again later' };
       if (!hasRequiredChecks(context, stored))
-        return { state: 'refused', reason: 'Not all required status checks successful' };
-      if (memoryBlockers(context).listBlockers(number).length > 0)
-        return { state: 'busy', reason: 'Internal Server Error' };
+        return readRefusal('Not all required status checks successful');
+      if (!hasApprovals(context, stored)) return readRefusal('Does not have enough approvals');
+      if (memoryBlockers(context).listBlockers(number).length > 0) return INTERNAL_ERROR;
       if (pull.headCommit.id !== commit) return { state: 'busy', reason: 'head out of date' };
+      const merged = mergeInStyle(context, base, pull.headCommit);
+      if ('state' in merged) return merged;
       push(context, pull.base, merged);
       pull.merged = { commit: merged.id, by: context.user, into: base };
       const closed = closedIssues(issue.title, issue.body).flatMap(

@@ -1,7 +1,7 @@
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 import { type PullRequests } from '../forge.ts';
 import { closedIssues } from '../gitea/domain/closing-words.ts';
-import { bareTitle } from '../gitea/domain/drafts.ts';
+import { bareTitle, hasDefaultPrefix } from '../gitea/domain/drafts.ts';
 import { type Issue, type NewReview, type PullRequest } from '../model.ts';
 import { changedPaths, commitAt, commitsBetween, mergeBase, mergeFiles, tipOf } from './history.ts';
 import { addIssue, edit, openForChange } from './issues.ts';
@@ -18,7 +18,7 @@ import {
 } from './state.ts';
 
 export function isDraft({ issue }: StoredPull): boolean {
-  return /^(wip:|\[wip\])/i.test(issue.title);
+  return hasDefaultPrefix(issue.title);
 }
 
 function markedTitle(title: string, isMarked: boolean): string {
@@ -81,16 +81,25 @@ function addReview(context: Context, stored: StoredPull, wanted: NewReview): voi
   const { user: author } = context;
   if (verdict !== 'commented') {
     if (stored.issue.author?.id === author.id) refuse('rejected', 'The author can only comment.');
-    for (const earlier of reviews)
-      earlier.isDismissed ||=
-        verdict === 'approved' && earlier.author?.id === author.id && earlier.verdict !== 'commented';
+    for (const earlier of reviews.filter(
+      (each) => each.author?.id === author.id && each.verdict !== 'commented',
+    )) {
+      earlier.isDismissed ||= verdict === 'approved' || earlier.verdict === 'approved';
+      earlier.isOfficial = false;
+    }
   }
   if (verdict !== 'commented' || lines.length === 0) requests.delete(author.login);
   const times = { createdAt: context.now(), updatedAt: context.now() };
-  const comments = lines.map((line) => ({ ...line, ...times, id: context.nextId(), author }));
+  const repository = context.open();
+  const sides = { new: stored.pull.headCommit, old: startOf(repository, stored) };
+  const comments = lines.map((line) => {
+    const lineText = sides[line.side].files.get(line.path)?.split('\n')[line.line - 1] ?? null;
+    return { ...line, ...times, lineText, id: context.nextId(), author };
+  });
+  const isOfficial = verdict !== 'commented' && repository.roles.has(author.login);
   const { entry, at: submittedAt } = record(context, stored);
   const review = { id: context.nextId(), author, verdict, body, commit, entry, submittedAt };
-  reviews.push({ ...review, isDismissed: false, lineComments: comments.length, comments });
+  reviews.push({ ...review, isOfficial, isDismissed: false, lineComments: comments.length, comments });
 }
 
 /** Returns false for a user who cannot review it. */
@@ -103,6 +112,8 @@ function setRequest(context: Context, number: number, login: string, isRequested
   if (requests.has(login) === isRequested) return true;
   if (isRequested) requests.add(login);
   else requests.delete(login);
+  if (isRequested)
+    for (const review of stored.pull.reviews) review.isOfficial &&= review.author?.id !== target.id;
   const type = isRequested ? 'review_requested' : 'review_request_removed';
   stored.activity.push({ ...record(context, stored), type, target });
   return true;
@@ -145,8 +156,10 @@ export function memoryPulls(context: Context): PullRequests {
       });
       return view(Object.assign(issue, { pull }));
     },
-    update: (number, { title, body, isDraft: isMarked }) =>
-      change(number, { title: markedTitle(title, isMarked), ...(body !== undefined && { body }) }),
+    update(number, wanted) {
+      const title = 'title' in wanted && { title: markedTitle(wanted.title, wanted.isDraft) };
+      return change(number, { ...title, ...(wanted.body !== undefined && { body: wanted.body }) });
+    },
     close: (number) => change(number, { state: 'closed' }),
     changeBase(number, base) {
       tipOf(context.open('write'), base);

@@ -15,13 +15,14 @@ export interface StoredIssue {
   newestEntry: number;
   /** The login of the user who has closed it last. */
   closer: string | null;
+  titleEditor?: model.User;
   /** The issues that it depends on. Missing while it has never had one. */
   dependencies?: Set<number>;
   /** Only a pull request has it. */
   pull?: {
     base: string;
     baseChangedAt?: number;
-    readonly head: string;
+    head: string;
     /** It stays when the branch is deleted. */
     headCommit: StoredCommit;
     merged?: { readonly commit: string; readonly by: model.User; readonly into: StoredCommit };
@@ -64,7 +65,10 @@ export interface StoredRepository {
   readonly statuses: Map<string, StoredStatus[]>;
   /** By the JSON of their target. */
   readonly reactions: Map<string, Set<model.Emoji>>;
-  readonly protections: Map<string, Protection & { readonly requiredChecks: readonly string[] }>;
+  readonly protections: Map<
+    string,
+    Protection & { readonly requiredChecks: readonly string[]; readonly approvals?: number }
+  >;
 }
 
 /** One user at one repository. */

@@ -1,4 +1,4 @@
-import { type ForgeRepository, type Issue, type PullRequest } from '@whoosh/forge';
+import { type ForgeRepository, type Issue, type PullRequest, type MergeStyle } from '@whoosh/forge';
 import { type MemoryForge } from '@whoosh/forge/memory';
 import {
   type GiteaComment,
@@ -49,6 +49,10 @@ export class MemoryPerson implements Person {
     return { id };
   }
 
+  async allowOnly(repository: string, mergeStyle: MergeStyle): Promise<void> {
+    this.#memory.editRepository((await this.#administer(repository)).id, { mergeStyle });
+  }
+
   async addCollaborator(repository: string, login: string, permission = 'write'): Promise<void> {
     this.#memory.setRole((await this.#administer(repository)).id, login, permission as 'write');
   }
@@ -60,11 +64,13 @@ export class MemoryPerson implements Person {
       enable_status_check: false,
       status_check_contexts: ['*'],
       require_signed_commits: false,
+      required_approvals: 0,
     });
     this.#memory.protect((await this.#administer(repository)).id, rule, {
       canPush: known.enable_push,
       requiredChecks: known.enable_status_check ? known.status_check_contexts : [],
       needsSignatures: known.require_signed_commits,
+      approvals: known.required_approvals,
     });
   }
 
@@ -189,6 +195,14 @@ export class MemoryPerson implements Person {
     await branches.createAt(name, found(await branches.findCommit(from), from));
   }
 
+  async renameBranch(repository: string, name: string, to: string): Promise<void> {
+    (await this.#open(repository)).other.renameBranch(name, to);
+  }
+
+  async forcePush(repository: string, branch: string, commit: string): Promise<void> {
+    (await this.#open(repository)).other.forcePush(branch, commit);
+  }
+
   async deleteBranch(repository: string, name: string): Promise<void> {
     await (await this.#open(repository)).branches.delete(name);
   }
@@ -244,13 +258,17 @@ export class MemoryPerson implements Person {
   async review(repository: string, number: number, review: NewReview): Promise<{ readonly id: number }> {
     const { event, body = '', commit_id: commit, comments = [] } = review;
     const { pulls } = await this.#open(repository);
-    const lines = comments.map(({ new_position: line, ...comment }) => ({
-      ...comment,
-      line,
-      side: 'new' as const,
-    }));
+    const lines = comments.map(({ path, body: text, ...place }) =>
+      'new_position' in place
+        ? { path, body: text, line: place.new_position, side: 'new' as const }
+        : { path, body: text, line: place.old_position, side: 'old' as const },
+    );
     await pulls.createReview(number, { verdict: VERDICTS[event], body, commit, comments: lines });
     return (await pulls.listReviews(number)).findLast(({ author }) => author?.login === this.#login)!;
+  }
+
+  async dismissReview(repository: string, number: number, id: number): Promise<void> {
+    (await this.#open(repository)).other.dismissReview(number, id);
   }
 
   async requestReview(repository: string, number: number, login: string): Promise<void> {

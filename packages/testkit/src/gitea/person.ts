@@ -1,4 +1,10 @@
 /** What people do in Gitea. Repositories are named `owner/name`, and results are Gitea's own documents. */
+import { execFile } from 'node:child_process';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { type MergeStyle } from '@whoosh/forge';
 import { until } from '../until.ts';
 
 const REQUEST_TIMEOUT_MS = 60_000;
@@ -54,7 +60,10 @@ export interface NewReview {
   readonly body?: string;
   /** The default is the head. */
   readonly commit_id?: string;
-  readonly comments?: readonly { path: string; new_position: number; body: string }[];
+  readonly comments?: readonly ({ path: string; body: string } & (
+    | { new_position: number }
+    | { old_position: number }
+  ))[];
 }
 
 export class GiteaRefusal extends Error {
@@ -104,6 +113,18 @@ export class GiteaPerson {
 
   editRepository(repository: string, change: object): Promise<{ readonly id: number }> {
     return this.send('PATCH', `/repos/${repository}`, change);
+  }
+
+  async allowOnly(repository: string, style: MergeStyle): Promise<void> {
+    await this.editRepository(repository, {
+      has_pull_requests: true,
+      default_merge_style: style,
+      allow_merge_commits: style === 'merge',
+      allow_squash_merge: style === 'squash',
+      allow_rebase: style === 'rebase',
+      allow_rebase_explicit: style === 'rebase-merge',
+      allow_fast_forward_only_merge: style === 'fast-forward-only',
+    });
   }
 
   async addCollaborator(repository: string, login: string, permission = 'write'): Promise<void> {
@@ -231,6 +252,27 @@ export class GiteaPerson {
     await this.send('POST', `/repos/${repository}/branches`, { new_branch_name: name, old_ref_name: from });
   }
 
+  async renameBranch(repository: string, name: string, to: string): Promise<void> {
+    await this.send('PATCH', `/repos/${repository}/branches/${name}`, { name: to });
+  }
+
+  /** Moves a branch to any commit of the repository. Only git can do this, and there the owner of the token is the pusher. */
+  async forcePush(repository: string, branch: string, commit: string): Promise<void> {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'whoosh-push-'));
+    const script =
+      'git init -q --bare; git fetch -q "$1" "$2"; git -c http.extraHeader="$4" push -qf "$1" "$2:refs/heads/$3"';
+    const given = [
+      `${this.#url}/${repository}.git`,
+      commit,
+      branch,
+      `Authorization: ${this.#headers['authorization']}`,
+    ];
+    await promisify(execFile)('sh', ['-ec', script, 'sh', ...given], {
+      cwd: folder.path,
+      env: { PATH: process.env['PATH'] },
+    });
+  }
+
   async deleteBranch(repository: string, name: string): Promise<void> {
     await this.send('DELETE', `/repos/${repository}/branches/${name}`);
   }
@@ -293,6 +335,13 @@ export class GiteaPerson {
 
   review(repository: string, number: number, review: NewReview): Promise<{ readonly id: number }> {
     return this.send('POST', `/repos/${repository}/pulls/${number}/reviews`, review);
+  }
+
+  /** Needs an administrator of the repository. */
+  async dismissReview(repository: string, number: number, id: number): Promise<void> {
+    await this.send('POST', `/repos/${repository}/pulls/${number}/reviews/${id}/dismissals`, {
+      message: 'Dismissed.',
+    });
   }
 
   async requestReview(repository: string, number: number, login: string): Promise<void> {

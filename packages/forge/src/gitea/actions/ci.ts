@@ -1,13 +1,11 @@
-import * as z from 'zod';
 import { type Ci } from '../../forge.ts';
 import { type Check, type CheckList, type CiEvent, type PullRequest } from '../../model.ts';
 import { listChecks } from '../checks.ts';
-import { Flag } from '../documents.ts';
 import { workflowEvents } from '../domain/workflow-events.ts';
 import { recover } from '../http/errors.ts';
 import { type RepositoryScope } from '../scope.ts';
 import { readBlob, readTree, type TreeEntry } from '../trees.ts';
-import { findFailedJob, isOfActions, listWaiting } from './jobs.ts';
+import { findFailedJob, isOfActions, listWaiting, hasNoTask } from './jobs.ts';
 import { logLines } from './log-lines.ts';
 
 /** The server reads the workflows of the first one that has any. */
@@ -30,11 +28,15 @@ export class GiteaCi implements Ci {
     return listWaiting(this.#scope, checks);
   }
 
+  async lacksRunner(): Promise<boolean> {
+    const { hasActions, isEmpty, defaultBranch } = await this.#scope.get();
+    if (!hasActions || isEmpty || !(await hasNoTask(this.#scope))) return false;
+    return (await this.#listWorkflows(encodeURIComponent(defaultBranch))).length > 0;
+  }
+
   async listEvents({ headCommit, headBranch: head, baseBranch: base }: PullRequest): Promise<CiEvent[]> {
+    if (!(await this.#scope.get()).hasActions) return [];
     const workflows = await this.#listWorkflows(headCommit);
-    if (workflows.length === 0) return [];
-    const { api, id } = this.#scope;
-    if (!(await api.get(`/repositories/${id}`, z.object({ has_actions: Flag }))).has_actions) return [];
     const events = new Set<CiEvent>();
     for (const { sha } of workflows.slice(0, WORKFLOWS_MAX)) {
       const text = (await readBlob(this.#scope, sha))?.toString() ?? '';
@@ -48,7 +50,7 @@ export class GiteaCi implements Ci {
     check: Check,
     read: (lines: AsyncIterable<string>) => Promise<T>,
   ): Promise<T | undefined> {
-    if (!(await isOfActions(this.#scope, check))) return undefined;
+    if (!isOfActions((await this.#scope.get()).url, check)) return undefined;
     // A team can have write access to the code without access to Actions, and other servers have other routes.
     const id = await findFailedJob(this.#scope, commit, check).catch(
       recover(undefined, 'forbidden', 'not_found', 'unexpected_response'),

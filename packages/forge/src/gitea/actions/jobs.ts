@@ -4,7 +4,7 @@ import { isForgeError } from '../../errors.ts';
 import { type Check } from '../../model.ts';
 import { Text } from '../documents.ts';
 import { Entries, pagePath } from '../http/api.ts';
-import { recover } from '../http/errors.ts';
+import { recover, emptyWhenHidden } from '../http/errors.ts';
 import { type RepositoryScope } from '../scope.ts';
 import { readServer } from '../server.ts';
 import { type Probes, type Run } from '../search-run.ts';
@@ -32,10 +32,12 @@ function placeOf(url: string): { run: number; job: number } {
   return { run: Number(run), job: Number(job) };
 }
 
-/** Another server can report with the same names, so the link decides. */
-export async function isOfActions(scope: RepositoryScope, { url }: Check): Promise<boolean> {
-  const prefix = `${new URL((await scope.get()).url).origin}/`;
-  return url.startsWith(prefix) && !Number.isNaN(placeOf(url).job);
+/**
+ * Another server can report with the same names, so the link decides.
+ * @param page the address of the repository's page
+ */
+export function isOfActions(page: string, { url }: Check): boolean {
+  return url.startsWith(`${new URL(page).origin}/`) && !Number.isNaN(placeOf(url).job);
 }
 
 /** Returns the id. Undefined also when a re-run of the job has begun. */
@@ -60,14 +62,28 @@ export async function findFailedJob(
 
 /** A status says "Waiting to run" until its job ends, so only the list of tasks shows whether a runner works. */
 export async function listWaiting(scope: RepositoryScope, checks: readonly Check[]): Promise<string[]> {
-  const pending: Check[] = [];
-  for (const check of checks)
-    if (check.state === 'pending' && (await isOfActions(scope, check))) pending.push(check);
+  const { url: page } = await scope.get();
+  const pending = checks.filter((check) => check.state === 'pending' && isOfActions(page, check));
   if (pending.length === 0) return [];
-  const tasks = await listTasks(scope);
-  if (tasks === undefined) return [];
-  const running = new Set(tasks.filter(({ status }) => status === 'running').map(({ url }) => url.run));
+  const oldest = Math.min(...pending.map(({ url }) => placeOf(url).run));
+  const running = new Set<number>();
+  try {
+    for await (const tasks of pages(scope, 'tasks', 'workflow_runs', TaskDocument)) {
+      for (const { status, url } of tasks) if (status === 'running') running.add(url.run);
+      if ((tasks.at(-1)?.url.run ?? 0) < oldest) break;
+    }
+  } catch (error) {
+    return emptyWhenHidden(error);
+  }
   return pending.filter(({ url }) => !running.has(placeOf(url).run)).map(({ name }) => name);
+}
+
+/** A task begins when a runner takes a job. False also when the server does not tell. */
+export async function hasNoTask(scope: RepositoryScope): Promise<boolean> {
+  const list = await scope.api
+    .get(await scope.path('actions/tasks?limit=1'), z.object({ total_count: z.number() }))
+    .catch(recover(undefined, 'forbidden', 'not_found'));
+  return list?.total_count === 0;
 }
 
 async function findRun(

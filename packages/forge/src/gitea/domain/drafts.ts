@@ -34,6 +34,11 @@ export class DraftPrefixes {
   }
 }
 
+/** For a server that sends no field `draft`. */
+export function hasDefaultPrefix(title: string): boolean {
+  return DEFAULT_PREFIXES.test(title);
+}
+
 export function bareTitle(title: string, isDraft: boolean): string {
   const bare = title.replace(DEFAULT_PREFIXES, '');
   return (isDraft && bare === title ? title.replace(ANY_PREFIX, '') : bare) || title;

@@ -1,6 +1,6 @@
 /** What the protection of a branch allows and requires. */
 import * as z from 'zod';
-import { type MissingChecks } from '../../model.ts';
+import { type MissingChecks, type Requirements } from '../../model.ts';
 import { Flag, listOf } from '../documents.ts';
 import { matchesBranch, matchesCheck } from './glob.ts';
 
@@ -68,13 +68,25 @@ export function isOwnCheck(name: string): boolean {
   return name.startsWith('whoosh/');
 }
 
+function isOwnPattern(pattern: string): boolean {
+  return (
+    isOwnCheck(pattern) ||
+    (pattern.includes('whoosh') && OWN_CHECKS.some((name) => matchesCheck(pattern, name)))
+  );
+}
+
+export function ownChecks(required: readonly string[]): Requirements['ownChecks'] {
+  return required
+    .filter(isOwnPattern)
+    .map((pattern) => ({ pattern, names: OWN_CHECKS.filter((name) => matchesCheck(pattern, name)) }));
+}
+
 /** Gitea is content with one status for each pattern, also with one of WHOOSH. */
 export function missingChecks(required: readonly string[], reported: readonly string[]): MissingChecks {
   const isMatched = (pattern: string, names: readonly string[]) =>
     names.some((name) => matchesCheck(pattern, name));
-  const isOwn = (pattern: string) =>
-    isOwnCheck(pattern) || (pattern.includes('whoosh') && isMatched(pattern, OWN_CHECKS));
-  const open = required.filter((pattern) => !isOwn(pattern) && !isMatched(pattern, reported));
+
+  const open = required.filter((pattern) => !isOwnPattern(pattern) && !isMatched(pattern, reported));
   const patterns = open.filter((pattern) => !isMatched(pattern, OWN_CHECKS));
   return { patterns, mayNeedCi: open.length > 0 };
 }

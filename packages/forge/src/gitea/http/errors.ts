@@ -3,6 +3,8 @@ import { ForgeError, type ForgeErrorKind, isForgeError } from '../../errors.ts';
 
 const TOKEN_SCOPES = 'write:issue, write:repository, read:user, read:organization';
 
+export const NO_REASON = 'no reason given';
+
 const KINDS: Readonly<Record<number, ForgeErrorKind>> = {
   401: 'unauthenticated',
   403: 'forbidden',

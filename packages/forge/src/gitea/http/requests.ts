@@ -11,7 +11,7 @@ import { describeSpan, inSpan, type Counter, type Histogram, type Log } from '@w
 import { ForgeError } from '../../errors.ts';
 import { type Connection } from '../../forge.ts';
 import { giteaAddress } from '../domain/address.ts';
-import { giteaError } from './errors.ts';
+import { giteaError, NO_REASON } from './errors.ts';
 import { type BodyReader, limitedFetch } from './limited-fetch.ts';
 import { networkProblem } from './network-problem.ts';
 import { redirectedPath } from './redirect.ts';
@@ -228,7 +228,7 @@ export class GiteaRequests {
     const reason =
       typeof message === 'string' && message !== ''
         ? cleanText(message).slice(0, REASON_CHARACTERS_MAX)
-        : 'no reason given';
+        : NO_REASON;
     const retryAfter = Number(response.headers?.['retry-after'] ?? Number.NaN);
     const retryAfterMs = Number.isFinite(retryAfter) ? retryAfter * 1_000 : undefined;
     const error = giteaError({ method, path, status, reason, retryAfterMs, cause });

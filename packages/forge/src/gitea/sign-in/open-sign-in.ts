@@ -4,6 +4,7 @@ import { type PersonTokens, type SignIn } from '../../sign-in.ts';
 import { giteaAddress } from '../domain/address.ts';
 import { Api } from '../http/api.ts';
 import { GiteaRequests } from '../http/requests.ts';
+import { readServer } from '../server.ts';
 import { ensureApplication } from './applications.ts';
 import { OpenId } from './openid.ts';
 import { findUnknownLogins, readAccess, readPerson } from './person-access.ts';
@@ -23,6 +24,7 @@ export function openGiteaSignIn(connection: Connection, log: Log, signal: AbortS
     ensureApplication: (redirectUrl) => ensureApplication(api(connection), redirectUrl),
     checkApplication: (application, redirectUrl) => openId.checkApplication(application, redirectUrl),
     findUnknownLogins: (logins) => findUnknownLogins(api(connection), logins),
+    hasScopes: async () => (await readServer(api(connection))).capabilities.signInScopes,
     start: (application, redirectUrl) => openId.start(application, redirectUrl),
     finish: (application, attempt, responseUrl) => openId.finish(application, attempt, responseUrl),
     refresh: (application, tokens) => openId.refresh(application, tokens),
