@@ -73,7 +73,9 @@ export const RunReport = z.object({
     .array(Commit)
     .max(BASE_MERGES_MAX)
     .optional()
-    .describe('Only for the head of a pull request: the earlier heads that it only merges the base into'),
+    .describe(
+      'Only for the head of a pull request: the earlier heads that it only merges the base into, or rebases',
+    ),
   acceptance: CriterionResults.optional().describe('Only for a head with acceptance tests'),
 });
 export type RunReport = z.infer<typeof RunReport>;
@@ -167,6 +169,7 @@ export const RunHead = z.object({
   commit: Commit,
   branch: z.string(),
   base_branch: z.string().describe('Equal to `branch` for the branch of a project. Then no checks run'),
+  earlier_heads: z.array(Commit).optional().describe('Newest first. The commit may be a rebase of them'),
   acceptance: AcceptanceOrder.optional(),
 });
 export type RunHead = z.infer<typeof RunHead>;

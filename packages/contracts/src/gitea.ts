@@ -32,6 +32,13 @@ export const GiteaConnectionView = z.object({
   base_url: z.string().nullable(),
   user: z.string().nullable().describe('The user whose token WHOOSH has'),
   account: GiteaAccount.optional(),
+  server: z
+    .object({
+      product: z.string(),
+      version: z.string(),
+      warnings: z.array(z.string()).describe('That this version is not tested, and what it lacks'),
+    })
+    .optional(),
   checks: z.array(GiteaCheck),
   change_problem: z.string().nullable().describe('Why the page cannot change the connection'),
   webhook_url: z.string().nullable().describe('Where Gitea sends webhooks; null when WHOOSH only polls'),

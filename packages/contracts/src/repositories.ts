@@ -31,6 +31,10 @@ export const RepositoryView = z.object({
     .nullable()
     .optional()
     .describe('Why no work can start in it, and what to do. `sync_error` has this text too'),
+  warnings: z
+    .array(z.string())
+    .optional()
+    .describe('Settings in Gitea that can hold up pull requests, and what to do'),
   webhook: z
     .enum(['installed', 'refused', 'off'])
     .describe('Whether Gitea sends webhooks for it. Otherwise it is only polled'),

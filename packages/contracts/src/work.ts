@@ -185,6 +185,20 @@ export const TaskWork = z.object({
     .describe('The same comments as one text, when `comments` has not all of them completely'),
   attachments: z.array(Attachment).optional().describe('Of the issue and of these comments'),
   base_branch: z.string(),
+  former_bases: z
+    .array(GitObjectId)
+    .optional()
+    .describe(
+      'Commits that the base has had, oldest first. What the branch has of them and the present base lacks must leave the branch',
+    ),
+  base_update: z
+    .enum(['merge', 'rebase'])
+    .optional()
+    .describe('How the branch takes in its base, by the merge style of the repository. Missing: `merge`'),
+  is_approved: z
+    .boolean()
+    .optional()
+    .describe('The merge queue has the pull request, so a round without a change must not move its branch'),
   branch: z.string(),
   git: GitFacts.optional(),
   claims: ClaimBasis.optional().describe('Set for the agent of a running round'),

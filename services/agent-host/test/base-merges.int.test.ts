@@ -10,7 +10,7 @@ import { type Mirror } from '../src/git/mirror.ts';
 import { WorkRepository } from '../src/git/work-repository.ts';
 import { findMergedInto } from '../src/runs/check-head.ts';
 
-test('only a merge that git would make by itself, and only one of the base, continues an earlier head', async () => {
+test('only a merge or rebase that git would make by itself, and only one of the base, continues an earlier head', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'whoosh-merges-'));
   const env = { PATH: process.env['PATH'], HOME: folder.path };
   const sh = (script: string) =>
@@ -48,4 +48,9 @@ test('only a merge that git would make by itself, and only one of the base, cont
   expect(await proven(from(approved, `git merge ${other}`))).toEqual([]);
   expect(await proven(from(approved, `git merge ${base} || git commit -am markers`))).toEqual([]);
   expect(await proven(approved)).toEqual([]);
+
+  const rebased = from(approved, `git rebase ${newer}`);
+  expect(await findMergedInto(repository, rebased, base, [other, approved])).toEqual([approved]);
+  const amended = from(rebased, 'echo x > extra.txt; git add extra.txt; git commit --amend --no-edit');
+  expect(await findMergedInto(repository, amended, base, [approved])).toEqual([]);
 });

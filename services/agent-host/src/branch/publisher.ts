@@ -1,3 +1,4 @@
+import { RoundFailure } from '../domain/round-failure.ts';
 import { rejectionReason } from '../git/domain/transfer-problem.ts';
 import { GitError } from '../git/git.ts';
 import { hasLfsObjects } from '../git/lfs.ts';
@@ -11,6 +12,18 @@ export interface Pushed {
   readonly known?: string | undefined;
   /** A commit whose push has begun. After a crash, the branch can be there. */
   readonly pushing?: string | undefined;
+}
+
+const FORCED =
+  'A person has rewritten the branch by a forced push during this round. What it removed stays removed: only the new changes are on top.';
+
+/** WHOOSH does not create it again. */
+export class BranchGone extends RoundFailure {
+  constructor(name: string) {
+    super(
+      `The branch \`${name}\` does not exist any more: a person has deleted or renamed it. So the work of this round is dropped. To go on, restore the branch under this name.`,
+    );
+  }
 }
 
 /** Decides whether commits may leave this machine, and pushes them. */
@@ -62,25 +75,28 @@ export class Publisher {
       );
   }
 
-  /** Merges what other people have pushed to the branch. */
+  /** Merges what other people have pushed to the branch. What they have removed stays removed. */
   async mergeTheirs(theirs: string | undefined): Promise<MergeConflicts | undefined> {
     const { repository, name, pull } = this.#parts;
     if (pull?.mayPush === false) return undefined;
     const { pushing, known: last } = this.#pushed;
     const known = theirs !== undefined && theirs === pushing ? pushing : last;
+    if (theirs === undefined && known !== undefined) throw new BranchGone(name);
     if (theirs === undefined || theirs === known) {
       this.#pushed = { known: theirs };
       return undefined;
     }
-    const isContinued =
-      known === undefined ||
-      ((await repository.isAncestor(known, theirs)) &&
-        (await repository.isAncestor(known, this.#branch.head)));
-    // A person's branch gets no merge commit that nobody has asked for.
+    const { head } = this.#branch;
+    const isForced = known !== undefined && !(await repository.isAncestor(known, theirs));
+    const isContinued = known === undefined || (!isForced && (await repository.isAncestor(known, head)));
+    // A person's branch gets no merge commit that nobody has asked for, and a linear history none at all.
     const staysLinear =
-      pull !== undefined &&
-      (await this.#unpushed(this.#branch.head)).every(({ parents }) => parents.length === 1);
-    const conflicts = await this.#branch.merge(theirs, name, isContinued && !staysLinear ? undefined : known);
+      (pull !== undefined || this.#parts.base.isLinear) &&
+      (await this.#unpushed(head)).every(({ parents }) => parents.length === 1);
+    const merges =
+      !isForced && ((isContinued && !staysLinear) || (await repository.isAncestor(theirs, head)));
+    if (isForced) this.#branch.addNotice(FORCED);
+    const conflicts = await this.#branch.merge(theirs, name, merges ? undefined : known);
     // Until they are merged, a push must not replace them.
     this.#pushed = { known: conflicts === undefined ? theirs : known };
     return conflicts;
@@ -93,6 +109,17 @@ export class Publisher {
     if (this.#parts.pull?.mayPush === false) return true;
     const result = await this.#push(head, beforePush).catch((cause: unknown) => this.#keepRefusal(cause));
     if (result === 'kept') {
+      const { base, name } = this.#parts;
+      // A commit on top would keep the commits of the former base in the history, and undo them wherever they are merged later.
+      if (
+        known !== undefined &&
+        this.#parts.pull === undefined &&
+        (await base.findForeign(known)) !== undefined
+      )
+        throw new RoundFailure(
+          `The branch \`${name}\` has commits that \`${base.name}\` lacks, and allows no forced push. So the work of this round is dropped. Allow forced pushes to it, or start a new attempt.`,
+        );
+      base.forbidRebase();
       const notice =
         'This branch allows no forced push. So the commits that this round has rewritten stay, and its changes are one commit on top.';
       await this.#branch.replaceHead(
@@ -111,7 +138,10 @@ export class Publisher {
     let result = (await this.#parts.repository.isAncestor(this.#branch.head, commit))
       ? await this.#push(commit, beforePush)
       : 'kept';
-    if (result === 'kept') {
+    if (
+      result === 'kept' &&
+      (await this.#parts.base.findForeign(this.#pushed.known ?? commit)) === undefined
+    ) {
       commit = await squash(this.#parts, commit, await this.#unpushed(commit), this.#pushed.known);
       result = await this.#push(commit, beforePush);
     }

@@ -7,17 +7,19 @@ import { isProposal, mergedProposals } from '../domain/proposals.ts';
 import { type Snapshot } from '../git/checkout.ts';
 import { type MergedTree } from '../git/domain/merge-output.ts';
 import { type AllowedTree, allowedTree } from './allowed-changes.ts';
+import { type BaseBranch } from './base-branch.ts';
 import { type MergeConflicts, undoneChanges } from './domain/conflicts.ts';
 import { type LeftOut, leftOutNotices, writtenBySetup } from './domain/left-out.ts';
 import { mergeMessage, safeMessage, UNFINISHED, withSignOffOf } from './domain/messages.ts';
 import { type Hooks } from './hooks.ts';
+import { combinedMessage, rebase } from './rebase.ts';
 import { isOwnCommit, referenceOf, replay, type ReplayParts } from './replay.ts';
 import { resolutionOf, resolutionsOf } from './resolutions.ts';
 import { unchanged } from './unpushed.ts';
 
 export interface BranchParts extends ReplayParts {
   readonly name: string;
-  readonly base: { readonly name: string; readonly commit: string };
+  readonly base: BaseBranch;
   /** Set on a person's pull request, with their newest commit. The work goes on top of it, and never changes what it contains. */
   readonly pull?: { readonly commit: string; readonly mayPush: boolean } | undefined;
 }
@@ -75,14 +77,14 @@ export class WorkingBranch {
 
   /** The newest known commit of the branch into which the pull request goes. */
   get target(): string {
-    const { repository, base } = this.#parts;
-    return repository.branches.get(base.name) ?? base.commit;
+    return this.#parts.base.tip;
   }
 
   /** A commit with all that other people have contributed to `head`. The difference is the change of the agents. */
   async origin(head: string): Promise<string> {
-    const { repository } = this.#parts;
-    const merged = await repository.mergeBase(this.target, head);
+    const { repository, base } = this.#parts;
+    const foreign = this.#theirs === undefined ? await base.findForeign(head) : undefined;
+    const merged = foreign ?? (await repository.mergeBase(this.target, head));
     return this.#theirs === undefined ? merged : await repository.join(this.#theirs, merged);
   }
 
@@ -192,9 +194,13 @@ export class WorkingBranch {
     return (await unchanged(repository, found.parents, found.tree)) ?? (await remote.commit(found));
   }
 
+  addNotice(notice: string): void {
+    this.#notices.add(notice);
+  }
+
   /** Continues with another commit that has the same files. */
   async replaceHead(head: string, notice?: string): Promise<void> {
-    if (notice !== undefined) this.#notices.add(notice);
+    if (notice !== undefined) this.addNotice(notice);
     this.#head = head;
     this.#openParent = undefined;
     await this.#parts.checkout.moveTo(head);
@@ -209,15 +215,15 @@ export class WorkingBranch {
   async merge(theirs: string, name: string, since?: string): Promise<MergeConflicts | undefined> {
     const { repository, remote, checkout, name: own } = this.#parts;
     const ours = this.#head;
-    const { base } = this;
     if (this.#theirs !== undefined) this.#theirs = theirs;
-    if (await repository.isAncestor(theirs, ours)) return undefined;
+    if (since === undefined && (await repository.isAncestor(theirs, ours))) return undefined;
     const merged = await (since === undefined
       ? repository.merge(ours, theirs)
       : repository.mergeSince(since, ours, theirs));
     const parents = since === undefined ? [ours, theirs] : [theirs];
-    const last = (await repository.commits(ours, [base])).findLast((commit) => commit.parents.length === 1);
-    const message = (since === undefined ? undefined : last?.message) ?? mergeMessage(name, own);
+    const all = since === undefined ? [] : await repository.commits(ours, [since, theirs, this.target]);
+    const moved = all.filter((commit) => commit.parents.length === 1);
+    const message = combinedMessage(this.#parts, moved) ?? mergeMessage(name, own);
     const paths = merged.conflicts.map(({ path }) => path);
     const changes = mergedProposals(
       await repository.changes(ours, merged.tree),
@@ -228,7 +234,10 @@ export class WorkingBranch {
     if (paths.length > 0) this.#merge = { ...merged, name, ours, theirs, parents, message, before };
     else {
       const isBehind = since === undefined && (await repository.isAncestor(ours, theirs));
-      this.#head = isBehind ? theirs : await remote.commit({ tree: merged.tree, parents, message });
+      const rebased = since === undefined ? undefined : await rebase(this.#parts, moved, theirs, merged.tree);
+      this.#head = isBehind
+        ? theirs
+        : (rebased ?? (await remote.commit({ tree: merged.tree, parents, message })));
       this.#openParent = undefined;
     }
     await this.#show(

@@ -45,7 +45,7 @@ export class Remote {
   }
 
   /**
-   * Pushes a commit with its files of Git LFS. It never replaces a commit that the host has not seen.
+   * Pushes a commit with its files of Git LFS. It changes nothing unless the branch is where the host has seen it.
    *
    * @param known the newest commit of the branch, as far as the host knows
    * @returns `moved` when other people have pushed meanwhile, and `kept` when Gitea does not allow replacing commits of this branch
@@ -69,10 +69,11 @@ export class Remote {
       );
     }
     const replaces = known !== undefined && !(await repository.isAncestor(known, commit));
-    const lease = replaces ? [`--force-with-lease=refs/heads/${branch}:${known}`] : [];
+    // Also for a fast-forward: it would bring back commits that a person has dropped, or a branch that was deleted.
+    const lease = `--force-with-lease=refs/heads/${branch}:${known ?? ''}`;
     try {
       await repository.run(
-        ['push', '--quiet', ...lease, this.#url, `${commit}:refs/heads/${branch}`],
+        ['push', '--quiet', lease, this.#url, `${commit}:refs/heads/${branch}`],
         {},
         { 'http.proxy': '' },
       );

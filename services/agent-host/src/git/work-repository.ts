@@ -65,7 +65,13 @@ export class WorkRepository {
    * Fetches a commit of a pull request, also of a fork. It stays out of the mirror, which other tasks share. Returns false when Gitea no longer
    * has it.
    */
-  async fetchPull(number: number, commit: string): Promise<boolean> {
+  fetchPull(number: number, commit: string): Promise<boolean> {
+    // After a forced push, only its id names the commit. Some servers serve only names.
+    return this.fetchCommit(commit, [`refs/pull/${number}/head`]);
+  }
+
+  /** @param refs those that may have it */
+  async fetchCommit(commit: string, refs: readonly string[] = []): Promise<boolean> {
     const options = [
       '--quiet',
       '--no-tags',
@@ -73,8 +79,7 @@ export class WorkRepository {
       '--no-recurse-submodules',
       '--no-filter',
     ];
-    // After a forced push, only its id names the commit. Some servers serve only names.
-    for (const wanted of [`refs/pull/${number}/head`, commit]) {
+    for (const wanted of [...refs, commit]) {
       await this.run(['fetch', ...options, 'origin', wanted]).catch((cause: unknown) => {
         const isMissing =
           cause instanceof GitError && /couldn't find remote ref|not our ref|unadvertised/.test(cause.stderr);

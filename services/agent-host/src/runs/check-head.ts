@@ -18,14 +18,20 @@ const NO_WORKSPACE = { countBackground: () => Promise.resolve(0), stopBackground
 export async function checkHead(
   run: OpenRun,
   repository: WorkRepository,
-  { commit: head, branch, base_branch: baseBranch, acceptance: order }: environments.RunHead,
+  {
+    commit: head,
+    branch,
+    base_branch: baseBranch,
+    acceptance: order,
+    earlier_heads: earlier,
+  }: environments.RunHead,
 ): Promise<RunResult> {
   const { session, commit: base, rules, options } = run;
   const { folder, cache, signal, log } = options;
   if (repository.branches.get(branch) !== head)
     return { ...failedRun(`The branch ${branch} is no longer at this commit.`), outcome: 'outdated' };
   const isTip = branch === baseBranch;
-  const mergedInto = isTip ? [] : await findMergedInto(repository, head, base);
+  const mergedInto = isTip ? [] : await findMergedInto(repository, head, base, earlier);
   const plan = isTip ? rules.plan : await planOfChange(repository, head, rules, order !== undefined);
   await using environment = createEnvironment({
     ...options,
@@ -68,11 +74,14 @@ async function readDefaultBranch({ work, commit: base, rules }: OpenRun, reposit
 /**
  * The earlier heads that `head` only merges the base into, newest first. Each merge is made again here, because a commit with the right
  * parents can have any files.
+ *
+ * @param earlier heads that a rebase can have replaced. One counts when its merge with the base has the same files as `head`
  */
 export async function findMergedInto(
   repository: WorkRepository,
   head: string,
   base: string,
+  earlier: readonly string[] = [],
 ): Promise<string[]> {
   const found: string[] = [];
   while (found.length < environments.BASE_MERGES_MAX) {
@@ -84,5 +93,11 @@ export async function findMergedInto(
     if (conflicts.length > 0 || tree !== merge?.tree) break;
     found.push(ours);
   }
-  return found;
+  for (const commit of earlier.filter((each) => !found.includes(each))) {
+    const isThere = (await repository.has(commit)) || (await repository.fetchCommit(commit));
+    if (!isThere || (await repository.isAncestor(commit, head))) continue;
+    const { tree, conflicts } = await repository.merge(commit, await repository.mergeBase(base, head));
+    if (conflicts.length === 0 && tree === (await repository.treeOf(head))) found.push(commit);
+  }
+  return found.slice(0, environments.BASE_MERGES_MAX);
 }

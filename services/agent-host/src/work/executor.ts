@@ -111,9 +111,9 @@ class Executor {
 
   /** The first turn. In a later round, the agent begins with the newest commits of the base branch. */
   async #begin(): Promise<void> {
-    const { branch, base, hasCommits, session } = this.#prepared;
+    const { branch, hasCommits, session } = this.#prepared;
     const merges = hasCommits && session === undefined && !(await branch.reopenUnfinished());
-    const merge = merges ? await this.#merge(() => branch.merge(base, this.#task.base_branch)) : undefined;
+    const merge = merges ? await this.#takeInBase() : undefined;
     await this.#setUpAgain();
     const feedback = [...findingReviewItems(this.#task), ...(await this.#points.forPrompt())];
     const first = await this.#firstPrompt(feedback);
@@ -186,8 +186,7 @@ class Executor {
       await publisher.cleanHistory();
       await this.#verifier.readOrder();
       if ((await this.#mergeOthers()) || (await this.#check()) || (await this.#prove())) continue;
-      this.#task = await this.#round.readTask();
-      if (await this.#takeFeedback()) continue;
+      if ((await this.#hasOtherBase()) || (await this.#takeFeedback())) continue;
       if (this.#task.request?.pull !== undefined && !this.#isSound) return;
       if (await publisher.push(() => this.#saveProgress())) return;
       if (!this.#mayTurn('moved')) {
@@ -233,18 +232,39 @@ class Executor {
 
   /** Merges new commits of the branch and of its base. Returns whether the agent had to resolve conflicts. */
   async #mergeOthers(): Promise<boolean> {
-    const { branch, publisher } = this.#prepared;
-    const { branch: own, base_branch: base } = this.#task;
-    const heads = await this.#round.git.repository.fetch([own, base]);
+    const { publisher, baseBranch } = this.#prepared;
+    const { branch: own } = this.#task;
+    const heads = await this.#round.git.repository.fetch([own, baseBranch.name]);
     const merge =
-      (await this.#merge(() => publisher.mergeTheirs(heads.get(own)))) ??
-      (branch.base === this.#unmerged?.commit
-        ? undefined
-        : await this.#merge(() => branch.merge(branch.base, base)));
+      (await this.#merge(() => publisher.mergeTheirs(heads.get(own)))) ?? (await this.#takeInBase());
     if (merge === undefined) return false;
     await this.#take(followUp(conflictPrompt(merge)));
     await this.#endMerge(merge);
     return true;
+  }
+
+  async #takeInBase(): Promise<MergeConflicts | undefined> {
+    const { branch, baseBranch } = this.#prepared;
+    const { request, is_approved: isApproved = false } = this.#task;
+    if (request?.pull !== undefined || branch.base === this.#unmerged?.commit) return undefined;
+    const update = await baseBranch.planUpdate(branch.head);
+    // A new commit would cost the approval, and the merge queue updates the branch itself.
+    if (update === undefined || (isApproved && !this.#hasOwnChange && update.isForeign !== true))
+      return undefined;
+    return await this.#merge(() => branch.merge(branch.base, baseBranch.name, update.since));
+  }
+
+  /** Whether a person has changed the base since the work was checked, or dropped commits from it that the work has. */
+  async #hasOtherBase(): Promise<boolean> {
+    const { branch, baseBranch } = this.#prepared;
+    this.#task = await this.#round.readTask();
+    if (this.#task.request?.pull !== undefined) return false;
+    const isChanged = baseBranch.follow(this.#task);
+    await this.#round.git.repository.fetch([baseBranch.name]);
+    const mayMove = branch.base !== this.#unmerged?.commit;
+    if (!isChanged && !(mayMove && (await baseBranch.findForeign(branch.head)) !== undefined)) return false;
+    if (this.#mayTurn('moved')) return true;
+    throw new RoundFailure('The base of the pull request changes all the time, so the agent cannot push.');
   }
 
   async #merge(merge: () => Promise<MergeConflicts | undefined>): Promise<MergeConflicts | undefined> {
@@ -305,11 +325,18 @@ class Executor {
   }
 
   async #saveProgress(): Promise<void> {
-    const { branch, publisher, start } = this.#prepared;
+    const { branch, publisher, baseBranch, start } = this.#prepared;
     if (branch.isMerging) return;
     const { head, baseline } = branch;
     const session = this.#conversation?.sessionId;
-    const progress = { round: this.#round.number, start, head, baseline, pushed: publisher.pushed };
+    const progress = {
+      round: this.#round.number,
+      start,
+      head,
+      baseline,
+      pushed: publisher.pushed,
+      bases: [...baseBranch.seen],
+    };
     await this.#round.folder.saveProgress({ ...progress, ...(session !== undefined && { session }) });
   }
 
@@ -342,7 +369,7 @@ class Executor {
 
   /** @param saved after a failure: the unfinished work that was pushed */
   async #result(saved?: string | null): Promise<ExecutorResult> {
-    const { branch, rules, start, missing, steps } = this.#prepared;
+    const { branch, baseBranch, rules, start, missing, steps } = this.#prepared;
     const { outcome, title, summary, description, answers } = this.#answer;
     const { plan, present } = this.#verifier;
     const tested = present?.head?.acceptance;
@@ -350,6 +377,7 @@ class Executor {
       saved === undefined && (branch.head !== start || this.#isDone) ? branch.head : (saved ?? null);
     const notices = [
       ...(await branch.notices()),
+      ...(await baseBranch.notices(start, branch.head)),
       ...(present?.notices ?? []),
       ...this.#prover.notices,
       ...(this.#unmerged?.commit === branch.base ? [this.#unmerged.notice] : []),

@@ -1,7 +1,8 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { work } from '@whoosh/contracts';
 import { settleAll } from '@whoosh/lifecycle';
-import { Publisher } from '../branch/publisher.ts';
+import { BaseBranch } from '../branch/base-branch.ts';
+import { Publisher, BranchGone } from '../branch/publisher.ts';
 import { type BranchParts, WorkingBranch } from '../branch/working-branch.ts';
 import { mcpNotices } from '../coding-agent/mcp-notices.ts';
 import { type Approach, chooseApproach, isTrial, mayPush, TRIAL_APPROACH } from '../domain/goal.ts';
@@ -29,6 +30,7 @@ export interface Prepared extends AsyncDisposable {
   readonly checkout: Checkout;
   readonly branch: WorkingBranch;
   readonly publisher: Publisher;
+  readonly baseBranch: BaseBranch;
   /** The commit that the round began with. */
   readonly start: string;
   /** The newest commit of the base branch when the round began. */
@@ -87,7 +89,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     remote,
     checkout,
     name: task.branch,
-    base: { name: task.base_branch, commit: base },
+    base: new BaseBranch(git, task, [...(left?.bases ?? []), base]),
     whyHeldBack: (path) => whyHeldBack(path, rules, task.project !== undefined),
     secrets: round.secrets,
     pull: isOwnBranch ? undefined : { commit: theirCommit(left) ?? head, mayPush: mayPush(task.request) },
@@ -111,6 +113,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     head,
     baseline: branch.baseline,
     pushed: publisher.pushed,
+    bases: [...parts.base.seen],
   });
   const opened = resources.move();
   return {
@@ -121,6 +124,7 @@ export async function prepare(round: Round, { willPush }: { readonly willPush: b
     checkout,
     branch,
     publisher,
+    baseBranch: parts.base,
     start,
     base,
     session,
@@ -151,8 +155,8 @@ async function fetchCommits(
   const theirs = request?.pull?.head_commit;
   if (checkout === 'branch') {
     const pushed = heads.get(branch);
-    if (pushed === undefined && theirs !== undefined)
-      throw new RoundFailure(`The branch ${branch} does not exist any more.`);
+    if (pushed === undefined && (theirs !== undefined || task.pull_request !== null))
+      throw new BranchGone(branch);
     return { base, pushed, first: pushed ?? base };
   }
   if (theirs === undefined || number === null) return { base, first: base };

@@ -49,7 +49,7 @@ export async function reviewRound(round: Round): Promise<ReviewResult> {
 /** The reviewer of a fix reads only the commits of the agent, and not the rest of the person's pull request. */
 async function findChange(
   round: Round,
-  { start, base, hasCommits }: Prepared,
+  { start, base, baseBranch, hasCommits }: Prepared,
   earlier: work.RoundRecord | undefined,
 ): Promise<{ readonly from: string; readonly to: string }> {
   const { request, rounds, branch } = round.task;
@@ -59,7 +59,19 @@ async function findChange(
     request?.goal === 'fix' ? rounds.findLast(({ outcome }) => outcome === 'done')?.head : undefined;
   const to = fix ?? request?.pull?.head_commit ?? start;
   const seen = fix ? await findTheirCommit(round, fix) : (earlier?.head ?? undefined);
-  return { from: await reviewedState(round, seen, await round.git.repository.mergeBase(base, to)), to };
+  // What a former base had is no change of the branch.
+  const isMoved =
+    seen !== undefined &&
+    (await round.git.repository.has(seen)) &&
+    (await baseBranch.findForeign(seen)) !== undefined;
+  return {
+    from: await reviewedState(
+      round,
+      isMoved ? undefined : seen,
+      await round.git.repository.mergeBase(base, to),
+    ),
+    to,
+  };
 }
 
 /**

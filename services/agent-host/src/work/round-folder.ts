@@ -12,6 +12,8 @@ const Progress = z.object({
   /** The files of the checkout that the agent did not change, as a tree. */
   baseline: z.string(),
   pushed: z.object({ known: z.string().optional(), pushing: z.string().optional() }).default({}),
+  /** The commits that the base has had. */
+  bases: z.array(z.string()).optional(),
   session: z.string().optional(),
 });
 export type Progress = z.infer<typeof Progress>;

@@ -58,10 +58,7 @@ export function endOfWork({ signal, folderFull }: Pick<Round, 'signal' | 'folder
   return AbortSignal.any([signal, folderFull]);
 }
 
-/** The round failed for a reason that the people at the issue must read. */
-export class RoundFailure extends Error {
-  override readonly name: string = 'RoundFailure';
-}
+export { RoundFailure } from '../domain/round-failure.ts';
 
 /** The number of the newest feedback that the agent knows. */
 export function newestFeedback({ feedback }: Pick<work.TaskWork, 'feedback'>): number {
