@@ -59,7 +59,7 @@ export const MonitorEnv = z.object({
   WHOOSH_GITEA_RETRY_DELAY: duration('2s'),
   /** false: WHOOSH writes no comments on issues, attaches no screenshots, and councils ask nothing. */
   WHOOSH_GITEA_COMMENTS: flag(true),
-  /** Logins of bots. Their labels, assignments and mentions never start agents. */
+  /** Logins of bots, beside well-known ones such as `renovate` and those that end in `-bot`. They never direct agents or approve. `!login` counts as a person. */
   WHOOSH_GITEA_PROGRAMS: list(),
   /** Labels that the token's own user sets start agents too. Only for trying WHOOSH with a personal token. */
   WHOOSH_GITEA_ACCEPT_OWN_LABELS: flag(false),

@@ -34,7 +34,7 @@ test('an approval that is deleted during the checks removes it, although Gitea g
   expect(merges(pull)).toBe(0);
 });
 
-test('a protection can require the statuses of WHOOSH, and its refusal holds up nobody', async () => {
+test('a protection can require the statuses of WHOOSH, and a missing approval holds up nobody', async () => {
   await on.admin.editRepository(REPO, { has_pull_requests: true, default_merge_style: 'squash' });
   const required = { enable_status_check: true, status_check_contexts: ['whoosh/*'], required_approvals: 2 };
   await on.admin.protect(REPO, 'main', { enable_push: true, ...required });
@@ -43,9 +43,9 @@ test('a protection can require the statuses of WHOOSH, and its refusal holds up 
   await on.dev.send('POST', `/repos/${REPO}/issues/${blocked.number}/dependencies`, dependency);
   const base = await queue.pushToBase();
   for (const each of [refused, blocked, pull]) await queue.approve(each);
-  await queue.approve(pull, 'kim');
-  await queue.untilSaid(refused, 'Gitea refuses the merge: Does not have enough approvals');
-  await queue.untilSaid(blocked, 'It depends on an open issue');
+  for (const each of [blocked, pull]) await queue.approve(each, 'kim');
+  await queue.untilSaid(refused, 'it has 1 of the 2 approvals');
+  await queue.untilSaid(blocked, 'it depends on an open issue');
   await queue.until(pull, 'merged');
   expect(await queue.parents('main')).toEqual([base]);
   await queue.approve(refused, 'kim');

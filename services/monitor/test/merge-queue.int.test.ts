@@ -1,5 +1,5 @@
 /** The rules of the merge queue, with two monitors and without webhooks. */
-import { environments, tasks } from '@whoosh/contracts';
+import { environments, tasks, work } from '@whoosh/contracts';
 import { until } from '@whoosh/testkit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type IntakeEnvironment, openIntakeEnvironment, REPO } from './running-monitor.ts';
@@ -146,12 +146,15 @@ test('a merge commit with other changes, and a run that breaks twice, are not me
 
 test.each<[string, (pull: QueuedPull) => Promise<unknown>]>([
   ['was not approved', ({ branch }) => on.dev.commit(REPO, { branch, files: { 'more.txt': 'more' } })],
-  ['new feedback', ({ number }) => on.dev.comment(REPO, number, '@whoosh also add a test')],
+
   ['was closed', ({ number }) => on.dev.editIssue(REPO, number, { state: 'closed' })],
   [
-    'cancelled',
-    // Only a poll or a webhook tells the monitor of this.
-    ({ task }) => on.dev.removeLabel(REPO, task.number!, 'bzzz-task').then(() => on.untilPolled(2)),
+    'its task is cancelled: the label was removed',
+    async ({ task }) => {
+      // No poll tells the monitor of this.
+      on.calls.setFaults({ call: 'searchIssues', kind: 'rate_limited' });
+      await on.whilePaused(() => on.dev.removeLabel(REPO, task.number!, 'bzzz-task'));
+    },
   ],
   [
     'base branch was changed',
@@ -170,5 +173,57 @@ test.each<[string, (pull: QueuedPull) => Promise<unknown>]>([
   expect([(await queue.until(pull, 'removed')).reason, merges(pull)]).toEqual([
     expect.stringContaining(reason),
     0,
+  ]);
+});
+
+test('nothing moves before the protection has its approvals and each objection has ended', async () => {
+  await on.admin.protect(REPO, 'main', { enable_push: true, required_approvals: 2 });
+  const pull = await queue.open();
+  await queue.pushToBase();
+  const objection = await on.admin.review(REPO, pull.number, { event: 'REQUEST_CHANGES', body: 'No.' });
+  await until(() => queue.beginRound(pull));
+  await queue.endRound(pull);
+  await queue.approve(pull);
+  await queue.untilSaid(pull, '`operator` requests changes');
+  await on.admin.dismissReview(REPO, pull.number, objection.id);
+  await queue.untilSaid(pull, 'it has 1 of the 2 approvals');
+  expect((await queue.pull(pull)).head.sha).toBe(pull.head);
+  await queue.approve(pull, 'kim', { commit_id: pull.head });
+  await queue.until(pull, 'merged');
+});
+
+test('an approval outlasts a round without a change, also while the checks of an update run', async () => {
+  const run = queue.holdRun();
+  const [pull] = await queue.openApproved({});
+  await run.untilBegun();
+  await on.dev.comment(REPO, pull.number, '@whoosh Merci beaucoup !');
+  await until(() => queue.beginRound(pull));
+  await queue.until(pull, 'admitted');
+  expect(await on.bus.call(work.getWork, { id: pull.task.id })).toMatchObject({ is_approved: true });
+  await queue.endRound(pull);
+  await queue.until(pull, 'checking');
+  expect(merges(pull)).toBe(0);
+  run.release();
+  await queue.until(pull, 'merged');
+  expect(await on.dev.askedReviewers(REPO, pull.number)).toEqual(['dev']);
+});
+
+test('a base that has moved gets the history of each merge style', async () => {
+  const parents = [];
+  for (const style of ['merge', 'squash', 'rebase', 'rebase-merge', 'fast-forward-only'] as const) {
+    await on.admin.allowOnly(REPO, style);
+    const pull = await queue.open();
+    const base = await queue.pushToBase();
+    await queue.approve(pull);
+    await queue.until(pull, 'merged');
+    const [first, ...others] = await queue.parents('main');
+    parents.push([first === base, others.length]);
+  }
+  expect(parents).toEqual([
+    [true, 1],
+    [true, 0],
+    [true, 0],
+    [true, 1],
+    [true, 0],
   ]);
 });

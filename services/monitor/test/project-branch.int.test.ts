@@ -81,7 +81,8 @@ test("only a maintainer's present label merges, only into the project branch, an
   await project.untilStep('a', 'merged');
 
   const [b, c, d] = await Promise.all(['b', 'c', 'd'].map((id) => project.build(id, undefined, false)));
-  await on.dev.changeBase(REPO, b!.number, 'main');
+  await on.dev.createBranch(REPO, 'copy', BRANCH);
+  await on.dev.changeBase(REPO, b!.number, 'copy');
   await bot.commit(REPO, { branch: c!.branch, files: { 'extra.txt': 'text' } });
   await on.dev.review(REPO, d!.number, { event: 'REQUEST_CHANGES', body: 'Explain it.' });
   await project.untilBrief(async () => (await project.feedback(d!)).length > 0);

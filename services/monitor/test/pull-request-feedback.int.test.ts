@@ -46,7 +46,13 @@ test(
     await until(async () => (await on.task()).feedback === 3, { describe: 'three feedbacks' });
     expect(await feedback()).toMatchObject([
       { number: 1, kind: 'review', author: 'dev', body: 'Add a test.' },
-      { number: 2, kind: 'line_comment', path: 'retry.txt', line: 1, body: 'Rename this.' },
+      {
+        number: 2,
+        kind: 'line_comment',
+        path: 'retry.txt',
+        line: 1,
+        body: 'Rename this.\n\n[This is about the line: "retry"]',
+      },
       { number: 3, kind: 'comment', body: '@whoosh and document it' },
     ]);
   },
@@ -75,7 +81,10 @@ test('after the merge, only a new mention gets an answer', async () => {
   await mention('@whoosh document it');
   await until(async () => (await on.task()).feedback === 1, { describe: 'the feedback' });
   await on.submit({ round: 2, feedback: 1, head: await on.commit('documented') });
-  await until(async () => (await on.task()).pull_request?.state === 'open', { describe: 'ready again' });
+  await untilInForge(
+    async () => (await on.comments(number)).length > 0 && !(await on.dev.pull(REPO, number)).draft,
+    { describe: 'ready again' },
+  );
   await on.dev.merge(REPO, number);
   await until(async () => (await on.task()).status === 'completed', { describe: 'the completed task' });
   // Gitea's times have whole seconds, and the poll looks for a later one.

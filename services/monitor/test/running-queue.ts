@@ -68,15 +68,7 @@ export class RunningQueue {
     const task = await until(read, WAIT);
     const branch = task.branch!;
     const head = await forge.as('whoosh').commit(REPO, { branch, files });
-    const round = { id: task.id, attempt: task.attempt, round: 1, agent: 'claude', feedback: 0 };
-    const result = { outcome: 'done' as const, head, summary: 'Done.', notices: [], answers: [] };
-    const principal = this.seated({ task_id: task.id, round: 1, role: 'executor' });
-    await bus.call(
-      work.submitResult,
-      { ...round, ...result, checks: [PASSED], has_checks: true, proof: PROOF },
-      { principal },
-    );
-    await playTeam(this.#environment, task, { round: 1, status: isIdle ? 'in_review' : 'working' });
+    await this.#submit(task, { round: 1, feedback: 0, head }, isIdle ? 'in_review' : 'working');
     const wanted = isIdle ? 'open' : 'draft';
     const { number } = await until(async () => {
       const pull = (await read())?.pull_request;
@@ -156,6 +148,77 @@ export class RunningQueue {
     return this.#environment.dev.parents(REPO, commit);
   }
 
+  async files(ref: string): Promise<Set<string>> {
+    const { dev } = this.#environment;
+    const commit = /^[0-9a-f]{40}$/.test(ref) ? ref : await dev.tipOf(REPO, ref);
+    return new Set(commit === undefined ? [] : await dev.paths(REPO, commit));
+  }
+
+  /** Starts a round, when feedback waits for one. Returns whether a round is under way. */
+  async beginRound({ task }: QueuedPull): Promise<boolean> {
+    const { status, feedback = 0, result } = await this.#environment.bus.call(tasks.getTask, { id: task.id });
+    if (status !== 'in_review' || feedback <= (result?.feedback ?? 0)) return status === 'in_progress';
+    await playTeam(this.#environment, task, { round: result!.round + 1, status: 'working', feedback });
+    return true;
+  }
+
+  /** Does with the branch what the work tells an agent host, adds these files, and submits the result. */
+  async endRound({ task, branch }: QueuedPull, files?: Record<string, string>): Promise<void> {
+    const { bus, forge } = this.#environment;
+    const [agent, given] = [forge.as('whoosh'), await bus.call(work.getWork, { id: task.id })];
+    const [present, base] = [await this.files(branch), await this.files(given.base_branch)];
+    const former = new Set(
+      (await Promise.all((given.former_bases ?? []).map((each) => this.files(each)))).flatMap((each) => [
+        ...each,
+      ]),
+    );
+    const isRebase = given.base_update === 'rebase' && given.is_approved !== true;
+    if (present.size > 0 && (isRebase || !present.intersection(former).isSubsetOf(base))) {
+      const own = [...present.difference(former).difference(base)].map((path) => [path, 'text\n'] as const);
+      const copy = randomUUID();
+      await agent.createBranch(REPO, copy, given.base_branch);
+      await agent.forcePush(
+        REPO,
+        branch,
+        await agent.commit(REPO, { branch: copy, files: Object.fromEntries(own) }),
+      );
+    }
+    if (present.size > 0 && files !== undefined) await agent.commit(REPO, { branch, files });
+    const head = (await agent.tipOf(REPO, branch)) ?? null;
+    await this.#submit(
+      task,
+      { round: given.rounds.length + 1, feedback: given.feedback.length, head },
+      'in_review',
+    );
+  }
+
+  async #submit(
+    task: tasks.TaskView,
+    done: { round: number; feedback: number; head: string | null },
+    status: 'in_review' | 'working',
+  ): Promise<void> {
+    const result = {
+      outcome: done.head === null ? ('failed' as const) : ('done' as const),
+      summary: 'Done.',
+      notices: [],
+      answers: [],
+    };
+    const { assigned_team_id: team } = await this.#environment.bus.call(tasks.getTask, { id: task.id });
+    const principal = this.seated({
+      task_id: task.id,
+      round: done.round,
+      role: 'executor',
+      ...(team && { owner_id: team }),
+    });
+    const request = { id: task.id, attempt: task.attempt, agent: 'claude', ...done, ...result };
+    await this.#environment.bus.call(
+      work.submitResult,
+      { ...request, checks: [PASSED], has_checks: true, proof: PROOF },
+      { principal },
+    );
+    await playTeam(this.#environment, task, { round: done.round, feedback: done.feedback, status });
+  }
+
   async feedback({ task }: QueuedPull): Promise<{ kind: string; body: string }[]> {
     const query = 'select kind, body from task_feedback where task_id = $1 order by number';
     return (await this.#environment.sql.query<{ kind: string; body: string }>(query, [task.id])).rows;
@@ -172,18 +235,34 @@ export class RunningQueue {
     return { kind: 'agent', id: 'agent', role: 'agent', deployment_id: id, generation: 1 };
   }
 
-  async #host(id: string): Promise<void> {
-    const { bus } = this.#environment;
-    const principal = { ...this.seated({ owner_kind: 'run', owner_id: id, task_id: null }), run_id: id };
-    const { commit } = (await bus.call(environments.getRunWork, { id }, { principal })).head!;
-    this.checked.push(commit);
+  /** As the agent host does, but by the names of files: each commit of these tests adds one. */
+  async #findMergedInto({
+    commit,
+    base_branch: branch,
+    earlier_heads: earlier = [],
+  }: environments.RunHead): Promise<string[]> {
+    const [base, own] = [await this.files(branch), await this.files(commit)];
     const merged: string[] = [];
     for (
       let parents = await this.parents(commit);
-      parents.length === 2;
+      parents.length === 2 && (await this.files(parents[1]!)).isSubsetOf(base);
       parents = await this.parents(parents[0]!)
     )
       merged.push(parents[0]!);
+    for (const each of earlier.filter((one) => !merged.includes(one))) {
+      const files = await this.files(each);
+      if (files.isSubsetOf(own) && own.isSubsetOf(files.union(base))) merged.push(each);
+    }
+    return merged;
+  }
+
+  async #host(id: string): Promise<void> {
+    const { bus } = this.#environment;
+    const principal = { ...this.seated({ owner_kind: 'run', owner_id: id, task_id: null }), run_id: id };
+    const head = (await bus.call(environments.getRunWork, { id }, { principal })).head!;
+    const { commit } = head;
+    this.checked.push(commit);
+    const merged = await this.#findMergedInto(head);
     const played = await this.playRun(commit);
     const lists = { recognised: [], steps: [], notices: [], proposed_file: null, merged_into: merged };
     const report = played && {

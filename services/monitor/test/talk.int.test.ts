@@ -106,7 +106,12 @@ test(
     await on.as('dev', 'PATCH', `/issues/comments/${reply}`, { body: 'Please fix. See the trace.' });
     await untilSeen(await say('And now a plain comment counts again.', 2));
     expect((await feedback()).map(({ kind, body }) => [kind, body])).toEqual([
-      ['line_comment', expect.stringMatching(/^> An agent wrote before:[^]*> No limit\.\n\nPlease fix\.$/)],
+      [
+        'line_comment',
+        expect.stringMatching(
+          /^> An agent wrote before:[^]*> No limit\.\n\nPlease fix\.\n\n\[This is about the line: /,
+        ),
+      ],
       ['review', '@whoosh add a line to the changelog'],
       ['line_comment', expect.stringContaining('See the trace.')],
       ['comment', 'And now a plain comment counts again.'],

@@ -83,6 +83,7 @@ async function waitForScan({ rest, terminal, wait, print }: Context, id: string)
       const next = repository.obstacle ? '' : ` Create a task with \`whoosh task new TITLE --repo ${name}\`.`;
       print(repository, `WHOOSH watches ${name}.${next}`);
       warnOfObstacle(terminal, repository);
+      for (const warning of repository.warnings ?? []) terminal.writeError(`Warning: ${warning}`);
       return;
     }
     const read = scan?.issues_read ?? 0;

@@ -89,7 +89,21 @@ test.each<[string, Partial<Observed>, string, string]>([
     'an administrator whom Gitea does not know',
     { signIn: { is_enabled: true, address: 'http://whoosh/', problem: null, warning: 'Correct it.' } },
     'warning sign-in',
-    'administrator is unknown',
+    'with a risk',
+  ],
+  [
+    'a version that is not tested',
+    {
+      connection: { user: null, server: { product: 'Gitea', version: '1.27.0', warnings: ['Not tested.'] } },
+    },
+    'warning Gitea version',
+    'Gitea 1.27.0',
+  ],
+  [
+    'a protection that blocks people',
+    { repositories: [{ ...repository, warnings: ['It requires `whoosh/*`.'] }] },
+    'warning acme/orders',
+    'requires `whoosh/*`',
   ],
   [
     'a sign-in that is not set up',

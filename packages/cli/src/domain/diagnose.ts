@@ -16,11 +16,11 @@ export interface Observed {
   readonly profiles: readonly Pick<agents.AgentView, 'agent_id' | 'model'>[];
   readonly repositories: readonly Pick<
     repositories.RepositoryView,
-    'full_name' | 'sync_status' | 'sync_error' | 'webhook' | 'webhook_error'
+    'full_name' | 'sync_status' | 'sync_error' | 'webhook' | 'webhook_error' | 'warnings'
   >[];
   /** What the token of WHOOSH may do in Gitea. */
   readonly rights: readonly gitea.GiteaCheck[];
-  readonly connection?: Pick<gitea.GiteaConnectionView, 'user' | 'account'> | undefined;
+  readonly connection?: Pick<gitea.GiteaConnectionView, 'user' | 'account' | 'server'> | undefined;
   /** A text says why they could not be checked. */
   readonly models: readonly gateway.ProfileCheck[] | string;
   readonly deadLetters: number;
@@ -39,6 +39,7 @@ export function diagnose(observed: Observed): Finding[] {
     databaseFinding(health),
     beatFinding(observed.beat),
     giteaFinding(components.gitea, observed.rights),
+    ...serverFinding(observed.connection?.server),
     ...accountFinding(observed.connection),
     signInFinding(observed.signIn),
     ...repositoryFindings(observed.repositories),
@@ -118,7 +119,7 @@ function signInFinding(settings: Observed['signIn']): Finding {
     return { check, state: 'warning', text: 'not checked, because the monitor does not answer' };
   if (!settings.is_enabled) return { check, state: 'ok', text: 'turned off; only tokens are valid' };
   if (settings.problem === null && settings.warning !== undefined)
-    return { check, state: 'warning', text: 'an administrator is unknown', advice: settings.warning };
+    return { check, state: 'warning', text: 'people can sign in, with a risk', advice: settings.warning };
   if (settings.problem === null) return { check, state: 'ok', text: `with Gitea, at ${settings.address}` };
   return { check, state: 'warning', text: 'people cannot sign in with Gitea', advice: settings.problem };
 }
@@ -200,6 +201,16 @@ function giteaFinding(
   };
 }
 
+function serverFinding(server: gitea.GiteaConnectionView['server']): Finding[] {
+  if (server === undefined) return [];
+  const [check, text] = ['Gitea version', `${server.product} ${server.version}`];
+  return [
+    server.warnings.length === 0
+      ? { check, state: 'ok', text }
+      : { check, state: 'warning', text, advice: server.warnings.join(' ') },
+  ];
+}
+
 function accountFinding({ user, account }: Observed['connection'] = { user: null }): Finding[] {
   if (account === undefined) return [];
   const check = 'Gitea user';
@@ -234,8 +245,14 @@ function repositoryFindings(all: Observed['repositories']): Finding[] {
     const advice = 'Add one: `whoosh repos add OWNER/NAME`.';
     return [{ check: 'repositories', state: 'warning', text: 'none', advice }];
   }
-  return all.map(
-    ({ full_name: check, sync_status: status, sync_error: error, webhook, webhook_error: refused }) => {
+  const states = all.map(
+    ({
+      full_name: check,
+      sync_status: status,
+      sync_error: error,
+      webhook,
+      webhook_error: refused,
+    }): Finding => {
       if (status === 'error') {
         const advice = 'The user of WHOOSH needs write access to it.';
         return { check, state: 'problem', text: error ?? 'cannot be read', advice };
@@ -252,6 +269,10 @@ function repositoryFindings(all: Observed['repositories']): Finding[] {
       };
     },
   );
+  const warnings = all.flatMap(({ full_name: check, warnings: texts = [] }) =>
+    texts.map((text): Finding => ({ check, state: 'warning', text })),
+  );
+  return [...states, ...warnings];
 }
 
 function runtimeFinding({ status, note }: gateway.ComponentHealth): Finding {

@@ -95,7 +95,7 @@ function ofComment(
 }
 
 function ofLineComment(comment: LineComment, review: Review, number: number, own: OwnUsers): UserComment[] {
-  const { id, author, body, path, line, side } = comment;
+  const { id, author, body, path, line, side, lineText } = comment;
   const isSubmittedWith = author?.id === review.author?.id && id < review.entry;
   if (author === null || (isSubmittedWith && review.isDismissed)) return [];
   // Nobody sees a comment before its review is submitted.
@@ -111,6 +111,7 @@ function ofLineComment(comment: LineComment, review: Review, number: number, own
       body,
       path,
       line,
+      place: { side, lineText },
       thread: `${side} ${line} ${path}`,
       ...(isSubmittedWith && { verdict: review.verdict }),
       createdAt,

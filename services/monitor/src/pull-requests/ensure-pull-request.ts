@@ -1,4 +1,4 @@
-/** The one way to open or edit a pull request of WHOOSH: of a task, a plan, a project or a setup. A title or text that a person has edited stays. */
+/** The one way to open or edit a pull request of WHOOSH: of a task, a plan, a project or a setup. What a person has edited or marked stays. */
 import { type ForgeRepository, type PullRequest, isForgeError } from '@whoosh/forge';
 import { confirmed, eitherOf, isOwn, isUpToDate, type OwnText } from './domain/own-text.ts';
 
@@ -23,21 +23,28 @@ export function needsUpdate(own: OwnParts, pull: Content, wanted: Content): bool
  * Returns the pull request as it is afterwards.
  *
  * @param pull the present one, or the branches of a new one
+ * @param isOwnMark true when the caller has just made sure that no person has marked it as a draft
  * @param save stores the changed parts. It runs before and after the request, so that a crash turns no text into that of a person
  */
 export async function ensurePullRequest(
-  { pulls }: ForgeRepository,
+  remote: ForgeRepository,
   pull: PullRequest | Branches,
   wanted: Content,
   {
     own = {},
     save = async () => {},
-  }: { readonly own?: OwnParts; readonly save?: (changed: OwnParts) => Promise<unknown> } = {},
+    isOwnMark = false,
+  }: {
+    readonly own?: OwnParts;
+    readonly isOwnMark?: boolean;
+    readonly save?: (changed: OwnParts) => Promise<unknown>;
+  } = {},
 ): Promise<PullRequest> {
+  const { pulls } = remote;
   if (!('number' in pull)) {
     await save({ title: eitherOf(wanted.title), body: eitherOf(wanted.body) });
     try {
-      const opened = await pulls.create({ ...pull, ...wanted });
+      const opened = await keepOldest(remote, await pulls.create({ ...pull, ...wanted }), pull);
       await save({ title: confirmed(wanted.title, opened.title), body: confirmed(wanted.body, opened.body) });
       return opened;
     } catch (error) {
@@ -49,15 +56,43 @@ export async function ensurePullRequest(
     }
   }
   if (!needsUpdate(own, pull, wanted)) return pull;
-  const parts = outdatedParts(own, pull, wanted);
+  const writesTitle =
+    changesTitle(own, pull, wanted) && (isOwnMark || !(await isMarkedByPerson(remote, pull)));
+  const parts = outdatedParts(own, pull, wanted).filter((part) => writesTitle || part === 'body');
+  if (!writesTitle && parts.length === 0) return pull;
   await save(Object.fromEntries(parts.map((part) => [part, eitherOf(pull[part], wanted[part])])));
-  const written = await pulls.update(pull.number, {
-    title: parts.includes('title') ? wanted.title : pull.title,
-    ...(parts.includes('body') && { body: wanted.body }),
-    isDraft: wanted.isDraft,
-  });
+  const { body, isDraft } = wanted;
+  const title = parts.includes('title') ? wanted.title : pull.title;
+  const written = await pulls.update(
+    pull.number,
+    writesTitle ? { title, isDraft, ...(parts.includes('body') && { body }) } : { body },
+  );
   await save(Object.fromEntries(parts.map((part) => [part, confirmed(wanted[part], written[part])])));
   return written;
+}
+
+/** The mark of a draft is part of the title. */
+export function changesTitle(own: OwnParts, pull: Content, wanted: Content): boolean {
+  return pull.isDraft !== wanted.isDraft || outdatedParts(own, pull, wanted).includes('title');
+}
+
+/** A person who writes the title of a draft has chosen its mark too, also when WHOOSH had set one before. */
+export async function isMarkedByPerson({ issues }: ForgeRepository, pull: PullRequest): Promise<boolean> {
+  if (!pull.isDraft) return false;
+  const { titleEditor } = await issues.getTimeline(pull.number);
+  return titleEditor !== undefined && titleEditor?.id !== pull.author?.id;
+}
+
+/** Gitea opens two pull requests when both requests arrive at once. */
+async function keepOldest(
+  remote: ForgeRepository,
+  opened: PullRequest,
+  { base, head }: Branches,
+): Promise<PullRequest> {
+  const oldest = await remote.pulls.findOwn(base, head);
+  if (oldest?.state !== 'open' || oldest.number >= opened.number) return opened;
+  await remote.pulls.close(opened.number);
+  return oldest;
 }
 
 function outdatedParts(own: OwnParts, pull: Content, wanted: Content): (keyof OwnParts)[] {

@@ -57,12 +57,31 @@ export async function openPullRequest(
   });
   await requireWanted(deps, task);
   try {
-    const save = (changed: OwnParts) => shown.save(changed);
+    const opening = { tries: (shown.value.opening?.tries ?? 0) + 1, at: deps.clock.now() };
+    const save = (changed: OwnParts) => shown.save({ ...changed, opening });
     return await ensurePullRequest(remote, { base, head }, { title, body, isDraft: true }, { save });
   } catch (error) {
     if (isFirstTry && isForgeError(error, 'conflict')) return openPullRequest(deps, context, commit);
     await commentOnFailure(deps, due, error, { topic: 'pull_request', body: heading });
     throw error;
+  }
+}
+
+/** Gitea can still work on a request this long after its response was given up. */
+const LATE_REQUEST_MS = 10 * 60_000;
+
+/** A request whose outcome was unknown can open a second pull request, also after its repetition has succeeded. */
+export async function closeDuplicates(
+  { clock }: PublishDeps,
+  { remote, shown }: PullContext,
+  pull: PullRequest,
+): Promise<void> {
+  const { tries = 0, at = 0 } = shown.value.opening ?? {};
+  if (tries < 2 || clock.now() - at > LATE_REQUEST_MS) return;
+  for (const { number, author, headBranch, baseBranch } of await remote.pulls.listOpen()) {
+    const isSame =
+      author?.id === pull.author?.id && headBranch === pull.headBranch && baseBranch === pull.baseBranch;
+    if (isSame && number !== pull.number) await remote.pulls.close(number);
   }
 }
 

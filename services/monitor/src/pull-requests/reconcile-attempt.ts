@@ -21,9 +21,12 @@ import { type PullState, mergerOf, pullRequestView } from './domain/pull-request
 import { draftReasonOf } from './domain/readiness.ts';
 import { findPull } from './find-own-pull.ts';
 import { type LaterHeadDeps, readLaterHead } from './later-heads/read-later-head.ts';
+import { START_AGAIN } from './merge-queue/domain/advice.ts';
 import { type MergeQueue } from './merge-queue/merge-queue.ts';
+import { closeDuplicates } from './open-pull-request.ts';
 import { publishResults, findOrOpenPull } from './publish-results.ts';
 import { type PullContext } from './pull-context.ts';
+import { readForkPoint } from './read-fork-point.ts';
 import { type RequestDeps } from './request-review.ts';
 import { reconcileRequest, type RequestAttemptDeps } from './requests/reconcile-request.ts';
 import { AttemptEnded } from './require-wanted.ts';
@@ -118,7 +121,7 @@ async function reconcileCurrent(
       },
     );
   }
-  if (pull === undefined) await deps.mergeQueue.remove(due, 'Gitea no longer has it');
+  if (pull === undefined) await deps.mergeQueue.remove(due, 'Gitea no longer has it', START_AGAIN);
   if (pull !== undefined) {
     await deps.mergeQueue.end(due, pull);
     await closeIssue(context, pull);
@@ -139,18 +142,31 @@ async function reconcileCurrent(
 async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: PullRequest): Promise<Instant> {
   const { db, clock } = deps;
   const { due, task, remote } = context;
+  await closeDuplicates(deps, context, pull);
+  const forkPoint = await readForkPoint(context, pull);
   const demands = task.step && (await deps.steps.readDemands(task.step));
-  const later = await readLaterHead(deps, { ...context, order: demands?.order }, pull);
+  const later = await readLaterHead(
+    deps,
+    { ...context, order: demands?.order, branch: pull.headBranch ?? task.work.branch },
+    pull,
+  );
   const { criteria, found } = await readCriteria(deps, context, { pull, later, demands });
   const checks = await readCi(deps, remote, pull, due);
-  const ci = await deps.ciFeedback.read(context, { pull, checks }, await listSources(db, due), clock.now());
+  const ci = await deps.ciFeedback.read(
+    context,
+    { pull, checks, forkPoint },
+    await listSources(db, due),
+    clock.now(),
+  );
   const reviews = await remote.pulls.listReviews(pull.number);
-  await deps.feedbackReader.collect(context, {
-    pull: pull.number,
-    reviews,
-    team: context.team,
-    ready: context.shown.value.ready,
-  });
+  const collect = () =>
+    deps.feedbackReader.collect(context, {
+      pull: pull.number,
+      reviews,
+      team: context.team,
+      ready: context.shown.value.ready,
+    });
+  await collect();
   await storeFeedback(deps, task, [...ci.found, ...found]);
   const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
@@ -160,6 +176,7 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     later,
     criteria,
     hasConflict,
+    hasForeignCommits: forkPoint.isForeign,
     feedback,
     reviews,
   });
@@ -169,7 +186,7 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
   const isQueueFirst = task.step !== undefined && later !== undefined && judged.readiness.state === 'blocked';
   if (!isQueueFirst) await store();
   const nextAt = clock.now() + ci.waitMs;
-  const queueAt = await deps.mergeQueue.follow(context, judged, reviews);
+  const queueAt = await deps.mergeQueue.follow(context, judged, reviews, collect);
   if (isQueueFirst) await store();
   return Math.min(nextAt, queueAt ?? nextAt);
 }
@@ -248,7 +265,7 @@ async function storePullRequest(
 
 /** A newer attempt has its own pull request. */
 async function closeEarlier(deps: ReconcileDeps, due: DueAttempt): Promise<null> {
-  await deps.mergeQueue.remove(due, 'a new attempt has begun');
+  await deps.mergeQueue.remove(due, 'a new attempt has begun', 'That attempt gets its own pull request.');
   const remote = deps.forge.repository(due.giteaId);
   const pull = await findPull(deps, { due, remote, results: await deps.work.results(deps.db, due) });
   if (pull?.state === 'open') await remote.pulls.close(pull.number);

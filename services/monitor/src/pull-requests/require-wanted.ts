@@ -1,4 +1,5 @@
 import { type DB } from '@whoosh/db';
+import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
 import { type Kysely } from 'kysely';
 import { type Task } from '../tasks/domain/task.ts';
 import { type WorkStore } from '../tasks/work-store.ts';
@@ -14,4 +15,18 @@ export async function requireWanted(
   { id: taskId, attempt }: Task,
 ): Promise<void> {
   if (!(await work.isWanted(db, { taskId, attempt }))) throw new AttemptEnded('the attempt has ended');
+}
+
+/** What a judgement of an open pull request rests on. */
+const JUDGED = ['state', 'headCommit', 'baseBranch', 'baseCommit', 'isDraft', 'title'] as const;
+
+/** Reads the pull request again, as the last request before a change. After an act of a person, the reconciliation begins again. */
+export async function requireUnchanged(
+  { pulls }: ForgeRepository,
+  judged: PullRequest,
+): Promise<PullRequest> {
+  const present = await pulls.find(judged.number);
+  if (present === undefined || JUDGED.some((fact) => present[fact] !== judged[fact]))
+    throw new AttemptEnded('the pull request has changed');
+  return present;
 }

@@ -28,6 +28,8 @@ export interface OpenPull {
   readonly later: LaterHead | undefined;
   readonly criteria: Evidence['criteria'];
   readonly hasConflict: boolean;
+  /** It has commits of a former base that the present one lacks. */
+  readonly hasForeignCommits: boolean;
   /** The number of the newest feedback, after the comments were read. */
   readonly feedback: number;
   readonly reviews: readonly Review[];
@@ -46,11 +48,11 @@ export async function showReadiness(
   open: OpenPull,
 ): Promise<JudgedPull> {
   const { task, results, team, shown } = context;
-  const { checks: ci, later, criteria, hasConflict } = open;
+  const { checks: ci, later, criteria, hasConflict, hasForeignCommits } = open;
   const { problems = [], warnings = [] } = shown.value.diff ?? {};
   const evidence = collectEvidence({ head: open.pull.headCommit, results, later, criteria, ci, team });
   const feedback = { stored: open.feedback, read: task.work.result?.feedback ?? 0 };
-  const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, problems });
+  const readiness = judgeReadiness({ evidence, results, feedback, hasConflict, hasForeignCommits, problems });
   const isWanted = isDraftWanted(readiness, evidence, shown.value.draft?.isWanted ?? open.pull.isDraft);
   const draft = { isWanted, cacheKey: `${evidence.submitted} ${open.feedback}` };
   const request = { cacheKey: `${results.at(-1)?.round} ${evidence.change}` };
@@ -58,7 +60,7 @@ export async function showReadiness(
   const isAdopted = shown.value.body === undefined && !open.pull.isDraft && readiness.state !== 'waiting';
   if (isAdopted && results.every(({ isPublished }) => isPublished))
     await shown.save({
-      draft: { ...draft, isMarked: isWanted },
+      draft: { ...draft, isMarked: false, isByPerson: isWanted },
       ...(!isWanted && { reviewRequest: request }),
     });
 
@@ -71,9 +73,13 @@ export async function showReadiness(
   const round = results.at(-1)?.round ?? 0;
   if (isReady && shown.value.ready?.round !== round)
     await shown.save({ ready: { round, at: deps.clock.now() } });
-  const judged = { ...open, pull, readiness, evidence };
+  // The response to an edit can show later acts of people, which nobody has judged yet.
+  const { headCommit, baseBranch, baseCommit } = open.pull;
+  const judged = { ...open, pull: { ...pull, headCommit, baseBranch, baseCommit }, readiness, evidence };
   const own = await deps.mergeQueue.judgeOwn(context, judged, open.reviews);
-  const isForPerson = own === undefined || needsPerson(own);
+  // Until the run on a later head has ended, it is unknown which approvals a request would take back.
+  const isForPerson =
+    (own === undefined || needsPerson(own)) && (later === undefined || later.checks !== undefined);
   if (isReady && isForPerson && shown.value.reviewRequest?.cacheKey !== request.cacheKey)
     await shown.save({
       reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },
@@ -83,8 +89,8 @@ export async function showReadiness(
   if (!isOwn(shown.value.body, pull.body) || shown.value.comments?.[topic] !== undefined)
     await ensureComment(deps, context, { topic, body: tableComment(parts), pullRequest: pull.number });
   // While the checks of a merge of the base run, the comment stays as the mark does.
-  if (isWanted || isReady) {
-    const isByPerson = pull.isDraft !== shown.value.draft?.isMarked;
+  if (isWanted || isReady || pull.isDraft) {
+    const isByPerson = shown.value.draft?.isByPerson === true;
     const note = isReady ? shown.value.reviewRequest?.note : undefined;
     const comment = pullRequestComment(pull.number, readiness, {
       isDraft: pull.isDraft,

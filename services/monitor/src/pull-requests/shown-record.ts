@@ -1,10 +1,12 @@
 /** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
 import { type DB } from '@whoosh/db';
+import { type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type ReadySince } from '../conversation/domain/context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type CheckedDiff } from './domain/diff-check.ts';
 import { type DraftMark } from './domain/draft.ts';
+import { type ForkPoint } from './domain/fork-point.ts';
 import { type OwnText } from './domain/own-text.ts';
 
 /** Each part is missing until it was first written. */
@@ -24,6 +26,9 @@ export interface Shown {
   /** For a step: the criteria that were required since its agent was told, and the head that is known to lack commits of its base. */
   readonly criteria?: { readonly required: readonly string[]; readonly behind?: string };
   readonly planFiles?: { readonly cacheKey: string; readonly paths: readonly string[] };
+  readonly forkPoint?: ForkPoint & { readonly cacheKey: string };
+  /** How often WHOOSH has asked Gitea to open the pull request, and when it did so last. */
+  readonly opening?: { readonly tries: number; readonly at: Instant };
   readonly cost?: { readonly cacheKey: string; readonly text: string };
 }
 

@@ -1,15 +1,21 @@
 /** Writes the title, the text and the draft mark of a pull request. What a person has edited stays. */
 import { type PullRequest } from '@whoosh/forge';
-import { type DraftMark, mustMark } from './domain/draft.ts';
+import { type DraftMark, mustMark, isPersonsMark, observeMark } from './domain/draft.ts';
 import { eitherOf, isOwn, isOwnByEarlierRelease } from './domain/own-text.ts';
 import { type PublishDeps, type PullContext } from './pull-context.ts';
-import { AttemptEnded, requireWanted } from './require-wanted.ts';
-import { needsUpdate, type OwnParts, ensurePullRequest } from './ensure-pull-request.ts';
+import { requireWanted, requireUnchanged } from './require-wanted.ts';
+import {
+  needsUpdate,
+  type OwnParts,
+  ensurePullRequest,
+  changesTitle,
+  isMarkedByPerson,
+} from './ensure-pull-request.ts';
 
 export interface WantedText {
   readonly title: string;
   readonly body: string;
-  readonly draft: Omit<DraftMark, 'isMarked'>;
+  readonly draft: Pick<DraftMark, 'isWanted' | 'cacheKey'>;
 }
 
 /** Returns the pull request as it is afterwards. Throws `AttemptEnded`, also when the pull request has changed since it was judged. */
@@ -21,23 +27,31 @@ export async function writeText(
 ): Promise<PullRequest> {
   const { remote, shown, task } = context;
   await adoptEarlierText(context, judged, wanted.title);
-  const isMarking = mustMark(shown.value.draft, wanted.draft);
-  const contentOf = ({ isDraft }: PullRequest) => ({
-    ...wanted,
-    isDraft: isMarking ? wanted.draft.isWanted : isDraft,
+  let mark = observeMark(shown.value.draft, judged.isDraft);
+  const contentOf = ({ title, isDraft }: PullRequest) => ({
+    title: isPersonsMark(mark) ? title : wanted.title,
+    body: wanted.body,
+    isDraft: mustMark(mark, wanted.draft) ? wanted.draft.isWanted : isDraft,
   });
   let pull = judged;
+  if (changesTitle(shown.value, pull, contentOf(pull)) && (await isMarkedByPerson(remote, pull)))
+    mark = { ...wanted.draft, isMarked: true, isByPerson: true };
+  const isMarking = mustMark(mark, wanted.draft);
   if (needsUpdate(shown.value, pull, contentOf(pull))) {
     // Gitea has no conditional edit. Reading again leaves the least time for a push or an edit that would be missed.
-    const present = await remote.pulls.find(pull.number);
-    if (present?.state !== 'open' || present.headCommit !== judged.headCommit)
-      throw new AttemptEnded('the pull request has changed');
+    const present = await requireUnchanged(remote, judged);
     await requireWanted(deps, task);
     // Until the end, it is unknown who has set the mark.
-    const save = (changed: OwnParts) => shown.save({ ...changed, ...(isMarking && { draft: undefined }) });
-    pull = await ensurePullRequest(remote, present, contentOf(present), { own: shown.value, save });
+    const save = (changed: OwnParts) => shown.save({ ...changed, draft: isMarking ? undefined : mark });
+    pull = await ensurePullRequest(remote, present, contentOf(present), {
+      own: shown.value,
+      save,
+      isOwnMark: true,
+    });
   }
-  if (isMarking) await shown.save({ draft: { ...wanted.draft, isMarked: pull.isDraft } });
+  await shown.save({
+    draft: isMarking ? { ...wanted.draft, isMarked: pull.isDraft } : mark && { ...mark, ...wanted.draft },
+  });
   return pull;
 }
 

@@ -1,7 +1,9 @@
-import { ForgeError, isUnavailableAfter } from '@whoosh/forge';
+import { ForgeError, isUnavailableAfter, type ForgeRepository } from '@whoosh/forge';
 import { type Repository } from './domain/repository.ts';
+import { NO_RUNNER, ownChecksWarning } from './domain/warnings.ts';
 import { ensureLabels } from './ensure-labels.ts';
 import { ensureWebhook, type WebhookDeps } from './ensure-webhook.ts';
+import { storeProblem } from './store-problem.ts';
 
 /**
  * Creates the labels and the webhook of a repository. What Gitea rejects is stored with the repository, which is read nevertheless.
@@ -10,11 +12,35 @@ import { ensureWebhook, type WebhookDeps } from './ensure-webhook.ts';
 export async function prepareRepository(deps: WebhookDeps, repository: Repository): Promise<void> {
   await prepareLabels(deps, repository);
   await ensureWebhook(deps, repository);
+  await storeWarnings(deps, repository, deps.forge.repository(repository.giteaId), { withRunner: true });
+}
+
+/** `whoosh doctor` shows them. The search for workflows takes several requests. */
+export async function storeWarnings(
+  deps: WebhookDeps,
+  repository: Repository,
+  { ci, branches }: ForgeRepository,
+  { withRunner }: { readonly withRunner: boolean },
+): Promise<void> {
+  const { defaultBranch: branch, fullName } = repository;
+  try {
+    await storeProblem(
+      deps,
+      repository,
+      'protection',
+      ownChecksWarning(branch, await branches.getRequirements(branch)),
+    );
+    if (withRunner)
+      await storeProblem(deps, repository, 'runner', (await ci.lacksRunner()) ? NO_RUNNER : undefined);
+  } catch (error) {
+    if (!(error instanceof ForgeError) || (await isUnavailableAfter(deps.forge, error))) throw error;
+    deps.log.warn({ err: error, repository: fullName }, 'protection and runners not checked');
+  }
 }
 
 export async function prepareLabels(deps: WebhookDeps, repository: Repository): Promise<void> {
-  const { forge, writer, repositoryType, clock, log } = deps;
-  let text: string | null = null;
+  const { forge, log } = deps;
+  let text: string | undefined;
   try {
     await ensureLabels(forge, repository);
   } catch (error) {
@@ -22,8 +48,5 @@ export async function prepareLabels(deps: WebhookDeps, repository: Repository): 
     log.warn({ err: error, repository: repository.fullName }, 'labels not created');
     text = `The labels cannot be created. ${error.message}`;
   }
-  const input = { type: 'problem', topic: 'labels', text, at: clock.now() } as const;
-  await writer.transaction((unit) =>
-    unit.change(repositoryType, { id: repository.id }, () => input, { by: 'monitor' }),
-  );
+  await storeProblem(deps, repository, 'labels', text);
 }

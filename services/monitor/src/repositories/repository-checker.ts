@@ -6,7 +6,8 @@ import { SCHEDULE_INTERVAL_MS } from '../base/service.ts';
 import { findObstacle } from './domain/obstacle.ts';
 import { hasSameNames, REPOSITORY_MISSING, type Repository, toGiteaRepository } from './domain/repository.ts';
 import { ensureWebhook, hasOutdatedSecret, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
-import { prepareLabels } from './prepare-repository.ts';
+import { prepareLabels, storeWarnings } from './prepare-repository.ts';
+import { storeProblem } from './store-problem.ts';
 import { hasRepositoryChanges, type RepositoryStore } from './store.ts';
 
 export interface RepositoryCheckerOptions extends WebhookDeps {
@@ -86,7 +87,12 @@ export class RepositoryChecker {
     // The scan stores the new names with the repository and its tasks.
     if (!hasSameNames(repository, toGiteaRepository(present)))
       await repositories.requestScan(db, id, clock.now());
-    await this.#storeObstacle(repository, findObstacle(present) ?? null);
+    // The page and `whoosh doctor` say it before somebody sets a label.
+    await storeProblem(this.#options, repository, 'work', findObstacle(present));
+    if (withWebhook)
+      await storeWarnings(this.#options, repository, remote, {
+        withRunner: repository.problems.runner !== undefined,
+      });
     if (withWebhook || hasOutdatedSecret(this.#options, repository))
       await ensureWebhook(this.#options, repository);
     if (repository.problems.labels !== undefined) await prepareLabels(this.#options, repository);
@@ -103,14 +109,6 @@ export class RepositoryChecker {
     const read = await labels.listInherited();
     this.#inherited.set(owner, { at, labels: read });
     return read;
-  }
-
-  /** Stores why no task can start, so that the page and `whoosh doctor` say it before somebody sets a label. */
-  async #storeObstacle({ id, problems }: Repository, text: string | null): Promise<void> {
-    if ((problems.work ?? null) === text) return;
-    const { writer, repositoryType, clock } = this.#options;
-    const input = { type: 'problem', topic: 'work', text, at: clock.now() } as const;
-    await writer.transaction((unit) => unit.change(repositoryType, { id }, () => input, { by: 'monitor' }));
   }
 
   async #cleanUp(repository: Repository): Promise<void> {

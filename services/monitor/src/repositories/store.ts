@@ -266,6 +266,9 @@ const iso = (at: Instant | null) => (at === null ? null : new Date(at).toISOStri
 const date = (at: Instant | null) => (at === null ? null : new Date(at));
 
 export function repositoryView(repository: Repository): repositories.RepositoryView {
+  const warnings = [repository.problems.runner, repository.problems.protection].filter(
+    (text) => text !== undefined,
+  );
   return {
     id: repository.id,
     gitea_id: repository.giteaId,
@@ -279,6 +282,7 @@ export function repositoryView(repository: Repository): repositories.RepositoryV
     sync_status: repository.syncStatus,
     sync_error: repository.syncError ?? problemsOf(repository),
     obstacle: repository.problems.work ?? null,
+    ...(warnings.length > 0 && { warnings }),
     webhook: repository.webhook,
     webhook_error: repository.problems.webhook ?? null,
     scan: scanView(repository.scan),

@@ -24,7 +24,7 @@ export function toReadTexts(issues: readonly Issue[]): ReadText[] {
 
 function toText({ title, body, ref, attachments }: Issue): IssueText {
   const files = attachments.map(({ id, name, bytes }) => ({ id, name, bytes }));
-  return issueText(title, body, ref, files);
+  return { ...issueText(title, body, ref, files), ...(branchOf(ref) !== undefined && { namesBranch: true }) };
 }
 
 /** The content of an issue, as the rules in `domain/` read it. */
@@ -54,7 +54,7 @@ export function toContent(
 }
 
 /** The branch that a person has chosen on the issue's page. Undefined when it is empty or a tag. */
-function branchOf(ref: string): string | undefined {
+export function branchOf(ref: string): string | undefined {
   const branch = ref.replace(/^refs\/heads\//, '');
   return branch === '' || branch.startsWith('refs/') ? undefined : branch;
 }

@@ -7,7 +7,13 @@ import { type Application, type Connection, ForgeError, type SignIn } from '@who
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type SignInSettings } from '../../config.ts';
-import { describeMissing, describeUnknownAdministrators, type Missing, pageAddress } from './domain/setup.ts';
+import {
+  describeMissing,
+  describeUnknownAdministrators,
+  type Missing,
+  pageAddress,
+  WITHOUT_SCOPES,
+} from './domain/setup.ts';
 import { Sealer } from './sealer.ts';
 
 export interface OpenForge {
@@ -34,7 +40,7 @@ interface Checked extends Entered {
   readonly isAutomatic: boolean;
   readonly missing: Missing | undefined;
   readonly forge?: OpenForge;
-  readonly unknownAdministrators?: readonly string[];
+  readonly warnings?: readonly string[];
 }
 
 export interface ReadySetup extends OpenForge {
@@ -164,11 +170,16 @@ export class SignInSetup {
       const isWrongClient = found === 'unknown_client' || found === 'wrong_secret';
       const missing = isWrongClient && settings.application !== undefined ? 'refused_setting' : found;
       // A token without the scope read:user cannot tell, and people can sign in all the same.
-      const unknownAdministrators = await forge.signIn
-        .findUnknownLogins(settings.administrators)
-        .catch(() => []);
+      const [unknown, hasScopes] = await Promise.all([
+        forge.signIn.findUnknownLogins(settings.administrators).catch(() => []),
+        forge.signIn.hasScopes().catch(() => true),
+      ]);
+      const warnings = [
+        ...(unknown.length > 0 ? [describeUnknownAdministrators(unknown)] : []),
+        ...(hasScopes ? [] : [WITHOUT_SCOPES]),
+      ];
       const isAutomatic = entered.application === undefined;
-      return { address, application, forge, missing, isAutomatic, unknownAdministrators };
+      return { address, application, forge, missing, isAutomatic, warnings };
     } catch (error) {
       if (!(error instanceof ForgeError)) throw error;
       log.warn({ reason: error.message }, 'sign-in with gitea not possible');
@@ -176,13 +187,7 @@ export class SignInSetup {
     }
   }
 
-  #viewOf({
-    address,
-    application,
-    isAutomatic,
-    missing,
-    unknownAdministrators: unknown = [],
-  }: Checked): contract.SignInSettings {
+  #viewOf({ address, application, isAutomatic, missing, warnings = [] }: Checked): contract.SignInSettings {
     const { isEnabled, administrators } = this.#options.settings;
     return {
       address: address ?? null,
@@ -191,7 +196,7 @@ export class SignInSetup {
       client_id: application?.clientId ?? null,
       is_automatic: isAutomatic,
       administrators: [...administrators],
-      ...(unknown.length > 0 && { warning: describeUnknownAdministrators(unknown) }),
+      ...(warnings.length > 0 && { warning: warnings.join(' ') }),
     };
   }
 }

@@ -17,6 +17,7 @@ import { type IssueContextDeps, readIssueContext } from '../../conversation/read
 import { beginRound } from '../../tasks/rounds/begin-round.ts';
 import { type TaskStore } from '../../tasks/store.ts';
 import { type StoredResult, type WorkStore } from '../../tasks/work-store.ts';
+import { readBase } from './read-base.ts';
 
 interface Dependencies extends IssueContextDeps {
   readonly bus: Bus;
@@ -29,7 +30,7 @@ interface Dependencies extends IssueContextDeps {
   readonly filesMax: number;
 }
 
-/** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt needs Gitea. */
+/** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Dependencies) {
   const { bus, db, forge, access, repositories, tasks, work, comments: statusComments, filesMax } = deps;
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
@@ -82,6 +83,17 @@ export function getWork(deps: Dependencies) {
       const git = await readGit().catch(ignoreForgeError);
       if (git !== undefined) await work.saveContext(db, key, (context = { ...context, git }));
     }
+    const planned = current.pullRequest
+      ? current.baseBranch
+      : await findStepBase(db, task, current.baseBranch);
+    const remote = forge.within(signal).repository(home.giteaId);
+    const base =
+      forge.state === 'ok'
+        ? await readBase(db, remote, { ...key, issue: number, work: current, planned }).catch(
+            ignoreForgeError,
+          )
+        : undefined;
+    const { defaultBranch } = base === undefined ? home : await remote.get();
     return {
       task_id: id,
       attempt,
@@ -95,11 +107,10 @@ export function getWork(deps: Dependencies) {
       comments: [...context.comments],
       ...(context.allComments !== undefined && { all_comments: context.allComments }),
       attachments: [...context.attachments],
-      base_branch: current.pullRequest
-        ? current.baseBranch
-        : await findStepBase(db, task, current.baseBranch),
+      base_branch: planned,
+      ...base,
       branch: current.branch,
-      ...(context.git && { git: { ...context.git, default_branch: home.defaultBranch } }),
+      ...(context.git && { git: { ...context.git, default_branch: defaultBranch } }),
       ...(claims && { claims }),
       files_max: filesMax,
       ...(project && { project }),

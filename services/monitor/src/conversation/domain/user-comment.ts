@@ -1,6 +1,6 @@
 /** Which comments and reviews of people with write access reach the agent. */
 import { type work } from '@whoosh/contracts';
-import { type User, type Verdict } from '@whoosh/forge';
+import { type User, type Verdict, type LineComment } from '@whoosh/forge';
 import { type Instant, isoTime, sha256Hex } from '@whoosh/stdx';
 import { type NewFeedback } from '../../tasks/domain/feedback.ts';
 import { addressesOthers, isOnlyPraise, mentions, ownWords, pointsBack } from './own-words.ts';
@@ -19,6 +19,8 @@ export interface UserComment {
   readonly body: string;
   readonly path: string | null;
   readonly line: number | null;
+  /** For a comment on a line. */
+  readonly place?: Pick<LineComment, 'side' | 'lineText'>;
   /** The same for all comments that answer each other. Null for a review. */
   readonly thread: string | null;
   /** The verdict of the review that it was submitted with. */
@@ -54,6 +56,7 @@ export type Judgement = 'feedback' | 'thanks' | 'ignored';
 /** Gitea's times have whole seconds. */
 const SECOND_MS = 1_000;
 const EARLIER_CHARACTERS_MAX = 2_000;
+const LINE_CHARACTERS_MAX = 300;
 
 /** In the order of the timeline. The text of a review comes before its comments on lines. */
 export function inOrder(comments: readonly UserComment[]): UserComment[] {
@@ -118,7 +121,7 @@ export function needsThread({ kind, body }: UserComment): boolean {
  * @param earlier the comments that it answers, oldest first
  */
 export function feedbackOf(
-  { kind, id, author, body, path, line, attachments = [], createdAt, updatedAt }: UserComment,
+  { kind, id, author, body, path, line, place, attachments = [], createdAt, updatedAt }: UserComment,
   versions: number,
   earlier: readonly UserComment[],
 ): NewFeedback {
@@ -126,6 +129,7 @@ export function feedbackOf(
     ...(versions > 0 ? ['[The author has edited this comment. This text replaces the earlier one.]'] : []),
     ...earlier.map(quote),
     body,
+    ...(place === undefined ? [] : describeLine(place, line)),
   ];
   return {
     kind,
@@ -137,6 +141,22 @@ export function feedbackOf(
     attachments: attachments.map(({ id: file, name, bytes }) => ({ id: file, name, bytes })),
     createdAt: isoTime(versions === 0 ? createdAt : updatedAt),
   };
+}
+
+/** The number alone can name another line: one of the base, or one that later commits have moved. */
+function describeLine({ side, lineText }: NonNullable<UserComment['place']>, line: number | null): string[] {
+  const text =
+    lineText === null ? '' : `: ${JSON.stringify(lineText.slice(0, LINE_CHARACTERS_MAX).toWellFormed())}`;
+  if (side === 'old')
+    return [
+      `[This is about line ${line} of the base, on the old side of the diff, which shows removed lines${text}]`,
+    ];
+  return text === '' ? [] : [`[This is about the line${text}]`];
+}
+
+/** The text of a feedback without the note about its line. */
+export function withoutLineNote(body: string): string {
+  return body.replace(/\n\n\[This is about .*\]$/, '');
 }
 
 function quote({ author, isOwn, body }: UserComment): string {

@@ -2,6 +2,7 @@
 import { type DB } from '@whoosh/db';
 import { type Kysely } from 'kysely';
 import { marker } from '../../base/domain/marker.ts';
+import { ownChecksWarning } from '../../repositories/domain/warnings.ts';
 import { type Sentence } from './domain/trigger-event-text.ts';
 import { type Discussion } from './read-discussion.ts';
 import { type TriggerEventStore } from './store.ts';
@@ -20,25 +21,38 @@ export interface Refused extends Sentence {
 }
 
 export async function answerTriggerEvents(
-  { db, triggerEvents, installation, isCommenting }: AnswerDeps,
-  { key, remote: { issues }, timeline, own }: Discussion,
+  deps: AnswerDeps,
+  discussion: Discussion,
   refused: readonly Refused[],
 ): Promise<void> {
+  const { db, triggerEvents, installation, isCommenting } = deps;
+  const { key, remote, timeline, own } = discussion;
   for (const { entry, reaction } of await triggerEvents.list(db, key)) {
     if (reaction === undefined) continue;
-    await issues.react(reaction, 'eyes');
+    await remote.issues.react(reaction, 'eyes');
     await triggerEvents.reacted(db, key, entry);
   }
   // Everybody can write a marker, so the author must match too.
   const written = timeline.activity.flatMap((each) =>
     each.type === 'comment' && (own === undefined || each.user?.id === own.id) ? each.body : [],
   );
-  for (const { entry, topic, body } of refused) {
+  const sayOnce = async (topic: string, find: () => Promise<string | undefined> | string): Promise<void> => {
     const mark = marker(installation, 0, topic);
-    if (isCommenting && !written.some((text) => text.includes(mark))) {
-      await issues.createComment(key.number, `${body}\n\n${mark}`);
-      written.push(mark);
-    }
+    const body = isCommenting && !written.some((text) => text.includes(mark)) ? await find() : undefined;
+    if (body === undefined) return;
+    await remote.issues.createComment(key.number, `${body}\n\n${mark}`);
+    written.push(mark);
+  };
+  for (const { entry, topic, body } of refused) {
+    await sayOnce(topic, () => body);
     await triggerEvents.save(db, key, { entry, state: 'done' });
   }
+  await sayOnce('required_statuses', () => findStatusHint(discussion));
+}
+
+/** Gitea says only that a required status is missing. A task's own pull request gets its statuses without a request. */
+async function findStatusHint({ issue, ownPull, remote }: Discussion): Promise<string | undefined> {
+  if (issue.pullRequest === null || issue.state !== 'open' || ownPull !== undefined) return undefined;
+  const base = (await remote.pulls.find(issue.number))?.baseBranch;
+  return base && ownChecksWarning(base, await remote.branches.getRequirements(base));
 }

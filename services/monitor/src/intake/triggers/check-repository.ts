@@ -108,7 +108,8 @@ export async function checkRepository(
         await read.ownUser(),
       );
   if (other !== undefined) return { ...refused, otherPullRequest: other.number };
-  const { branchPrefix, problem, warning } = await read.base(baseBranch ?? repository.defaultBranch);
+  const base = (trigger.text?.namesBranch === true ? baseBranch : null) ?? repository.defaultBranch;
+  const { branchPrefix, problem, warning } = await read.base(base);
   const branch = isBrief ? kickoffBranch(issue, 1, branchPrefix) : branchName(issue, title, 1, branchPrefix);
   const rule = await remote.branches.findBlockingRule(branch);
   if (rule !== undefined && problem !== undefined) {
@@ -121,7 +122,12 @@ export async function checkRepository(
   if (rule !== undefined) return { ...refused, protectedBranches: rule, branchPrefix };
   try {
     await read.ensureDefault();
-    return { ...trigger, branchPrefix, ...(!isBrief && warning !== undefined && { warning }) };
+    return {
+      ...trigger,
+      branchPrefix,
+      ...(base !== baseBranch && { baseBranch: base }),
+      ...(!isBrief && warning !== undefined && { warning }),
+    };
   } catch (error) {
     if (!(error instanceof Blocked)) throw error;
     return { ...refused, obstacle: error.message };

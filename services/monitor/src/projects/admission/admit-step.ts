@@ -3,7 +3,6 @@ import { tasks } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { type Clock } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
-import { hasMarker } from '../../base/domain/marker.ts';
 import { type ApprovalDeps, readVotes } from '../../pull-requests/merge-queue/admission/admit-approved.ts';
 import { type Candidate, type StepRule } from '../../pull-requests/merge-queue/admission/rule.ts';
 import { TaskStore } from '../../tasks/store.ts';
@@ -28,9 +27,10 @@ export function admitStep(deps: StepDeps): StepRule {
       return isQueued && pull.baseBranch === branch.name ? { refusal: NO_LABEL } : undefined;
     if (given !== undefined) return given;
     const brief = await new TaskStore().get(deps.db, task.step.brief_id);
-    const [isSameBranch, objectors, pushes, feedback] = await Promise.all([
+    const [isSameBranch, votes, { approvals: required }, pushes, feedback] = await Promise.all([
       isSame(candidate, branch),
-      listObjectors(deps, candidate),
+      readVotes(deps, due.giteaId, candidate.reviews),
+      remote.branches.getRequirements(pull.baseBranch),
       listPushes(deps, candidate),
       candidate.readFeedback(),
     ]);
@@ -46,7 +46,9 @@ export function admitStep(deps: StepDeps): StepRule {
       label,
       isBriefOpen: isPresent && issue?.state === 'open' && tasks.hasLabel(issue.labels, tasks.BRIEF_LABEL),
       isSameBranch,
-      objectors,
+      votes,
+      required,
+      weakensTests: (evidence.proof?.weakened.length ?? 0) > 0,
       pushes,
       foreignCommits: evidence.change === evidence.submitted ? [] : evidence.equivalent,
       feedback: feedback.at(-1)?.number ?? 0,
@@ -67,20 +69,6 @@ async function isSame({ context: { remote }, pull }: Candidate, branch: ProjectB
     remote.merging.listCommits(branch.start, pull.baseCommit, 1),
   ]);
   return defaultBranch !== branch.name && hasBase && lacking.length === 0;
-}
-
-async function listObjectors(
-  deps: StepDeps,
-  { context, pull, reviews, isQueued }: Candidate,
-): Promise<string[]> {
-  const listed = isQueued ? await context.remote.pulls.listReviews(pull.number) : reviews;
-  const requests = listed.filter(
-    ({ verdict, isDismissed, body }) => verdict === 'changes_requested' && !isDismissed && !hasMarker(body),
-  );
-  const votes = requests.length === 0 ? [] : await readVotes(deps, context.due.giteaId, requests);
-  return votes
-    .filter(({ refusal }) => refusal === undefined || refusal === 'unknown_access')
-    .map(({ login }) => login);
 }
 
 async function listPushes({ forge, access }: StepDeps, { context, pull }: Candidate): Promise<Push[]> {

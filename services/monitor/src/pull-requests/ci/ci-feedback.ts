@@ -4,11 +4,12 @@ import { OPEN_INTERVAL_MS } from '../../base/domain/planned-time.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { type NewFeedback, type FeedbackSource } from '../../tasks/domain/feedback.ts';
+import { type ForkPoint } from '../domain/fork-point.ts';
 import { failedRepairsComment } from '../domain/issue-comments.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
 import { type ConflictReader } from './conflict-reader.ts';
-import { feedbackOfConflict, planConflictRepair } from './domain/conflicts.ts';
+import { feedbackOfConflict, planConflictRepair, rebaseRequest } from './domain/conflicts.ts';
 import { type FailedCheck, feedbackOfChecks, LOGS_MAX, repairState } from './domain/failed-checks.ts';
 
 /** No hint says when Gitea's search for conflicts ends. Its result is urgent only when a conflict is likely. */
@@ -23,9 +24,10 @@ interface CiFeedbackDeps {
 interface Head {
   readonly pull: PullRequest;
   readonly checks: CiState;
+  readonly forkPoint: ForkPoint;
 }
 
-/** Turns failures of CI and merge conflicts into feedback for the agent. While an agent works, its next commit may repair them anyway. */
+/** Turns failures of CI and conflicts with the base into feedback for the agent. While an agent works, its next commit may repair them anyway. */
 export class CiFeedback {
   readonly #deps: CiFeedbackDeps;
 
@@ -46,7 +48,7 @@ export class CiFeedback {
     const { state, files } = await this.#deps.conflicts.read(context.remote, head.pull);
     const found = [
       await this.#ofChecks(context, head, known, isoTime(now)),
-      state === 'conflict'
+      state === 'conflict' || head.forkPoint.isForeign
         ? await this.#ofConflict(context, { ...head, files }, known, isoTime(now))
         : undefined,
     ];
@@ -95,17 +97,22 @@ export class CiFeedback {
 
   async #ofConflict(
     { due, task }: AttemptContext,
-    { pull, files }: Head & { readonly files: readonly string[] },
+    { pull, files, forkPoint }: Head & { readonly files: readonly string[] },
     known: readonly FeedbackSource[],
     at: string,
   ): Promise<NewFeedback | undefined> {
     const read = task.work.result?.feedback ?? 0;
-    const { comment, sourceId, hasGivenUp } = planConflictRepair(pull, files, { known, read });
+    const foreign = forkPoint.isForeign ? forkPoint.commit : undefined;
+    const { comment, sourceId, hasGivenUp } = planConflictRepair(pull, files, { known, read, foreign });
     const isIdle = task.status === 'in_review';
     if (isIdle || !hasGivenUp)
       await this.#deps.comments.ensure(due, { ...comment, pullRequest: pull.number });
-    return isIdle && sourceId !== undefined
-      ? { ...feedbackOfConflict(pull.headCommit, pull.baseBranch, at, pull.baseCommit), sourceId }
-      : undefined;
+    if (!isIdle || sourceId === undefined) return undefined;
+    const feedback = feedbackOfConflict(pull.headCommit, pull.baseBranch, at, pull.baseCommit);
+    return {
+      ...feedback,
+      sourceId,
+      ...(foreign !== undefined && { body: rebaseRequest(pull.baseBranch, 'has commits of a former base') }),
+    };
   }
 }

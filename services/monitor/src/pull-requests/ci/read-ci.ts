@@ -5,7 +5,7 @@ import { type Kysely } from 'kysely';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
-import { FIRST_REPORT_MS, judgeCi, needsWaiting } from './domain/judge-ci.ts';
+import { FIRST_REPORT_MS, judgeCi } from './domain/judge-ci.ts';
 import { seeCommits } from './seen-commits.ts';
 
 export interface ReadCiDeps {
@@ -34,7 +34,7 @@ export async function readCi(
       pull.baseBranch,
       checks.map(({ name }) => name),
     ),
-    needsWaiting(times, ci.limits) ? remote.ci.listWaiting(checks) : [],
+    remote.ci.listWaiting(checks),
     ci.compareWithBase(remote, pull, failed),
   ]);
   return judgeCi({ ...times, isComplete, expected, required, waiting, onBase }, ci.limits);

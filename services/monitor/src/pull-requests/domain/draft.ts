@@ -1,11 +1,16 @@
-/** When WHOOSH changes the draft mark of a pull request. It acts only on news, so a person's own choice stays until then. */
+/**
+ * When WHOOSH changes the draft mark of a pull request. Only a person removes a person's mark. After a person has removed
+ * that of WHOOSH, only news bring it back.
+ */
 import { type Evidence } from './evidence.ts';
 import { type Readiness } from './readiness.ts';
 
 export interface DraftMark {
   readonly isWanted: boolean;
-  /** What Gitea has shown afterwards. Not every server can mark a draft. */
+  /** What Gitea has shown last. Not every server can mark a draft. */
   readonly isMarked: boolean;
+  /** Whether a person has made the last change of the mark. */
+  readonly isByPerson?: boolean;
   /** Changes with each commit of an agent, and with each feedback. */
   readonly cacheKey: string;
 }
@@ -16,7 +21,21 @@ export function isDraftWanted(readiness: Readiness, { head, change }: Evidence, 
   return readiness.state !== 'ready';
 }
 
+/** A mark that is not as WHOOSH has left it is the choice of a person. */
+export function observeMark(last: DraftMark | undefined, isDraft: boolean): DraftMark | undefined {
+  return last === undefined || last.isMarked === isDraft
+    ? last
+    : { ...last, isMarked: isDraft, isByPerson: true };
+}
+
+export function isPersonsMark(mark: DraftMark | undefined): boolean {
+  return mark?.isMarked === true && mark.isByPerson === true;
+}
+
 /** @param last undefined when WHOOSH does not know whether its last change has arrived */
-export function mustMark(last: DraftMark | undefined, now: Omit<DraftMark, 'isMarked'>): boolean {
-  return last?.isWanted !== now.isWanted || last.cacheKey !== now.cacheKey;
+export function mustMark(
+  last: DraftMark | undefined,
+  now: Pick<DraftMark, 'isWanted' | 'cacheKey'>,
+): boolean {
+  return !isPersonsMark(last) && (last?.isWanted !== now.isWanted || last.cacheKey !== now.cacheKey);
 }

@@ -1,4 +1,4 @@
-import { type acceptance, type environments, type work } from '@whoosh/contracts';
+import { type acceptance, environments, type work } from '@whoosh/contracts';
 import { type CommitNode } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { type Run } from '../../tasks/environments/domain/run.ts';
@@ -9,11 +9,11 @@ export interface LaterHead {
   /** When the monitor first saw it. */
   readonly at: Instant;
   /**
-   * It only merges the base into the submitted commit. Then proof, review and approval still apply. The run proves this. Until its end, the
+   * It only merges the base into the submitted commit, or rebases it. Then proof, review and approval still apply. The run proves this. Until its end, the
    * parents of the commit decide.
    */
   readonly isBaseMerge: boolean;
-  /** The earlier heads that it only merges the base into, newest first. The run proves this too. */
+  /** The earlier heads that it only merges the base into or rebases, newest first. The run proves this too. */
   readonly mergedInto?: readonly string[];
   /** The results of a run without a model. Undefined while it runs. A run that breaks gives `could_not_run`. */
   readonly checks: readonly work.CheckResult[] | undefined;
@@ -42,11 +42,28 @@ export function isPlainPush(pushed: readonly CommitNode[], submitted: string): b
   );
 }
 
-/** What `mergedInto` will be if the commit is a merge of the base without any other change. */
-export function guessMergedInto(head: CommitNode | undefined, before: StoredHead | undefined): string[] {
-  const [first, ...others] = head?.parents ?? [];
-  if (first === undefined || others.length !== 1) return [];
-  return [first, ...(before?.commit === first ? before.mergedInto : [])];
+/**
+ * What `mergedInto` will be if the commit is a merge of the base without any other change.
+ *
+ * @param updated the head that the merge queue has asked Gitea to update. No parent shows a rebase of it
+ */
+export function guessMergedInto(
+  head: CommitNode | undefined,
+  before: StoredHead | undefined,
+  updated?: string,
+): string[] {
+  const first = head?.parents.length === 2 ? head.parents[0] : updated;
+  return first === undefined ? [] : [first, ...(before?.commit === first ? before.mergedInto : [])];
+}
+
+/** The heads of which a new one can be a rebase, newest first. */
+export function listEarlierHeads(
+  { commit, mergedInto }: StoredHead,
+  submitted: string,
+  before?: StoredHead,
+): string[] {
+  const all = new Set([...mergedInto, ...(before ? [before.commit, ...before.mergedInto] : []), submitted]);
+  return [...all].filter((each) => each !== commit).slice(0, environments.BASE_MERGES_MAX);
 }
 
 /** What an ended or lost run means. Undefined: the run is repeated. */

@@ -9,6 +9,10 @@ export interface CiState extends Checks {
   readonly failingOnBase: readonly string[];
   /** Checks that no runner has started within the limit. `state` stays `pending`. */
   readonly notStarted: readonly string[];
+  /** The pending checks of the forge's own CI on which no runner works. Missing without any. */
+  readonly withoutRunner?: readonly string[];
+  /** `state` is `pending`, although no check is known to run. */
+  readonly isIdle?: boolean;
   /** Checks that were cancelled, or have not ended within the limit. `state` stays `pending`. */
   readonly unfinished?: readonly string[];
   /** The failed checks, once the others have ended or have had their time. */

@@ -26,6 +26,7 @@ export interface ReadinessFacts {
   /** The numbers of the newest feedback that is stored, and that the agent of the newest result has read. */
   readonly feedback: { readonly stored: number; readonly read: number };
   readonly hasConflict: boolean;
+  readonly hasForeignCommits?: boolean;
   /** What the monitor has found in the files and commits. */
   readonly problems: readonly string[];
 }
@@ -41,6 +42,7 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
     ...criteriaReasons(evidence.criteria, CELL),
     ...ciReasons(evidence),
     ...(hasConflict ? hold('conflict', 'it conflicts with its base branch') : []),
+    ...(facts.hasForeignCommits === true ? hold('conflict', 'it has commits of its former base') : []),
     ...(problems.length > 0 ? hold('warning', 'a warning in it needs your attention') : []),
   ];
   if (holds.length > 0)
@@ -51,7 +53,9 @@ export function judgeReadiness(facts: ReadinessFacts): Readiness {
     };
   const { checks, ci } = evidence;
   const isChecking = checks === undefined || ci === undefined || ci.state === 'pending' || awaitsRepair(ci);
-  return isChecking ? { state: 'waiting', on: 'checks', reason: 'its checks run' } : { state: 'ready' };
+  const needsRunner = checks !== undefined && ci?.isIdle === true && ci.withoutRunner !== undefined;
+  const reason = needsRunner ? 'its CI waits for a runner' : 'its checks run';
+  return isChecking ? { state: 'waiting', on: 'checks', reason } : { state: 'ready' };
 }
 
 /** Why a pull request that Gitea shows as a draft stays one. Undefined while it goes on by itself. */

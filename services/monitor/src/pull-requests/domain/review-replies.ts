@@ -3,6 +3,7 @@ import { work } from '@whoosh/contracts';
 import { type LineComment, type NewLineComment } from '@whoosh/forge';
 import { code } from '../../base/domain/markdown.ts';
 import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
+import { withoutLineNote } from '../../conversation/domain/user-comment.ts';
 import { placeOf } from './review-place.ts';
 
 export const ANSWER_WORDS = { fixed: 'Fixed', declined: 'Not changed', question: 'Question' } as const;
@@ -69,7 +70,7 @@ export function replyTexts(
   for (const { point, answer } of answered) {
     const commit = answer.answer === 'fixed' && head !== null ? ` in ${head}` : '';
     // Gitea's tab "Conversation" shows a reply apart from its thread, so the reply quotes it.
-    const quote = sanitizeLine(point.body, QUOTE_CHARACTERS_MAX);
+    const quote = sanitizeLine(withoutLineNote(point.body), QUOTE_CHARACTERS_MAX);
     const reply = `**${ANSWER_WORDS[answer.answer]}**${commit}\n\n${sanitizeMarkdown(answer.text)}`.trimEnd();
     const thread = findThread(point, known);
     if (thread !== undefined) comments.push({ ...thread, body: `> ${quote}\n\n${reply}` });

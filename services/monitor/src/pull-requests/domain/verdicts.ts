@@ -1,7 +1,9 @@
 /** What checks, proof and review say about the head. Each verdict is a row of the table and a commit status, so the two cannot disagree. */
 import { type proof } from '@whoosh/contracts';
 import { type CommitStatus } from '@whoosh/forge';
+import { RUNNER_ADVICE } from '../../repositories/domain/warnings.ts';
 import { checkGroups } from './checks-text.ts';
+import { ciWaitLines } from './ci-wait-text.ts';
 import { type Evidence } from './evidence.ts';
 import { countOf, names, shortCommit, someOf, type Style, PLAIN } from './inline-text.ts';
 import { type CiState } from './pull-request-state.ts';
@@ -60,8 +62,9 @@ function ciVerdict(ci: CiState, style: Style): Verdict {
     const failed = ci.failed.map(({ name }) => name);
     return verdict('failure', ...line('Failed in CI:', failed), ...stalled, ...known);
   }
-  if (stalled.length > 0) return verdict('pending', ...stalled, ...known);
-  if (ci.state === 'pending') return verdict('pending', 'CI is running', ...known);
+  if (stalled.length > 0)
+    return verdict('pending', ...stalled, ...(ci.withoutRunner ? [RUNNER_ADVICE] : []), ...known);
+  if (ci.state === 'pending') return verdict('pending', ...ciWaitLines(ci, style), ...known);
   const passed = ci.reported.filter((name) => !ci.failingOnBase.includes(name));
   return verdict('success', ...line('Passed in CI:', passed), ...known);
 }

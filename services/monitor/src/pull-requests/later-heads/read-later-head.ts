@@ -16,6 +16,7 @@ import {
   type LaterHead,
   PUSHED_COMMITS_MAX,
   type StoredHead,
+  listEarlierHeads,
 } from '../domain/later-head.ts';
 import { LaterHeadStore } from './store.ts';
 
@@ -24,19 +25,22 @@ export interface LaterHeadDeps {
   readonly clock: Clock;
   /** Starts the job that gives a new run its agent host. */
   readonly deployRuns: () => void;
+  readonly mergeQueue: { findUpdated(attempt: AttemptKey): Promise<string | undefined> };
 }
 
 interface HeadContext extends AttemptContext {
   /** The acceptance tests of a step. */
   readonly order: acceptance.AcceptanceOrder | undefined;
+  /** The branch of the pull request, which a person can have renamed. */
+  readonly branch: string;
 }
 
 const [heads, runs] = [new LaterHeadStore(), new RunStore()];
 const AT_WORK: ReadonlySet<string> = new Set(['assigned', 'in_progress']);
 
 /**
- * Starts the run if the head needs one. Its end makes the attempt due. Returns undefined when the head is that of the newest result, when
- * the pull request is closed, and while an agent works: the new commits can be its own.
+ * Starts the run if the head needs one. Its end makes the attempt due. Returns undefined when the pull request is closed, and for a head that
+ * an agent has made, or can have made because it still works. An update stays one when a round submits it without a change.
  */
 export async function readLaterHead(
   deps: LaterHeadDeps,
@@ -44,15 +48,38 @@ export async function readLaterHead(
   pull: PullRequest,
 ): Promise<LaterHead | undefined> {
   const { task, due, results } = context;
-  const submitted = results.findLast(isDone)?.head;
-  if (submitted === undefined || submitted === pull.headCommit) return undefined;
-  if (pull.state === 'closed' || AT_WORK.has(task.status)) return undefined;
+  const done = results.filter(isDone);
+  const submitted = done.at(-1)?.head;
+  const isSubmitted = submitted === pull.headCommit;
+  if (
+    submitted === undefined ||
+    pull.state === 'closed' ||
+    done.every(({ head }) => head === pull.headCommit)
+  )
+    return undefined;
   const stored = await heads.find(deps.db, due);
-  const isKnown = stored?.commit === pull.headCommit && stored.baseBranch === pull.baseBranch;
-  const { commit, at, mergedInto, checks, acceptance } = isKnown
-    ? await followRun(deps, context, stored)
-    : await addHead(deps, context, { pull, submitted, before: stored });
-  return { commit, at, isBaseMerge: mergedInto.includes(submitted), mergedInto, checks, acceptance };
+  // Only an update of the branch has approvals to carry over.
+  if (isSubmitted && (stored?.mergedInto.length ?? 0) === 0) return undefined;
+  let head: StoredHead;
+  if (stored?.commit === pull.headCommit && stored.baseBranch === pull.baseBranch)
+    head = await followRun(deps, context, stored, submitted);
+  else {
+    if (isSubmitted) return undefined;
+    const updated = await deps.mergeQueue.findUpdated(due);
+    if (updated === undefined && AT_WORK.has(task.status)) return undefined;
+    head = await addHead(deps, context, { pull, submitted, updated, before: stored });
+  }
+  const { commit, at, checks, acceptance } = head;
+  // A submitted head has the checks of its round, so a guess would pass for a result.
+  const mergedInto = isSubmitted && checks === undefined ? [] : head.mergedInto;
+  return {
+    commit,
+    at,
+    isBaseMerge: isSubmitted || mergedInto.includes(submitted),
+    mergedInto,
+    checks,
+    acceptance,
+  };
 }
 
 /** Lets the next reconciliation run the checks again, if this commit is a later head. */
@@ -71,7 +98,12 @@ export async function repeatChecks(db: Kysely<DB>, attempt: AttemptKey, commit: 
 async function addHead(
   deps: LaterHeadDeps,
   context: HeadContext,
-  { pull, submitted, before }: { pull: PullRequest; submitted: string; before: StoredHead | undefined },
+  {
+    pull,
+    submitted,
+    updated,
+    before,
+  }: { pull: PullRequest; submitted: string; updated: string | undefined; before: StoredHead | undefined },
 ): Promise<StoredHead> {
   const { db, clock } = deps;
   const { headCommit: commit, baseBranch } = pull;
@@ -81,21 +113,27 @@ async function addHead(
   }
   const pushed = await context.remote.merging.listCommits(commit, submitted, PUSHED_COMMITS_MAX);
   const tip = pushed.find(({ id }) => id === commit);
-  const mergedInto = guessMergedInto(tip, before);
+  const mergedInto = guessMergedInto(tip, before, updated);
   const head = { commit, baseBranch, mergedInto, checks: undefined, runId: null, runs: 0, at: clock.now() };
   const hasChecks = context.order !== undefined || context.results.some((result) => result.hasChecks);
-  if (hasChecks || !isPlainPush(pushed, submitted)) return startRun(deps, context, head);
+  if (hasChecks || !isPlainPush(pushed, submitted))
+    return startRun(deps, context, head, listEarlierHeads(head, submitted, before));
   const unchecked = { ...head, checks: [] };
   await heads.save(db, context.due, unchecked);
   return unchecked;
 }
 
-async function followRun(deps: LaterHeadDeps, context: HeadContext, head: StoredHead): Promise<StoredHead> {
+async function followRun(
+  deps: LaterHeadDeps,
+  context: HeadContext,
+  head: StoredHead,
+  submitted: string,
+): Promise<StoredHead> {
   if (head.checks !== undefined) return head;
   const run = head.runId === null ? undefined : await runs.find(deps.db, head.runId);
   if (run?.endedAt === null) return head;
   const result = judgeRun(head, run);
-  if (result === undefined) return startRun(deps, context, head);
+  if (result === undefined) return startRun(deps, context, head, listEarlierHeads(head, submitted));
   const ended = { ...head, ...result };
   await heads.save(deps.db, context.due, ended);
   return ended;
@@ -103,10 +141,11 @@ async function followRun(deps: LaterHeadDeps, context: HeadContext, head: Stored
 
 async function startRun(
   { db, clock, deployRuns }: LaterHeadDeps,
-  { task, due, remote, order }: HeadContext,
+  { task, due, remote, order, branch }: HeadContext,
   head: StoredHead,
+  earlier: string[],
 ): Promise<StoredHead> {
-  const place = { commit: head.commit, branch: task.work.branch, base_branch: head.baseBranch };
+  const place = { commit: head.commit, branch, base_branch: head.baseBranch, earlier_heads: earlier };
   const run = await newHeadRun(remote, task, { ...place, ...(order && { acceptance: order }) }, clock.now());
   const started = { ...head, runId: run.id, runs: head.runs + 1 };
   await transaction(db, async (trx) => {

@@ -1,17 +1,19 @@
 /** Moves the pull request of an attempt through the merge queue. The reconciliation of the attempt calls it, after it has read the feedback. */
 import { type DB } from '@whoosh/db';
-import { ForgeError, type MergeOutcome, type PullRequest, type Review } from '@whoosh/forge';
+import { type PullRequest, type Review, type Forge } from '@whoosh/forge';
+import { settleAll } from '@whoosh/lifecycle';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
 import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../../base/metrics.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { storeFeedback, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
 import { type DueAttempt } from '../../tasks/work-store.ts';
-import { feedbackOfConflict } from '../ci/domain/conflicts.ts';
 import { repeatChecks } from '../later-heads/read-later-head.ts';
-import { requireWanted } from '../require-wanted.ts';
+import { requireWanted, requireUnchanged } from '../require-wanted.ts';
 import { type AdmissionRule, type Candidate, type StepAdmission } from './admission/rule.ts';
+import { APPROVE_AGAIN, REOPEN, START_AGAIN } from './domain/advice.ts';
 import {
   type Admission,
   type Entry,
@@ -25,12 +27,14 @@ import {
   spentBy,
 } from './domain/entry.ts';
 import { type Judged, type Look, lookOf } from './domain/look.ts';
-import { feedbackOfFailure, queueComment } from './domain/queue-text.ts';
+import { queueComment, feedbackOfRepair } from './domain/queue-text.ts';
 import { enter, type Facts, removed, type Step, stepAfter, stepEntry } from './domain/step-entry.ts';
+import { readAdmittedCi, readBase, readLastFacts } from './read-facts.ts';
 import { QueueStore } from './store.ts';
 
 export interface MergeQueueDeps extends StoreFeedbackDeps {
   readonly db: Kysely<DB>;
+  readonly forge: Forge;
   readonly admit: AdmissionRule;
   readonly steps: StepAdmission;
   readonly ciStartMs: number;
@@ -73,11 +77,16 @@ export class MergeQueue {
     return own;
   }
 
-  /** Returns when the queue needs the next look at this pull request. */
+  /**
+   * Returns when the queue needs the next look at this pull request.
+   *
+   * @param collectFeedback reads the comments again
+   */
   async follow(
     context: AttemptContext,
     judged: Judged,
     reviews: readonly Review[],
+    collectFeedback: () => Promise<void>,
   ): Promise<Instant | undefined> {
     const { db, ciStartMs, clock, reconcileNow } = this.#deps;
     const look = lookOf(judged);
@@ -93,18 +102,24 @@ export class MergeQueue {
       // No approval can be on its way that should come before a step, so a step needs no further look.
       entry = isOwnAdmission(admission) ? added : undefined;
     }
-    const feedback = (await candidate.readFeedback()).at(-1);
+    const feedback = await candidate.readFeedback();
     while (entry !== undefined) {
       // This comes before the line: the earlier entry can move into it between the two readings.
       const hasEarlierAdmission =
         entry.state === 'waiting' && (await this.#store.hasEarlierAdmission(db, entry));
       const line = await this.#store.line(db, entry);
-      const base = hasTurn(entry) ? await readBase(context, pull) : undefined;
-      const admittedCi = await readAdmittedCi(context, entry);
+      const base = hasTurn(entry) ? await readBase(context.remote, pull) : undefined;
+      const admittedCi = await readAdmittedCi(context.remote, entry);
       const read = { admission, feedback, line, hasEarlierAdmission, base, admittedCi, ciStartMs };
-      const step = await this.#step(entry, { ...look, ...read, now: clock.now() }, candidate);
+      const step = await this.#step(
+        entry,
+        { ...look, ...read, now: clock.now() },
+        candidate,
+        collectFeedback,
+      );
       const saved: Entry | undefined = await this.#apply(context, look, step, entry);
-      if (saved !== undefined && step.action !== undefined) return this.#act(context, look, saved);
+      if (saved !== undefined && step.action !== undefined)
+        return this.#act(context, look, saved, step.action);
       if (saved?.state === entry.state) return hasTurn(saved) ? clock.now() + TURN_INTERVAL_MS : undefined;
       const goesOn: boolean =
         saved !== undefined &&
@@ -115,20 +130,29 @@ export class MergeQueue {
     return clock.now();
   }
 
+  /** The head that Gitea was asked to update. */
+  async findUpdated(attempt: AttemptKey): Promise<string | undefined> {
+    const entry = await this.#store.find(this.#deps.db, attempt);
+    return entry?.state === 'updating' ? headOf(entry) : undefined;
+  }
+
   /** Nothing follows the pull request any more. The reason can follow the word "because". */
-  async remove(due: DueAttempt, reason: string): Promise<void> {
+  async remove(due: DueAttempt, reason: string, advice: string = APPROVE_AGAIN): Promise<void> {
     const entry = await this.#find(due);
     if (entry === undefined || hasEnded(entry)) return;
     // The queue has found no fault in a step, so its admission is not used up: it counts again after a reopening or an outage.
     const admission = isOwnAdmission(entry.admission)
       ? { ...entry.admission, ids: [`${OWN_ADMISSION}:`] }
       : entry.admission;
-    await this.#save(removed({ ...entry, admission }, reason, this.#deps.clock.now()), entry);
+    await this.#save(removed({ ...entry, admission, advice }, reason, this.#deps.clock.now()), entry);
   }
 
   /** The pull request or its task has ended. */
   async end(due: DueAttempt, { isMerged, state }: PullRequest): Promise<void> {
-    if (!isMerged) return this.remove(due, state === 'closed' ? 'it was closed' : 'its task was cancelled');
+    if (!isMerged)
+      return state === 'closed'
+        ? this.remove(due, 'it was closed', REOPEN)
+        : this.remove(due, 'its task was cancelled', START_AGAIN);
     const entry = await this.#find(due);
     if (entry && entry.state !== 'merged')
       await this.#save(enter(entry, 'merged', this.#deps.clock.now()), entry);
@@ -141,13 +165,15 @@ export class MergeQueue {
     stored: Entry | undefined,
   ): Candidate {
     const { db, work } = this.#deps;
-    const { pull, notReady } = lookOf(judged);
+    const { pull, notReady, checks, mergedInto } = lookOf(judged);
     const isQueued = stored !== undefined && !hasEnded(stored);
     return {
       context,
       pull,
       reviews,
-      commits: [...new Set([...(isQueued ? stored.commits : []), pull.headCommit])],
+      commits: [
+        ...new Set([...(isQueued ? stored.commits : []), ...(checks ? mergedInto : []), pull.headCommit]),
+      ],
       spent: spentBy(stored),
       removal: stored?.state === 'removed' ? stored.reason : null,
       isQueued,
@@ -158,15 +184,29 @@ export class MergeQueue {
     };
   }
 
-  /** A step keeps its admission in the queue without a request to Gitea. Directly before its merge, Gitea is asked again. */
-  async #step(entry: Entry, facts: Facts, candidate: Candidate): Promise<Step> {
+  /** Before an action, Gitea is asked again for all that people can have changed since the look began. Throws `AttemptEnded`. */
+  async #step(
+    entry: Entry,
+    facts: Facts,
+    candidate: Candidate,
+    collectFeedback: () => Promise<void>,
+  ): Promise<Step> {
+    const { forge, steps } = this.#deps;
     const step = stepEntry(entry, facts);
-    if (step.action !== 'merge' || !isOwnAdmission(step.entry.admission)) return step;
-    const queued = { ...candidate, isQueued: true };
-    return stepEntry(entry, {
-      ...facts,
-      admission: await this.#admit(queued, await this.#deps.steps.admit(queued)),
-    });
+    if (step.action === undefined) return step;
+    // The remote of the look has the former settings of the repository.
+    const context = { ...candidate.context, remote: forge.repository(candidate.context.due.giteaId) };
+    const [{ last, reviews }] = await settleAll([
+      readLastFacts(forge, context, candidate.pull),
+      step.action === 'merge' ? collectFeedback() : undefined,
+    ]);
+    const feedback = await candidate.readFeedback();
+    const present = { ...candidate, context, reviews, isQueued: true };
+    const own = isOwnAdmission(step.entry.admission) ? await steps.admit(present) : undefined;
+    const admission = await this.#admit(present, own);
+    // Gitea takes neither a name nor a commit for the base, so this is the last request.
+    await requireUnchanged(context.remote, candidate.pull);
+    return stepEntry(entry, { ...facts, admission, feedback, last });
   }
 
   /** With `merge: approved`, a maintainer's approval also admits a step that WHOOSH would not merge by itself. */
@@ -205,7 +245,7 @@ export class MergeQueue {
       baseBranch,
       pullRequest: pull.number,
       state: 'admitted',
-      reason: notReady ?? null,
+      reason: admission.hold ?? notReady ?? null,
       admission,
       spent: spentBy(before),
       commits: [headCommit],
@@ -218,10 +258,18 @@ export class MergeQueue {
     return this.#save(entry, undefined);
   }
 
-  async #act(context: AttemptContext, look: Look, entry: Entry): Promise<Instant | undefined> {
+  async #act(
+    context: AttemptContext,
+    look: Look,
+    entry: Entry,
+    action: NonNullable<Step['action']>,
+  ): Promise<Instant | undefined> {
     const { clock, reconcileNow } = this.#deps;
     await requireWanted(this.#deps, context.task);
-    const outcome = await (entry.state === 'updating' ? update(context, entry) : merge(context, entry));
+    const { merging } = context.remote;
+    const outcome = await (action === 'merge'
+      ? merging.merge(entry.pullRequest, headOf(entry))
+      : merging.updateBranch(entry.pullRequest, action === 'rebase' ? 'rebase' : 'merge'));
     await this.#apply(context, look, stepAfter(entry, outcome, clock.now()), entry);
     if (outcome.state !== 'busy') {
       reconcileNow();
@@ -245,11 +293,8 @@ export class MergeQueue {
     before: Entry,
   ): Promise<Entry | undefined> {
     const now = this.#deps.clock.now();
-    if (repair === 'checks') await storeFeedback(this.#deps, task, [feedbackOfFailure(entry, checks, now)]);
-    if (repair === 'conflict')
-      await storeFeedback(this.#deps, task, [
-        feedbackOfConflict(headOf(entry), entry.baseBranch, new Date(now).toISOString()),
-      ]);
+    if (repair !== undefined)
+      await storeFeedback(this.#deps, task, [feedbackOfRepair(entry, repair, checks, now)]);
     return canonicalJson(entry) === canonicalJson(before) ? before : this.#save(entry, before);
   }
 
@@ -276,43 +321,4 @@ export class MergeQueue {
       return entry;
     });
   }
-}
-
-async function readBase(
-  { remote: { branches, merging } }: AttemptContext,
-  pull: PullRequest,
-): Promise<Facts['base']> {
-  const commit = await branches.findCommit(pull.baseBranch);
-  if (commit === undefined)
-    throw new ForgeError('not_found', `The branch ${pull.baseBranch} does not exist.`);
-  return { commit, isInHead: (await merging.listCommits(commit, pull.headCommit, 1)).length === 0 };
-}
-
-async function readAdmittedCi({ remote }: AttemptContext, { commits }: Entry): Promise<Facts['admittedCi']> {
-  const [admitted, ...merges] = commits;
-  return admitted === undefined || merges.length === 0 ? [] : (await remote.ci.listChecks(admitted)).checks;
-}
-
-/** An unsigned merge commit would keep everybody from merging the pull request. */
-async function update(
-  { remote: { branches, merging } }: AttemptContext,
-  entry: Entry,
-): Promise<MergeOutcome> {
-  if ((await branches.getSignatureRule(entry.baseBranch)) === 'required' && !(await merging.canSign()))
-    return { state: 'refused', reason: 'The branch requires signed commits, and Gitea has no signing key' };
-  return merging.updateBranch(entry.pullRequest);
-}
-
-async function merge(
-  { remote: { branches, issues, pulls, merging } }: AttemptContext,
-  entry: Entry,
-): Promise<MergeOutcome> {
-  // Gitea would refuse without a reason.
-  if ((await issues.listBlockers(entry.pullRequest)).some((blocker) => blocker !== 'hidden'))
-    return { state: 'refused', reason: 'It depends on an open issue or pull request' };
-  // Gitea takes neither a name nor a commit for the base, so these are the last requests before the merge.
-  const isRetargeted = (await pulls.find(entry.pullRequest))?.baseBranch !== entry.baseBranch;
-  if (isRetargeted || (await branches.findCommit(entry.baseBranch)) !== entry.baseCommit)
-    return { state: 'busy', reason: 'The base has moved' };
-  return merging.merge(entry.pullRequest, headOf(entry));
 }

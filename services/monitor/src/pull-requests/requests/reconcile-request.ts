@@ -2,6 +2,7 @@
 import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type FeedbackReader } from '../../conversation/feedback-reader.ts';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';
+import { REVIEW_STATUS } from '../../repositories/domain/warnings.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { endOfRequest, goalOf } from '../../tasks/domain/request.ts';
 import { hasEnded, type Task } from '../../tasks/domain/task.ts';
@@ -30,7 +31,10 @@ export async function reconcileRequest(
   const stored = await readTeamState(db, due);
   const results = await work.results(db, due);
   const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
-  if (task.work.request?.pull !== undefined) await publishReviews(deps, context, task, { asComment: true });
+  if (task.work.request?.pull !== undefined) {
+    await writeReviewStatus(context);
+    await publishReviews(deps, context, task, { asComment: true });
+  }
   if (task.stuck !== null) await deps.setStuck(due, null);
   const pull = task.work.request?.pull && task.number;
   const team = presentTeamState(stored, task, results);
@@ -48,6 +52,19 @@ export async function reconcileRequest(
     await unit.change(taskType, { id: task.id }, () => input, { by });
   });
   return null;
+}
+
+/** Only where a protection asks for it: elsewhere, a review neither approves nor blocks. The review of a fix covers only the agent's commits. */
+async function writeReviewStatus({ task, results, remote }: AttemptContext): Promise<void> {
+  const review = results.findLast(({ outcome }) => outcome === 'approved' || outcome === 'changes_requested');
+  if (goalOf(task.work) !== 'review' || review?.head == null || review.isPublished) return;
+  const { ownChecks } = await remote.branches.getRequirements(task.work.baseBranch);
+  if (!ownChecks.some(({ names }) => names.includes(REVIEW_STATUS))) return;
+  const [state, description] =
+    review.outcome === 'approved'
+      ? (['success', 'No blocking defect found'] as const)
+      : (['failure', 'Changes needed'] as const);
+  await remote.statuses.create(review.head, { name: REVIEW_STATUS, state, description, url: task.url ?? '' });
 }
 
 /** A pending request can block the merge, and keeps the person from asking again. */

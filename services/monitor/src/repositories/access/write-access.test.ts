@@ -6,7 +6,8 @@ function open({ acceptOwnUser = false } = {}) {
   const clock = { time: 0, now: () => clock.time };
   const memory = new MemoryForge(clock);
   const id = memory.createRepository('dev/shop');
-  for (const login of ['whoosh', 'writer', 'renovate']) memory.setRole(id, login, 'write');
+  for (const login of ['whoosh', 'writer', 'renovate', 'talbot', 'release-bot'])
+    memory.setRole(id, login, 'write');
   memory.setRole(id, 'reader', 'read');
   const forge = memory.as('whoosh');
   const reads = { count: 0 };
@@ -16,7 +17,7 @@ function open({ acceptOwnUser = false } = {}) {
     return repository(giteaId);
   };
   forge.isSystemUser = (login) => login === 'its-ci';
-  const access = new WriteAccess({ forge, clock, bots: ['Renovate'], acceptOwnUser });
+  const access = new WriteAccess({ forge, clock, bots: ['Builder', '!release-bot'], acceptOwnUser });
   return { clock, memory, reads, refusalOf: (login: string) => access.refusalOf(id, login) };
 }
 
@@ -24,7 +25,13 @@ test.each([
   ['dev', undefined],
   ['Writer', undefined],
   ['reader', 'no_write_access'],
-  ['renovate', 'bot'],
+  ['builder', 'bot'],
+  ['Renovate', 'bot'],
+  ['dependabot', 'bot'],
+  ['woodpecker-ci', 'bot'],
+  ['deploy_bot', 'bot'],
+  ['talbot', undefined],
+  ['release-bot', undefined],
   ['its-ci', 'bot'],
   ['whoosh', 'own_user'],
   ['nobody-with-this-name', 'no_write_access'],

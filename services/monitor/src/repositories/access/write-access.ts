@@ -1,6 +1,6 @@
 import { type Forge, type Writers } from '@whoosh/forge';
 import { type Clock, type Instant, isDue } from '@whoosh/stdx';
-import { type AccountSetting } from './domain/account.ts';
+import { type AccountSetting, isUsualBot } from './domain/account.ts';
 import { type RefusalReason } from './domain/refusal.ts';
 import { OwnAccount } from './own-account.ts';
 
@@ -17,7 +17,7 @@ interface Cached {
 export interface WriteAccessOptions {
   readonly forge: Forge;
   readonly clock: Clock;
-  /** Logins of bots that set labels. Gitea does not tell them from people. */
+  /** Gitea does not tell bots from people. These logins are bots beside the usual ones, or with a leading `!` none. */
   readonly bots: readonly string[];
   /** Accepts labels that the monitor's own user has set. */
   readonly acceptOwnUser: boolean;
@@ -42,10 +42,9 @@ export class WriteAccess {
   /** Undefined: the user may. Throws when Gitea does not tell. */
   async refusalOf(giteaId: number, login: string): Promise<RefusalReason | undefined> {
     if (this.#bots.has(fold(login)) || this.#options.forge.isSystemUser(login)) return 'bot';
-    if (!this.#options.acceptOwnUser) {
-      const own = await this.#options.forge.getOwnUser();
-      if (own !== undefined && fold(own.login) === fold(login)) return 'own_user';
-    }
+    const isOwn = async () => fold((await this.#options.forge.getOwnUser())?.login ?? '') === fold(login);
+    if (!this.#options.acceptOwnUser && (await isOwn())) return 'own_user';
+    if (isUsualBot(login) && !this.#bots.has(`!${fold(login)}`) && !(await isOwn())) return 'bot';
     return REFUSALS[await (await this.#writers(giteaId)).check(login)];
   }
 

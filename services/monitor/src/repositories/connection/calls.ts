@@ -99,7 +99,7 @@ async function checkServer({ db, repositories }: Dependencies, forge: Forge, bas
   );
 }
 
-type Rights = Pick<contract.GiteaConnectionView, 'user' | 'account' | 'checks'>;
+type Rights = Pick<contract.GiteaConnectionView, 'user' | 'account' | 'server' | 'checks'>;
 
 async function view(
   { db, connection, webhook }: Dependencies,
@@ -133,8 +133,14 @@ function withoutRights(error: unknown): Rights {
 
 /** Throws when the server or the whole token does not work. */
 async function checkRights({ triggers }: Dependencies, forge: Forge): Promise<Rights> {
-  const { login, checks } = await forge.checkToken();
+  const [{ login, checks }, server] = await Promise.all([
+    forge.checkToken(),
+    forge.getServer().catch(() => undefined),
+  ]);
   return {
+    ...(server && {
+      server: { product: server.product, version: server.version, warnings: [...server.warnings] },
+    }),
     user: login,
     account: await readAccount(forge, login ?? undefined, { ...triggers, setting: triggers.account }),
     checks: checks.map(({ name, isOptional, problem, isTokenRejected }) => ({

@@ -30,7 +30,7 @@ export function toGiteaRepository({
 }
 
 /** What does not work although the repository can be read. */
-export type ProblemTopic = 'issues' | 'labels' | 'webhook' | 'work';
+export type ProblemTopic = 'issues' | 'labels' | 'webhook' | 'work' | 'runner' | 'protection';
 
 /** A request to read all issues, and how far it is. */
 export interface Scan {

@@ -9,6 +9,8 @@ import { canonicalJson, sha256Hex, type Instant } from '@whoosh/stdx';
 export interface IssueText {
   readonly sha256: string;
   readonly files: readonly work.Attachment[];
+  /** Otherwise the work begins at the default branch. */
+  readonly namesBranch?: boolean;
 }
 
 /** The newest text of an issue that the monitor has read. */

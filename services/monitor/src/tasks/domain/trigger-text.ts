@@ -19,7 +19,7 @@ export const REFUSAL_TEXTS = {
   unknown_access: UNKNOWN_ACCESS,
   own_user:
     'WHOOSH uses the token of this user, so it cannot tell these labels from its own. Give WHOOSH its own user in Gitea, or set `WHOOSH_GITEA_ACCEPT_OWN_LABELS=true`.',
-  bot: 'Labels that a bot sets do not start agents.',
+  bot: 'Labels that a bot sets do not start agents. If this user may, an operator adds `!` and its login to `WHOOSH_GITEA_PROGRAMS`.',
   unknown_user: 'Only labels of known users with write access start agents.',
 } as const;
 

@@ -28,10 +28,21 @@ export interface Work {
 export function newWork(
   { number, title, baseBranch, branchPrefix }: Content & { readonly branchPrefix?: string | undefined },
   attempt: number,
-  { text, request, branch: given }: Pick<Trigger, 'text' | 'request' | 'branch'> = {},
+  {
+    text,
+    request,
+    branch: given,
+    baseBranch: present,
+  }: Pick<Trigger, 'text' | 'request' | 'branch' | 'baseBranch'> = {},
 ): Work | undefined {
   if (number === null || baseBranch === null) return undefined;
   const branch = given ?? branchName(number, title, attempt, branchPrefix);
   const nothing = { head: null, pullRequest: null, feedback: 0, result: null };
-  return { ...(request && { request }), branch, baseBranch, files: text?.files ?? [], ...nothing };
+  return {
+    ...(request && { request }),
+    branch,
+    baseBranch: present ?? baseBranch,
+    files: text?.files ?? [],
+    ...nothing,
+  };
 }

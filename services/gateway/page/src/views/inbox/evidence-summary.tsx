@@ -45,7 +45,7 @@ const REVIEWS = {
 const CI = {
   success: ['good', 'CI passes'],
   failure: ['bad', 'CI fails'],
-  pending: ['busy', 'CI is running'],
+  pending: ['busy', 'Waits for CI'],
 } as const;
 
 /** What speaks for and against a result, in one line each. The page of the task has the rest. */

@@ -39,6 +39,10 @@ export function describeUnknownAdministrators(logins: readonly string[]): string
   return `Gitea shows WHOOSH no user ${logins.join(', ')}. Anybody who registers such a name administers WHOOSH. Correct \`whoosh up --admin\` or WHOOSH_SIGN_IN_ADMINS, unless the user is only hidden.`;
 }
 
+/** Only administrators read this. */
+export const WITHOUT_SCOPES =
+  'This server may ignore the scopes of a sign-in, so the tokens that WHOOSH stores can do all that their owners can. Use Gitea 1.23 or later, or set WHOOSH_SIGN_IN=false.';
+
 /** The address as a browser shows it on the page: the page's own paths are relative, so it ends with a slash. */
 export function pageAddress(text: string): string {
   const { origin, pathname } = new URL(text);

@@ -5,13 +5,26 @@ import { projectBranchName } from '../../branch/domain/project-branch.ts';
 import { judgeStep, type StepFacts } from './step-admission.ts';
 
 const NAME = projectBranchName(7, 1);
+const REQUEST = {
+  id: 1,
+  login: 'ada',
+  verdict: 'changes_requested',
+  commit: 'head',
+  isDismissed: false,
+  isStale: false,
+  isOfficial: true,
+  submittedAt: 0,
+  refusal: undefined,
+} as const;
 const FACTS: StepFacts = {
   pull: { number: 9, baseBranch: NAME, baseCommit: 'base', headCommit: 'head' },
   branch: { name: NAME, baseBranch: 'main', start: 'start', state: 'open' },
   label: { state: 'granted', by: 'dev', entry: 4 },
   isBriefOpen: true,
   isSameBranch: true,
-  objectors: [],
+  votes: [],
+  required: 0,
+  weakensTests: false,
   pushes: [{ head: 'head', login: 'whoosh', isTrusted: true }],
   foreignCommits: [],
   laterHeadAt: undefined,
@@ -31,7 +44,9 @@ test.each<[string, Partial<StepFacts>]>([
   ['not the project branch', { pull: { ...FACTS.pull, baseBranch: 'main' } }],
   ['not the project branch', { pull: { ...FACTS.pull, baseBranch: projectBranchName(8, 1) } }],
   ['renamed', { isSameBranch: false }],
-  ['`ada` requests changes', { objectors: ['ada'] }],
+  ['`ada` requests changes', { votes: [REQUEST] }],
+  ['0 of the 1 approvals', { required: 1 }],
+  ['removes or weakens tests', { weakensTests: true }],
   ['`eve` has pushed', { pushes: [{ head: 'older', login: 'eve', isTrusted: false }, ...FACTS.pushes] }],
   ['who has pushed', { foreignCommits: ['theirs'] }],
 ])('a step is refused with "%s"', (reason, facts) => {

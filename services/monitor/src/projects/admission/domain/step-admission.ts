@@ -3,6 +3,11 @@ import { type Activity, type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { code } from '../../../base/domain/markdown.ts';
 import {
+  findMissingApprovals,
+  findObjection,
+  type Vote,
+} from '../../../pull-requests/merge-queue/admission/domain/approvals.ts';
+import {
   type Admission,
   OWN_ADMISSION,
   type Refusal,
@@ -29,8 +34,10 @@ export interface StepFacts {
   readonly isBriefOpen: boolean;
   /** Whether the branch with this name is still the one that WHOOSH has created. */
   readonly isSameBranch: boolean;
-  /** The users with write access whose request for changes stands. */
-  readonly objectors: readonly string[];
+  readonly votes: readonly Vote[];
+  /** The number of approvals that a protection of the project branch requires. */
+  readonly required: number;
+  readonly weakensTests: boolean;
   readonly pushes: readonly Push[];
   /** The commit that no agent has submitted, and the merges of the base into it: one push can bring several. Empty without such a commit. */
   readonly foreignCommits: readonly string[];
@@ -45,15 +52,20 @@ export interface StepFacts {
 }
 
 export function judgeStep(facts: StepFacts): Admission | Refusal {
-  const { pull, branch, label, objectors, pushes, foreignCommits } = facts;
+  const { pull, branch, label, votes, pushes, foreignCommits } = facts;
   if (label.state !== 'granted') return { refusal: NO_LABEL };
   if (!facts.isBriefOpen) return { refusal: 'its brief is closed or stopped' };
   if (pull.baseBranch !== branch.name)
     return { refusal: `its base is not the project branch ${code(branch.name)}` };
   if (!facts.isSameBranch)
     return { refusal: `branches were renamed or reset, so ${code(branch.name)} may be another branch now` };
-  if (objectors[0] !== undefined)
-    return { refusal: `${code(objectors[0])} requests changes. An approval ends the request` };
+  const approvals = votes.filter(
+    ({ verdict, isDismissed, refusal }) => verdict === 'approved' && !isDismissed && refusal === undefined,
+  );
+  const hold = findObjection(votes) ?? findMissingApprovals(approvals, facts.required);
+  if (hold !== undefined) return { refusal: hold };
+  if (facts.weakensTests)
+    return { refusal: 'it removes or weakens tests. If that is right, merge it yourself' };
   const outsider = pushes.find(({ isTrusted }) => !isTrusted);
   if (outsider !== undefined)
     return {

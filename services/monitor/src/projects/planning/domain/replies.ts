@@ -2,6 +2,7 @@
 import { type councils } from '@whoosh/contracts';
 import { code, escape } from '../../../base/domain/markdown.ts';
 import { codeSpan, sanitizeLine, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
+import { withoutLineNote } from '../../../conversation/domain/user-comment.ts';
 import { AUTOMATIC_AMENDMENTS_MAX, type NextCouncil, REVISIONS_MAX } from './planning.ts';
 import { type OpenReviewItem, REVIEW_ITEM_CHARACTERS_MAX } from './review-item.ts';
 import { bullets } from './pull-text.ts';
@@ -56,7 +57,7 @@ function quote({ author, kind, body, path, line }: OpenReviewItem): string {
   const place =
     path === null ? '' : ` on ${codeSpan(line === null ? path : `${path}:${line}`, QUOTE_CHARACTERS_MAX)}`;
   // The quotes before it are the earlier comments of its thread.
-  const own = body.replace(/^(?:(?:>.*)?\n)+/, '');
+  const own = withoutLineNote(body).replace(/^(?:(?:>.*)?\n)+/, '');
   return `> ${who}${place}: ${sanitizeLine(own, QUOTE_CHARACTERS_MAX)}`;
 }
 

@@ -43,11 +43,20 @@ export function judgeMerge(
  * The comment on a conflict, and whether the agent still has to be told.
  *
  * @param read the number of the newest feedback that the agent's last result has read
+ * @param foreign the newest commit of a former base that the branch has, and its base lacks
  */
 export function planConflictRepair(
   pull: Commits,
   files: readonly string[],
-  { known, read }: { readonly known: readonly FeedbackSource[]; readonly read: number },
+  {
+    known,
+    read,
+    foreign,
+  }: {
+    readonly known: readonly FeedbackSource[];
+    readonly read: number;
+    readonly foreign?: string | undefined;
+  },
 ): { comment: StatusComment; sourceId: string | undefined; hasGivenUp: boolean } {
   const { headCommit: head, baseCommit: base } = pull;
   const conflicts = known.filter(({ kind }) => kind === 'conflict');
@@ -59,9 +68,17 @@ export function planConflictRepair(
   const more = files.length > LIST_ITEMS_MAX ? ` and ${files.length - LIST_ITEMS_MAX} more` : '';
   const place = files.length === 0 ? '' : ` in ${files.slice(0, LIST_ITEMS_MAX).map(code).join(', ')}${more}`;
   const branch = code(pull.baseBranch);
-  const body = hasGivenUp
-    ? `**A person has to look:** the agent has not resolved the conflict with ${branch}${place}. Resolve it yourself, or say how in a comment that begins with \`@whoosh\`.`
-    : `**Conflict with ${branch}**${place}. The agent merges ${branch} into this branch and resolves it.`;
+  const [announcement, appeal] =
+    foreign === undefined
+      ? [
+          `**Conflict with ${branch}**${place}. The agent brings ${branch} into this branch and resolves it.`,
+          `the agent has not resolved the conflict with ${branch}${place}. Resolve it yourself, or say how in a comment that begins with \`@whoosh\`.`,
+        ]
+      : [
+          `**This branch has commits of its former base** that ${branch} lacks. The agent moves the pull request's own commits onto ${branch}, without those.`,
+          `the agent cannot move the pull request's own commits onto ${branch}. Run ${code(`git rebase --onto origin/${pull.baseBranch} ${foreign}`)} on its branch, and push it with force.`,
+        ];
+  const body = hasGivenUp ? `**A person has to look:** ${appeal}` : announcement;
   return {
     comment: { topic: `conflict_${head}_${tried.length}`, body },
     sourceId: isWaiting || hasGivenUp ? undefined : source,
@@ -78,4 +95,9 @@ export function feedbackOfConflict(
   const tip = baseCommit === undefined ? '' : ` (${baseCommit})`;
   const body = `The branch (${head}) has conflicts with ${base}${tip}. Merge ${base} and resolve them.`;
   return { kind: 'conflict', sourceId: head, author: null, body, path: null, line: null, createdAt };
+}
+
+/** The agent host rebases by itself. */
+export function rebaseRequest(base: string, problem: string): string {
+  return `The branch ${problem}, which must not reach ${base}. WHOOSH rebases its own commits onto ${base}. Check that the change works there.`;
 }

@@ -1,5 +1,7 @@
 import { type Check } from '@whoosh/forge';
 import { expect, test } from 'vitest';
+import { ciWaitLines } from '../../domain/ci-wait-text.ts';
+import { PLAIN } from '../../domain/inline-text.ts';
 import {
   type CiFacts,
   findOnBase,
@@ -24,10 +26,22 @@ function judge(checks: readonly Check[], { ageMs = 0, ...facts }: Partial<CiFact
   return judgeCi({ ...plain, checks, ageMs, forgeTime: ageMs, ...facts }, LIMITS);
 }
 
-test('a repository without CI does not wait, and is read again only at first', () => {
+test('a repository without CI does not wait, and is read often as long as CI can still start', () => {
   expect(judge([])).toMatchObject({ state: 'none' });
-  const intervals = [0, 40_000, 80_000].map((ageMs) => judge([], { ageMs }).recheckMs);
-  expect(intervals).toEqual([10_000, 40_000, undefined]);
+  const intervals = [0, 80_000, LIMITS.startMs - 1, LIMITS.startMs].map(
+    (ageMs) => judge([], { ageMs }).recheckMs,
+  );
+  expect(intervals).toEqual([10_000, 20_000, 60_000, undefined]);
+});
+
+test('CI is said to run only while a check does', () => {
+  const lines = (checks: Check[], facts: Partial<CiFacts>) =>
+    ciWaitLines(judge(checks, facts), PLAIN).join('. ');
+  const [a, b] = [check('a', 'pending'), check('b', 'pending')];
+  expect(lines([a], { waiting: ['a'] })).toMatch(/^Waits for a runner: a\. .*register one.*turn off Actions/);
+  expect(lines([a, b], { waiting: ['a'] })).toMatch(/^CI is running\. Waits for a runner: a\./);
+  expect(lines([a], {})).toBe('CI is running');
+  expect(lines([], { expected: { ...NOTHING, events: ['push'] } })).toBe('Waits for a report of CI');
 });
 
 test.each<{ name: string; checks: Check[]; facts: Partial<CiFacts>; named: object }>([
@@ -62,7 +76,7 @@ test.each<{ name: string; checks: Check[]; facts: Partial<CiFacts>; named: objec
 
 test('CI of the base may still report on a head, until the limit', () => {
   const at = (ageMs: number) => judge([], { expected: { ...NOTHING, isAny: true }, ageMs });
-  expect(at(100_000)).toMatchObject({ state: 'none', mayStillReport: true, recheckMs: 100_000 });
+  expect(at(100_000)).toMatchObject({ state: 'none', mayStillReport: true, recheckMs: 25_000 });
   expect(at(LIMITS.startMs).mayStillReport).toBeUndefined();
 });
 
@@ -160,7 +174,11 @@ test('a failure waits for the same job of the base, but not without end', () => 
 test('the interval grows while CI runs, and further after it has failed', () => {
   const interval = (state: Check['state'], ageMs: number) => judge([check('a', state)], { ageMs }).recheckMs;
   expect([0, 100_000, 3_600_000].map((ageMs) => interval('pending', ageMs))).toEqual([5_000, 10_000, 60_000]);
-  expect([interval('failed', 3_600_000), interval('passed', 0)]).toEqual([300_000, undefined]);
+  expect([interval('failed', 3_600_000), interval('passed', 0), interval('passed', LIMITS.startMs)]).toEqual([
+    300_000,
+    10_000,
+    undefined,
+  ]);
 });
 
 test.each<{ tip: Check['state']; mergeBase: Check['state']; compared: number; isRunning: boolean }>([

@@ -6,8 +6,8 @@ import { type CiState } from '../../domain/pull-request-state.ts';
 
 /** CI that is to be expected has this long after a push for its first report. */
 export const FIRST_REPORT_MS = 30_000;
-/** Nothing announces CI that is new to a repository, so a head without any report is read a few more times until this age. */
-const UNANNOUNCED_MS = 60_000;
+/** Nothing announces a check that is new or slow. Until CI must have started, a head is read again after this share of its age. */
+const UNANNOUNCED = { share: 0.25, msMin: 10_000, msMax: 60_000 };
 /** A failure waits this long for the other checks and for those of the base, so that one round repairs all. */
 export const OTHER_CHECKS_MS = 10 * 60_000;
 /** A runner that is free takes a waiting job within this time. */
@@ -59,6 +59,7 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
 
   const open = checks.filter(({ state }) => state === 'pending' || state === 'cancelled');
   const notStarted = quietMs < limits.startMs ? [] : open.filter(({ name }) => waiting.includes(name));
+  const withoutRunner = names(open).filter((name) => waiting.includes(name));
   // A newer push cancels the jobs of this head, and the pull request may not show that push yet.
   const unfinished = open.filter(
     (check) =>
@@ -88,20 +89,19 @@ export function judgeCi(facts: CiFacts, limits: CiLimits): CiState {
     unfinished: names(unfinished),
     toRepair: mayWait && (isExpecting || isBusy) ? [] : failed,
     ...(mayStillReport && { mayStillReport }),
-    ...((mayStillReport || (checks.length === 0 && ageMs < UNANNOUNCED_MS)) && {
-      recheckMs: Math.max(2 * INTERVAL.msMin, ageMs),
+    ...(withoutRunner.length > 0 && { withoutRunner }),
+    ...(isPending && running.every(({ name }) => waiting.includes(name)) && { isIdle: true }),
+    ...(ageMs < limits.startMs && {
+      recheckMs: Math.min(Math.max(UNANNOUNCED.msMin, ageMs * UNANNOUNCED.share), UNANNOUNCED.msMax),
     }),
     // A re-run can turn a failure green.
     ...((isPending || allFailed.length > 0) && {
-      recheckMs: Math.min(intervalMs, isRunning ? INTERVAL.msMaxWhileRunning : OPEN_INTERVAL_MS),
+      recheckMs: Math.min(
+        intervalMs,
+        isRunning || ageMs < limits.startMs ? INTERVAL.msMaxWhileRunning : OPEN_INTERVAL_MS,
+      ),
     }),
   };
-}
-
-/** Whether {@link judgeCi} needs `waiting`, which costs requests. */
-export function needsWaiting(times: Times, { startMs }: CiLimits): boolean {
-  const hasFailed = times.checks.some(({ state }) => state === 'failed');
-  return quietTime(times) >= Math.min(startMs, hasFailed ? PICK_UP_MS : startMs);
 }
 
 /**

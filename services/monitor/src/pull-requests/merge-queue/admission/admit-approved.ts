@@ -6,7 +6,7 @@ import { hasMarker } from '../../../base/domain/marker.ts';
 import { type WriteAccess } from '../../../repositories/access/write-access.ts';
 import { type StatusComments } from '../../../tasks/comments/status-comments.ts';
 import { approvalId, judgeApprovals, type Vote } from './domain/approvals.ts';
-import { type AdmissionRule, type Candidate } from './rule.ts';
+import { type AdmissionRule } from './rule.ts';
 
 export interface ApprovalDeps {
   readonly forge: Forge;
@@ -18,13 +18,13 @@ export interface ApprovalDeps {
 
 export function admitApproved(deps: ApprovalDeps): AdmissionRule {
   return async (candidate) => {
-    const { context, pull, commits, spent, isQueued } = candidate;
-    const { pulls, branches, merging } = context.remote;
-    const listed = isQueued ? await pulls.listReviews(pull.number) : candidate.reviews;
-    // A review with the marker is that of an agent. It neither counts nor needs an answer.
-    const reviews = listed.filter(({ verdict, body }) => verdict !== 'commented' && !hasMarker(body));
+    const { context, pull, reviews, commits, spent, isQueued } = candidate;
+    const { branches, merging } = context.remote;
     const isNew = (review: Review): boolean =>
-      review.verdict === 'approved' && !review.isDismissed && !spent.includes(approvalId(review));
+      review.verdict === 'approved' &&
+      !review.isDismissed &&
+      !hasMarker(review.body) &&
+      !spent.includes(approvalId(review));
     if (!isQueued && !reviews.some(isNew)) return { refusal: 'nobody has approved it' };
     const rules = readRulesFile(await branches.findFile(RULES_FILE, pull.baseBranch));
     if (typeof rules === 'string') return { refusal: `\`${RULES_FILE}\` on its base branch is invalid` };
@@ -33,9 +33,8 @@ export function admitApproved(deps: ApprovalDeps): AdmissionRule {
       votes: await readVotes(deps, context.due.giteaId, reviews),
       commits,
       spent,
-      // The queue notices both by itself.
-      baseChangedAt: isQueued ? undefined : await merging.findBaseChange(pull.number),
-      feedbackAt: isQueued ? undefined : await findFeedbackTime(candidate),
+      baseChangedAt: await merging.findBaseChange(pull.number),
+      required: (await branches.getRequirements(pull.baseBranch)).approvals,
     });
     // One comment per user, because every reader can approve any number of times.
     for (const [login, sentence] of new Map(ignored.map((each) => [each.login, each.sentence]))) {
@@ -54,15 +53,12 @@ export async function readVotes(
   const own = [await forge.getOwnUser(), await reviewer?.getOwnUser()];
   const votes: Vote[] = [];
   for (const { author, ...review } of reviews) {
-    if (author === null) continue;
+    if (author === null || review.verdict === 'commented') continue;
     const isOwn = own.some((user) => user?.id === author.id);
+    // The review of an agent neither counts nor needs an answer.
+    if (isOwn && hasMarker(review.body)) continue;
     const refusal = isOwn ? 'own_user' : await access.refusalOf(giteaId, author.login);
     votes.push({ ...review, login: author.login, refusal });
   }
   return votes;
-}
-
-async function findFeedbackTime({ readFeedback }: Candidate): Promise<number | undefined> {
-  const newest = (await readFeedback()).findLast(({ author }) => author !== null);
-  return newest && Date.parse(newest.created_at);
 }

@@ -9,9 +9,9 @@ import { type Admission, type Refusal } from '../domain/entry.ts';
 export interface Candidate {
   readonly context: AttemptContext;
   readonly pull: PullRequest;
-  /** As the reconciliation has read them, so that an idle pull request costs no further request. */
+  /** As the reconciliation has read them. Before an update or a merge, they are read again. */
   readonly reviews: readonly Review[];
-  /** The commits that an admission may be about: the head, or in the queue the admitted commit and the merges of the base into it. */
+  /** The commits that an admission may be about: the head, and those that it only merges the base into or rebases. */
   readonly commits: readonly string[];
   /** The ids of admissions that no longer count. */
   readonly spent: readonly string[];
@@ -20,13 +20,13 @@ export interface Candidate {
   readonly isQueued: boolean;
   /** By WHOOSH's own judgement, and no person has marked it as a draft. */
   readonly isReady: boolean;
-  readonly evidence: Pick<Evidence, 'change' | 'equivalent' | 'submitted'>;
+  readonly evidence: Pick<Evidence, 'change' | 'equivalent' | 'submitted' | 'proof'>;
   /** When the monitor first saw the head, if no agent has submitted it. */
   readonly laterHeadAt: Instant | undefined;
   readonly readFeedback: () => Promise<readonly work.Feedback[]>;
 }
 
-/** Decides which pull requests may be merged. The queue asks again at each step, also before the merge. */
+/** Decides which pull requests may be merged. The queue asks again at each step, also before each action. */
 export type AdmissionRule = (candidate: Candidate) => Promise<Admission | Refusal>;
 
 /**

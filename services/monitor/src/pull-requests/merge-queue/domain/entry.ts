@@ -10,6 +10,8 @@ export interface Admission {
   readonly at: Instant;
   /** Orders the admissions of one second. */
   readonly number: number;
+  /** What people must still do before anything moves. The text can follow the word "because". It is not stored. */
+  readonly hold?: string;
 }
 
 /** Why there is no admission. The text can follow the word "because". */
@@ -42,7 +44,7 @@ export interface Entry {
   readonly admission: Admission;
   /** The ids of admissions that earlier entries of this pull request have used up. */
   readonly spent: readonly string[];
-  /** The admitted commit, and then each merge of the base into it. */
+  /** The admitted commit, and then each update of it: a merge of the base, or a rebase. */
   readonly commits: readonly string[];
   /** The commit of the base that the head was last found to contain. */
   readonly baseCommit: string | null;
@@ -53,6 +55,8 @@ export interface Entry {
   readonly revision: number;
   /** When it got its state. */
   readonly changedAt: Instant;
+  /** What to do after a removal, when an approval does not help. It is not stored. */
+  readonly advice?: string;
 }
 
 export const TURN_STATES = ['updating', 'checking', 'merging'] as const;

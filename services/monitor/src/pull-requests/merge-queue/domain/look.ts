@@ -12,17 +12,30 @@ export interface Judged {
   readonly checks: CiState;
   readonly later: LaterHead | undefined;
   readonly readiness: Readiness;
-  readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'equivalent' | 'submitted'>;
+  readonly evidence: Pick<Evidence, 'head' | 'checks' | 'change' | 'equivalent' | 'submitted' | 'proof'>;
+  /** The number of the newest feedback at the judgement. */
+  readonly feedback: number;
   /** Whether WHOOSH itself admits this step to its project branch. */
   readonly own?: Admission | Refusal | undefined;
 }
 
-export type Look = Pick<Facts, 'notReady' | 'checks' | 'mergedInto' | 'ci'> & Pick<Judged, 'pull'>;
+export type Look = Pick<Facts, 'notReady' | 'isPaused' | 'checks' | 'mergedInto' | 'ci' | 'judgedFeedback'> &
+  Pick<Judged, 'pull'>;
 
-export function lookOf({ pull, checks: ci, later, readiness, evidence }: Judged): Look {
-  const draft = pull.isDraft ? 'it is marked as a draft' : undefined;
-  const notReady = readiness.state === 'ready' ? draft : readiness.reason;
-  // An edit of the text has read the pull request again, so it can have a newer head than the judged one.
-  const judged = { ...pull, headCommit: evidence.head };
-  return { pull: judged, ci, notReady, checks: evidence.checks, mergedInto: later?.mergedInto ?? [] };
+export function lookOf({ pull, checks: ci, later, readiness, evidence, feedback }: Judged): Look {
+  const draft = pull.isDraft ? 'it is marked as a draft. Remove the prefix of its title' : undefined;
+  const isInRound =
+    readiness.state === 'blocked'
+      ? readiness.causes.includes('round')
+      : readiness.state === 'waiting' && readiness.on === 'agents';
+  return {
+    pull,
+    ci,
+    notReady: readiness.state === 'ready' ? draft : readiness.reason,
+    isPaused: isInRound || (pull.isDraft && readiness.state !== 'blocked'),
+    // A round can submit a later head before its run has shown what it merges.
+    checks: later !== undefined && later.checks === undefined ? undefined : evidence.checks,
+    mergedInto: later?.mergedInto ?? [],
+    judgedFeedback: feedback,
+  };
 }

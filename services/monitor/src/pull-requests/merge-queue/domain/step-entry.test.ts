@@ -11,6 +11,7 @@ import {
   stepAfter,
   stepEntry,
   UPDATES_MAX,
+  type LastFacts,
 } from './step-entry.ts';
 
 const admission = { ids: ['review:1'], by: 'maria', at: 0, number: 1 };
@@ -46,7 +47,9 @@ const ci = (change: Partial<CiState>) => ({ ci: { ...GREEN, ...change } });
 const FACTS: Facts = {
   ...at('merge'),
   admission,
-  feedback: { number: 3, kind: 'comment' },
+  feedback: [{ number: 3, kind: 'comment' }],
+  judgedFeedback: 3,
+  isPaused: false,
   notReady: undefined,
   checks: [check('passed')],
   mergedInto: ['approved'],
@@ -73,8 +76,16 @@ test.each<[string, Partial<Facts>]>([
   ['base branch was changed', at('merge', 'release')],
   ['was not approved', at('pushed')],
   ['was not approved', { mergedInto: [] }],
-  ['new feedback', { feedback: { number: 4, kind: 'comment' } }],
-  ['conflicts', { feedback: { number: 4, kind: 'conflict' } }],
+
+  [
+    'conflicts',
+    {
+      feedback: [
+        { number: 4, kind: 'conflict' },
+        { number: 5, kind: 'comment' },
+      ],
+    },
+  ],
   ['withdrawn', { admission: { refusal: 'withdrawn' } }],
   ['`test` could not run', { checks: [check('could_not_run')], mergedInto: [] }],
   ['the base has too: `test`', { checks: [check('failed_before')] }],
@@ -172,8 +183,11 @@ test('a busy forge gets several tries and some time, and a refusal ends the entr
     stepAfter({ ...merging, tries }, { state: 'busy', reason: 'Later' }, now).entry.state;
   const { tries, ms } = BUSY_LIMIT;
   expect([busy(0, ms), busy(tries, 0), busy(tries, ms)]).toEqual(['merging', 'merging', 'removed']);
-  const { entry } = stepAfter(merging, { state: 'refused', reason: 'No approvals.' }, 0);
-  expect([entry.reason, spentBy(entry)]).toEqual(['Gitea refuses the merge: No approvals', ['review:1']]);
+  const { entry } = stepAfter(merging, { state: 'refused', reason: 'No approvals.', cause: 'approvals' }, 0);
+  expect([entry.reason, spentBy(entry)]).toEqual([
+    expect.stringMatching(/^Gitea refuses the merge: No approvals\. .* must approve the newest one$/),
+    ['review:1'],
+  ]);
   expect(stepAfter({ ...ENTRY, state: 'updating' }, { state: 'conflict' }, 0).repair).toBe('conflict');
 });
 
@@ -184,4 +198,63 @@ test('an approved commit gets no position while the CI of its base may still rep
   });
   expect(early('admitted', ci({ state: 'none' })).entry.state).toBe('waiting');
   expect(step(ci({ state: 'none', mayStillReport: true })).action).toBe('merge');
+});
+
+test.each<[string, Partial<Facts>]>([
+  ['new feedback waits for the agent', { feedback: [{ number: 4, kind: 'comment' }] }],
+  ['it is a draft', { notReady: 'it is a draft', isPaused: true }],
+  ['kim requests changes', { admission: { ...admission, hold: 'kim requests changes' } }],
+])('an updated entry gives up its turn and keeps its approval while %s', (reason, facts) => {
+  const { entry, action } = step({ ...facts, ...MOVED });
+  expect([entry.state, entry.reason, entry.commits, action]).toEqual([
+    'admitted',
+    reason,
+    ENTRY.commits,
+    undefined,
+  ]);
+  expect(step({ feedback: [{ number: 4, kind: 'comment' }], judgedFeedback: 4 }, entry).entry.state).toBe(
+    'waiting',
+  );
+});
+
+test('feedback removes a step, which needs no approval to return', () => {
+  const own = { admission: { ...admission, ids: ['ready:1'] } };
+  expect(step({ ...own, feedback: [{ number: 4, kind: 'comment' }] }, own).entry.reason).toContain(
+    'new feedback',
+  );
+});
+
+const LAST: LastFacts = {
+  withdrawal: undefined,
+  style: 'merge',
+  hasMergeCommits: false,
+  hasBlocker: false,
+  signatures: 'not_required',
+};
+
+test('only the style `fast-forward-only` is updated by a rebase, and its merge commits go to the agent', () => {
+  const styles = ['merge', 'squash', 'rebase', 'rebase-merge', 'fast-forward-only'] as const;
+  expect(styles.map((style) => step({ ...MOVED, last: { ...LAST, style } }).action)).toEqual([
+    'update',
+    'update',
+    'update',
+    'update',
+    'rebase',
+  ]);
+  expect(step({ last: { ...LAST, style: 'fast-forward-only', hasMergeCommits: true } })).toMatchObject({
+    entry: { state: 'removed' },
+    repair: 'rebase',
+  });
+});
+
+test.each<[string, Partial<LastFacts>]>([
+  ['its task is cancelled: the label was removed', { withdrawal: 'the label was removed' }],
+  ['Allow one in its settings', { style: null }],
+  ['remove the dependency', { hasBlocker: true }],
+  ['no signing key', { signatures: 'no_key' }],
+  ['signs no rebase', { signatures: 'forge_signs', style: 'fast-forward-only' }],
+])('the last facts stop an update before the branch moves: %s', (reason, last) => {
+  expect(step({ ...MOVED, last: { ...LAST, ...last } })).toEqual({
+    entry: expect.objectContaining({ state: 'removed', reason: expect.stringContaining(reason) }),
+  });
 });

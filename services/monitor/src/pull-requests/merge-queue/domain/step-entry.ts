@@ -1,14 +1,16 @@
 /**
  * The rules of the queue: `admitted → waiting → checking ⇄ updating`, then `merging → merged`. Each state can end in `removed`. A state is
- * stored before its action, and each step begins with a new look, so a crash at any point repeats nothing that has taken effect.
+ * stored before its action, and each step begins with a new look, so a crash at any point repeats nothing that has taken effect. A step
+ * with an action is decided once more, on facts that are read directly before it.
  */
 import { mergeQueue, type work } from '@whoosh/contracts';
-import { type Check, type MergeOutcome, type PullRequest } from '@whoosh/forge';
+import { type Check, type MergeOutcome, type PullRequest, type MergeStyle } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
 import { codeSpan, sanitizeLine } from '../../../base/domain/sanitize.ts';
 import { someOf } from '../../domain/inline-text.ts';
 import { type CiState } from '../../domain/pull-request-state.ts';
-import { type Admission, type Entry, hasTurn, headOf, type Refusal } from './entry.ts';
+import { REFUSAL_ADVICE, START_AGAIN } from './advice.ts';
+import { type Admission, type Entry, hasTurn, headOf, type Refusal, isOwnAdmission } from './entry.ts';
 
 const HOUR_MS = 3_600_000;
 /** An admission waits this long for its pull request to become ready. */
@@ -24,10 +26,13 @@ const TEXT_CHARACTERS_MAX = 300;
 export interface Facts {
   readonly pull: Pick<PullRequest, 'baseBranch' | 'headCommit'>;
   readonly admission: Admission | Refusal;
-  /** The newest feedback for the agent. */
-  readonly feedback: Pick<work.Feedback, 'number' | 'kind'> | undefined;
+  /** The feedback for the agent, and the number of the newest that `notReady` considers. */
+  readonly feedback: readonly Pick<work.Feedback, 'number' | 'kind'>[];
+  readonly judgedFeedback: number;
   /** Why the pull request is not ready. The text can follow the word "because". */
   readonly notReady: string | undefined;
+  /** It waits for an agent or a person, and not for checks. */
+  readonly isPaused: boolean;
   /** The checks of the repository on the head. Undefined while they run. */
   readonly checks: readonly work.CheckResult[] | undefined;
   /** The earlier heads that the head only merges the base into. It is proven when `checks` is defined. */
@@ -43,14 +48,27 @@ export interface Facts {
   readonly hasEarlierAdmission?: boolean;
   /** Undefined unless the entry has the turn. */
   readonly base: { readonly commit: string; readonly isInHead: boolean } | undefined;
+  /** Undefined until a step has an action. */
+  readonly last?: LastFacts;
   readonly now: Instant;
+}
+
+/** What only an update or a merge depends on. */
+export interface LastFacts {
+  /** Why the work is no longer wanted. The text can follow the word "because". */
+  readonly withdrawal: string | undefined;
+  readonly style: MergeStyle | null;
+  /** Known only for the style `fast-forward-only`, which would put them into the base. */
+  readonly hasMergeCommits: boolean;
+  readonly hasBlocker: boolean;
+  readonly signatures: 'not_required' | 'forge_signs' | 'no_key';
 }
 
 export interface Step {
   readonly entry: Entry;
-  readonly action?: 'update' | 'merge';
+  readonly action?: 'update' | 'rebase' | 'merge';
   /** What the agent gets to repair. */
-  readonly repair?: 'checks' | 'conflict';
+  readonly repair?: 'checks' | 'conflict' | 'rebase';
 }
 
 const FEEDBACK_REASONS: Partial<Record<work.Feedback['kind'], string>> = {
@@ -61,11 +79,15 @@ const NO_REPORT_YET = 'CI has reported on its base, but not on its newest commit
 const PUSHED = 'its branch has a commit that was not approved';
 
 export function stepEntry(before: Entry, facts: Facts): Step {
-  const { pull, admission, feedback, notReady, line, now } = facts;
+  const { pull, admission, feedback, line, now } = facts;
   const remove = (reason: string): Step => ({ entry: removed(before, reason, now) });
   if (pull.baseBranch !== before.baseBranch) return remove('its base branch was changed');
-  if (feedback !== undefined && feedback.number > before.feedback)
-    return remove(FEEDBACK_REASONS[feedback.kind] ?? 'it has new feedback for the agent');
+  // An approval holds while its commit does, so the words of people only pause it. A step is admitted again by itself.
+  const news = feedback.find(
+    ({ number, kind }) =>
+      number > before.feedback && (kind in FEEDBACK_REASONS || isOwnAdmission(before.admission)),
+  );
+  if (news !== undefined) return remove(FEEDBACK_REASONS[news.kind] ?? 'it has new feedback for the agent');
   const isUpdated = before.state === 'updating' && facts.mergedInto[0] === headOf(before);
   if (pull.headCommit !== headOf(before) && !isUpdated) return remove(PUSHED);
   if ('refusal' in admission) return remove(admission.refusal);
@@ -75,9 +97,8 @@ export function stepEntry(before: Entry, facts: Facts): Step {
     const commits = [...entry.commits, pull.headCommit];
     return { entry: { ...enter(entry, 'checking', now), commits, tries: 0 } };
   }
-  // While the checks run on a merge of the base, the pull request need not be ready.
-  const obstacle = notReady ?? (facts.ci.mayStillReport === true ? NO_REPORT_YET : undefined);
-  if (obstacle !== undefined && entry.commits.length === 1) {
+  const obstacle = admission.hold ?? findObstacle(entry, facts);
+  if (obstacle !== undefined) {
     if (entry.state === 'admitted' && now - entry.changedAt >= READY_WAIT_MS)
       return remove(`it was not ready within ${READY_WAIT_MS / HOUR_MS} hours: ${obstacle}`);
     return { entry: { ...enter(entry, 'admitted', now), reason: obstacle, baseCommit: null } };
@@ -88,8 +109,20 @@ export function stepEntry(before: Entry, facts: Facts): Step {
     return { entry: isFirst ? enter(entry, 'checking', now) : entry };
   }
   if (line.length >= mergeQueue.QUEUE_LENGTH_MAX)
-    return remove(`${mergeQueue.QUEUE_LENGTH_MAX} pull requests wait already, which is the maximum`);
+    return remove(
+      `${mergeQueue.QUEUE_LENGTH_MAX} pull requests wait already, which is the maximum. Wait until some are merged`,
+    );
   return { entry: enter(entry, 'waiting', now) };
+}
+
+/** Why the entry cannot have a position. While the checks run on an update, the pull request need not be ready. */
+function findObstacle(
+  { commits }: Entry,
+  { feedback, judgedFeedback, notReady, isPaused, ci }: Facts,
+): string | undefined {
+  if (feedback.some(({ number }) => number > judgedFeedback)) return 'new feedback waits for the agent';
+  if (commits.length > 1) return isPaused ? notReady : undefined;
+  return notReady ?? (ci.mayStillReport === true ? NO_REPORT_YET : undefined);
 }
 
 function stepTurn(before: Entry, facts: Facts): Step {
@@ -109,11 +142,16 @@ function stepTurn(before: Entry, facts: Facts): Step {
       ...remove(`${listOf(failed)} failed together with the base. The agent repairs it`),
       repair: 'checks',
     };
-  if (ci.state === 'failure') return remove(`CI fails: ${listOf(ci.failed.map(({ name }) => name))}`);
+  if (ci.state === 'failure')
+    return remove(
+      `CI fails: ${listOf(ci.failed.map(({ name }) => name))}. Run it again, or wait for the agent's repair`,
+    );
   if (!base.isInHead) {
     if (merges.length >= UPDATES_MAX)
-      return remove(`its base has moved ${UPDATES_MAX} times during the checks`);
-    return { entry: { ...enter(before, 'updating', now), baseCommit: null }, action: 'update' };
+      return remove(
+        `its base has moved ${UPDATES_MAX} times during the checks. Pause other pushes to it, or merge by hand`,
+      );
+    return stepAction({ ...before, baseCommit: null }, 'update', facts);
   }
   // The head has commits that somebody has taken out of the base. A merge would bring them back.
   if (before.baseCommit !== null && before.baseCommit !== base.commit)
@@ -122,17 +160,50 @@ function stepTurn(before: Entry, facts: Facts): Step {
   const awaited = findAwaited(facts);
   const isLate = now - entry.changedAt >= facts.ciStartMs;
   const silent = [...(isLate ? awaited : []), ...ci.missing, ...ci.notStarted, ...(ci.unfinished ?? [])];
-  if (silent.length > 0) return remove(`CI has no result for ${listOf([...new Set(silent)])}`);
+  if (silent.length > 0)
+    return remove(
+      `CI has no result for ${listOf([...new Set(silent)])}. Start that CI or its runner, or merge by hand`,
+    );
   if (checks === undefined || ci.state === 'pending' || awaited.length > 0) {
     if (entry.state === 'checking' && now - entry.changedAt >= CHECKING_MS_MAX)
-      return remove(`its checks have not ended within ${CHECKING_MS_MAX / HOUR_MS} hours`);
+      return remove(
+        `its checks have not ended within ${CHECKING_MS_MAX / HOUR_MS} hours. Run them again, or merge by hand`,
+      );
     return { entry: enter(entry, 'checking', now) };
   }
   const red = [...named('failed_before'), ...ci.failingOnBase];
   if (red.length > 0)
     return remove(`it has failures that the base has too: ${listOf(red)}. Repair the base, or merge by hand`);
   if (notReady !== undefined) return remove(`it is not ready: ${notReady}`);
-  return { entry: enter(entry, 'merging', now), action: 'merge' };
+  return stepAction(entry, 'merge', facts);
+}
+
+/** The other styles squash or drop a merge of the base, so only `fast-forward-only` needs a rebase of the branch. */
+function stepAction(entry: Entry, wanted: 'update' | 'merge', { last, now }: Facts): Step {
+  const next = enter(entry, wanted === 'merge' ? 'merging' : 'updating', now);
+  if (last === undefined) return { entry: next, action: wanted };
+  const remove = (reason: string): Step => ({ entry: removed(entry, reason, now) });
+  if (last.withdrawal !== undefined)
+    return {
+      entry: { ...removed(entry, `its task is cancelled: ${last.withdrawal}`, now), advice: START_AGAIN },
+    };
+  if (last.style === null) return remove('the repository allows no merge style. Allow one in its settings');
+  if (last.hasBlocker)
+    return remove('it depends on an open issue or pull request. Close that one, or remove the dependency');
+  if (wanted === 'merge')
+    return last.hasMergeCommits
+      ? {
+          ...remove('it has merge commits, and the repository wants a linear history. The agent rebases it'),
+          repair: 'rebase',
+        }
+      : { entry: next, action: 'merge' };
+  const isRebase = last.style === 'fast-forward-only';
+  // An unsigned commit would keep everybody from merging the pull request.
+  if (last.signatures === 'no_key' || (isRebase && last.signatures === 'forge_signs'))
+    return remove(
+      `its base requires signed commits, and Gitea ${isRebase ? 'signs no rebase' : 'has no signing key'}. To let the agent update it, write \`@whoosh update the branch\``,
+    );
+  return { entry: next, action: isRebase ? 'rebase' : 'update' };
 }
 
 /** Without a protection, nothing else knows of a slow CI system. The workflows of the forge can change with the base, so one of them is enough. */
@@ -152,12 +223,9 @@ export function stepAfter(entry: Entry, outcome: MergeOutcome, now: Instant): St
   if (outcome.state === 'busy' && (tries < BUSY_LIMIT.tries || now - entry.changedAt < BUSY_LIMIT.ms))
     return { entry: { ...entry, tries } };
   const said = sanitizeLine(outcome.reason, TEXT_CHARACTERS_MAX).replace(/\.$/, '');
+  const advice = REFUSAL_ADVICE[(outcome.state === 'refused' && outcome.cause) || 'unknown'];
   return {
-    entry: removed(
-      entry,
-      `${isUpdate ? 'the base cannot be merged in' : 'Gitea refuses the merge'}: ${said}`,
-      now,
-    ),
+    entry: removed(entry, `Gitea refuses the ${isUpdate ? 'update' : 'merge'}: ${said}. ${advice}`, now),
   };
 }
 

@@ -21,6 +21,14 @@ export function isBotName(login: string): boolean {
   return /whoosh|(?:^|[^a-z])(?:ro)?bot(?:$|[^a-z])/i.test(login) || /[a-z]Bot(?![a-z])/.test(login);
 }
 
+const USUAL_BOTS =
+  /^(?:renovate|dependabot|woodpecker|drone|jenkins|weblate|codecov|sonar(?:qube|cloud)?|snyk|semantic-release|(?:github|gitea|forgejo)-actions)(?:[-_.]?(?:bot|ci))?$/i;
+
+/** Whether the login of another user is that of a bot. It takes a well-known name, or a last word that says so. */
+export function isUsualBot(login: string): boolean {
+  return USUAL_BOTS.test(login) || /[-_.](?:ro)?bot$|\[bot\]$/i.test(login) || /[a-z]Bot$/.test(login);
+}
+
 export function classifyAccount({
   login,
   setting,
