@@ -1,7 +1,6 @@
 /** Reads what CI reports about a commit. */
 import * as z from 'zod';
 import { type Check, type CheckList, type Checks } from '../model.ts';
-import { isOfActions } from './actions/jobs.ts';
 import { isOwnCheck } from './domain/protections.ts';
 import { OptionalTime, orElse, Text } from './documents.ts';
 import { Entries, pagePath, parse } from './http/api.ts';
@@ -70,6 +69,14 @@ export function toChecks(statuses: readonly Status[], page: string): Check[] {
   // Jobs of two workflows can have the same name.
   const worst = checks.toSorted((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state));
   return checks.filter((check) => check === worst.find(({ name }) => name === check.name));
+}
+
+/**
+ * Another server can report with the same names, so the link decides.
+ * @param page the address of the repository's page
+ */
+export function isOfActions(page: string, { url }: Check): boolean {
+  return url.startsWith(`${new URL(page).origin}/`) && /\/actions\/runs\/\d+\/jobs\/\d+$/.test(url);
 }
 
 /** Gitea stores any word as a state. An unknown one counts as `pending`. */

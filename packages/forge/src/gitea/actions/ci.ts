@@ -1,11 +1,11 @@
 import { type Ci } from '../../forge.ts';
 import { type Check, type CheckList, type CiEvent, type PullRequest } from '../../model.ts';
-import { listChecks } from '../checks.ts';
+import { listChecks, isOfActions } from '../checks.ts';
 import { workflowEvents } from '../domain/workflow-events.ts';
 import { recover } from '../http/errors.ts';
 import { type RepositoryScope } from '../scope.ts';
 import { readBlob, readTree, type TreeEntry } from '../trees.ts';
-import { findFailedJob, isOfActions, listWaiting, hasNoTask } from './jobs.ts';
+import { findFailedJob, listWaiting, hasNoTask } from './jobs.ts';
 import { logLines } from './log-lines.ts';
 
 /** The server reads the workflows of the first one that has any. */

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { isForgeError } from '../../errors.ts';
 import { type Check } from '../../model.ts';
+import { isOfActions } from '../checks.ts';
 import { Text } from '../documents.ts';
 import { Entries, pagePath } from '../http/api.ts';
 import { recover, emptyWhenHidden } from '../http/errors.ts';
@@ -30,14 +31,6 @@ type Job = z.infer<typeof JobDocument>;
 function placeOf(url: string): { run: number; job: number } {
   const [, run, job] = PLACE.exec(url) ?? [];
   return { run: Number(run), job: Number(job) };
-}
-
-/**
- * Another server can report with the same names, so the link decides.
- * @param page the address of the repository's page
- */
-export function isOfActions(page: string, { url }: Check): boolean {
-  return url.startsWith(`${new URL(page).origin}/`) && !Number.isNaN(placeOf(url).job);
 }
 
 /** Returns the id. Undefined also when a re-run of the job has begun. */
