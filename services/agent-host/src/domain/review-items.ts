@@ -86,7 +86,7 @@ export function explainReviewItems(text: string, points: readonly work.Feedback[
     open.delete(Number(digits));
     return point === undefined || isListed(point.number) ? digits : `${digits} (${quoteOf(point)})`;
   };
-  const reference = /\breviewItems? \d+(?:(?:, | and |, and )\d+)*\b(?![.,]\d| \(“)/gi;
+  const reference = /\bpoints? \d+(?:(?:, | and |, and )\d+)*\b(?![.,]\d| \(“)/gi;
   return splitCode(text)
     .map(({ kind, text: part }) =>
       kind === 'prose' ? part.replaceAll(reference, (found) => found.replaceAll(/\d+/g, explain)) : part,
