@@ -15,7 +15,7 @@ import {
 } from './domain/runs/compare-reports.ts';
 import { judgeCheck, type Judgement } from './domain/runs/judge-check.ts';
 import { flakyNote } from './domain/runs/repeats.ts';
-import { sourceOf, isNameOf } from './domain/runs/reported-tests.ts';
+import { isNameOf } from './domain/runs/reported-tests.ts';
 import { NO_TEST, repairedNote, unknown, type Verdict, verdictOf } from './domain/runs/verdict.ts';
 import {
   type ProofOptions,
@@ -71,7 +71,7 @@ export async function prove(options: ProofOptions): Promise<Findings> {
       ? unknown('The checks could not run on the base.', ...base.missing)
       : await runNewTests(proving, base?.outcomes);
   const isKnown =
-    verdict === NO_TEST || testChecks.some((check) => sourceOf(head.outcomes.get(check)) !== undefined);
+    verdict === NO_TEST || [...head.outcomes.values()].some((outcome) => outcome.inFiles ?? outcome.inOutput);
   const notes = [...verdict.notes, ...repaired, ...(isKnown ? [] : [UNKNOWN_RUNNER])];
   return { ...verdict, notes, weakened: describeWeakened(found, compared, change) };
 }

@@ -3,6 +3,7 @@ import { type Outcome, type Run } from '../../../checks/domain/outcome.ts';
 import { ownName } from '../../../checks/domain/reports/report.ts';
 import { type Change } from '../change/change.ts';
 import { subtract } from '../change/changed-file.ts';
+import { type TestCode } from '../change/test-cases.ts';
 import { type Weakening } from '../change/weakened.ts';
 import { hasStaticFinding, lacksCode } from './failure-causes.ts';
 import { errorsByTest, lacksName } from './missing-names.ts';
@@ -80,26 +81,28 @@ export function describeWeakened(
   const passing = checks.flatMap(({ old }) => SOURCES.flatMap((source) => old?.outcome[source]?.names ?? []));
   const ranOld =
     checks.length > 0 && checks.every(({ old }) => old?.outcome.exitCode === 0 || old?.broken.length);
+  const stopped = found.flatMap((each) => each.stopped);
   const isSettled = ({ isSuspected, loosened }: Weakening): boolean => {
     if (!isSuspected) return false;
     if (loosened === undefined || loosened.name === '') return ranOld && hasNames(checks);
     return [...broken, ...passing].some((name) => isNameOf(name, loosened));
   };
   return [
-    ...broken.map((name) =>
-      checks.some((check) => check.name === name)
-        ? `With the tests of the base, the check "${name}" fails with the change.`
-        : `The test "${name}" fails with the change, in the form that the base has.`,
-    ),
+    ...broken
+      .filter((name) => !stopped.some((test) => isNameOf(name, test)))
+      .map((name) =>
+        checks.some((check) => check.name === name)
+          ? `With the tests of the base, the check "${name}" fails with the change.`
+          : `The test "${name}" fails with the change, in the form that the base has.`,
+      ),
     ...found
       .filter((each) => !isSettled(each))
-      .map(({ text, stopped, loosened }) =>
-        [...stopped, ...(loosened ? [loosened] : [])].some((test) =>
-          failing.some((name) => isNameOf(name, test)),
-        )
-          ? `${text} It fails on the base.`
-          : text,
-      ),
+      .map(({ text, stopped: own, loosened }) => {
+        const isIn = (names: readonly string[], tests: readonly TestCode[]) =>
+          tests.some((test) => names.some((name) => isNameOf(name, test)));
+        if (isIn(failing, loosened ? [...own, loosened] : own)) return `${text} It fails on the base.`;
+        return isIn(broken, own) ? `${text} It would fail with the change.` : text;
+      }),
     ...checks.flatMap((check) => findMissing(check, found, change)),
   ];
 }
