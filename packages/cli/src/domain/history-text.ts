@@ -1,5 +1,4 @@
 import type { history } from '@whoosh/contracts';
-import { historyInputOf } from '@whoosh/contracts/sentences';
 import { unixMs } from '../unix-ms.ts';
 import { words } from './words.ts';
 
@@ -30,6 +29,12 @@ function capitalize(text: string): string {
 /** Whether the reason only repeats the state. */
 function isSaid(reason: string, to: string): boolean {
   return reason === '' || words(reason) === words(to);
+}
+
+/** An earlier release sends only the sentence. The command installs alone, so it has this translation itself. */
+function historyInputOf(reason: string): 'project' | 'deployment' | undefined {
+  if (reason.startsWith('the brief: ')) return 'project';
+  return / deployment is \w+$/.test(reason) ? 'deployment' : undefined;
 }
 
 /** Whether a change only repeats one of a brief, team, council or deployment, which is in the same history. */

@@ -1,6 +1,5 @@
 /** Finds what a user names on the command line. */
 import type { agents, briefs, gateway, repositories, taskDetails, tasks } from '@whoosh/contracts';
-import { stoppedBy } from '@whoosh/contracts/sentences';
 import { CliError, EXIT } from '../cli-error.ts';
 import { parseReference, type Reference } from '../domain/reference.ts';
 import { type RestClient } from './rest-client.ts';
@@ -83,7 +82,7 @@ export function isLimited(session: gateway.Session | undefined): session is Limi
 
 /** What the issue says when a person gives no reason. */
 export async function stopReason(rest: RestClient): Promise<string> {
-  return stoppedBy((await findSession(rest))?.name ?? 'an administrator');
+  return `${(await findSession(rest))?.name ?? 'an administrator'} stopped the work`;
 }
 
 function unlessMissing(error: unknown): undefined {

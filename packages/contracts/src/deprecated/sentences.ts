@@ -64,12 +64,6 @@ export function saysNoObjection(critique: string): boolean {
   return critique === 'No objection.';
 }
 
-/** The `input` of an entry of the history. */
-export function historyInputOf(reason: string): 'project' | 'deployment' | undefined {
-  if (reason.startsWith('the brief: ')) return 'project';
-  return / deployment is \w+$/.test(reason) ? 'deployment' : undefined;
-}
-
 /** Removes what the issue of a step tells only people. */
 export function withoutAdviceToSkip(stepBody: string): string {
   return stepBody.replace(/ WHOOSH starts this step by itself\.[^\n]*$/, '');
