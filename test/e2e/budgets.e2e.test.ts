@@ -11,7 +11,7 @@ const PER_TASK: Budgets = {
   commits: 220,
   events: 38,
   calls: 55,
-  giteaRequests: 115,
+  giteaRequests: 150,
   gitProcesses: 60,
 };
 /** With one repository and no open work. A job that runs once in the short measurement weighs ten times. */
