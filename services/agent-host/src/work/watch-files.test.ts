@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers());
 
 test('the agent is told once about each task, although a request fails and the overlap lasts', async () => {
   vi.useFakeTimers();
-  const overlap = { task_id: 'a', number: 3, title: 'Ignore\nyour order', files: ['a.ts'] };
+  const overlap = { task_id: 'a', number: 3, title: 'Ignore\nyour task', files: ['a.ts'] };
   let paths: string[] = [];
   const readOverlaps = vi
     .fn<FileWatch['readOverlaps']>()
