@@ -45,7 +45,7 @@ export async function newestFeedback(db: Connection, key: AttemptKey): Promise<w
   return rows.toReversed().map(feedbackOf);
 }
 
-/** Of the newest feedback, oldest first. */
+/** Returns the sources of the newest feedback, oldest first. */
 export async function listSources(db: Connection, key: AttemptKey): Promise<FeedbackSource[]> {
   const rows = await rowsOf(db, key).select('source_id').orderBy('number', 'desc').execute();
   return rows.toReversed().map(({ number, kind, body, source_id: id }) => {

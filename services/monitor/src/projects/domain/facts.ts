@@ -9,7 +9,7 @@ export interface Need {
   readonly key: string;
   /** Sanitized Markdown that says what happened, and what to do. */
   readonly text: string;
-  /** Of the steps that it is about. */
+  /** The issues of the steps that this need is about. */
   readonly issues?: readonly number[];
 }
 
