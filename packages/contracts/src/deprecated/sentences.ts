@@ -1,4 +1,4 @@
-/** Earlier releases stored and sent only a sentence, and their services still do during an update. No other module reads these sentences. */
+/** Earlier releases stored and sent only a sentence, and their services still do during an update. Only this module and the CLI read these sentences. */
 import type * as tasks from '../tasks.ts';
 
 export function saysBlocked(notStarted: string | null): boolean {
