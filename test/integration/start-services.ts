@@ -8,7 +8,7 @@ import { type openTestEnvironment } from '@whoosh/outbox/testing';
 import { startServiceProcess } from '@whoosh/testkit';
 import pg from 'pg';
 import { Rest } from '../main-workflow/rest.ts';
-import { tablesOf, tables } from '../tidy/table-owners.ts';
+import { tablesOf } from '../tidy/table-owners.ts';
 
 const SECRET = 'a-secret-of-at-least-32-characters!';
 const SERVICE_TOKEN = 'a-service-token';
@@ -55,14 +55,13 @@ export async function startServices(
   };
   const admin = new pg.Client(databaseUrl);
   await admin.connect();
-  // So each of these tests also shows that no service uses a table of another one. Only an inbox reads the outboxes, to find lost events.
+  // So each of these tests also shows that no service uses a table of another one.
   for (const [service, own] of Object.entries(settings)) {
     const url = new URL(databaseUrl);
     url.username = url.password = `${url.pathname.slice(1)}_${service}`;
     await admin.query(`
       create role "${url.username}" login password '${url.password}';
       grant all on ${tablesOf(service).join()} to "${url.username}";
-      grant select on ${tables.filter((table) => table.endsWith('_outbox')).join()} to "${url.username}";
       grant usage on all sequences in schema public to "${url.username}"`);
     settings[service] = { WHOOSH_DATABASE_URL: url.href, ...own };
   }

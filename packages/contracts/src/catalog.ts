@@ -12,6 +12,7 @@ import * as history from './history.ts';
 import * as insights from './insights.ts';
 import * as mergeQueue from './merge-queue.ts';
 import * as proof from './proof.ts';
+import * as publishedEvents from './published-events.ts';
 import * as repositories from './repositories.ts';
 import * as scaling from './scaling.ts';
 import * as secrets from './secrets.ts';
@@ -45,6 +46,7 @@ const AREAS = [
   agents,
   deployments,
   history,
+  publishedEvents,
   scaling,
   assignments,
   transcripts,

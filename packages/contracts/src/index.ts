@@ -46,6 +46,7 @@ export * as teams from './teams.ts';
 export * as agents from './agents.ts';
 export * as deployments from './deployments.ts';
 export * as history from './history.ts';
+export * as publishedEvents from './published-events.ts';
 export * as transcripts from './transcripts.ts';
 export * as usage from './usage.ts';
 export * as insights from './insights.ts';

@@ -1,10 +1,12 @@
 import { type Bus, type SharedWakeUps } from '@whoosh/bus';
+import { publishedEvents } from '@whoosh/contracts';
 import { AdvisoryLock, type DB, type LockConnection } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { backoffMs } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type Kysely, sql } from 'kysely';
+import { listPublished } from './list-published.ts';
 import { OutboxMetrics } from './metrics.ts';
 import { OutboxLag } from './outbox-lag.ts';
 import { type Retention, RETENTION_DEFAULT, TableCleaner } from './table-cleaner.ts';
@@ -48,7 +50,8 @@ interface Row {
 
 /**
  * Publishes the rows of `<service>_outbox` in their order, at least once. The stream ignores an event that it has already
- * (`Nats-Msg-Id` = event id). One replica publishes, the others wait for its advisory lock.
+ * (`Nats-Msg-Id` = event id). One replica publishes, the others wait for its advisory lock. Each one lists the published
+ * events for consumers that have missed some.
  */
 export class OutboxRelay {
   readonly #options: OutboxRelayOptions;
@@ -64,6 +67,7 @@ export class OutboxRelay {
     this.#options = options;
     this.#lag = new OutboxLag(options);
     this.#metrics = new OutboxMetrics(options.registry, () => this.#lag.seconds());
+    options.bus.serve(publishedEvents[options.service], listPublished(options.db, options.service));
   }
 
   /** The age of the oldest unpublished event in seconds; 0 when there is none. It grows while it cannot be measured. */

@@ -3,6 +3,7 @@ import { CONSUMERS, tasks } from '@whoosh/contracts';
 import { taskView } from '@whoosh/contracts/testing';
 import { Registry } from '@whoosh/lifecycle/telemetry';
 import { quietLog, until } from '@whoosh/testkit';
+import { sql } from 'kysely';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { deleteOldRows, Inbox, inboxEvent } from '../src/index.ts';
 import { OutboxEnvironment } from './outbox-environment.ts';
@@ -67,6 +68,42 @@ test('a running inbox gets an event that the stream has dropped, but none whose 
   await inbox.reconcile();
   await untilIdle();
   expect(handled).toEqual([1, 2]);
+});
+
+test('lost events come in their order when they need several replies, and one that fits in none stops no other', async () => {
+  await publish();
+  const revisions = Array.from({ length: 250 }, (_, index) => index + 1);
+  for (const revision of revisions) await env.change(TASK, revision);
+  await sql`
+    update monitor_outbox set published_at = now(),
+      headers = jsonb_build_object('padding', repeat('x', case when body->>'revision' = '7' then 2000000 else 10000 end))`.execute(
+    env.db,
+  );
+  await using _ = await startInbox();
+  await until(() => handled.length === revisions.length - 1);
+  expect(handled).toEqual(revisions.filter((revision) => revision !== 7));
+});
+
+test('the stream is read while a publisher does not answer, and its lost events follow when it does', async () => {
+  const lost = await env.change(TASK, 1);
+  await env.db
+    .updateTable('monitor_outbox')
+    .set({ published_at: new Date() })
+    .where('id', '=', lost)
+    .execute();
+  await env.change(TASK, 2);
+  const { id, subject, body } = await env.db
+    .selectFrom('monitor_outbox')
+    .selectAll()
+    .where('id', '<>', lost)
+    .executeTakeFirstOrThrow();
+  await env.bus.publishToStream(subject, body, { id });
+  await using inbox = await startInbox();
+  await until(() => handled.length === 1);
+  await publish();
+  await inbox.reconcile();
+  await untilIdle();
+  expect(handled).toEqual([2, 1]);
 });
 
 test('a task that stays open is handled once, although no outbox has its event', async () => {

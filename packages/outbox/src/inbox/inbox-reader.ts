@@ -104,14 +104,14 @@ export class InboxReader {
   }
 
   /** Stores the events that the stream has not delivered. The table ignores one that still arrives. */
-  async catchUp(): Promise<void> {
+  async catchUp({ needsAll = false } = {}): Promise<void> {
     const { missed, consumer, log } = this.#options;
-    const store = async (events: readonly MissedEvent[]) => {
+    if (missed === undefined || this.#isFull) return;
+    for await (const events of missed.find({ needsAll })) {
       await this.store(events);
-      if (events.length > 0)
-        log.info({ consumer: consumer.name, events: events.length }, 'events read from the outboxes');
-    };
-    while (!this.#isFull && (await missed?.next(store)) === true && (await this.#hasSpace()));
+      log.info({ consumer: consumer.name, events: events.length }, 'events read from the outboxes');
+      if (!(await this.#hasSpace())) return;
+    }
   }
 
   /** Stores events that do not come from the stream. */
@@ -143,7 +143,7 @@ export class InboxReader {
     const countEvery = Math.min(COUNT_EVERY, openMax);
     await this.open();
     // A new stream can have later events of an entity, which must not overtake the lost ones.
-    await this.catchUp();
+    await this.catchUp({ needsAll: true });
     const handle = await bus.js.consumers.get(consumer.stream, consumer.name);
     this.#received = [];
     const messages = await handle.consume({ ...PULL, abort_on_missing_resource: true });

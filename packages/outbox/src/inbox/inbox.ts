@@ -145,7 +145,8 @@ export class Inbox implements AsyncDisposable {
       store,
       consumer,
       entityOf,
-      missed: consumer.stream === 'WHOOSH_EVENTS' ? new MissedEvents(db, service, consumer) : undefined,
+      missed:
+        consumer.stream === 'WHOOSH_EVENTS' ? new MissedEvents({ db, bus, service, consumer }) : undefined,
       openMax,
       metrics: this.#metrics,
       log,

@@ -1,57 +1,151 @@
-/** Finds what a consumer should have received, without NATS: its store can be lost, and a stream discards events at its limits. */
+/** Finds what a consumer should have received, without the stream: NATS can lose its store, and a stream discards events at its limits. */
 import { type Bus } from '@whoosh/bus';
-import { type CloudEvent, type ConsumerDecl, tasks } from '@whoosh/contracts';
+import {
+  CallError,
+  type CloudEvent,
+  type ConsumerDecl,
+  publishedEvents,
+  type ReplyOf,
+  type RequestOf,
+  tasks,
+} from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { type Kysely, sql } from 'kysely';
-import { inboxTable, OUTBOX_SERVICES, type OutboxService, outboxTable } from '../tables.ts';
+import { inboxTable, type OutboxService } from '../tables.ts';
 import { type ReceivedMessage } from './inbox-store.ts';
 
 export type MissedEvent = Omit<ReceivedMessage, 'entity'>;
+type Call = (typeof publishedEvents)[OutboxService];
+type Published = ReplyOf<Call>['items'][number];
 
+/** The service that publishes the events of a noun. */
+const PUBLISHERS: Readonly<Record<string, OutboxService>> = {
+  task: 'monitor',
+  council: 'council',
+  team: 'composer',
+  agent: 'orchestrator',
+  deployment: 'orchestrator',
+  assignment: 'orchestrator',
+};
 const BATCH_MAX = 200;
+/** Of one publisher in one search. The next search finds the rest. */
+const MISSED_MAX = 100_000;
 /** `published_at` is the start of a statement, so a row can become visible after rows with a later time. */
 const OVERLAP_MS = 60_000;
 /** The event of a younger task is probably on its way. */
 const OPEN_TASK_AGE_MS = 30_000;
 
-/** The events that the outboxes have published for a consumer, and that its inbox has never stored. */
+interface MissedEventsOptions {
+  readonly db: Kysely<DB>;
+  readonly bus: Bus;
+  readonly service: OutboxService;
+  readonly consumer: ConsumerDecl;
+}
+
+/** What one publisher has and the inbox lacks. */
+interface Gap {
+  readonly publisher: OutboxService;
+  readonly events: readonly Published[];
+  /** With these events, the inbox has all that were published before this time. */
+  readonly until: number;
+}
+
+/** The events that the services have published for a consumer, and that its inbox has never stored. */
 export class MissedEvents {
-  readonly #db: Kysely<DB>;
-  readonly #service: OutboxService;
-  readonly #consumer: ConsumerDecl;
-  /** The inbox has all events that were published before this time. */
-  #checkedUntil = new Date(0);
+  readonly #options: MissedEventsOptions;
+  /** The inbox has all events that a service has published before this time, by the clock of that service's database. */
+  readonly #checkedUntil = new Map<OutboxService, number>();
 
-  constructor(db: Kysely<DB>, service: OutboxService, consumer: ConsumerDecl) {
-    this.#db = db;
-    this.#service = service;
-    this.#consumer = consumer;
+  constructor(options: MissedEventsOptions) {
+    this.#options = options;
+    for (const filter of options.consumer.filters) {
+      const publisher = PUBLISHERS[filter.split('.')[3] ?? ''];
+      if (publisher === undefined) throw new Error(`No service is known to publish ${filter}.`);
+      this.#checkedUntil.set(publisher, 0);
+    }
   }
 
-  /** Passes the oldest ones to `store`, in their order. Returns whether there can be more. */
-  async next(store: (events: readonly MissedEvent[]) => Promise<void>): Promise<boolean> {
-    const { name, filters } = this.#consumer;
-    const subjects = `^(${filters.join('|').replaceAll('.', '\\.').replaceAll('*', '[^.]+').replaceAll('>', '.+')})$`;
-    const outboxes = OUTBOX_SERVICES.map((service) => sql`select * from ${sql.table(outboxTable(service))}`);
-    const horizon = sql`(select complete_since from inbox_horizons where service = ${this.#service})`;
-    // The result always has a row, with the clock of PostgreSQL.
-    const { rows: found } = await sql<MissedEvent & { publishedAt: Date | null; now: Date }>`
-      select now(), missed.* from (select) as clock left join (
-      select seq, id as "messageId", subject, headers, convert_to(body::text, 'UTF8') as body, published_at as "publishedAt"
-      from (${sql.join(outboxes, sql` union all `)}) as event
-      where published_at >= greatest(${this.#checkedUntil}, ${horizon}) and created_at > ${horizon} and subject ~ ${subjects}
-        and not exists (
-          select from ${sql.table(inboxTable(this.#service))} where consumer = ${name} and message_id = event.id::text
-        )
-      order by published_at, seq limit ${BATCH_MAX}
-      ) as missed on true order by "publishedAt", seq`.execute(this.#db);
-    const rows = found.filter(({ publishedAt }) => publishedAt !== null);
-    await store(rows);
-    const last = rows[BATCH_MAX - 1];
-    this.#checkedUntil = last?.publishedAt ?? new Date((found[0]?.now.getTime() ?? 0) - OVERLAP_MS);
-    return last !== undefined;
+  /**
+   * Yields them in the order of their publication. A service that does not answer, such as one of an earlier release, is asked again next time.
+   *
+   * @param needsAll yields nothing unless every publisher answers, so that no event overtakes one that waits in the stream
+   */
+  async *find({ needsAll }: { readonly needsAll: boolean }): AsyncGenerator<MissedEvent[]> {
+    const answers = await Promise.all(
+      [...this.#checkedUntil.keys()].map((each) => this.#gapOf(each).catch(unanswered)),
+    );
+    const gaps = answers.filter((gap) => gap !== undefined);
+    if (needsAll && gaps.length < answers.length) return;
+    const missed = gaps.flatMap(({ publisher, events }) => events.map((event) => ({ ...event, publisher })));
+    missed.sort((a, b) => Date.parse(a.published_at) - Date.parse(b.published_at));
+    for (let at = 0; at < missed.length; at += BATCH_MAX) {
+      const batch = await this.#read(missed.slice(at, at + BATCH_MAX)).catch(unanswered);
+      if (batch === undefined) return;
+      yield batch;
+    }
+    for (const { publisher, until } of gaps) this.#checkedUntil.set(publisher, until);
   }
+
+  async #gapOf(publisher: OutboxService): Promise<Gap> {
+    const events: Published[] = [];
+    const before = this.#checkedUntil.get(publisher) ?? 0;
+    let until: number | undefined;
+    for await (const { items, listed_at } of this.#pages(publisher, {})) {
+      events.push(...(await this.#unknown(items)));
+      if (events.length >= MISSED_MAX) return { publisher, events, until: before };
+      if (listed_at !== undefined) until ??= Date.parse(listed_at) - OVERLAP_MS;
+    }
+    return { publisher, events, until: until ?? before };
+  }
+
+  /** The inbox has forgotten the ids of events that are older than its horizon. */
+  async #unknown(page: readonly Published[]): Promise<Published[]> {
+    if (page.length === 0) return [];
+    const { db, service, consumer } = this.#options;
+    const { rows } = await sql<{ id: string }>`
+      select id from unnest(${page.map(({ id }) => id)}::text[], ${page.map((event) => event.created_at)}::timestamptz[]) as event (id, created_at)
+      where created_at > (select complete_since from inbox_horizons where service = ${service})
+        and not exists (select from ${sql.table(inboxTable(service))} where consumer = ${consumer.name} and message_id = event.id)`.execute(
+      db,
+    );
+    const unknown = new Set(rows.map(({ id }) => id));
+    return page.filter(({ id }) => unknown.has(id));
+  }
+
+  async #read(batch: readonly { id: string; publisher: OutboxService }[]): Promise<MissedEvent[]> {
+    const messages = new Map<string, Published['message']>();
+    for (const [publisher, events] of Map.groupBy(batch, (event) => event.publisher)) {
+      for await (const page of this.#pages(publisher, { ids: events.map(({ id }) => id) }))
+        for (const { id, message } of page.items) messages.set(id, message);
+    }
+    return batch.flatMap(({ id }) => {
+      const message = messages.get(id);
+      return message ? [{ ...message, messageId: id, body: Buffer.from(JSON.stringify(message.body)) }] : [];
+    });
+  }
+
+  async *#pages(publisher: OutboxService, only: Pick<RequestOf<Call>, 'ids'>): AsyncGenerator<ReplyOf<Call>> {
+    const { bus, consumer } = this.#options;
+    const since = new Date(this.#checkedUntil.get(publisher) ?? 0).toISOString();
+    let cursor: string | null = null;
+    do {
+      const request = { subjects: [...consumer.filters], since, ...only, ...(cursor !== null && { cursor }) };
+      const page: ReplyOf<Call> = await bus.call(publishedEvents[publisher], request);
+      yield page;
+      cursor = page.next_cursor;
+    } while (cursor !== null);
+  }
+}
+
+/** `permission_denied`: nats-server still has the configuration of an earlier release. */
+function unanswered(error: unknown): undefined {
+  if (
+    error instanceof CallError &&
+    ['unavailable', 'deadline_exceeded', 'permission_denied'].includes(error.code)
+  )
+    return undefined;
+  throw error;
 }
 
 /**
