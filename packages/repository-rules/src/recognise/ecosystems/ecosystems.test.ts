@@ -38,6 +38,22 @@ describe('Node.js', () => {
     expect(checksOf(manifest({ scripts }))).toEqual(checks);
   });
 
+  test.each<[object, string[]]>([
+    [{ test: 'xo && ava && tsd' }, ['npm exec --no -- ava', 'npm exec --no -- xo', 'npm exec --no -- tsd']],
+    [{ test: 'npm run lint && node --test', lint: 'xo' }, ['node --test', 'npm run lint']],
+    [{ test: 'ava && tsd' }, ['npm test']],
+    [{ test: 'tsc && ava' }, ['npm test']],
+    [{ test: 'xo && ava', pretest: 'make' }, ['npm test']],
+    [{ test: 'xo && TZ=UTC ava' }, ['npm test']],
+    [{ test: 'xo && cd a && ava' }, ['npm test']],
+  ])(
+    'a linter cannot keep the tests of %j from running, where the script can be split',
+    (scripts, checks) => {
+      const devDependencies = { xo: '1', ava: '1', tsd: '1', typescript: '5' };
+      expect(checksOf(manifest({ scripts, devDependencies }))).toEqual(checks);
+    },
+  );
+
   test('a package is built first when its entry point is not in git', () => {
     const files = manifest({ main: './dist/index.js', scripts: { build: 'tsc', test: 'ava' } });
     expect(checksOf(files)).toEqual(['npm run build', 'npm test']);

@@ -1,6 +1,6 @@
 import { type Ecosystem, type Folder, keysAt, type ProjectCheck, textAt, valueAt } from '../project.ts';
 import { versionInRange } from '../tool-needs.ts';
-import { nodeLinters } from './node-linters.ts';
+import { nodeLinters, splitTestScript } from './node-linters.ts';
 import { choosePackageManager, type PackageManager } from './node-package-managers.ts';
 
 const TEST_FILE = /(\.(test|spec)|\/(tests?|__tests__)\/[^/]+)\.[cm]?[jt]sx?$/;
@@ -56,7 +56,10 @@ function checksOf(folder: Folder, manager: PackageManager, isWorkspace: boolean)
     !buildsItself &&
     (isWorkspace || lacksEntry(folder, manifest));
   const build = `${manager.name} run build`;
-  return [...(needsBuild ? [{ name: build, run: build }] : []), { name: test, run }];
+  const tests = (name !== undefined && !stopsEarly && splitTestScript(manifest, manager, name)) || [
+    { name: test, run },
+  ];
+  return [...(needsBuild ? [{ name: build, run: build }] : []), ...tests];
 }
 
 function runsTests(script: string | undefined): boolean {
