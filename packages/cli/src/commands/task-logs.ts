@@ -109,7 +109,11 @@ class TaskLog {
       const log = this.#logs.get(key) ?? { agent, text, lastId: undefined, isComplete: false };
       this.#logs.set(key, Object.assign(log, { agent }));
       if (log.isComplete && agent.state === 'ended') continue;
-      await this.#read(log);
+      await this.#read(log).catch((error: unknown) => {
+        // Only administrators see a new agent until the orchestrator knows its repository.
+        const isTooEarly = error instanceof CliError && error.exitCode === EXIT.notFound && agent.state !== 'ended';
+        if (!isTooEarly) throw error;
+      });
       log.isComplete = agent.state === 'ended';
       this.#print(log, log.text.pause(log.isComplete));
       if (agent.has_expired)

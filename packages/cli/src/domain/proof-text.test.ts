@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { proofText } from './proof-text.ts';
 
+test('a proven change that weakens a test has failed, as in Gitea', () => {
+  const proof = { verdict: 'proven', kind: 'fix', is_kind_claimed: false, weakened: ['rounds up'] } as const;
+  expect(proofText({ ...proof, weakened: [...proof.weakened] })).toMatch(/^failed: .*rounds up/);
+});
+
 test.each([
   ['no_test', 'documentation', false, 'needs none (only documentation); no test'],
   ['unknown', 'refactoring', true, 'needs none (only refactoring, says the agent); unknown'],
