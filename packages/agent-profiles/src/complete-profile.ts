@@ -42,6 +42,7 @@ export function completeProfile(entry: Entry): AgentProfile {
     login,
     variables: { ...merge(variables, entry.variables), ...(api !== undefined && { [API_VARIABLE]: api }) },
     files: merge(start?.files, entry.files),
+    ...(entry.sandbox !== undefined && { sandbox: entry.sandbox }),
     image: entry.image ?? null,
     limits: {
       turn_minutes: entry.limits?.turn_minutes ?? TURN_MINUTES_DEFAULT,

@@ -34,6 +34,7 @@ export const Entry = z.strictObject({
   agents_max: shape.agents_max.optional(),
   variables: shape.variables.optional(),
   files: shape.files.optional(),
+  sandbox: shape.sandbox,
   image: shape.image.optional(),
   limits: shape.limits.partial().optional(),
 });

@@ -55,6 +55,13 @@ export const AgentProfile = z.strictObject({
   variables: z.record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/), z.string()),
   /** Files in the agent's home folder, by relative path, written before it starts. A file that begins with `#!` is executable. */
   files: z.record(z.string().regex(/^[A-Za-z0-9._-][A-Za-z0-9._/-]*$/), z.string()),
+  /** More files that its sandbox may read, and ports on 127.0.0.1 of the machine that it may reach. */
+  sandbox: z
+    .strictObject({
+      paths: z.array(z.string().startsWith('/', 'must be an absolute path')).optional(),
+      ports: z.array(z.int().min(1_024).max(65_535)).optional(),
+    })
+    .optional(),
   image: z.string().nullable(),
   limits: z.strictObject({
     turn_minutes: z

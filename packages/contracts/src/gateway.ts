@@ -181,6 +181,14 @@ export interface HealthDetails {
   readonly problems: readonly HealthProblem[];
   readonly services: readonly ReplicaHealth[];
   readonly missing_services: readonly string[];
+  /** Only while agents run as processes. */
+  readonly sandbox?: SandboxHealth;
+}
+
+export interface SandboxHealth {
+  readonly is_on: boolean;
+  readonly memory_mib_max: number;
+  readonly processes_max: number;
 }
 
 const RepositoryRight = z.object({ id: z.string(), full_name: z.string(), may_write: z.boolean() });

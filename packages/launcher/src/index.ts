@@ -53,6 +53,7 @@ export { openBackup, restoreBackup, type RestoreOptions } from './backup/restore
 export { hasSampleGitea, restoreSampleGitea, saveSampleGitea } from './backup/sample-gitea.ts';
 export { buildPage } from './run/build-page.ts';
 export { messageOf } from './run/print-error.ts';
+export { workingBubblewrap } from './servers/bubblewrap.ts';
 export { setupProblems } from './run/setup-problems.ts';
 export { installFromCondaForge } from './servers/conda-forge.ts';
 export { findExecutables, pathFolders } from './servers/executables.ts';

@@ -13,8 +13,10 @@ import {
   natsEnv,
   requiredInteger,
   trustEnv,
+  sandboxEnv,
 } from '@whoosh/lifecycle/config';
 import { agentEnv, agentProblems, isPoolAgent, poolAgentProblems } from '@whoosh/deployed-agent';
+import { egressEnv } from '@whoosh/lifecycle/egress';
 
 const ROUNDS_MAX = 1_000;
 
@@ -35,6 +37,8 @@ export const StartEnv = z.object({
   ...backbeatEnv,
   ...trustEnv,
   ...agentEnv,
+  ...sandboxEnv,
+  ...egressEnv,
   /** How to run the coding agent, as JSON. The orchestrator writes it. */
   WHOOSH_AGENT_PROFILE: profileJson.optional(),
   /** The round of the team that this agent works in. */
@@ -45,7 +49,7 @@ export const StartEnv = z.object({
   WHOOSH_AGENT_CACHE_MAX_MIB: integer(20_480, { min: 1 }),
   /** For an agent host that you start yourself: false when it does not share its work folder with the agents of the orchestrator. */
   WHOOSH_AGENT_CACHE_SHARED: flag(true),
-  /** The orchestrator sets it in a container that serves one round. Only then an agent host runs code from forks. Do not set it here. */
+  /** The orchestrator sets it in a container that serves one round. Code from forks runs only there, or in a sandbox. Do not set it here. */
   WHOOSH_AGENT_ISOLATED: flag(false),
   /** The orchestrator sets it in a container whose image the repository has named. */
   WHOOSH_REPOSITORY_IMAGE: z.string().optional(),

@@ -33,9 +33,13 @@ import { RoundFolder } from './work/round-folder.ts';
 import { roundReport } from './work/round-report.ts';
 import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
+import { openSandboxes } from './work/open-sandboxes.ts';
+import { refusalsSince } from './sandbox/sandboxes.ts';
 
 /** After the stop signal, unfinished work is still pushed. The orchestrator kills the process after 6 s. */
 const SAVE_WITHIN_MS = 4_000;
+/** The result names this many hosts that a sandbox could not reach. */
+const REFUSALS_MAX = 3;
 
 /** The agent of a round, with the tokens for its task. */
 export type WorkSession = Pick<AgentSession, 'agentId' | 'role' | 'taskId' | 'rest' | 'token' | 'modelToken'>;
@@ -155,9 +159,11 @@ async function workOf(
     answers: [],
     feedback: answeredFeedback,
   });
-  const result = await open()
+  const done = await open()
     .then(chooseWork(task))
     .catch((cause: unknown) => failedResult(reason(cause)));
+  const refused = refusalsSince(0)?.slice(0, REFUSALS_MAX) ?? [];
+  const result = { ...done, notices: [...(done.notices ?? []), ...refused] };
   log.info({ outcome: result.outcome, head: result.head }, 'round ended');
   if (result.outcome === 'failed') transcript.add({ kind: 'error', text: result.summary });
   return ({ rest, taskId }, common, rejection) => {
@@ -193,8 +199,10 @@ async function openRound(
     // Left by a host that was killed: it would change the same checkout.
     killProcessesWith('WHOOSH_RUN', run),
   ]);
-  const attempt = `${task.task_id}.${task.attempt}`;
-  const folder = await RoundFolder.open(env.WHOOSH_WORK_DIR, attempt, folderName);
+  const path = join(env.WHOOSH_WORK_DIR, `${task.task_id}.${task.attempt}`, folderName);
+  const isTrusted = task.request?.pull?.is_trusted !== false;
+  resources.use(await openSandboxes({ env, folder: path, isTrusted, log }));
+  const folder = await RoundFolder.open(path, profile);
   const readTask = () => withRetry(() => session.rest.work(task.task_id), signal, log);
   const access = {
     endpoint,

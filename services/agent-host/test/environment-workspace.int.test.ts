@@ -8,7 +8,8 @@ import { assert } from '@whoosh/stdx';
 import { quietLog, until } from '@whoosh/testkit';
 import { CommandAgent } from '../src/coding-agent/command-agent.ts';
 import { endAgentPrograms, prepareAgent } from '../src/coding-agent/environment.ts';
-import { acceptsConnections, reservePort } from '../src/environment/services/ports.ts';
+import { reservePort } from '../src/environment/services/ports.ts';
+import { acceptsConnections } from '../src/sandbox/inside/sockets.ts';
 import { declared, outputOf, statuses, TestRepository, writeFiles } from './environment/test-repository.ts';
 
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../node_modules/.bin');

@@ -25,6 +25,7 @@ export interface HostOptions {
   readonly round?: number;
   /** To continue the work of an earlier process. */
   readonly workFolder?: string;
+  readonly user?: { readonly uid: number; readonly gid: number } | undefined;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -50,12 +51,14 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
   mkdirSync(cache, { recursive: true, mode: 0o700 });
   for (const [name, content] of pythonFiles) writeFileSync(join(cache, name), content);
   const child = spawn(process.execPath, [MAIN], {
+    ...options.user,
     env: {
       ...INHERITED_VARIABLES,
       HOME: directory,
       WHOOSH_ADMIN_PORT: '0',
       WHOOSH_AGENT_HOST_ADMIN_PORT: '0',
-      WHOOSH_ADMIN_PORTS_FILE: join(directory, 'admin.json'),
+      // Another user may not reach the temporary folder of the tests.
+      ...(options.user === undefined && { WHOOSH_ADMIN_PORTS_FILE: join(directory, 'admin.json') }),
       WHOOSH_OPENTELEMETRY_ENABLED: 'false',
       CHORUS_AGENT_NAME: role,
       CHORUS_AGENT_ID: `team-${role}`,
@@ -76,7 +79,7 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
   });
   const exited = once(child, 'exit');
   const attempt = `${gateway.task.task_id}.${gateway.task.attempt}`;
-  const folder = join(workFolder, attempt, role);
+  const folder = join(workFolder, attempt, role, options.env?.['WHOOSH_SANDBOX'] === 'on' ? 'sandbox' : '');
   const crash = async () => {
     child.kill('SIGKILL');
     await exited;

@@ -1,7 +1,6 @@
 import { runService } from '@whoosh/lifecycle';
-import { Env, proxySettings } from './config.ts';
-import { EgressProxy } from './egress-proxy.ts';
-import { EgressMetrics } from './metrics.ts';
+import { EgressMetrics, EgressProxy, proxySettings } from '@whoosh/lifecycle/egress';
+import { Env } from './config.ts';
 
 await runService({
   service: 'egress',

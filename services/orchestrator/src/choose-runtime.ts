@@ -73,8 +73,11 @@ async function choose(env: Env, parts: RuntimeParts): Promise<Omit<ChosenRuntime
 
 function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime> {
   const { WHOOSH_AGENT_EGRESS: egress } = env;
-  if (egress !== undefined && egress !== 'open') {
-    log.warn({ egress }, 'WHOOSH_AGENT_EGRESS has no effect on agents that run as processes');
+  if (egress !== undefined && egress !== 'open' && env.WHOOSH_SANDBOX === 'off') {
+    log.warn(
+      { egress },
+      'WHOOSH_AGENT_EGRESS has no effect on agents that run as processes without a sandbox',
+    );
   }
   return ProcessRuntime.open({
     stateDirectory: stateDirectory(env),

@@ -20,6 +20,7 @@ import {
   secret,
   tracingEnv,
   trustEnv,
+  sandboxEnv,
 } from '@whoosh/lifecycle/config';
 import { RoleId } from '@whoosh/contracts';
 import { voucherProblems } from './credentials/agent-keys.ts';
@@ -28,6 +29,7 @@ import { dockerEnv, registryProblems } from './docker/docker-env.ts';
 import { proxyEnvironment } from './runtime/swarm/domain/proxy-environment.ts';
 import { isAccountSeed } from './nats-auth/account-key.ts';
 import { budget } from './usage/settings.ts';
+import { egressEnv } from '@whoosh/lifecycle/egress';
 
 const JWT_SECRET_CHARACTERS_MIN = 32;
 const AGENT_HOST = fileURLToPath(new URL('../../agent-host/src/main.ts', import.meta.url));
@@ -162,8 +164,9 @@ export const Env = z.object({
    * @example deploy/models.yaml
    */
   WHOOSH_MODEL_PRICES: z.string().min(1).default('{}'),
-  /** @see services/egress/src/config.ts */
+  /** @see packages/lifecycle/src/egress/settings.ts */
   WHOOSH_AGENT_EGRESS: z.string().optional(),
+  ...sandboxEnv,
   /** @see services/gateway/src/config.ts */
   WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }),
   WHOOSH_AUTH_JWT_SECRET_PREVIOUS: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }).optional(),
@@ -252,6 +255,8 @@ const PASSED_ON = [
 
 /** Variables with paths of this machine. Only agent processes get them. */
 const OF_THIS_MACHINE = ['NODE_COMPILE_CACHE', 'BACKBEAT_KEYS', 'BACKBEAT_KEYS_FILE'];
+/** A container has its own limits and its own proxy. */
+const OF_SANDBOXES = Object.keys({ ...sandboxEnv, ...egressEnv }).flatMap((name) => [name, `${name}_FILE`]);
 
 interface AgentAddresses {
   readonly endpoint: string;
@@ -267,7 +272,15 @@ export function agentProcessEnvironment(
   const { WHOOSH_AGENT_NATS_CREDENTIALS: credentials, WHOOSH_AGENT_NATS_CREDENTIALS_FILE: file } = own;
   return {
     ...machineVariables(own),
-    ...agentEnvironment(own, [...OF_THIS_MACHINE, ...PASSED_ON], addresses),
+    ...agentEnvironment(
+      own,
+      [
+        ...OF_THIS_MACHINE,
+        ...PASSED_ON,
+        ...(own['WHOOSH_SANDBOX'] === 'on' || own['WHOOSH_SANDBOX_FILE'] ? OF_SANDBOXES : []),
+      ],
+      addresses,
+    ),
     ...(credentials && { NATS_CREDENTIALS: credentials }),
     ...(file && { NATS_CREDENTIALS_FILE: resolve(file) }),
     BACKBEAT_ADMIN_PORT: '0',

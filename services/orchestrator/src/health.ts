@@ -1,7 +1,7 @@
 import { type AgentProfile } from '@whoosh/agent-profiles';
 import { programProblem } from '@whoosh/agent-profiles/program';
 import { type Bus, type HealthReport } from '@whoosh/bus';
-import { type deployments } from '@whoosh/contracts';
+import { type deployments, type gateway } from '@whoosh/contracts';
 import { type Database, databaseHealth } from '@whoosh/db';
 import { isInstalled } from '@whoosh/lifecycle';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
@@ -15,6 +15,7 @@ export interface HealthOptions {
   readonly inbox: Pick<Inbox, 'health'>;
   readonly runtime: ChosenRuntime;
   readonly profiles: readonly Pick<AgentProfile, 'id' | 'command'>[];
+  readonly sandbox?: gateway.SandboxHealth;
 }
 
 /** Reports the database, the connection to NATS, the runtime, and events that could not be handled. */
@@ -25,6 +26,7 @@ export function healthReporter({
   inbox,
   runtime,
   profiles,
+  sandbox,
 }: HealthOptions): () => Promise<HealthReport> {
   return async () => {
     const runtimeState = await stateOf(runtime);
@@ -41,7 +43,12 @@ export function healthReporter({
         runtime: runtimeState,
         ...programs,
       },
-      details: { database: statistics, outbox_lag_seconds: relay.lagSeconds(), inbox: events },
+      details: {
+        database: statistics,
+        outbox_lag_seconds: relay.lagSeconds(),
+        inbox: events,
+        ...(runtimeState === 'process' && { sandbox }),
+      },
     };
   };
 }

@@ -10,6 +10,7 @@ import {
   natsServers,
   type Secret,
   tableRetention,
+  sandboxMemoryMib,
 } from '@whoosh/lifecycle/config';
 import { installationId, migrateOnStart, openDatabase } from '@whoosh/db';
 import { runService } from '@whoosh/lifecycle';
@@ -105,7 +106,12 @@ await runService({
     });
     const { relay, inbox } = resources.use(orchestrator);
     const description = 'Registers agents and runs the agents that councils and teams need';
-    const health = healthReporter({ bus, db, relay, inbox, runtime, profiles });
+    const sandbox = {
+      is_on: env.WHOOSH_SANDBOX === 'on',
+      memory_mib_max: sandboxMemoryMib(env.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
+      processes_max: env.WHOOSH_SANDBOX_PROCESSES_MAX,
+    };
+    const health = healthReporter({ bus, db, relay, inbox, runtime, profiles, sandbox });
     bus.serveDiscovery({
       warnings: warnings.all,
       version,

@@ -111,7 +111,8 @@ class TaskLog {
       if (log.isComplete && agent.state === 'ended') continue;
       await this.#read(log).catch((error: unknown) => {
         // Only administrators see a new agent until the orchestrator knows its repository.
-        const isTooEarly = error instanceof CliError && error.exitCode === EXIT.notFound && agent.state !== 'ended';
+        const isTooEarly =
+          error instanceof CliError && error.exitCode === EXIT.notFound && agent.state !== 'ended';
         if (!isTooEarly) throw error;
       });
       log.isComplete = agent.state === 'ended';

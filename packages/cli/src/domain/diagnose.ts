@@ -44,6 +44,7 @@ export function diagnose(observed: Observed): Finding[] {
     signInFinding(observed.signIn),
     ...repositoryFindings(observed.repositories),
     runtimeFinding(components.docker_swarm),
+    ...sandboxFinding(health.sandbox),
     agentFinding(observed.profiles),
     ...modelFindings(observed.models),
     ...settingFindings(health),
@@ -285,6 +286,22 @@ function runtimeFinding({ status, note }: gateway.ComponentHealth): Finding {
     text: note ?? status,
     advice: 'Set WHOOSH_AGENT_RUNTIME, or start Docker.',
   };
+}
+
+function sandboxFinding(sandbox: gateway.SandboxHealth | undefined): Finding[] {
+  if (sandbox === undefined) return [];
+  const check = 'sandbox';
+  const limits = `${sandbox.memory_mib_max} MiB of memory and ${sandbox.processes_max} processes, measured each second`;
+  return [
+    sandbox.is_on
+      ? { check, state: 'ok', text: `on; each ends above ${limits}. Processor time has no limit` }
+      : {
+          check,
+          state: 'warning',
+          text: 'off: the scripts of a task can read your files and tokens',
+          advice: 'Use `whoosh up --sandbox`, or set WHOOSH_SANDBOX=on.',
+        },
+  ];
 }
 
 function agentFinding(profiles: Observed['profiles']): Finding {

@@ -14,7 +14,7 @@ const DECIDED_BY_THE_STACK: readonly (readonly [RegExp, string])[] = [
   [/ (?:DOCKER_HOST|WHOOSH_DOCKER_(?:HOST|NETWORK|PROXY_\w+))$/, 'docker-proxy is a part of the stack'],
   [/ WHOOSH_(?:EGRESS_(?:HOST|PORT)|AGENT_PROXY)$/, 'egress is a part of the stack'],
   [/ WHOOSH_(?:SERVER_LISTEN_ADDR|AGENT_ENDPOINT)$/, 'STACK_PORT is the port of the gateway'],
-  [/ WHOOSH_AGENT_SPARE_HOST$/, 'in a stack, agents are containers'],
+  [/ WHOOSH_(?:AGENT_SPARE_HOST|SANDBOX\w*)$/, 'in a stack, agents are containers'],
   [/_(?:DIR|PROGRAM)$/, 'a path in the image'],
   [/ WHOOSH_DATABASE_(?:SESSION_)?URL$/, 'it contains the password, which is a secret of the stack'],
   [/ WHOOSH_DATABASE_AUTO_MIGRATE$/, 'the job setup applies the migrations'],

@@ -31,6 +31,7 @@ import { requireSameSample } from './require-same-sample.ts';
 import { openSecrets, type DevSecrets } from './secrets.ts';
 import { signJwt } from './sign-jwt.ts';
 import { startSignInLink } from './sign-in-link.ts';
+import { sandboxEnvironment } from './sandbox-environment.ts';
 
 const tokenLifetimeSeconds = 24 * 60 * 60;
 const tokenRenewalMs = 60 * 60 * 1_000;
@@ -82,6 +83,7 @@ async function startEverything(
   const compileCache = compileCacheDirectory();
   const env = {
     ...(await sampleEnvironment(chosen, print)),
+    ...(await sandboxEnvironment(chosen.env, print)),
     ...(compileCache && { NODE_COMPILE_CACHE: compileCache }),
   };
   const settings = { ...chosen, env, dataDirectory: await openDataDirectory(chosen, print) };

@@ -12,12 +12,17 @@ import { Rest, RestFailure } from '../run/rest.ts';
 import { setupProblems } from '../run/setup-problems.ts';
 import { type Draft } from './draft.ts';
 
-const TRUST = 'Agents run as your user on this machine. Start them only for issues of people whom you trust.';
 const PROBE_MS_MAX = 5_000;
 
 function printRows(rows: readonly (readonly [string, string | undefined])[], print: PrintLine): void {
   for (const [name, value] of rows) if (value) print(`  ${name.padEnd(7)} ${value}`);
   print('');
+}
+
+function isolationText(): string {
+  return process.env['WHOOSH_SANDBOX'] === 'on'
+    ? 'Agents run in a sandbox. `whoosh doctor` shows its limits.'
+    : 'Agents run as your user on this machine. Start them only for issues of people whom you trust, or use `whoosh up --sandbox`.';
 }
 
 async function printProblems(file: DevFile, env: Env, print: PrintLine): Promise<void> {
@@ -41,7 +46,7 @@ export async function reportDevRun(home: Home, file: DevFile, print: PrintLine):
     print,
   );
   await printProblems(file, process.env, print);
-  if (file.gitea_password === undefined) print(TRUST);
+  if (file.gitea_password === undefined) print(isolationText());
 }
 
 /** Adds the chosen repositories, and prints the addresses and the next step. Returns false when a repository was refused. */
@@ -79,7 +84,7 @@ export async function finishStart(
     .get<{ items: { full_name: string; removed_at: string | null }[] }>('/api/v1/repositories?limit=20')
     .catch(() => ({ items: [] }));
   const name = items.find(({ removed_at: removedAt }) => removedAt === null)?.full_name;
-  print(TRUST);
+  print(isolationText());
   print(
     name === undefined
       ? 'Next: add a repository with `whoosh repos add OWNER/NAME`, or on the page.'

@@ -5,7 +5,9 @@ import { isAllowedAddress, type Network } from './network.ts';
 export interface AddressPolicy {
   /** Internal networks that are allowed. Other internal addresses get no connection. */
   readonly networks: readonly Network[];
-  /** The setting with these networks, for the error message. */
+  /** Networks that count as internal although their addresses are public, such as those of this machine. */
+  readonly internal?: readonly Network[];
+  /** The setting with the allowed networks, for the error message. */
   readonly setting: string;
 }
 
@@ -25,7 +27,7 @@ export class ForbiddenAddressError extends Error {
  */
 export function allowedTarget(host: string, policy: AddressPolicy): { host: string; lookup: LookupFunction } {
   // Node looks up names only, so an IP address needs its own check.
-  if (isIP(host) !== 0 && !isAllowedAddress(host, policy.networks))
+  if (isIP(host) !== 0 && !isAllowedAddress(host, policy.networks, policy.internal))
     throw new ForbiddenAddressError(host, policy);
   return { host, lookup: allowedLookup(policy) };
 }
@@ -35,7 +37,7 @@ function allowedLookup(policy: AddressPolicy): LookupFunction {
   return (hostname, options, callback) => {
     lookup(hostname, { ...options, all: true }, (error, addresses: LookupAddress[]) => {
       const allowed = (error ? [] : addresses).filter(({ address }) =>
-        isAllowedAddress(address, policy.networks),
+        isAllowedAddress(address, policy.networks, policy.internal),
       );
       const [first] = allowed;
       if (error || first === undefined) callback(error ?? new ForbiddenAddressError(hostname, policy), '', 0);

@@ -15,11 +15,17 @@ export function parseNetwork(text: string): Network {
 const HIDDEN_INTERNAL = ['168.63.129.16/32', '::/96'].map(parseNetwork);
 
 /** Whether the IP address is public, or in one of the internal networks that the operator allows. */
-export function isAllowedAddress(text: string, allowed: readonly Network[]): boolean {
+export function isAllowedAddress(
+  text: string,
+  allowed: readonly Network[],
+  internal: readonly Network[] = [],
+): boolean {
   if (!ipaddr.isValid(text)) return false;
   // `process` turns an IPv4 address in IPv6 notation into the IPv4 address that it means.
   const address = ipaddr.process(text);
   const isIn = ([network, prefix]: Network): boolean =>
     network.kind() === address.kind() && address.match([network, prefix] as never);
-  return (address.range() === 'unicast' && !HIDDEN_INTERNAL.some(isIn)) || allowed.some(isIn);
+  return (
+    (address.range() === 'unicast' && ![...HIDDEN_INTERNAL, ...internal].some(isIn)) || allowed.some(isIn)
+  );
 }

@@ -58,5 +58,6 @@ export {
 } from './resolve.ts';
 export { type EnvFile, formatEnvLine, parseEnvFile } from './env-file.ts';
 export { loadEnvFiles, readEnvFile, readTextFile, readValueFile } from './read-files.ts';
+export { sandboxEnv, sandboxMemoryMib } from './sandbox.ts';
 export { Secret } from './secret.ts';
 export { unknownVariables, unknownVariableWarnings, type UnknownVariable } from './unknown-variables.ts';

@@ -1,6 +1,6 @@
 import { decodeFile } from '@whoosh/stdx';
-import { glob, lstat, readFile, realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
+import { files, staysInside } from '../sandbox/files.ts';
 
 const USUAL_PLACES = [
   '**/{surefire,failsafe}-reports/TEST-*.xml',
@@ -24,26 +24,24 @@ export async function watchReports(
       if (before.get(path)?.version === version) continue;
       bytes += size;
       if (bytes > REPORT_BYTES_MAX || texts.length >= REPORT_FILES_MAX) return [...texts, undefined];
-      texts.push(await readFile(path).then(decodeFile, () => undefined));
+      texts.push(await files.read(path).then(decodeFile, () => undefined));
     }
     return texts;
   };
 }
 
 async function listReports(checkout: string, patterns: readonly string[]) {
-  const root = await realpath(checkout);
+  const root = (await files.realPath(checkout)) ?? checkout;
   const paths = [
-    ...(await Array.fromAsync(glob(USUAL_PLACES, { cwd: root, exclude: OTHERS_FILES }))),
-    ...(patterns.length === 0 ? [] : await Array.fromAsync(glob(patterns, { cwd: root }))),
+    ...(await files.glob(root, USUAL_PLACES, OTHERS_FILES)),
+    ...(patterns.length === 0 ? [] : await files.glob(root, patterns)),
   ];
   const reports = new Map<string, { readonly version: string; readonly size: number }>();
-  for (const name of paths.toSorted()) {
+  for (const name of paths.filter(staysInside).toSorted()) {
     // A link can be broken, or lead out of the checkout.
-    const path = await realpath(join(root, name)).catch(() => '');
-    if (!path.startsWith(root + sep)) continue;
-    const stats = await lstat(path, { bigint: true });
-    if (stats.isFile())
-      reports.set(path, { version: `${stats.ino} ${stats.ctimeNs}`, size: Number(stats.size) });
+    const path = (await files.realPath(join(root, name))) ?? '';
+    const status = path.startsWith(root + sep) && staysInside(path) ? await files.status(path) : undefined;
+    if (status?.kind === 'file') reports.set(path, status);
   }
   return reports;
 }

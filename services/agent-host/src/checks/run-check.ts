@@ -1,13 +1,12 @@
 /** Runs one check in a prepared workspace, and asks its runners to name each test. */
-import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { type Check } from '@whoosh/repository-rules';
 import { type Workspace } from '../environment/types.ts';
 import { prepareLine } from './domain/command-line.ts';
 import { outcomeOf, type Run, textOf } from './domain/outcome.ts';
 import { PRELOAD, runnerOptions, type RunnerRequest, runnerVariables } from './domain/runners.ts';
 import { watchReports } from './report-files.ts';
+import { files } from '../sandbox/files.ts';
 
 export async function runCheck(
   workspace: Workspace,
@@ -17,9 +16,8 @@ export async function runCheck(
 ): Promise<Run> {
   const { checkout } = workspace;
   const folder = join(home, '.whoosh-reports');
-  await deleteFolder(folder);
-  await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, PRELOAD.name), PRELOAD.text);
+  await files.remove(folder);
+  await files.write(join(folder, PRELOAD.name), PRELOAD.text);
   const line = prepareLine(check.run, runnerOptions(asked));
   const [readOwn, readAsked] = [
     await watchReports(checkout, check.reports),

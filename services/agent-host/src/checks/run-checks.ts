@@ -10,6 +10,7 @@ import { describeStepWithOutput, findBlockingStep } from './domain/preparation.t
 import { runCheck } from './run-check.ts';
 import { rememberTrackedFiles } from './tracked-files.ts';
 import { type Beside, type ChecksOptions, type RunRequest, type CommitRun } from './types.ts';
+import { enclose } from '../sandbox/sandboxes.ts';
 
 /** A server whose port is taken needs a moment to notice it and to end. */
 const SERVER_START_MS = 1_000;
@@ -44,6 +45,7 @@ async function runOnce(options: RunPlace, request: RunRequest, processesBeside: 
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(root));
   await mkdir(root);
+  resources.use(await enclose({ writable: [root] }));
   const absent = await source.checkOut(place.checkout, commit);
   const workspace = resources.use(await environment.open({ ...place, ...(label && { label }) }));
   const preparedMs = performance.now();

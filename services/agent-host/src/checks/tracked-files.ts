@@ -1,11 +1,9 @@
-import { execFile } from 'node:child_process';
-import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { sha256Hex } from '@whoosh/stdx';
 import { type CheckoutSource, type Workspace } from '../environment/types.ts';
+import { files, staysInside } from '../sandbox/files.ts';
+import { runProgram } from '../environment/programs.ts';
 
-const LIST_BYTES_MAX = 64 * 1024 * 1024;
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 const LOCK_FILES = [
   '*.lock',
@@ -33,14 +31,14 @@ export async function rememberTrackedFiles(
 ): Promise<TrackedFiles> {
   const { checkout } = workspace;
   const args = ['diff', '--name-only', '--no-renames', '--ignore-submodules', '-z', 'HEAD'];
-  const read = (path: string) => readFile(join(checkout, path)).catch(() => undefined);
+  const read = (path: string) => files.read(join(checkout, path)).catch(() => undefined);
   // Undefined stands for a deleted file.
   const kept = new Map<string, Buffer | undefined>();
   let bytes = 0;
   for (const path of await listPaths(workspace, args)) {
-    const stats = await lstat(join(checkout, path)).catch(() => undefined);
+    const stats = await files.status(join(checkout, path));
     bytes += stats?.size ?? 0;
-    if (stats?.isFile() !== false && bytes <= KEPT_BYTES_MAX) kept.set(path, await read(path));
+    if ((stats?.kind ?? 'file') === 'file' && bytes <= KEPT_BYTES_MAX) kept.set(path, await read(path));
   }
   const restore = async (): Promise<readonly string[]> => {
     const changed: string[] = [];
@@ -50,8 +48,8 @@ export async function rememberTrackedFiles(
     }
     const restored = await source.restore(checkout);
     for (const [path, content] of kept) {
-      if (content === undefined) await rm(join(checkout, path), { force: true });
-      else await writeFile(join(checkout, path), content);
+      if (content === undefined) await files.remove(join(checkout, path));
+      else await files.write(join(checkout, path), content);
     }
     return [...changed, ...restored.filter((path) => !kept.has(path))];
   };
@@ -81,10 +79,9 @@ export function listTrackedFiles(workspace: Workspace): Promise<string[]> {
 }
 
 async function listPaths(workspace: Workspace, args: readonly string[]): Promise<string[]> {
-  return (await readGit(workspace, args)).split('\0').filter((each) => each !== '');
+  return (await readGit(workspace, args)).split('\0').filter((each) => each !== '' && staysInside(each));
 }
 
-async function readGit({ checkout, variables }: Workspace, args: readonly string[]): Promise<string> {
-  const options = { cwd: checkout, env: variables, maxBuffer: LIST_BYTES_MAX };
-  return (await promisify(execFile)('git', args, options)).stdout;
+function readGit({ checkout, variables }: Workspace, args: readonly string[]): Promise<string> {
+  return runProgram('git', args, { owner: checkout, cwd: checkout, env: variables });
 }

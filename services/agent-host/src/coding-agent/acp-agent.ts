@@ -1,6 +1,4 @@
 import { mkdtempDisposableSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import {
   client,
@@ -19,6 +17,8 @@ import { announcesSteering, steerSession } from './acp/steering.ts';
 import { UpdateReader } from './acp/update-reader.ts';
 import { AgentUnusable, type CodingAgent, type CodingAgentOptions, type TurnEnd } from './coding-agent.ts';
 import { type Program, startProgram } from './program.ts';
+import { files } from '../sandbox/files.ts';
+import { sandboxOf } from '../sandbox/sandboxes.ts';
 
 /** Some agents load a large program first, on a busy machine. */
 const START_MINUTES_MAX = 5;
@@ -116,18 +116,19 @@ export class AcpAgent implements CodingAgent {
   }
 
   static async #launch(options: CodingAgentOptions, adapter: Adapter | undefined): Promise<AcpAgent> {
-    const { arguments: added = [], variables, files = {} } = adapter?.launch?.(options) ?? {};
-    for (const [path, content] of Object.entries(files)) {
-      await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-      await writeFile(path, content, { mode: 0o600 });
-    }
+    const { arguments: added = [], variables, files: texts = {} } = adapter?.launch?.(options) ?? {};
+    for (const [path, text] of Object.entries(texts)) await files.write(path, text, { mode: 0o600 });
+    const sandbox = sandboxOf(options.checkout);
     const permissions = new Permissions(options, adapter);
     using resources = new DisposableStack();
     const hook = adapter?.hasHook
       ? resources.use(await serveHook((call) => permissions.judge(call)))
       : undefined;
+    if (hook !== undefined) resources.use(await sandbox?.forward(hook.port));
     const sockets = adapter?.socketsVariable && {
-      [adapter.socketsVariable]: resources.use(mkdtempDisposableSync('/tmp/whoosh-sockets-')).path,
+      [adapter.socketsVariable]: sandbox
+        ? '/tmp'
+        : resources.use(mkdtempDisposableSync('/tmp/whoosh-sockets-')).path,
     };
     const program = await startProgram({
       command: [...options.command, ...added],

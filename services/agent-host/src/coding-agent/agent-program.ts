@@ -1,9 +1,9 @@
 /** A coding agent has the PATH of the repository, which may have an old Node or a program with the agent's name. */
-import { mkdir, open, writeFile } from 'node:fs/promises';
+import { constants, open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { AGENT_PROGRAMS } from '../domain/adapters/adapters.ts';
 import { findProgram, shellWord } from '../environment/programs.ts';
+import { files } from '../sandbox/files.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
 
@@ -40,10 +40,10 @@ export async function writeAgentPrograms(
     toolPath,
   }: { readonly command: readonly string[]; readonly path: string | undefined; readonly toolPath: string },
 ): Promise<void> {
-  await deleteFolder(folder);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await files.remove(folder);
+  await files.makeFolder(folder);
   const write = (name: string, line: string) =>
-    writeFile(join(folder, name), `#!/bin/sh\n${line}\n`, { mode: 0o700 });
+    files.write(join(folder, name), `#!/bin/sh\n${line}\n`, { mode: 0o700 });
   for (const name of AGENT_PROGRAMS) {
     const pinned = await pinCommand([name], path);
     if (pinned !== undefined) await write(name, `exec ${pinned.map(shellWord).join(' ')} "$@"`);
@@ -59,7 +59,7 @@ export async function writeAgentPrograms(
 
 async function readBeginning(path: string): Promise<string> {
   try {
-    await using file = await open(path);
+    await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const { buffer, bytesRead } = await file.read(
       Buffer.alloc(FIRST_LINE_BYTES_MAX),
       0,

@@ -1,6 +1,5 @@
 import { homedir } from 'node:os';
-import { chmod, mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type AgentProfile, OPERATOR_PATH_FILE } from '@whoosh/agent-profiles';
 import { killProcessesWith } from '@whoosh/lifecycle';
@@ -10,6 +9,7 @@ import { fill } from '../domain/fill.ts';
 import { toolEnvironment } from '../environment/machine.ts';
 import { writeAgentPrograms } from './agent-program.ts';
 import { type AgentStart, type CodingAgentOptions } from './coding-agent.ts';
+import { files } from '../sandbox/files.ts';
 
 /** The program of the built-in agent. It is a process of its own, as every coding agent. */
 const BUILTIN = fileURLToPath(new URL('../../../agent-sim/src/builtin-agent.ts', import.meta.url));
@@ -52,11 +52,11 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
     compile_cache: process.env['NODE_COMPILE_CACHE'] ?? '',
     ...(model !== undefined && { model_url: model.url, model_token: model.key }),
   };
+  await files.makeFolder(join(home, 'tmp'));
   for (const [name, content] of Object.entries(profile.files)) {
     const path = join(home, name);
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    await writeFile(path, fill(content, values), { mode: 0o600 });
-    await chmod(path, content.startsWith('#!') ? 0o700 : 0o600);
+    await files.write(path, fill(content, values), { mode: 0o600 });
+    await files.setMode(path, content.startsWith('#!') ? 0o700 : 0o600);
   }
   const own = Object.fromEntries(
     Object.entries(profile.variables).map(([name, value]) => [name, fill(value, values)]),
@@ -67,7 +67,7 @@ export async function prepareAgent(place: AgentPlace): Promise<PreparedAgent> {
   const programs = join(home, '.whoosh/bin');
   const toolPath = variables['PATH'] ?? '';
   await writeAgentPrograms(programs, { command, path: programPath, toolPath });
-  await writeFile(join(home, OPERATOR_PATH_FILE), `export PATH=${shellWord(programPath ?? toolPath)}\n`);
+  await files.write(join(home, OPERATOR_PATH_FILE), `export PATH=${shellWord(programPath ?? toolPath)}\n`);
   return {
     command,
     programPath,

@@ -11,6 +11,7 @@ import { type Log } from '@whoosh/lifecycle/telemetry';
 import { isAnswerOfProxy, RELAY_UNREACHABLE, repeatAfterMs } from '../domain/failed-call.ts';
 import { type ProviderWatcher } from './coding-agent.ts';
 import { RelayAnswer } from './relay-answer.ts';
+import { sandboxOf } from '../sandbox/sandboxes.ts';
 
 /** An agent can cure some errors itself, such as a conversation that is too long. But some repeat any refused call for an hour. */
 const FAILURES_IN_A_ROW_MAX = 5;
@@ -69,10 +70,18 @@ export class ModelCalls implements AsyncDisposable {
     this.#relay = relay;
   }
 
-  static async start(relay: ModelRelay): Promise<ModelCalls> {
+  /** @param checkout where the agent works */
+  static async start(relay: ModelRelay, checkout: string = '/'): Promise<ModelCalls> {
     const calls = new ModelCalls(relay);
     calls.#server.listen(0, '127.0.0.1');
     await once(calls.#server, 'listening');
+    const forwarded = await sandboxOf(checkout)
+      ?.forward((calls.#server.address() as AddressInfo).port)
+      .catch((cause: unknown) => {
+        calls.#server.close();
+        throw cause;
+      });
+    calls.#server.on('close', () => forwarded?.[Symbol.dispose]());
     return calls;
   }
 

@@ -1,16 +1,17 @@
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type Readable, type Writable } from 'node:stream';
+import { type Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { missingProgram } from '@whoosh/agent-profiles';
 import { pinCommand } from './agent-program.ts';
 import { AgentUnusable, type CodingAgentOptions } from './coding-agent.ts';
+import { type StartedProcess, startProcess } from '../sandbox/sandboxes.ts';
+import { RoundFailure } from '../domain/round-failure.ts';
 
 const OUTPUT_CHARACTERS_MAX = 4_000;
 const CLOSE_TIMEOUT_MS = 1_000;
 
 export interface Program {
-  readonly child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly child: StartedProcess & { readonly stdin: Writable };
   /** The end of its error output. Waits a moment for a program that is just ending. */
   readonly errors: () => Promise<string>;
   readonly exited: Promise<string>;
@@ -25,18 +26,14 @@ export async function startProgram({
 }: Pick<CodingAgentOptions, 'command' | 'environment' | 'checkout' | 'programPath'>): Promise<Program> {
   const [program, ...args] = (await pinCommand(command, programPath)) ?? [];
   if (program === undefined) throw new AgentUnusable(missingProgram({ command: [...command] }));
-  const child = spawn(program, args, {
-    cwd: checkout,
-    env: { ...environment },
-    detached: true,
-    stdio: ['pipe', 'pipe', 'pipe'],
-  });
+  const launch = { program, args, cwd: checkout, env: environment, hasInput: true };
+  const child = startProcess(checkout, launch, { isLeader: true }) as Program['child'];
   let errors = '';
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     errors = (errors + chunk).slice(-OUTPUT_CHARACTERS_MAX);
   });
   const exited = new Promise<string>((resolve) => {
-    child.on('exit', (code, signal) =>
+    child.on('exit', (code: number | null, signal: string | null) =>
       resolve(signal === null ? `it exited with ${code}` : `it was stopped by ${signal}`),
     );
   });
@@ -44,6 +41,7 @@ export async function startProgram({
   try {
     await once(child, 'spawn');
   } catch (cause) {
+    if (cause instanceof RoundFailure) throw new AgentUnusable(cause.message, { cause });
     throw new AgentUnusable(missingProgram({ command: [...command] }), { cause });
   }
   const closed = once(child, 'close');

@@ -39,7 +39,7 @@ export async function startAgent(
       transcript.add({ kind: 'error', text });
     };
     const relay = { url: endpoint, provider, endpoint: profile.endpoint, token: () => session.modelToken };
-    calls = resources.use(await ModelCalls.start({ ...relay, watcher, onRemoved, log }));
+    calls = resources.use(await ModelCalls.start({ ...relay, watcher, onRemoved, log }, checkout));
   }
   for (const text of await mcpNotices(profile)) {
     log.warn({ notice: text }, 'MCP server not usable');

@@ -1,8 +1,6 @@
 /** The files of a plan in a checkout. No link is followed, because it could lead to a secret or out of the checkout. */
 import { isUtf8 } from 'node:buffer';
-import { constants } from 'node:fs';
-import { lstat, mkdir, open, readdir, realpath, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { councils } from '@whoosh/contracts';
 import {
   type Documents,
@@ -16,6 +14,7 @@ import {
 } from '@whoosh/repository-rules/plans';
 import { decodeFile, encodingOf } from '@whoosh/stdx';
 import { type ArtifactKind, fileOf } from '../domain/council/documents.ts';
+import { files } from '../sandbox/files.ts';
 
 /** Running a test leaves these behind. */
 const CACHE = /(^|\/)(__pycache__|\.pytest_cache|node_modules|\.DS_Store)(\/|$)/;
@@ -25,17 +24,16 @@ export async function writePlan(checkout: string, folder: string, documents: Doc
   let parent = checkout;
   for (const name of folder.split('/')) {
     parent = join(parent, name);
-    if ((await lstat(parent).catch(() => undefined))?.isDirectory() === true) continue;
-    await rm(parent, { force: true });
-    await mkdir(parent, { mode: 0o700 });
+    if ((await files.status(parent))?.kind === 'folder') continue;
+    await files.remove(parent);
+    await files.makeFolder(parent);
   }
   for (const name of [...Object.values(FILE_NAMES).flat(), TESTS_FOLDER])
-    await rm(join(parent, name), { recursive: true, force: true });
+    await files.remove(join(parent, name));
   for (const kind of councils.ARTIFACT_KINDS) {
     for (const [at, file] of planFiles(folder, { [kind]: documents[kind] }).entries()) {
       const path = join(checkout, at === 0 ? fileOf(folder, kind) : file.path);
-      await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-      await writeFile(path, file.content, { flag: 'wx' });
+      await files.write(path, file.content, { flag: 'wx' });
     }
   }
 }
@@ -52,7 +50,7 @@ export async function readWrittenPlan(
   folder: string,
   kinds: readonly ArtifactKind[] = councils.ARTIFACT_KINDS,
 ): Promise<WrittenPlan> {
-  const root = join(await realpath(checkout), folder);
+  const root = join((await files.realPath(checkout)) ?? checkout, folder);
   const documents: Partial<Record<ArtifactKind, string>> = {};
   for (const kind of kinds) {
     for (const name of FILE_NAMES[kind]) {
@@ -62,20 +60,15 @@ export async function readWrittenPlan(
   }
   const { value, problems } = readGateTests(documents.gate_tests);
   if (!value.isExecutable || problems.length > 0) return { documents, leftOut: [] };
-  const { files, leftOut } = await readTestFiles(join(root, TESTS_FOLDER));
-  if (Object.keys(files).length > 0)
-    documents.gate_tests = writeGateTests(value.tests, { ...value.files, ...files });
+  const { texts, leftOut } = await readTestFiles(join(root, TESTS_FOLDER));
+  if (Object.keys(texts).length > 0)
+    documents.gate_tests = writeGateTests(value.tests, { ...value.files, ...texts });
   return { documents, leftOut: leftOut.map((text) => ({ kind: 'gate_tests', text })) };
 }
 
-async function readTestFiles(root: string): Promise<{ files: Record<string, string>; leftOut: string[] }> {
-  const entries = await readdir(root, { recursive: true, withFileTypes: true }).catch(() => []);
-  const names = entries
-    .filter((entry) => !entry.isDirectory())
-    .map((entry) => relative(root, join(entry.parentPath, entry.name)))
-    .filter((name) => !CACHE.test(name))
-    .toSorted();
-  const files = new Map<string, string>();
+async function readTestFiles(root: string): Promise<{ texts: Record<string, string>; leftOut: string[] }> {
+  const names = (await listFiles(root, '')).filter((name) => !CACHE.test(name)).toSorted();
+  const texts = new Map<string, string>();
   const leftOut: string[] = [];
   for (const name of names.slice(0, TEST_FILES_MAX)) {
     const bytes = await readPlain(join(root, name));
@@ -83,22 +76,25 @@ async function readTestFiles(root: string): Promise<{ files: Record<string, stri
     if (bytes === undefined) leftOut.push(`${shown} is left out, because it is a link or too large.`);
     else if (!isUtf8(bytes) || bytes.includes(0))
       leftOut.push(`${shown} is left out, because it is no text in UTF-8. Let the test create it.`);
-    else files.set(name, bytes.toString());
+    else texts.set(name, bytes.toString());
   }
   if (names.length > TEST_FILES_MAX)
     leftOut.push(
       `${names.length - TEST_FILES_MAX} files are left out, because the limit is ${TEST_FILES_MAX}.`,
     );
-  return { files: Object.fromEntries(files), leftOut };
+  return { texts: Object.fromEntries(texts), leftOut };
+}
+
+async function listFiles(root: string, folder: string): Promise<string[]> {
+  const names: string[] = [];
+  for (const { name, kind } of await files.list(join(root, folder)))
+    names.push(...(kind === 'folder' ? await listFiles(root, join(folder, name)) : [join(folder, name)]));
+  return names;
 }
 
 async function readPlain(path: string): Promise<Buffer | undefined> {
-  if ((await realpath(dirname(path)).catch(() => undefined)) !== dirname(path)) return undefined;
-  await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK).catch(
-    () => undefined,
-  );
-  const stats = await file?.stat();
-  return stats?.isFile() && stats.size <= councils.ARTIFACT_BYTES_MAX ? await file?.readFile() : undefined;
+  if ((await files.realPath(dirname(path))) !== dirname(path)) return undefined;
+  return await files.readOwn(path, councils.ARTIFACT_BYTES_MAX).catch(() => undefined);
 }
 
 /** Text in UTF-8 keeps its byte order mark and its line ends, so that an unchanged document makes no diff. */

@@ -14,6 +14,7 @@ import { workingTimeOf } from '../work/working-time-of.ts';
 import { CouncilMember } from './council-member.ts';
 import { type Input } from './planning-input.ts';
 import { Workplace } from './workplace.ts';
+import { openSandboxes } from '../work/open-sandboxes.ts';
 
 /** A new start helps after a crash, but not against a rejected key, a missing program or an empty budget. */
 const STARTS_MAX = 2;
@@ -30,14 +31,16 @@ export async function runCouncil(options: HostWork): Promise<void> {
   const run = `${attempt}.${role}`;
   // Left by a host that was killed: it would change the same checkout.
   await killProcessesWith('WHOOSH_RUN', run);
+  const path = join(env.WHOOSH_WORK_DIR, attempt, role);
   await using limit = new FolderLimit({
-    folder: join(env.WHOOSH_WORK_DIR, attempt, role),
+    folder: path,
     mibMax: env.WHOOSH_AGENT_DISK_MAX_MIB,
     log,
   });
   await using transcript = new Transcript({ agentId, rest, log });
   try {
-    const folder = await RoundFolder.open(env.WHOOSH_WORK_DIR, attempt, role);
+    await using _sandboxes = await openSandboxes({ env, folder: path, log });
+    const folder = await RoundFolder.open(path, env.WHOOSH_AGENT_PROFILE);
     const workingTime = await workingTimeOf(session, signal, log);
     const place = { ...options, repository: task.repository, folder, run, transcript, workingTime };
     const openWorkplace = (input: Input) =>

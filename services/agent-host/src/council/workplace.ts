@@ -1,7 +1,5 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RULES_FILE } from '@whoosh/agent-profiles';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { type Documents, type Problem, readPlan } from '@whoosh/repository-rules/plans';
 import { planEnvironment, readRulesFile } from '@whoosh/repository-rules';
 import { openCache } from '../cache/cache.ts';
@@ -22,6 +20,8 @@ import { TurnLimit, Turns } from '../work/turns.ts';
 import { type WorkingTime } from '../work/working-time.ts';
 import { writePlan } from './plan-folder.ts';
 import { type Input } from './planning-input.ts';
+import { files } from '../sandbox/files.ts';
+import { enclose, sandboxOf } from '../sandbox/sandboxes.ts';
 
 /** Then the first council works without the files of the repository. */
 const CHECKOUT_WITHIN_MS = 300_000;
@@ -107,6 +107,7 @@ export class Workplace implements AsyncDisposable {
     const proposes =
       kinds.includes('scaffold_plan') && this.rulesFile === undefined && plan.rulesFile !== null;
     if (!hasTests && !proposes) return [];
+    await using _sandbox = await enclose({ writable: [folder.checks] });
     const checkout = join(folder.checks, 'checkout');
     await this.#checkOut(checkout);
     await writePlan(checkout, this.#input.folder, documents);
@@ -134,6 +135,8 @@ export class Workplace implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#resources.disposeAsync();
     await endAgentPrograms(this.#options.run);
+    // The next turn has another relay.
+    await sandboxOf(this.checkout)?.stop();
   }
 
   /** The member may read the repository, and the relay accepts no push from it. */
@@ -164,8 +167,8 @@ export class Workplace implements AsyncDisposable {
       await this.#source.git.source.checkOut(folder, this.#source.commit);
       return;
     }
-    await deleteFolder(folder);
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await files.remove(folder);
+    await files.makeFolder(folder);
   }
 
   /** Undefined when the rules are invalid. */

@@ -5,6 +5,7 @@ import { delimiter, join } from 'node:path';
 import { machineVariables } from '@whoosh/agent-profiles';
 import { type Variables } from '../domain/environment/variables.ts';
 import { imageVariables } from './image.ts';
+import { proxyVariables } from '../sandbox/sandboxes.ts';
 
 /** `make` puts this folder before the operator's PATH. It has the Node, tsc and vitest of WHOOSH. */
 const OWN_PROGRAMS = join(import.meta.dirname, '../../../../node_modules/.bin');
@@ -45,6 +46,7 @@ export function toolEnvironment(home: string): Variables {
     ...machineVariables(env),
     ...(Object.fromEntries(proxies) as Variables),
     ...withoutProxyForLoopback(env),
+    ...proxyVariables(),
     PATH: operatorPath(env['PATH'] ?? ''),
     HOME: home,
     TMPDIR: join(home, 'tmp'),

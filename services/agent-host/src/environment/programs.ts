@@ -1,7 +1,8 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { once } from 'node:events';
+import { type Readable } from 'node:stream';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { isInstalled } from '@whoosh/lifecycle';
+import { startProcess } from '../sandbox/sandboxes.ts';
 
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
@@ -14,19 +15,36 @@ export function findProgram(name: string, path = ''): string | undefined {
     .find((file) => isInstalled(file));
 }
 
+interface ProgramOptions {
+  /** The checkout or home folder whose files it uses. Then it runs in the sandbox of that folder. */
+  readonly owner: string | null;
+  readonly cwd?: string;
+  readonly env?: NodeJS.ProcessEnv;
+  readonly input?: Readable;
+  readonly signal?: AbortSignal;
+}
+
 /** Runs one of the host's helper programs, such as tar, and returns its output. Rejects when it fails. */
 export async function runProgram(
   program: string,
   args: readonly string[],
-  options: {
-    readonly cwd?: string;
-    readonly env?: NodeJS.ProcessEnv;
-    readonly signal: AbortSignal;
-    readonly timeout?: number;
-  },
+  options: ProgramOptions,
 ): Promise<string> {
-  const env = options.env ?? { PATH: process.env['PATH'] };
-  return (await promisify(execFile)(program, args, { ...options, env, maxBuffer: OUTPUT_BYTES_MAX })).stdout;
+  const { owner, cwd = '/', env = { PATH: process.env['PATH'] }, input, signal } = options;
+  const child = startProcess(owner, { program, args, cwd, env, hasInput: input !== undefined });
+  using _stop = { [Symbol.dispose]: () => void [child.kill('SIGKILL'), input?.destroy()] };
+  if (child.stdin)
+    input?.on('error', () => child.kill('SIGKILL')).pipe(child.stdin.on('error', () => undefined));
+  const texts = { stdout: '', stderr: '' };
+  for (const name of ['stdout', 'stderr'] as const) {
+    child[name].setEncoding('utf8').on('data', (chunk: string) => {
+      if (texts[name].length > OUTPUT_BYTES_MAX) child.kill('SIGKILL');
+      else texts[name] += chunk;
+    });
+  }
+  await once(child, 'close', { signal });
+  if (child.exitCode !== 0) throw new Error(`${program} ${args.join(' ')} failed: ${texts.stderr.trim()}`);
+  return texts.stdout;
 }
 
 /** One word for `sh`. */

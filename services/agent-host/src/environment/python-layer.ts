@@ -1,8 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import * as fs from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import * as z from 'zod';
+import { deleteFolder } from '@whoosh/lifecycle';
 import { type Cache } from '../cache/cache.ts';
+import { files, staysInside } from '../sandbox/files.ts';
+import { enclose } from '../sandbox/sandboxes.ts';
+import { createHome } from './home.ts';
 import { findProgram } from './programs.ts';
 import { type CommandPlace, runCommand } from './run-command.ts';
 
@@ -20,6 +24,7 @@ const Copy = z.object({
   folder: z.string(),
   entries: z.array(z.object({ path: z.string(), text: z.string().optional(), link: z.string().optional() })),
 });
+type Copy = z.infer<typeof Copy>;
 
 /**
  * Makes `.local` in the home folder a virtual environment that also sees the packages of its Python. So `pip install` writes there, and
@@ -33,57 +38,68 @@ export async function createPythonLayer(home: string, place: CommandPlace, cache
   const folder = join(home, '.local');
   const mayCopy =
     PLAIN_PATH.test(folder) &&
-    !fs.existsSync(folder) &&
-    !fs.readdirSync(place.folder).some((name) => CHOOSES_VERSION.test(name));
-  const key = [place.environment['PATH'], fs.realpathSync(python), fs.statSync(python).mtimeMs].join('\n');
-  const copy = mayCopy ? cache.smallFile('python', key) : undefined;
-  if (copy === undefined || !restore(copy, folder)) {
-    // A home folder outlives a round, and the next round can have another Python.
-    const line =
-      'rm -f "$HOME"/.local/bin/python "$HOME"/.local/bin/python3 "$HOME"/.local/bin/python3.*; python3 -m venv --without-pip --system-site-packages "$HOME/.local"';
-    const { exitCode } = await runCommand(line, place, PYTHON_TIMEOUT_MS);
-    // The shim of a version manager fails when the repository wants a version that is not installed.
-    if (exitCode !== 0) return '';
-    if (copy !== undefined) save(folder, copy);
-  }
-  for (const name of ['pip', 'pip3']) fs.writeFileSync(join(folder, 'bin', name), PIP, { mode: 0o755 });
-  const settings = fs.readFileSync(join(folder, 'pyvenv.cfg'), 'utf8');
-  return settings.match(/^(?:home|version) = .*/gm)?.join(', ') ?? '';
+    (await files.status(folder)) === undefined &&
+    !(await files.list(place.folder)).some(({ name }) => CHOOSES_VERSION.test(name));
+  const key = [place.environment['PATH'], await realpath(python), (await stat(python)).mtimeMs].join('\n');
+  const file = cache.smallFile('python', key);
+  const copy = mayCopy ? ((await readCopy(file)) ?? (await createCopy(file, place))) : undefined;
+  if (!(copy !== undefined && (await restore(copy, folder))) && !(await create(place))) return '';
+  await Promise.all(
+    ['pip', 'pip3'].map((name) => files.write(join(folder, 'bin', name), PIP, { mode: 0o755 })),
+  );
+  const settings = await files.readText(join(folder, 'pyvenv.cfg'));
+  return settings?.match(/^(?:home|version) = .*/gm)?.join(', ') ?? '';
+}
+
+/** The shim of a version manager fails when the repository wants a version that is not installed. */
+async function create(place: CommandPlace): Promise<boolean> {
+  // A home folder outlives a round, and the next round can have another Python.
+  const line =
+    'rm -f "$HOME"/.local/bin/python "$HOME"/.local/bin/python3 "$HOME"/.local/bin/python3.*; python3 -m venv --without-pip --system-site-packages "$HOME/.local"';
+  return (await runCommand(line, place, PYTHON_TIMEOUT_MS)).exitCode === 0;
 }
 
 /** Starting Python through a shim takes as long as all local git commands of a small task. */
-function restore(file: string, folder: string): boolean {
+async function readCopy(file: string): Promise<Copy | undefined> {
   try {
-    if (Date.now() - fs.statSync(file).mtimeMs > COPY_VALID_MS) return false;
-    const copy = Copy.parse(JSON.parse(fs.readFileSync(file, 'utf8')));
-    for (const { path, text, link } of copy.entries) {
-      const target = join(folder, path);
-      fs.mkdirSync((text ?? link) === undefined ? target : dirname(target), { recursive: true });
-      if (link !== undefined) fs.symlinkSync(link, target);
-      if (text !== undefined) fs.writeFileSync(target, text.replaceAll(copy.folder, folder));
-    }
-    return fs.existsSync(join(folder, 'bin/python3'));
+    if (Date.now() - (await stat(file)).mtimeMs > COPY_VALID_MS) return undefined;
+    return Copy.parse(JSON.parse(await readFile(file, 'utf8')));
   } catch {
-    return false;
+    return undefined;
   }
 }
 
-function save(folder: string, file: string): void {
-  try {
-    const entries = fs.globSync('**/*', { cwd: folder, withFileTypes: true }).map((entry) => {
-      const path = join(entry.parentPath, entry.name);
-      return {
-        path: relative(folder, path),
-        ...(entry.isFile() && { text: fs.readFileSync(path, 'utf8') }),
-        ...(entry.isSymbolicLink() && { link: fs.readlinkSync(path) }),
-      };
-    });
-    // Some builds of Python copy their program in place of a link.
-    if (entries.some(({ text }) => text?.includes('\0'))) return;
-    const unfinished = `${file}.${randomUUID()}`;
-    fs.writeFileSync(unfinished, JSON.stringify({ folder, entries }));
-    fs.renameSync(unfinished, file);
-  } catch {
-    // The next round starts Python again.
+/** All tasks use the copy, so it is made in an empty folder, where no file of a repository can change it. */
+async function createCopy(file: string, place: CommandPlace): Promise<Copy | undefined> {
+  const home = `${file}.${randomUUID()}`;
+  const folder = join(home, '.local');
+  await using resources = new AsyncDisposableStack();
+  resources.defer(() => deleteFolder(home));
+  resources.use(await enclose({ writable: [home] }));
+  await createHome(home);
+  const environment = { ...place.environment, HOME: home, TMPDIR: join(home, 'tmp') };
+  if (!(await create({ ...place, folder: home, environment }))) return undefined;
+  const entries: Copy['entries'] = [];
+  for (const path of (await files.glob(folder, ['**/*'])).filter(staysInside)) {
+    const { kind } = (await files.status(join(folder, path))) ?? {};
+    if (kind === 'link') entries.push({ path, link: await files.readLink(join(folder, path)) });
+    else entries.push({ path, text: await files.readText(join(folder, path)) });
   }
+  // Some builds of Python copy their program in place of a link.
+  if (entries.some(({ text }) => text?.includes('\0'))) return undefined;
+  await writeFile(`${home}.new`, JSON.stringify({ folder, entries }));
+  await rename(`${home}.new`, file);
+  return { folder, entries };
+}
+
+async function restore(copy: Copy, folder: string): Promise<boolean> {
+  const add = async ({ path, text, link }: Copy['entries'][number]): Promise<void> => {
+    const target = join(folder, path);
+    if (text !== undefined) return await files.write(target, text.replaceAll(copy.folder, folder));
+    await files.makeFolder(link === undefined ? target : join(target, '..'));
+    if (link !== undefined) await files.link(target, link);
+  };
+  // An entry can lie below a link, such as `lib64`.
+  for (const entry of copy.entries) await add(entry).catch(() => undefined);
+  return await files.exists(join(folder, 'bin/python3'));
 }

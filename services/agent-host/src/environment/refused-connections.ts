@@ -1,12 +1,13 @@
 import { lookup } from 'node:dns/promises';
 import * as z from 'zod';
+import { refusalsSince } from '../sandbox/sandboxes.ts';
 
 const TIMEOUT_MS = 2_000;
 const REASONS_MAX = 5;
 const Answer = z.object({ refused: z.array(z.object({ reason: z.string() })) });
 
 /**
- * Why programs of this container got no connection to the internet since then: the proxy for outgoing connections remembers it. Empty
+ * Why programs of this container or sandbox got no connection to the internet since then: the proxy for outgoing connections remembers it. Empty
  * without such a proxy.
  *
  * @param sinceMs on the clock of `performance.now()`
@@ -15,6 +16,8 @@ export async function refusedConnections(
   sinceMs: number,
   proxy: string | undefined = process.env['HTTPS_PROXY'],
 ): Promise<readonly string[]> {
+  const own = refusalsSince(sinceMs);
+  if (own !== undefined) return own.slice(-REASONS_MAX);
   if (proxy === undefined || proxy === '') return [];
   const seconds = Math.ceil((performance.now() - sinceMs) / 1_000);
   const signal = AbortSignal.timeout(TIMEOUT_MS);

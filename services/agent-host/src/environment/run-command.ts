@@ -9,6 +9,8 @@ import { type SecretMask } from '../domain/environment/secret-mask.ts';
 import { type Variables } from '../domain/environment/variables.ts';
 import { CommandOutput } from './command-output.ts';
 import { type CommandResult } from './types.ts';
+import { type StartedProcess, startProcess } from '../sandbox/sandboxes.ts';
+import { SandboxedProcess } from '../sandbox/sandboxed-process.ts';
 
 export interface CommandPlace {
   readonly folder: string;
@@ -35,7 +37,7 @@ export class Command implements AsyncDisposable {
   /** Resolves when the shell has ended. */
   readonly exited: Promise<number>;
   readonly #id = randomUUID();
-  readonly #child: ChildProcess;
+  readonly #child: StartedProcess;
   readonly #output: CommandOutput;
   readonly #closed: Promise<unknown>;
   readonly #signal: AbortSignal;
@@ -46,27 +48,27 @@ export class Command implements AsyncDisposable {
   constructor(line: string, { folder, environment, run, signal, mask, input, launcher = [] }: CommandPlace) {
     // One pipe for both outputs keeps their order.
     const [program, ...args] = [...launcher, '/bin/sh', '-c', 'exec /bin/sh -c "$0" sh 2>&1', line];
-    const child = spawn(program, args, {
-      cwd: folder,
-      env: { CI: 'true', ...environment, WHOOSH_RUN: run, [MARK]: this.#id },
-      detached: true,
-      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-    });
+    const env = { CI: 'true', ...environment, WHOOSH_RUN: run, [MARK]: this.#id };
+    const child = startProcess(
+      folder,
+      { program, args, cwd: folder, env, hasInput: input !== undefined },
+      { isLeader: true },
+    );
     this.#child = child;
     this.#signal = signal;
     this.#output = new CommandOutput(mask);
     child.stdin?.on('error', () => undefined).end(input);
     for (const stream of [child.stdout, child.stderr]) {
-      stream?.setEncoding('utf8').on('data', (chunk: string) => this.#output.add(chunk));
+      stream.setEncoding('utf8').on('data', (chunk: string) => this.#output.add(chunk));
     }
     this.#closed = once(child, 'close').catch(() => undefined);
     this.exited = new Promise((resolve) => {
-      child.on('error', (cause) => {
+      child.on('error', (cause: Error) => {
         this.#output.add(`The command cannot be started in ${folder}: ${cause.message}`);
         resolve(127);
       });
-      child.on('exit', (code, name) => {
-        this.#signalGroup(0);
+      child.on('exit', (code: number | null, name: NodeJS.Signals | null) => {
+        void this.#signalGroup(0);
         resolve(code ?? SIGNAL_EXIT_CODE + (name === null ? 0 : constants.signals[name]));
       });
     });
@@ -104,13 +106,13 @@ export class Command implements AsyncDisposable {
     // Some servers overwrite their environment with a title. Then only their group shows them.
     return (
       (await processesWith(MARK, this.#id)).length ||
-      Number(this.#signalGroup(0) && !hasOnlyZombies(this.#child.pid))
+      Number((await this.#signalGroup(0)) && !hasOnlyZombies(this.#child.pid))
     );
   }
 
   /** Asks its processes to end, and kills those that do not. */
   async stop(): Promise<void> {
-    this.#signalGroup('SIGTERM');
+    await this.#signalGroup('SIGTERM');
     for (const pid of await processesWith(MARK, this.#id)) sendSignal(pid, 'SIGTERM');
     const endMs = performance.now() + STOP_TIMEOUT_MS;
     while (performance.now() < endMs && (await this.countProcesses()) > 0) await wait(STOP_POLL_MS);
@@ -118,15 +120,18 @@ export class Command implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#signalGroup('SIGKILL');
+    await this.#signalGroup('SIGKILL');
     this.#hasGroup = false;
     this.#watchdog?.kill('SIGKILL');
     await killProcessesWith(MARK, this.#id);
   }
 
-  #signalGroup(signal: NodeJS.Signals | 0): boolean {
-    const { pid } = this.#child;
-    this.#hasGroup &&= pid !== undefined && sendSignal(-pid, signal);
+  async #signalGroup(signal: NodeJS.Signals | 0): Promise<boolean> {
+    const child = this.#child;
+    this.#hasGroup &&=
+      child instanceof SandboxedProcess
+        ? await child.signalGroup(signal)
+        : child.pid !== undefined && sendSignal(-child.pid, signal);
     if (!this.#hasGroup) this.#watchdog?.kill('SIGKILL');
     return this.#hasGroup;
   }
@@ -157,6 +162,7 @@ function hasOnlyZombies(group: number | undefined): boolean {
     }
   };
   return (
+    group !== undefined &&
     process.platform === 'linux' &&
     !readdirSync('/proc').some((name) => /^\d+$/.test(name) && isLiveMember(name))
   );

@@ -1,7 +1,4 @@
-import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { localConfig, type Origin } from './domain/git-config.ts';
 import { EXCLUDED, isAgentFile } from './domain/ignored.ts';
 import { type MergedTree } from './domain/merge-output.ts';
@@ -14,6 +11,8 @@ import { addNestedRepositories } from './nested-repositories.ts';
 import { readHead, readSmallFile } from './read-head.ts';
 import { Submodules } from './submodules.ts';
 import { type WorkRepository } from './work-repository.ts';
+import { files } from '../sandbox/files.ts';
+import { hasSandboxes } from '../sandbox/sandboxes.ts';
 
 export interface CheckoutParts {
   readonly repository: WorkRepository;
@@ -82,8 +81,8 @@ export class Checkout {
 
   /** Replaces the folder. Returns what is missing in it. */
   async create(commit: string): Promise<readonly string[]> {
-    await deleteFolder(this.folder);
-    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    await files.remove(this.folder);
+    await files.makeFolder(this.folder);
     await this.#init();
     await this.#moveRefs(commit);
     return await this.#fill(commit, {});
@@ -91,21 +90,23 @@ export class Checkout {
 
   /** Repairs what the agent or an earlier version has changed in `.git`. Only while nothing else runs git in the checkout. */
   async repair(commit: string): Promise<void> {
-    await rm(join(this.#gitFolder, 'index.lock'), { force: true }).catch(() => undefined);
+    await files.remove(join(this.#gitFolder, 'index.lock')).catch(() => undefined);
     const [known, origin] = await Promise.all([
       this.#find(`${commit}^{tree}`),
-      this.#hasOwnConfig ? 'unchanged' : this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
+      (await this.#hasOwnConfig())
+        ? 'unchanged'
+        : this.#run(['config', 'remote.origin.fetch']).catch(() => ''),
     ]);
     if (known !== undefined && origin !== '') return;
-    await deleteFolder(this.#gitFolder);
+    await files.remove(this.#gitFolder);
     await this.#init();
     await this.moveTo(commit);
   }
 
   async snapshot(): Promise<Snapshot> {
     const { repository } = this.#parts;
-    const head = readHead(this.#gitFolder) ?? (await this.#find('HEAD'));
-    const mergeHead = existsSync(join(this.#gitFolder, 'MERGE_HEAD'))
+    const head = (await readHead(this.#gitFolder)) ?? (await this.#find('HEAD'));
+    const mergeHead = (await files.exists(join(this.#gitFolder, 'MERGE_HEAD')))
       ? await this.#find('MERGE_HEAD')
       : undefined;
     const tree = await this.#stage();
@@ -113,7 +114,7 @@ export class Checkout {
       return { head, mergeHead, tree };
     const parents = [head, mergeHead].flatMap((parent) => (parent === undefined ? [] : ['-p', parent]));
     const all = await this.#run(['commit-tree', '--no-gpg-sign', tree, ...parents], { input: 'snapshot' });
-    await repository.take(this.folder, all.trim());
+    await repository.take(this.folder, objectId(all), [this.#branches.own, this.#branches.base]);
     repository.known.addTree(tree);
     return { head, mergeHead, tree };
   }
@@ -170,8 +171,8 @@ export class Checkout {
 
   /** What `git status` prints during a rebase, or while git knows of conflicts. Then the files are not what the agent means. */
   async unfinished(): Promise<string | undefined> {
-    const isRebasing = ['rebase-merge', 'rebase-apply'].some((name) =>
-      existsSync(join(this.#gitFolder, name)),
+    const isRebasing = (await files.list(this.#gitFolder)).some(({ name }) =>
+      ['rebase-merge', 'rebase-apply'].includes(name),
     );
     const isUnfinished = isRebasing || (await this.#run(['ls-files', '--unmerged'])) !== '';
     return isUnfinished ? await this.#run(['status']) : undefined;
@@ -179,9 +180,7 @@ export class Checkout {
 
   /** Puts the branch and the index at a commit, and keeps the files. */
   async moveTo(commit: string, staged: string = commit): Promise<void> {
-    await Promise.all(
-      UNFINISHED.map((name) => rm(join(this.#gitFolder, name), { recursive: true, force: true })),
-    );
+    await Promise.all(UNFINISHED.map((name) => files.remove(join(this.#gitFolder, name))));
     await this.#moveRefs(commit);
     await this.#run(['read-tree', '--reset', staged]);
   }
@@ -202,7 +201,7 @@ export class Checkout {
       ),
     ]);
     await this.#run(['update-index', '-z', '--index-info'], { input: entries.join('') });
-    await writeFile(join(this.#gitFolder, 'MERGE_HEAD'), `${theirs}\n`);
+    await files.write(join(this.#gitFolder, 'MERGE_HEAD'), `${theirs}\n`);
   }
 
   /** Undoes changes of tracked files, and returns their paths. */
@@ -216,21 +215,16 @@ export class Checkout {
   /** The paths of those of these hooks that are installed. */
   async hooks(names: readonly string[]): Promise<readonly string[]> {
     // The host's own setting is last, and switches all hooks off.
-    const listed = this.#hasOwnConfig
+    const listed = (await this.#hasOwnConfig())
       ? ''
       : await this.#run(['config', '--type=path', '--get-all', 'core.hooksPath']);
     const folder = resolve(this.folder, listed.trim().split('\n').at(-2) ?? '.git/hooks');
     const found = await Promise.all(
       names.map(async (name) => {
         const path = join(folder, name);
-        const mode = await stat(path).then(
-          (file) => (file.isFile() ? file.mode : 0),
-          () => 0,
-        );
+        const hook = await files.readProgram(this.folder, path);
         // The host uploads the files of Git LFS by itself.
-        const isOwn =
-          (mode & 0o100) !== 0 &&
-          !/^#!.*\ncommand -v git-lfs.*\ngit lfs \S+ "\$@"\s*$/.test(await readFile(path, 'utf8'));
+        const isOwn = hook !== undefined && !/^#!.*\ncommand -v git-lfs.*\ngit lfs \S+ "\$@"\s*$/.test(hook);
         return isOwn ? [path] : [];
       }),
     );
@@ -238,31 +232,35 @@ export class Checkout {
   }
 
   /** Whether nobody has changed the settings of the checkout. Then git need not be asked for them. */
-  get #hasOwnConfig(): boolean {
-    return this.#config !== undefined && this.#config === readSmallFile(join(this.#gitFolder, 'config'));
+  async #hasOwnConfig(): Promise<boolean> {
+    return (
+      this.#config !== undefined && this.#config === (await readSmallFile(join(this.#gitFolder, 'config')))
+    );
   }
 
   async #init(): Promise<void> {
     const { repository, mirror, origin } = this.#parts;
     const { own, main } = this.#branches;
-    await this.#parts.git.run(['init', '--quiet', '--template=', `--initial-branch=${own}`, this.folder], {});
-    const write = async (path: string, text: string, flag = 'w') => {
-      await mkdir(join(this.#gitFolder, path, '..'), { recursive: true });
-      await writeFile(join(this.#gitFolder, path), text, { flag });
-    };
+    await this.#parts.git.run(['init', '--quiet', '--template=', `--initial-branch=${own}`, this.folder], {
+      checkout: this.folder,
+    });
+    const write = (path: string, text: string, flag?: 'a') =>
+      files.write(join(this.#gitFolder, path), text, flag && { flag });
+    // In a sandbox, the host's repository is read-only.
+    const lfsFolder = join(hasSandboxes() ? this.#gitFolder : repository.folder, 'lfs');
     const refs = [...mirror.refs].map(
       ([ref, id]) => `${id} ${ref.replace(/^refs\/heads\//, 'refs/remotes/origin/')}\n`,
     );
     await Promise.all([
-      mkdir(join(this.#gitFolder, 'hooks')),
-      write('config', localConfig(origin, join(repository.folder, 'lfs')), 'a'),
+      files.makeFolder(join(this.#gitFolder, 'hooks')),
+      write('config', localConfig(origin, lfsFolder), 'a'),
       write('objects/info/alternates', `${join(repository.folder, 'objects')}\n${mirror.objects}\n`),
       write('info/exclude', EXCLUDED),
       write('packed-refs', refs.join('')),
       repository.branches.has(main) &&
         write('refs/remotes/origin/HEAD', `ref: refs/remotes/origin/${main}\n`),
     ]);
-    this.#config = readSmallFile(join(this.#gitFolder, 'config'));
+    this.#config = await readSmallFile(join(this.#gitFolder, 'config'));
   }
 
   async #moveRefs(commit: string): Promise<void> {
@@ -278,7 +276,7 @@ export class Checkout {
       .flatMap(([ref, id]) => (id === undefined ? [] : [`update ${ref} ${id}\n`]))
       .join('');
     await this.#run(['update-ref', '--stdin'], { input });
-    await writeFile(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${own}\n`);
+    await files.write(join(this.#gitFolder, 'HEAD'), `ref: refs/heads/${own}\n`);
   }
 
   /** Writes the files of a tree, with those of Git LFS and of submodules. */
@@ -310,23 +308,18 @@ export class Checkout {
     const run = (args: readonly string[], options?: GitOptions) => this.#run(args, { ...options, env });
     await addNestedRepositories(this.folder, await this.submodules.paths(), run);
     await run(['add', '--all', '.']);
-    return (await run(['write-tree', '--missing-ok'])).trim();
+    return objectId(await run(['write-tree', '--missing-ok']));
   }
 
   async #copyIndex(copy: string): Promise<void> {
-    const own = join(this.#gitFolder, 'index');
-    await rm(copy, { force: true });
-    await rm(`${copy}.lock`, { force: true });
-    if (!existsSync(own)) return;
-    // Git compares the content of files that are as new as the index.
-    const { atime, mtime } = await stat(own);
-    await copyFile(own, copy);
-    await utimes(copy, atime, mtime);
+    await Promise.all([copy, `${copy}.lock`].map((path) => files.remove(path)));
+    // Git compares the content of files that are as new as the index, so the copy keeps its time.
+    await files.copy(join(this.#gitFolder, 'index'), copy);
   }
 
   async #find(name: string): Promise<string | undefined> {
     try {
-      return (await this.#run(['rev-parse', '--verify', '--quiet', name])).trim();
+      return objectId(await this.#run(['rev-parse', '--verify', '--quiet', name]));
     } catch (cause) {
       this.#parts.git.signal.throwIfAborted();
       if (cause instanceof GitError) return undefined;
@@ -340,6 +333,15 @@ export class Checkout {
     settings?: Readonly<Record<string, string>>,
   ): Promise<string> {
     const env = { GIT_DIR: this.#gitFolder, GIT_WORK_TREE: this.folder, ...options.env };
-    return (await this.#parts.git.run(args, { cwd: this.folder, ...options, env }, settings)).output;
+    return (
+      await this.#parts.git.run(args, { checkout: this.folder, cwd: this.folder, ...options, env }, settings)
+    ).output;
   }
+}
+
+/** It becomes an argument of the host's own git. */
+function objectId(output: string): string {
+  if (!/^[0-9a-f]{40,64}\n$/.test(output))
+    throw new GitError('in the checkout', 'It has printed no object id.');
+  return output.trim();
 }

@@ -1,14 +1,20 @@
-import { spawn } from 'node:child_process';
+import { type Readable, type Writable } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { inSpan } from '@whoosh/lifecycle/telemetry';
 import { decodeFile } from '@whoosh/stdx';
 import { decodePaths, encodePaths } from './domain/path-bytes.ts';
+import { proxyVariables, startProcess } from '../sandbox/sandboxes.ts';
+import { addAbortListener } from 'node:events';
 
 export interface GitOptions {
+  /** The checkout whose files it uses. Its settings can start programs, so git runs in its sandbox. */
+  readonly checkout?: string;
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Its paths can come from an earlier output with paths. */
-  readonly input?: string;
+  readonly input?: string | Readable;
+  /** Gets the output in the place of the result. */
+  readonly output?: Writable;
   /** The output is a list of paths with NUL between them (`-z`). Their bytes are kept, also when they are not UTF-8. */
   readonly hasPaths?: boolean;
   /** The output is a text file as people save it, also in UTF-16. */
@@ -67,35 +73,51 @@ export async function git(
 async function runGit(
   command: string,
   args: readonly string[],
-  { cwd, env, input = '', signal, accept = [0], hasPaths = false, isFile = false }: GitOptions,
+  {
+    checkout,
+    cwd = '/',
+    env,
+    input = '',
+    output: destination,
+    signal,
+    accept = [0],
+    hasPaths = false,
+    isFile = false,
+  }: GitOptions,
   settings: Readonly<Record<string, string>>,
 ): Promise<GitResult> {
   const passed = Object.entries(process.env).filter(([name]) => PASSED.test(name));
   const limit = AbortSignal.timeout(COMMAND_TIMEOUT_MS);
-  const child = spawn('git', args, {
-    ...(cwd !== undefined && { cwd }),
-    env: {
-      ...Object.fromEntries(passed),
-      LC_ALL: 'C',
-      GIT_TERMINAL_PROMPT: '0',
-      GIT_CONFIG_NOSYSTEM: '1',
-      GIT_CONFIG_GLOBAL: '/dev/null',
-      ...settingVariables({ ...SETTINGS, ...settings }),
-      ...env,
-    },
-    stdio: ['pipe', 'pipe', 'pipe'],
-    signal: signal === undefined ? limit : AbortSignal.any([limit, signal]),
-    killSignal: 'SIGKILL',
-  });
+  const stop = signal === undefined ? limit : AbortSignal.any([limit, signal]);
+  const variables = {
+    ...Object.fromEntries(passed),
+    ...(checkout !== undefined && proxyVariables()),
+    LC_ALL: 'C',
+    GIT_TERMINAL_PROMPT: '0',
+    GIT_CONFIG_NOSYSTEM: '1',
+    GIT_CONFIG_GLOBAL: '/dev/null',
+    ...settingVariables({ ...SETTINGS, ...settings }),
+    ...env,
+  };
+  const child = startProcess(checkout ?? null, { program: 'git', args, cwd, env: variables, hasInput: true });
   // A command that ends early does not read all of its input.
-  child.stdin.on('error', () => undefined).end(encodePaths(input));
-  const ended = new Promise<number>((resolve, reject) => {
-    child.on('error', (cause) => reject(new GitError(command, cause.message, { cause })));
-    child.on('close', (code) => resolve(code ?? -1));
-  });
-  const printed = buffer(child.stdout).then((bytes) =>
-    hasPaths ? decodePaths(bytes) : isFile ? decodeFile(bytes) : new TextDecoder().decode(bytes),
-  );
+  const stdin = child.stdin?.on('error', () => undefined);
+  if (typeof input === 'string') stdin?.end(encodePaths(input));
+  else if (stdin) input.pipe(stdin);
+  const { promise: ended, resolve, reject } = Promise.withResolvers<number>();
+  const fail = (cause: unknown): void => {
+    child.kill('SIGKILL');
+    destination?.end();
+    reject(new GitError(command, cause instanceof Error ? cause.message : String(cause), { cause }));
+  };
+  child.on('error', fail).on('close', (code: number | null) => resolve(code ?? -1));
+  using _abort = addAbortListener(stop, () => fail(stop.reason));
+  if (destination) child.stdout.pipe(destination.on('error', () => undefined));
+  const printed = destination
+    ? ''
+    : buffer(child.stdout).then((bytes) =>
+        hasPaths ? decodePaths(bytes) : isFile ? decodeFile(bytes) : new TextDecoder().decode(bytes),
+      );
   const [code, output, stderr] = await Promise.all([ended, printed, text(child.stderr)]);
   if (!accept.includes(code)) throw new GitError(command, stderr);
   return { code, output };

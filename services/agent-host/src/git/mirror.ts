@@ -35,6 +35,10 @@ export class Mirror {
     this.#git = git;
   }
 
+  get folder(): string {
+    return this.#entry.folder;
+  }
+
   get objects(): string {
     return join(this.#entry.folder, 'objects');
   }

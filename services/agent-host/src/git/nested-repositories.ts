@@ -1,7 +1,7 @@
-import { lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { encodePaths } from './domain/path-bytes.ts';
 import { type GitOptions } from './git.ts';
+import { files, staysInside } from '../sandbox/files.ts';
 
 const EMPTY_FILE = 'e69de29bb2d1d6434b8b29ae775ad8c2e48c5391';
 
@@ -25,7 +25,8 @@ export async function addNestedRepositories(
       .flatMap((entry) => /^160000 \w+ \d\t(.*)$/s.exec(entry)?.[1] ?? /^(.*)\/$/s.exec(entry)?.[1] ?? []);
     const folders: string[] = [];
     for (const folder of candidates)
-      if (!known.has(folder) && (await isRepository(join(checkout, folder)))) folders.push(folder);
+      if (!known.has(folder) && staysInside(folder) && (await isRepository(join(checkout, folder))))
+        folders.push(folder);
     if (folders.length === 0) return;
     for (const folder of folders) known.add(folder);
     const entries = folders.map((folder) => `100644 ${EMPTY_FILE}\t${folder}/.whoosh-entry\0`);
@@ -34,9 +35,7 @@ export async function addNestedRepositories(
 }
 
 /** Submodules and other working trees have a file `.git`. */
-function isRepository(folder: string): Promise<boolean> {
-  return lstat(Buffer.from(encodePaths(join(folder, '.git')))).then(
-    (found) => found.isDirectory(),
-    () => false,
-  );
+async function isRepository(folder: string): Promise<boolean> {
+  const path = join(folder, '.git');
+  return (await files.status(path, encodePaths(path)))?.kind === 'folder';
 }

@@ -14,6 +14,7 @@ import { LocalRelay, type RemoteAccess } from './local-relay.ts';
 import { Mirror } from './mirror.ts';
 import { Remote } from './remote.ts';
 import { WorkRepository } from './work-repository.ts';
+import { hasSandboxes, share } from '../sandbox/sandboxes.ts';
 
 /** For a monitor of an earlier version, and one whose token may not read its user. */
 export const UNKNOWN_AUTHOR: Author = { name: 'WHOOSH', email: 'whoosh@localhost' };
@@ -75,6 +76,12 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
     (refs) => relay.listRefs(refs, signal),
   );
   const repository = await WorkRepository.open(join(folder, 'repository.git'), origin, mirror, runner);
+  await mkdir(mirror.folder, { recursive: true });
+  share({
+    readable: [own, repository.folder, mirror.folder],
+    ports: [Number(new URL(relay.url('read')).port)],
+    texts: { '.gitconfig': config },
+  });
   const { base = main ?? 'main', own: branch = base } = options.branches ?? {};
   const parts = { repository, mirror, git: runner, origin, hasLfs, refusals: relay.refusals };
   const checkout = (path: string) => new Checkout(path, { own: branch, base, main: main ?? base }, parts);
@@ -90,7 +97,7 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
       maySign: mayPush && facts?.author !== undefined,
     }),
     source: sourceOf(checkout),
-    gitVariables: { GIT_CONFIG_GLOBAL: shared },
+    gitVariables: { GIT_CONFIG_GLOBAL: hasSandboxes() ? '/tmp/.gitconfig' : shared },
     checkout,
     tidy: () => mirror.tidy(),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),

@@ -1,8 +1,8 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { submoduleNotice } from './domain/missing-files.ts';
 import { type GitRunner } from './git-runner.ts';
 import { GitError } from './git.ts';
+import { files, staysInside } from '../sandbox/files.ts';
 
 /** A submodule can be on a host that never answers. So an outage does not get the patience that the own repository gets. */
 const ATTEMPTS_MAX = 2;
@@ -24,9 +24,14 @@ export class Submodules {
 
   /** As `.gitmodules` names them now. */
   async paths(): Promise<readonly string[]> {
-    if (!existsSync(join(this.#folder, '.gitmodules'))) return [];
+    if (!(await files.exists(join(this.#folder, '.gitmodules')))) return [];
     const args = ['config', '--file', '.gitmodules', '-z', '--get-regexp', String.raw`^submodule\..*\.path$`];
-    const { output } = await this.#git.once(args, { cwd: this.#folder, accept: [0, 1, 128], hasPaths: true });
+    const { output } = await this.#git.once(args, {
+      checkout: this.#folder,
+      cwd: this.#folder,
+      accept: [0, 1, 128],
+      hasPaths: true,
+    });
     return [...output.matchAll(/\.path\n([^\0]+?)\/?\0/g)].map(([, path = '']) => path);
   }
 
@@ -65,8 +70,12 @@ export class Submodules {
   /** Undefined when the submodule is not checked out, or the command fails. */
   async #inside(path: string, args: readonly string[]): Promise<string | undefined> {
     const cwd = join(this.#folder, path);
-    if (!existsSync(join(cwd, '.git'))) return undefined;
-    const { code, output } = await this.#git.once(args, { cwd, accept: [0, 128, 129] });
+    if (!staysInside(path) || !(await files.exists(join(cwd, '.git')))) return undefined;
+    const { code, output } = await this.#git.once(args, {
+      checkout: this.#folder,
+      cwd,
+      accept: [0, 128, 129],
+    });
     return code === 0 ? output : undefined;
   }
 
@@ -76,6 +85,7 @@ export class Submodules {
   ): Promise<string | undefined> {
     try {
       await this.#git.once(args, {
+        checkout: this.#folder,
         cwd: this.#folder,
         env: { ...env, GIT_SSH_COMMAND: 'ssh -F /dev/null -o BatchMode=yes -o IdentityFile=none' },
       });

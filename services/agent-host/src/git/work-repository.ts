@@ -8,6 +8,8 @@ import { type GitRunner } from './git-runner.ts';
 import { GitError, type GitOptions, type GitResult } from './git.ts';
 import { KnownObjects } from './known-objects.ts';
 import { type Mirror } from './mirror.ts';
+import { hasSandboxes } from '../sandbox/sandboxes.ts';
+import { takeFromSandbox } from './take-from-sandbox.ts';
 
 const DIFF = [
   'diff',
@@ -96,8 +98,13 @@ export class WorkRepository {
     return new Map(heads.map(([ref, id]) => [ref.slice('refs/heads/'.length), id]));
   }
 
-  /** Copies a commit of a checkout, with its history. */
-  async take(checkout: string, commit: string): Promise<void> {
+  /** Copies a commit of a checkout, with its history. That of these branches is here already. */
+  async take(checkout: string, commit: string, branches: readonly string[]): Promise<void> {
+    if (hasSandboxes()) {
+      const known = branches.flatMap((name) => this.branches.get(name) ?? []);
+      const repositories = [this.folder, this.#mirror.folder] as const;
+      return await takeFromSandbox({ git: this.#git, checkout, repositories, commit, known });
+    }
     const options = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
     await this.run(['fetch', ...options, join(checkout, '.git'), commit]);
   }

@@ -20,6 +20,7 @@ import { failedRun, fitRun, type RunResult } from './domain/run-result.ts';
 import { type OpenRun } from './open-run.ts';
 import { runInstall } from './run-install.ts';
 import { trySetup } from './try-setup.ts';
+import { openSandboxes } from '../work/open-sandboxes.ts';
 
 export interface RunOptions {
   readonly env: Readonly<StartEnv>;
@@ -94,6 +95,7 @@ async function workOnBranch(
     token: () => session.token,
   };
   report({ state: 'planning', notes: 'fetches the repository' });
+  await using _sandboxes = await openSandboxes({ env, folder, log });
   await using opened = await openRepository({ ...common, folder, remote, facts: work.git, branches });
   const commit = (await opened.repository.fetch([branch, branches.own, work.git.default_branch])).get(branch);
   if (commit === undefined && head !== undefined) return failedRun(`The branch ${branch} does not exist.`);

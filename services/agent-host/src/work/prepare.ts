@@ -20,6 +20,7 @@ import { bareRules, type ReadPlan, readPlan } from './read-plan.ts';
 import { type Progress } from './round-folder.ts';
 import { type Round, RoundFailure } from './round.ts';
 import { saveAttachments } from './save-attachments.ts';
+import { isIsolated } from './open-sandboxes.ts';
 
 /** A checkout that is ready for the coding agent. Dispose ends its services. */
 export interface Prepared extends AsyncDisposable {
@@ -55,9 +56,7 @@ export interface Prepared extends AsyncDisposable {
 export async function prepare(round: Round, { willPush }: { readonly willPush: boolean }): Promise<Prepared> {
   const { number, task, git, folder, report, profile, log } = round;
   const { repository, remote } = git;
-  const approach = isTrial(task)
-    ? TRIAL_APPROACH
-    : chooseApproach(task.request, round.env.WHOOSH_AGENT_ISOLATED);
+  const approach = isTrial(task) ? TRIAL_APPROACH : chooseApproach(task.request, isIsolated(round.env));
   if (approach === undefined) throw new RoundFailure(work.NEEDS_CONTAINER);
   const isOwnBranch = task.request?.pull === undefined;
   report({ state: 'planning', notes: 'fetches the repository' });

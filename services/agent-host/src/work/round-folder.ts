@@ -1,6 +1,9 @@
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { enclose, hasSandboxes } from '../sandbox/sandboxes.ts';
+import { type AgentProfile } from '@whoosh/agent-profiles';
+import { loginOf } from './open-sandboxes.ts';
 
 /** What a restarted host needs to continue the round. */
 const Progress = z.object({
@@ -21,6 +24,8 @@ export type Progress = z.infer<typeof Progress>;
 /** The folder of one role of a task attempt: `<work folder>/<task>.<attempt>/<role>`. */
 export class RoundFolder {
   readonly path: string;
+  /** All that the coding agent may change. With a sandbox, it is a folder of its own. */
+  readonly agent: string;
   readonly home: string;
   /** The files of the issue. In the home folder, because the agent may read there. */
   readonly attachments: string;
@@ -35,20 +40,21 @@ export class RoundFolder {
 
   private constructor(folder: string) {
     this.path = folder;
-    this.home = join(folder, 'home');
+    this.agent = hasSandboxes() ? join(folder, 'sandbox') : folder;
+    this.home = join(this.agent, 'home');
     this.attachments = join(this.home, 'attachments');
     this.screenshots = join(this.home, 'tmp/screenshots');
-    this.checkout = join(folder, 'checkout');
+    this.checkout = join(this.agent, 'checkout');
     this.checks = join(folder, 'checks');
     this.environment = join(folder, 'environment');
-    this.#progress = join(folder, 'progress.json');
+    this.#progress = join(folder, hasSandboxes() ? 'sandbox-progress.json' : 'progress.json');
   }
 
-  static async open(workFolder: string, attempt: string, role: string): Promise<RoundFolder> {
-    const folder = join(workFolder, attempt, role);
+  /** With sandboxes, the one of the agent lasts as long as they do. */
+  static async open(folder: string, profile: AgentProfile): Promise<RoundFolder> {
     const opened = new RoundFolder(folder);
-    // For temporary files of the agent and of the checks.
-    await mkdir(join(opened.home, 'tmp'), { recursive: true, mode: 0o700 });
+    await enclose({ writable: [opened.agent], login: loginOf(profile) });
+    await mkdir(folder, { recursive: true, mode: 0o700 });
     return opened;
   }
 

@@ -1,20 +1,20 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type work } from '@whoosh/contracts';
 import { RestError } from '@whoosh/deployed-agent';
 import { ALL_COMMENTS_FILE, fileNameOf, type IssueFile } from '../domain/issue-files.ts';
 import { type Round } from './round.ts';
+import { files } from '../sandbox/files.ts';
 
 /** Saves the files of the issue outside of the checkout, so that they are never committed. */
 export async function saveAttachments(round: Round): Promise<readonly IssueFile[]> {
   const { task, folder } = round;
-  await rm(folder.attachments, { recursive: true, force: true });
-  await mkdir(folder.attachments, { mode: 0o700 });
-  const files: IssueFile[] = [];
+  await files.remove(folder.attachments);
+  await files.makeFolder(folder.attachments);
+  const saved: IssueFile[] = [];
   if (task.all_comments !== undefined)
-    files.push({ path: await saveFile(round, ALL_COMMENTS_FILE, task.all_comments) });
-  for (const attachment of task.attachments ?? []) files.push(await saveAttachment(round, attachment));
-  return files;
+    saved.push({ path: await saveFile(round, ALL_COMMENTS_FILE, task.all_comments) });
+  for (const attachment of task.attachments ?? []) saved.push(await saveAttachment(round, attachment));
+  return saved;
 }
 
 export async function saveAttachment(round: Round, attachment: work.Attachment): Promise<IssueFile> {
@@ -35,8 +35,7 @@ export async function saveFile(
   content: string | Uint8Array,
 ): Promise<string> {
   const path = join(folder.attachments, name);
-  await mkdir(folder.attachments, { recursive: true, mode: 0o700 });
-  await rm(path, { recursive: true, force: true });
-  await writeFile(path, content, { mode: 0o600, flag: 'wx' });
+  await files.remove(path);
+  await files.write(path, content, { mode: 0o600, flag: 'wx' });
   return path;
 }

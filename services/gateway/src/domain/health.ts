@@ -92,6 +92,8 @@ export function detailsBody(given: {
     docker_swarm: swarmStatus(replicas),
     nats: { status: isBusConnected ? 'healthy' : 'unhealthy' },
   };
+  const sandboxes = replicas.flatMap(({ details }) => (details['sandbox'] ?? []) as gateway.SandboxHealth[]);
+  const sandbox = sandboxes.find(({ is_on: isOn }) => !isOn) ?? sandboxes[0];
   const problems = healthProblems(replicas, missing);
   const isHealthy =
     problems.length === 0 &&
@@ -106,6 +108,7 @@ export function detailsBody(given: {
     problems,
     services: replicas,
     missing_services: missing,
+    ...(sandbox && { sandbox }),
   };
 }
 

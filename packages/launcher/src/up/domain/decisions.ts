@@ -18,6 +18,7 @@ export interface UpFlags {
   readonly providerUrl?: string;
   readonly apiKeyFile?: string;
   readonly ownLogin?: boolean;
+  readonly sandbox?: boolean;
   readonly repository?: readonly string[];
   readonly listen?: string;
   readonly publicUrl?: string;

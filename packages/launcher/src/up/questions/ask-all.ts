@@ -6,6 +6,7 @@ import { askAgent } from './agent.ts';
 import { askGitea, askRepository } from './gitea.ts';
 import { type Guide } from './guide.ts';
 import { askKey } from './key.ts';
+import { askSandbox } from './sandbox.ts';
 
 /** Completes the settings. What a user has typed is saved after each question, so that an interrupted start continues there. */
 export async function askAll(guide: Guide): Promise<void> {
@@ -31,6 +32,7 @@ export async function askAll(guide: Guide): Promise<void> {
     await ask(guide);
     if (dialog !== undefined && isFirst) await draft.save();
   }
+  await askSandbox(guide, isFirst && mayAsk && dialog !== undefined);
   await askAccess(guide, mayAsk);
 }
 
@@ -45,5 +47,6 @@ async function askForSample(guide: Guide): Promise<void> {
     await askAgent(guide);
     await askKey(guide);
   }
+  await askSandbox(guide, !draft.isSettled('access'));
   await askAccess(guide, false);
 }

@@ -1,8 +1,6 @@
 /** Gives each acceptance test the files that the preparation has left, in the checkout and in the home folder. */
-import { type Stats } from 'node:fs';
-import { lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { deleteFolder } from '@whoosh/lifecycle';
+import { join } from 'node:path';
+import { files, type FileStatus } from '../../sandbox/files.ts';
 
 /** Dependencies, caches and builds are too large to search after each test, and too slow to make again. So all tests share them. */
 const SHARED = new Set(
@@ -14,7 +12,7 @@ const SHARED = new Set(
 const KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Known {
-  readonly stats: Stats;
+  readonly stats: FileStatus;
   /** Undefined for a folder, a link, and a file beyond the limit. */
   readonly content: Buffer | undefined;
 }
@@ -42,11 +40,11 @@ export async function rememberUntrackedFiles(
   const known = new Map<string, Known>();
   let bytes = 0;
   await walk(roots, async (path) => {
-    const stats = tracked.has(path) ? undefined : await statsOf(path);
+    const stats = tracked.has(path) ? undefined : await files.status(path);
     if (stats === undefined) return false;
-    const isKept = !onlyReports && stats.isFile() && bytes + stats.size <= KEPT_BYTES_MAX;
+    const isKept = !onlyReports && stats.kind === 'file' && bytes + stats.size <= KEPT_BYTES_MAX;
     if (isKept) bytes += stats.size;
-    known.set(path, { stats, content: isKept ? await readFile(path).catch(() => undefined) : undefined });
+    known.set(path, { stats, content: isKept ? await files.read(path).catch(() => undefined) : undefined });
     return true;
   });
   const restore: UntrackedFiles['restore'] = async ({ keepsBuilds }) => {
@@ -55,11 +53,11 @@ export async function rememberUntrackedFiles(
       if (known.has(path)) return true;
       if (tracked.has(path) || (isShared && keepsBuilds)) return false;
       if (onlyReports) left.push(path);
-      else await deleteFolder(path);
+      else await files.remove(path);
       return false;
     });
     for (const [path, { stats, content }] of known) {
-      if (isUnchanged(stats, await statsOf(path))) continue;
+      if (isUnchanged(stats, await files.status(path))) continue;
       if (onlyReports || content === undefined) left.push(path);
       else known.set(path, { content, stats: await rewrite(path, content, stats) });
     }
@@ -74,26 +72,21 @@ async function walk(
   visit: (path: string, isShared: boolean) => Promise<boolean>,
 ): Promise<void> {
   for (const folder of folders) {
-    for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    for (const entry of await files.list(folder)) {
       const path = join(folder, entry.name);
-      const isShared = entry.isDirectory() && SHARED.has(entry.name);
-      if ((await visit(path, isShared)) && entry.isDirectory() && !isShared) await walk([path], visit);
+      const isShared = entry.kind === 'folder' && SHARED.has(entry.name);
+      if ((await visit(path, isShared)) && entry.kind === 'folder' && !isShared) await walk([path], visit);
     }
   }
 }
 
-function statsOf(path: string): Promise<Stats | undefined> {
-  return lstat(path).catch(() => undefined);
-}
-
-function isUnchanged(before: Stats, now: Stats | undefined): boolean {
-  if (before.isDirectory()) return now?.isDirectory() === true;
+function isUnchanged(before: FileStatus, now: FileStatus | undefined): boolean {
+  if (before.kind === 'folder') return now?.kind === 'folder';
   return now?.mode === before.mode && now.size === before.size && now.mtimeMs === before.mtimeMs;
 }
 
-async function rewrite(path: string, content: Buffer, { mode }: Stats): Promise<Stats> {
-  await deleteFolder(path);
-  await mkdir(dirname(path), { recursive: true });
-  await writeFile(path, content, { mode });
-  return await lstat(path);
+async function rewrite(path: string, content: Buffer, before: FileStatus): Promise<FileStatus> {
+  await files.remove(path);
+  await files.write(path, content, { mode: before.mode });
+  return (await files.status(path)) ?? before;
 }

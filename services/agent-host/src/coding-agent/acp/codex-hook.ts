@@ -30,6 +30,7 @@ const HookList = z.object({
 });
 
 export interface Hook extends Disposable {
+  readonly port: number;
   readonly variables: Readonly<Record<string, string>>;
 }
 
@@ -45,11 +46,13 @@ export async function serveHook(judge: (call: ToolCallUpdate) => string | undefi
     }
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
   return {
+    port,
     variables: {
       WHOOSH_HOOK_NODE: process.execPath,
       WHOOSH_HOOK_PROGRAM: PROGRAM,
-      WHOOSH_HOOK_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`,
+      WHOOSH_HOOK_URL: `http://127.0.0.1:${port}${path}`,
     },
     [Symbol.dispose]: () => server.close().closeAllConnections(),
   };

@@ -7,6 +7,7 @@ import { findProblem, rejectionText } from '../../domain/permission/permission.t
 import { type Scope } from '../../domain/permission/places.ts';
 import { type CodingAgentOptions } from '../coding-agent.ts';
 import { disk } from './disk.ts';
+import { hasSandboxes } from '../../sandbox/sandboxes.ts';
 
 const OPEN_CALLS_MAX = 200;
 /** The id of OpenHands' request, which is empty and stands for all tool calls that it has announced. */
@@ -31,7 +32,11 @@ export class Permissions {
       variables: environment,
       canSearchWeb: profile.web_search === true,
       mcpServers: Object.keys(profile.mcp_servers ?? {}),
-      hasWideSearch: adapter?.settingsFile !== undefined && addsFolders(join(checkout, adapter.settingsFile)),
+      // With the operator's login, the sandbox has a file that no tool should read.
+      isConfined: hasSandboxes() && profile.login === 'relay',
+      hasWideSearch:
+        adapter?.settingsFile !== undefined &&
+        (hasSandboxes() || addsFolders(join(checkout, adapter.settingsFile))),
       disk,
     };
   }

@@ -11,7 +11,7 @@ import { readToolRequest, type ToolRequest } from './tool-request.ts';
 
 /**
  * Returns why the agent may not use this tool, or undefined. Allowed is what stays inside its own folders. This stops an agent that asks.
- * Only the Swarm runtime stops a program that does not ask.
+ * Only a sandbox or a container stops a program that does not ask.
  */
 export function findProblem(call: ToolCallUpdate, scope: Scope): string | undefined {
   try {
@@ -47,6 +47,7 @@ function requestProblem(request: ToolRequest, scope: Scope): string | undefined 
     return scope.canSearchWeb ? undefined : 'the profile of this agent does not allow web search';
   }
   if (kind === 'fetch') return 'the agent may not fetch pages of other hosts';
+  if (scope.isConfined && !scope.onlyReads) return undefined;
   if (kind === 'search' && scope.hasWideSearch && paths.length === 0) {
     return 'the settings of the repository add other folders to a search, so it must name its folder';
   }

@@ -17,6 +17,8 @@ export interface Scope {
   readonly readableFolders?: readonly string[];
   /** Its environment. With the operator's login, `HOME` is not one of its folders. */
   readonly variables: Readonly<Record<string, string>>;
+  /** A sandbox keeps it from all other files and hosts, so paths and commands need no check. */
+  readonly isConfined?: boolean;
   readonly canSearchWeb: boolean;
   readonly mcpServers: readonly string[];
   /** The repository's settings add folders to each search that names no folder. */

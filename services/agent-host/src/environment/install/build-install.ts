@@ -10,6 +10,7 @@ import { type CommandResult, type TrustedInstall } from '../types.ts';
 import { type Entry, packEntry, readEntry } from './entry.ts';
 import { keyOfCommit } from './install-key.ts';
 import { saveEntry, takeSnapshot } from './save-entry.ts';
+import { enclose } from '../../sandbox/sandboxes.ts';
 
 export interface InstallBuild extends PlaceOptions {
   /** A commit of the default branch. `plan` is its plan. */
@@ -40,6 +41,7 @@ export async function buildWithTools(options: InstallBuild, tools: Tools): Promi
   const folder = await realpath(await mkdtemp(join(options.folder, 'install-')));
   await using resources = new AsyncDisposableStack();
   resources.defer(() => deleteFolder(folder));
+  resources.use(await enclose({ writable: [folder] }));
   const checkout = join(folder, 'checkout');
   const missing = await options.source.checkOut(checkout, commit);
   const request = { checkout, home: join(folder, 'home'), label: 'on the default branch', services: {} };

@@ -62,14 +62,17 @@ export async function writeManifest({ folder, manifest }: Entry): Promise<void> 
 }
 
 export async function packEntry(folder: string, archive: string, signal: AbortSignal): Promise<void> {
-  await runProgram('tar', ['-czf', `${archive}.new`, '-C', folder, ...entryFiles()], { signal });
+  await runProgram('tar', ['-czf', `${archive}.new`, '-C', folder, ...entryFiles()], { owner: null, signal });
   await rename(`${archive}.new`, archive);
 }
 
 export async function unpackEntry(archive: string, folder: string, signal: AbortSignal): Promise<void> {
   await deleteFolder(folder);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await runProgram('tar', ['-xf', archive, '--no-same-owner', '-C', folder, ...entryFiles()], { signal });
+  await runProgram('tar', ['-xf', archive, '--no-same-owner', '-C', folder, ...entryFiles()], {
+    owner: null,
+    signal,
+  });
 }
 
 /** The manifest is last, so a cut archive gives an unfinished entry. */

@@ -1,11 +1,10 @@
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import picomatch from 'picomatch';
 import { type EnvironmentPlan } from '@whoosh/repository-rules';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
 import { type Place } from '../place.ts';
 import { runProgram } from '../programs.ts';
+import { files, staysInside } from '../../sandbox/files.ts';
 
 /** Changes with the layout of an entry. */
 const FORMAT = 1;
@@ -19,10 +18,10 @@ interface KeySources {
 
 /** The key of an install on the files of a commit. */
 export async function keyOfCommit(sources: KeySources, commit: string): Promise<string> {
-  const files = await gitList(sources.place, ['ls-tree', '-r', '-z', commit]);
-  return keyOf(
+  const listed = await gitList(sources.place, ['ls-tree', '-r', '-z', commit]);
+  return await keyOf(
     sources,
-    files.map((line) => line.replace(/ (?:blob|commit) /, ' ')),
+    listed.map((line) => line.replace(/ (?:blob|commit) /, ' ')),
     [],
   );
 }
@@ -30,19 +29,24 @@ export async function keyOfCommit(sources: KeySources, commit: string): Promise<
 /** The key of an install on the tracked files as they are now. Without changes, it is the key of their commit. */
 export async function keyOfCheckout(sources: KeySources): Promise<string> {
   const { place, plan } = sources;
-  const [files, modified] = await Promise.all([
+  const [listed, modified] = await Promise.all([
     gitList(place, ['ls-files', '--stage', '-z']),
     gitList(place, ['ls-files', '--modified', '-z']),
   ]);
   const changes: string[] = [];
   for (const path of modified.filter(keyMatcher(plan))) {
     changes.push(
-      `${path} ${sha256Hex(await readFile(join(place.checkout, path), 'latin1').catch(() => ''))}`,
+      `${path} ${sha256Hex(
+        await files.read(join(place.checkout, path)).then(
+          (bytes) => bytes.toString('latin1'),
+          () => '',
+        ),
+      )}`,
     );
   }
-  return keyOf(
+  return await keyOf(
     sources,
-    files.map((line) => line.replace(/ 0\t/, '\t')),
+    listed.map((line) => line.replace(/ 0\t/, '\t')),
     changes,
   );
 }
@@ -50,26 +54,26 @@ export async function keyOfCheckout(sources: KeySources): Promise<string> {
 /** Runs the operator's git in the checkout. */
 export async function git({ checkout, commands }: Place, args: readonly string[]): Promise<string> {
   const env = { ...commands.environment, PATH: process.env['PATH'] };
-  return await runProgram('git', args, { cwd: checkout, env, signal: commands.signal });
+  return await runProgram('git', args, { owner: checkout, cwd: checkout, env, signal: commands.signal });
 }
 
 export async function gitList(place: Place, args: readonly string[]): Promise<string[]> {
-  return (await git(place, args)).split('\0').filter((line) => line !== '');
+  return (await git(place, args)).split('\0').filter((line) => line !== '' && staysInside(pathOf(line)));
 }
 
-/** @param files lines of the form `<mode> <object>\t<path>` */
-function keyOf(
+/** @param listed lines of the form `<mode> <object>\t<path>` */
+async function keyOf(
   { plan, repositoryKey, place }: KeySources,
-  files: readonly string[],
+  listed: readonly string[],
   changes: readonly string[],
-): string {
+): Promise<string> {
   const isKey = keyMatcher(plan);
   // The files of a submodule are not listed, so each submodule counts.
-  const keyFiles = files.filter((line) => line.startsWith(SUBMODULE_MODE) || isKey(pathOf(line)));
+  const keyFiles = listed.filter((line) => line.startsWith(SUBMODULE_MODE) || isKey(pathOf(line)));
   // An install can pass without a submodule that its task may not read.
-  const missing = keyFiles.filter(
-    (line) => line.startsWith(SUBMODULE_MODE) && !existsSync(join(place.checkout, pathOf(line), '.git')),
-  );
+  const missing: string[] = [];
+  for (const line of keyFiles.filter((each) => each.startsWith(SUBMODULE_MODE)))
+    if (!(await files.exists(join(place.checkout, pathOf(line), '.git')))) missing.push(line);
   const { install, env, path, secrets, image } = plan;
   const machine = [process.platform, process.arch, image ?? '', place.toolchain];
   const settings = { run: install?.run ?? '', tools: toolSpecs(plan), env, path, secrets };

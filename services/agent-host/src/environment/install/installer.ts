@@ -1,5 +1,4 @@
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
 import { type Install } from '@whoosh/repository-rules';
 import { type Place } from '../place.ts';
@@ -10,6 +9,7 @@ import { type DefaultInstall, type MissingInstall } from './default-install.ts';
 import { type Entry } from './entry.ts';
 import { keyOfCheckout } from './install-key.ts';
 import { restoreDownloads, restoreEntry } from './restore-entry.ts';
+import { files } from '../../sandbox/files.ts';
 
 const WITHOUT_SECRETS =
   '[This install ran without secrets. Only the files of the default branch get them, so a new private package must be added there first.]';
@@ -36,16 +36,15 @@ export class Installer {
     const described = { ...install, name: 'install' };
     const key = await this.#key();
     if (this.#last?.keys.includes(key) === true) return this.#last.step;
-    const isInstalled = isResumed && (await readFile(this.#keyFile, 'utf8').catch(() => '')) === key;
-    await rm(this.#keyFile, { force: true });
+    const isInstalled = isResumed && (await files.readText(this.#keyFile)) === key;
+    await files.remove(this.#keyFile);
     const step: Step = isInstalled
       ? { ...stepOf(described, resultOf(0, '')), status: 'cached' }
       : await this.#install(described, key);
     const after = step.status === 'cached' ? key : await this.#key();
     this.#last = { keys: [key, after], step };
     if (step.status === 'failed') return step;
-    await mkdir(dirname(this.#keyFile), { recursive: true, mode: 0o700 });
-    await writeFile(this.#keyFile, after);
+    await files.write(this.#keyFile, after);
     return step;
   }
 

@@ -1,13 +1,12 @@
 import { isUtf8 } from 'node:buffer';
-import { existsSync } from 'node:fs';
-import { chmod, lstat, lutimes, readFile, realpath, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { type Move, relocate } from '../../domain/environment/relocation.ts';
 import { type Place } from '../place.ts';
 import { runProgram } from '../programs.ts';
 import { type Entry, type Side } from './entry.ts';
 import { git, gitList } from './install-key.ts';
+import { files } from '../../sandbox/files.ts';
+import { createReadStream } from 'node:fs';
 
 /** Copies all files of an entry into a place. Tracked files stay as they are. */
 export async function restoreEntry(entry: Entry, place: Place): Promise<void> {
@@ -21,7 +20,7 @@ export async function restoreEntry(entry: Entry, place: Place): Promise<void> {
   const keptPaths = new Set(kept.flatMap(withParents));
   const keptSet = new Set(kept);
   for (const root of roots) {
-    if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await deleteFolder(join(place.checkout, root));
+    if (!keptPaths.has(root) && !isBelowAny(root, keptSet)) await files.remove(join(place.checkout, root));
   }
   await restoreSide(entry, place, 'checkout', kept);
   await restoreSide(entry, place, 'home', []);
@@ -43,8 +42,8 @@ export async function restoreEntry(entry: Entry, place: Place): Promise<void> {
     manifest.commit,
     '--',
   ]).catch(() => tracked);
-  const now = new Date();
-  for (const path of changed) await lutimes(join(place.checkout, path), now, now).catch(() => undefined);
+  const now = Date.now();
+  for (const path of changed) await files.setTime(join(place.checkout, path), now).catch(() => undefined);
 }
 
 /** Copies only the downloads of an entry. Its installed packages could hide that the branch has removed one. */
@@ -72,48 +71,48 @@ async function restoreSide(
   const root = place[side];
   const { signal } = place.commands;
   // A home folder outlives a round, and Go leaves read-only folders in it.
-  if (side === 'home' && roots.includes('go') && existsSync(join(root, 'go'))) {
-    await runProgram('chmod', ['-R', 'u+w', join(root, 'go')], { signal });
+  if (side === 'home' && roots.includes('go') && (await files.exists(join(root, 'go')))) {
+    await runProgram('chmod', ['-R', 'u+w', join(root, 'go')], { owner: root, signal });
   }
   const list = join(place.home, 'tmp/whoosh-excluded');
-  await writeFile(
+  await files.write(
     list,
     excluded
       .map((path) => `./${path.replaceAll(/[*?[\\]/g, String.raw`\$&`).replaceAll('\n', '?')}\n`)
       .join(''),
   );
-  await runProgram(
-    'tar',
-    ['-xf', join(entry.folder, `${side}.tar`), '--no-same-owner', '-C', root, '-X', list],
-    { signal },
-  );
-  await rm(list);
+  const input = createReadStream(join(entry.folder, `${side}.tar`));
+  await runProgram('tar', ['-xf', '-', '--no-same-owner', '-C', root, '-X', list], {
+    owner: root,
+    input,
+    signal,
+  });
+  await files.remove(list);
   const moves = await movesOf(entry, place);
   const skipped = new Set(excluded);
   for (const path of texts.filter((one) => !isBelowAny(one, skipped))) await rewrite(join(root, path), moves);
   for (const [path, target] of links.filter(([one]) => !isBelowAny(one, skipped))) {
-    await rm(join(root, path));
-    await symlink(relocate(target, moves), join(root, path));
+    await files.remove(join(root, path));
+    await files.link(join(root, path), relocate(target, moves));
   }
 }
 
 async function movesOf({ manifest }: Entry, { checkout, home, prefix }: Place): Promise<Move[]> {
   return [
-    [manifest.checkout.folder, await realpath(checkout)],
-    [manifest.home.folder, await realpath(home)],
+    [manifest.checkout.folder, (await files.realPath(checkout)) ?? checkout],
+    [manifest.home.folder, (await files.realPath(home)) ?? home],
     ...(manifest.prefix === undefined || prefix === undefined ? [] : [[manifest.prefix, prefix] as const]),
   ];
 }
 
 async function rewrite(file: string, moves: readonly Move[]): Promise<void> {
-  const { mode, mtime } = await lstat(file);
-  const content = await readFile(file);
+  const [content, status] = await Promise.all([files.read(file), files.status(file)]);
+  const { mode = 0, mtimeMs = 0 } = status ?? {};
   const encoding = isUtf8(content) ? 'utf8' : 'latin1';
   // The file can be read-only.
-  await rm(file);
-  await writeFile(file, relocate(content.toString(encoding), moves), encoding);
-  await chmod(file, mode);
-  await utimes(file, mtime, mtime);
+  await files.remove(file);
+  await files.write(file, Buffer.from(relocate(content.toString(encoding), moves), encoding));
+  await Promise.all([files.setMode(file, mode), files.setTime(file, mtimeMs)]);
 }
 
 /** `a/b` gives `a` and `a/b`. */

@@ -9,6 +9,8 @@ import { type Place } from '../place.ts';
 import { runProgram } from '../programs.ts';
 import { type Entry, type Side, type SideFiles, writeManifest } from './entry.ts';
 import { git } from './install-key.ts';
+import { sandboxOf } from '../../sandbox/sandboxes.ts';
+import { RoundFailure } from '../../domain/round-failure.ts';
 
 /** A larger file is no script or setting, so its paths are not rewritten. */
 const TEXT_BYTES_MAX = 32 * 1024 * 1024;
@@ -24,6 +26,8 @@ export interface Snapshot {
 }
 
 export async function takeSnapshot(place: Place): Promise<Snapshot> {
+  const hooksPath = await readHooksPath(place);
+  await endProcesses(place);
   const times = async (side: Side) => {
     const paths = await listFiles(place, side);
     const read = async (path: string) => [path, (await lstat(join(place[side], path))).ctimeMs] as const;
@@ -31,7 +35,7 @@ export async function takeSnapshot(place: Place): Promise<Snapshot> {
   };
   return {
     files: { checkout: await times('checkout'), home: await times('home') },
-    hooksPath: await readHooksPath(place),
+    hooksPath,
   };
 }
 
@@ -49,10 +53,11 @@ export async function saveEntry(saving: Saving): Promise<Entry> {
   const { place, before, mask, folder, key, commit } = saving;
   await deleteFolder(folder);
   await mkdir(folder, { recursive: true, mode: 0o700 });
+  const hooksPath = await readHooksPath(place);
+  await endProcesses(place);
   const leftOut: string[] = [];
   const checkout = await saveSide(saving, 'checkout', leftOut);
   const home = await saveSide(saving, 'home', leftOut);
-  const hooksPath = await readHooksPath(place);
   const hasHooksPath = hooksPath !== undefined && hooksPath !== before.hooksPath && !mask.isIn(hooksPath);
   const named = leftOut.toSorted().slice(0, NAMED_FILES_MAX).join(', ');
   const more = leftOut.length > NAMED_FILES_MAX ? ` and ${leftOut.length - NAMED_FILES_MAX} more` : '';
@@ -122,9 +127,17 @@ async function saveSide(
       .join(''),
   );
   const args = ['-cf', join(folder, `${side}.tar`), '-C', root, '--no-recursion', '--null', '-T', list];
-  await runProgram('tar', args, { signal: place.commands.signal });
+  await runProgram('tar', args, { owner: null, signal: place.commands.signal });
   await rm(list);
   return saved;
+}
+
+/** The host reads these many files itself. It follows no link, and afterwards nothing can put a link in the place of a file. */
+async function endProcesses(place: Place): Promise<void> {
+  await sandboxOf(place.checkout)?.stop();
+  for (const folder of [place.checkout, place.home])
+    if (!(await lstat(folder)).isDirectory())
+      throw new RoundFailure(`The install has replaced the folder ${folder}.`);
 }
 
 /** Each folder comes before its content. Sockets, temporary files and git's own files are left out. */

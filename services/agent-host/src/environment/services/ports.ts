@@ -1,11 +1,10 @@
 import { randomInt } from 'node:crypto';
-import { connect, createServer, type Server } from 'node:net';
+import { createServer, type Server } from 'node:net';
 
 /** Below the ports that the system gives to outgoing connections. */
 const PORT_MIN = 10_000;
 const PORT_COUNT = 5_000;
 const TRIES_MAX = 200;
-const CONNECT_TIMEOUT_MS = 1_000;
 
 export interface ReservedPort extends Disposable {
   readonly port: number;
@@ -28,19 +27,6 @@ export async function reservePort(): Promise<ReservedPort> {
     reservation.close();
   }
   throw new Error(`No free port for a service was found between ${PORT_MIN} and ${PORT_MIN + PORT_COUNT}.`);
-}
-
-export async function acceptsConnections(port: number): Promise<boolean> {
-  const accepts = (host: string) =>
-    new Promise<boolean>((resolve) => {
-      const end = (isOpen: boolean) => () => {
-        socket.destroy();
-        resolve(isOpen);
-      };
-      const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
-      socket.on('connect', end(true)).on('error', end(false)).on('timeout', end(false));
-    });
-  return (await accepts('127.0.0.1')) || (await accepts('::1'));
 }
 
 function listen(port: number): Promise<Server | undefined> {

@@ -1,5 +1,6 @@
 /** PostgreSQL and other servers refuse to run as root. This file decides who runs services instead. */
 import { findProgram, runProgram } from '../programs.ts';
+import { hasSandboxes } from '../../sandbox/sandboxes.ts';
 
 const NAME = 'nobody';
 
@@ -14,12 +15,12 @@ export interface ServiceUser {
 
 /**
  * The user `nobody` when the host is root. It keeps root's access to files, because the work folders and the operator's toolchains are
- * private. Undefined when the host is not root, or the machine cannot do this.
+ * private. Undefined when the host is not root, a sandbox has a user of its own, or the machine cannot do this.
  */
 export async function findServiceUser(signal: AbortSignal): Promise<ServiceUser | undefined> {
-  if (process.getuid?.() !== 0) return undefined;
+  if (process.getuid?.() !== 0 || hasSandboxes()) return undefined;
   const output = (program: string, args: readonly string[]) =>
-    runProgram(program, args, { signal }).then(Number, () => Number.NaN);
+    runProgram(program, args, { owner: null, signal }).then(Number, () => Number.NaN);
   const [uid, gid] = await Promise.all([output('id', ['-u', NAME]), output('id', ['-g', NAME])]);
   const capabilities = '+dac_override,+fowner';
   const keepAccess = [

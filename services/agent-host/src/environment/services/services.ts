@@ -1,15 +1,17 @@
-import { chown, mkdir, mkdtempDisposable, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { chown, mkdtempDisposable, symlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { deleteFolder } from '@whoosh/lifecycle';
 import { type Service } from '@whoosh/repository-rules';
 import { fillPlaces, type Variables } from '../../domain/environment/variables.ts';
 import { type Place } from '../place.ts';
 import { Command, type CommandPlace, runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withNotes } from '../shown-command.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
-import { acceptsConnections, reservePort } from './ports.ts';
+import { reservePort } from './ports.ts';
 import { findServiceUser, type ServiceUser } from './service-user.ts';
+import { files } from '../../sandbox/files.ts';
+import { hasSandboxes, sandboxOf } from '../../sandbox/sandboxes.ts';
+import { acceptsConnections } from '../../sandbox/inside/sockets.ts';
 
 const READY_TIMEOUT_MS = 5 * 60_000;
 const READY_COMMAND_TIMEOUT_MS = 30_000;
@@ -56,12 +58,15 @@ export class Services implements AsyncDisposable {
     await using resources = new AsyncDisposableStack();
     if (services.length === 0) return new Services(options, resources.move(), [], undefined);
     const folder = join(home, '.whoosh/services');
-    await mkdir(folder, { recursive: true, mode: 0o700 });
-    resources.defer(() => deleteFolder(folder));
+    await files.makeFolder(folder);
+    resources.defer(() => files.remove(folder));
     let shown = folder;
     if (!services.every(({ name }) => PLAIN_FOLDER.test(join(folder, name)))) {
-      shown = join(resources.use(await mkdtempDisposable('/tmp/whoosh-data-')).path, 'services');
-      await symlink(folder, shown);
+      // A sandbox has a `/tmp` of its own, where each start of a service makes the link.
+      shown = hasSandboxes()
+        ? '/tmp/whoosh-data'
+        : join(resources.use(await mkdtempDisposable('/tmp/whoosh-data-')).path, 'services');
+      if (!hasSandboxes()) await symlink(folder, shown);
     }
     const slots: Slot[] = [];
     for (const service of services) {
@@ -127,8 +132,11 @@ export class Services implements AsyncDisposable {
     await slot.started?.command.stop();
     slot.started = undefined;
     slot.exitCode = undefined;
-    await deleteFolder(folder);
-    await mkdir(folder, { mode: 0o700 });
+    await files.remove(folder);
+    await files.makeFolder(folder);
+    await sandboxOf(folder)
+      ?.call('link', dirname(slot.data), dirname(folder))
+      .catch(() => undefined);
     if (this.#user !== undefined) await chown(folder, this.#user.uid, this.#user.gid);
     const described = {
       name: `service ${service.name}`,
@@ -179,7 +187,11 @@ export class Services implements AsyncDisposable {
 
   async #askReady(slot: Slot, place: Place): Promise<CommandResult> {
     const { ready } = slot.service;
-    if (ready === 'port') return resultOf((await acceptsConnections(slot.port)) ? 0 : 1, '');
+    if (ready === 'port') {
+      const isOpen = await (sandboxOf(place.home)?.call('accepts', slot.port) ??
+        acceptsConnections(slot.port));
+      return resultOf(isOpen ? 0 : 1, '');
+    }
     return await runCommand(this.#fill(ready, slot, place), place.commands, READY_COMMAND_TIMEOUT_MS);
   }
 

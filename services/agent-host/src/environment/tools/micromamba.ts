@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { mkdir, mkdtempDisposable, readdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { type Activation, type Variables } from '../../domain/environment/variables.ts';
@@ -8,6 +6,8 @@ import { findProgram, shellWord } from '../programs.ts';
 import { runCommand } from '../run-command.ts';
 import { resultOf, withNotes } from '../shown-command.ts';
 import { type CommandResult, type EnvironmentOptions } from '../types.ts';
+import { files } from '../../sandbox/files.ts';
+import { existsSync } from 'node:fs';
 
 const VERSION = '2.9.0';
 const CHANNELS = 'https://conda.anaconda.org';
@@ -55,7 +55,7 @@ export class Micromamba {
 
   /** With `isTrial`, it only finds out whether the packages exist and fit together. */
   async create(prefix: string, specs: readonly string[], isTrial: boolean): Promise<CommandResult> {
-    await mkdir(join(this.#folder, 'home/tmp'), { recursive: true, mode: 0o700 });
+    await files.makeFolder(join(this.#folder, 'home/tmp'));
     const downloaded = await this.#download();
     if (downloaded.exitCode !== 0) return withNotes(downloaded, [ADVICE]);
     const channel = ['--override-channels', '--channel', this.#channel];
@@ -68,7 +68,7 @@ export class Micromamba {
     const file = join(this.#folder, 'activated.json');
     const variables = { CONDA_PREFIX: prefix, PATH: `${prefix}/bin:${this.#environment['PATH']}` };
     const declared = join(prefix, 'etc/conda/env_vars.d');
-    for (const name of (await readdir(declared).catch((): string[] => [])).toSorted()) {
+    for (const name of (await files.list(declared)).map((entry) => entry.name).toSorted()) {
       Object.assign(variables, await readVariables(join(declared, name)));
     }
     const shell = findProgram('bash', variables.PATH) ?? '/bin/sh';
@@ -94,16 +94,18 @@ export class Micromamba {
     const known = DOWNLOADS[platform];
     if (known === undefined) return resultOf(1, `WHOOSH cannot download micromamba for ${platform}.`);
     const url = `${this.#channel}/${known.folder}/micromamba-${VERSION}-0.tar.bz2`;
-    await using unpacked = await mkdtempDisposable(join(this.#folder, 'download-'));
+    const unpacked = join(this.#folder, 'download');
+    await files.remove(unpacked);
+    await files.makeFolder(unpacked);
     const result = await this.#run([
       process.execPath,
       '--use-env-proxy',
       DOWNLOAD_PROGRAM,
       url,
       known.sha256,
-      unpacked.path,
+      unpacked,
     ]);
-    if (result.exitCode === 0) await rename(join(unpacked.path, 'bin'), dirname(this.#program));
+    if (result.exitCode === 0) await files.move(join(unpacked, 'bin'), dirname(this.#program));
     return result;
   }
 
@@ -115,5 +117,5 @@ export class Micromamba {
 }
 
 async function readVariables(file: string): Promise<Variables> {
-  return z.record(z.string(), z.string()).parse(JSON.parse(await readFile(file, 'utf8')));
+  return z.record(z.string(), z.string()).parse(JSON.parse(String(await files.read(file))));
 }

@@ -6,6 +6,7 @@ import { type Activation } from '../../domain/environment/variables.ts';
 import { resultOf } from '../shown-command.ts';
 import { type CommandResult, type EnvironmentOptions } from '../types.ts';
 import { Micromamba } from './micromamba.ts';
+import { enclose } from '../../sandbox/sandboxes.ts';
 
 /** A folder with packages of conda-forge. Its programs contain its path, so it cannot be moved. */
 export interface Prefix extends Activation {
@@ -36,18 +37,21 @@ export class Prefixes implements Disposable {
   /** Returns the result of micromamba when it fails. */
   async create(specs: readonly string[]): Promise<Prefix | CommandResult> {
     const folder = await this.#folder(specs);
-    return await this.#withMicromamba(specs, async (micromamba) => {
+    return await this.#withMicromamba(specs, async (micromamba, downloads) => {
       // Another host may have created it while this one waited for the lock.
       const found = await readPrefix(folder);
       if (found !== undefined) return found;
       await deleteFolder(folder);
-      const created = await micromamba.create(folder, specs, false);
-      const activation = created.exitCode === 0 ? await micromamba.activate(folder) : created;
+      const activation = await inSandbox([downloads, folder], async () => {
+        const created = await micromamba.create(folder, specs, false);
+        return created.exitCode === 0 ? await micromamba.activate(folder) : created;
+      });
       if ('exitCode' in activation) {
         await deleteFolder(folder);
         return activation;
       }
       const file = join(folder, ACTIVATION_FILE);
+      await deleteFolder(`${file}.new`);
       await writeFile(`${file}.new`, JSON.stringify(activation));
       await rename(`${file}.new`, file);
       return { ...activation, folder };
@@ -58,7 +62,7 @@ export class Prefixes implements Disposable {
   async solve(specs: readonly string[]): Promise<CommandResult> {
     if ((await this.find(specs)) !== undefined) return resultOf(0, '');
     return await this.#withMicromamba(specs, (micromamba, folder) =>
-      micromamba.create(join(folder, 'trial'), specs, true),
+      inSandbox([folder], () => micromamba.create(join(folder, 'trial'), specs, true)),
     );
   }
 
@@ -85,6 +89,12 @@ export class Prefixes implements Disposable {
     await using _lock = await downloads.lock(this.#options.signal);
     return await work(new Micromamba(downloads.folder, this.#options), downloads.folder);
   }
+}
+
+/** Packages run scripts while they are installed and activated. */
+async function inSandbox<Result>(writable: readonly string[], work: () => Promise<Result>): Promise<Result> {
+  await using _sandbox = await enclose({ writable });
+  return await work();
 }
 
 async function readPrefix(folder: string): Promise<Prefix | undefined> {

@@ -3,6 +3,7 @@ import { type CommandPlace, runCommand } from '../run-command.ts';
 import { type Display, resultOf, showCommand, stepOf } from '../shown-command.ts';
 import { type EnvironmentOptions, type Step } from '../types.ts';
 import { type Prefix, Prefixes } from './prefixes.ts';
+import { sandboxOf, share } from '../../sandbox/sandboxes.ts';
 
 const PROBE_TIMEOUT_MS = 60_000;
 
@@ -66,6 +67,8 @@ export class Tools implements Disposable {
       const attempt = this.#attempts.get(key) ?? this.#installWhatExists(needed, display);
       this.#attempts.set(key, attempt);
       provided = await attempt;
+      if (provided.prefix !== undefined) share({ readable: [provided.prefix.folder] });
+      await sandboxOf(place.folder)?.includeShared();
     }
   }
 

@@ -57,7 +57,7 @@ export function HealthView({ live }: { live: LiveData }) {
   );
 }
 
-function Components({ health: { components, problems } }: { health: Health }) {
+function Components({ health: { components, problems, sandbox } }: { health: Health }) {
   return (
     <>
       {problems.length === 0 && <Line name="Services" state="no problems" tone="good" />}
@@ -75,6 +75,15 @@ function Components({ health: { components, problems } }: { health: Health }) {
         const { status, note } = components[key as keyof typeof COMPONENTS];
         return <Line key={key} name={name} state={status} tone={TONES[status]} note={note} />;
       })}
+      {sandbox?.is_on === true && <Line name="Sandbox" state="on" tone="good" />}
+      {sandbox?.is_on === false && (
+        <Line
+          name="Sandbox"
+          state="off"
+          tone="wait"
+          note="The scripts of a task can read the files of the user who runs WHOOSH. Start it with --sandbox."
+        />
+      )}
     </>
   );
 }

@@ -2,13 +2,14 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as requestHttp } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { parseNetwork } from '@whoosh/lifecycle/allowed-addresses';
-import { newRegistry, openLog } from '@whoosh/lifecycle/telemetry';
+import { parseNetwork } from '../allowed-addresses/index.ts';
+import { newRegistry, openLog } from '../telemetry/index.ts';
 import { expect, test } from 'vitest';
 import { CONNECTIONS_PER_AGENT_MAX } from './domain/connection-limits.ts';
 import { type EgressMode, parseHostList } from './domain/egress-rules.ts';
 import { EgressProxy } from './egress-proxy.ts';
 import { EgressMetrics } from './metrics.ts';
+import { companyProxyOf } from './company-proxy.ts';
 
 const LOOPBACK = ['127.0.0.0/8', '::1/128'].map(parseNetwork);
 
@@ -17,11 +18,12 @@ interface Tunnel {
   readonly socket: Socket;
 }
 
-async function startProxy({ allow = '', mode = 'packages' as EgressMode, networks = LOOPBACK }) {
+async function startProxy({ allow = '', mode = 'packages' as EgressMode, networks = LOOPBACK, env = {} }) {
   const registry = newRegistry('egress');
   const proxy = new EgressProxy({
     rules: { mode, registries: [], allowed: parseHostList(allow) },
     addresses: { networks, setting: 'WHOOSH_AGENT_EGRESS_NETWORKS' },
+    companyProxy: companyProxyOf(env),
     metrics: new EgressMetrics(registry),
     log: openLog({ service: 'egress', level: 'silent', pretty: false }),
   });
@@ -46,7 +48,7 @@ async function startProxy({ allow = '', mode = 'packages' as EgressMode, network
       body: await text(answer),
     };
   };
-  return { connectTo, get, registry, [Symbol.asyncDispose]: () => proxy[Symbol.asyncDispose]() };
+  return { port, connectTo, get, registry, [Symbol.asyncDispose]: () => proxy[Symbol.asyncDispose]() };
 }
 
 /** Returns what it received. */
@@ -177,4 +179,23 @@ test('an agent with too many connections waits, and continues when one is closed
   ended?.resume();
   await once(ended as Socket, 'close');
   expect((await proxy.connectTo(server.authority)).answer.statusCode).toBe(200);
+});
+
+test("a company's proxy makes the connection, unless the address is internal or NO_PROXY names the host", async () => {
+  await using server = await startWebServer();
+  const allow = server.authority;
+  await using company = await startProxy({ allow });
+  await using strict = await startProxy({});
+  const statusWith = async (port: number, { networks = LOOPBACK, NO_PROXY = '' } = {}) => {
+    await using proxy = await startProxy({
+      allow,
+      networks,
+      env: { HTTPS_PROXY: `127.0.0.1:${port}`, NO_PROXY },
+    });
+    return (await proxy.get(`http://${allow}/`)).status;
+  };
+  expect(await statusWith(company.port)).toBe(201);
+  expect(await statusWith(strict.port)).toBe(502);
+  expect(await statusWith(strict.port, { NO_PROXY: 'example.com, localhost' })).toBe(201);
+  expect(await statusWith(company.port, { networks: [] })).toBe(403);
 });

@@ -1,4 +1,5 @@
 import { Resolver } from 'node:dns/promises';
+import { isIP } from 'node:net';
 
 const TIMEOUT_MS = 1_000;
 const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 1 });
@@ -8,6 +9,7 @@ const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 1 });
  * the networks of the asking container. Elsewhere the address itself is returned.
  */
 export async function agentName(address: string): Promise<string> {
+  if (isIP(address) === 0) return address;
   const [name] = await resolver.reverse(address).catch(() => []);
   return name?.split('.', 1)[0] ?? address;
 }

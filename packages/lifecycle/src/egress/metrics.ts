@@ -1,4 +1,4 @@
-import { Counter, Gauge, type Registry } from '@whoosh/lifecycle/telemetry';
+import { Counter, Gauge, type Registry } from '../telemetry/index.ts';
 import { type ConnectionLimit } from './domain/connection-limits.ts';
 
 export class EgressMetrics {

@@ -3,24 +3,29 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { type Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type AddressPolicy, allowedTarget } from '@whoosh/lifecycle/allowed-addresses';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type AddressPolicy, allowedTarget } from '../allowed-addresses/index.ts';
+import { type Log } from '../telemetry/index.ts';
 import { agentName } from './agent-name.ts';
 import { decideEgress, type EgressRules } from './domain/egress-rules.ts';
-import { RefusedHosts } from './domain/refused-hosts.ts';
+import { type RefusedHost, RefusedHosts } from './domain/refused-hosts.ts';
 import { formatTarget, parseAuthority, parseHttpUrl, type Target } from './domain/target.ts';
 import { type Dial, forwardHttp } from './forward-http.ts';
 import { type EgressMetrics } from './metrics.ts';
 import { OpenConnections } from './open-connections.ts';
 import { Refusal, refusalOf } from './refusal.ts';
+import { type CompanyProxy, connectThrough } from './company-proxy.ts';
 
 export interface EgressProxyOptions {
   readonly rules: EgressRules;
   /** Which internal addresses agents may reach through the proxy. */
   readonly addresses: AddressPolicy;
+  readonly companyProxy?: CompanyProxy;
   readonly metrics: EgressMetrics;
   readonly log: Log;
 }
+
+/** Stands for the address of a client on a Unix socket. */
+const WITHOUT_ADDRESS = 'unknown';
 
 /**
  * A forward proxy for HTTP and, by CONNECT, for everything else. It connects to allowed hosts only. `GET /refused?within=SECONDS`
@@ -49,6 +54,16 @@ export class EgressProxy implements AsyncDisposable {
     this.#server.listen(port, host);
     await once(this.#server, 'listening');
     return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Serves a connection that a Unix socket of the caller has accepted. The caller closes it at the end. */
+  accept(socket: Socket): void {
+    this.#server.emit('connection', socket);
+  }
+
+  /** What the connections of {@link accept} were refused since then, on the clock of `performance.now()`. */
+  refusedSince(sinceMs: number): RefusedHost[] {
+    return this.#refused.since(WITHOUT_ADDRESS, sinceMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -113,7 +128,7 @@ export class EgressProxy implements AsyncDisposable {
   }
 
   async #dial(client: string, target: Target | undefined): Promise<Socket> {
-    const { rules, addresses, metrics, log } = this.#options;
+    const { rules, addresses, companyProxy, metrics, log } = this.#options;
     if (target === undefined) {
       throw new Refusal(
         400,
@@ -129,9 +144,12 @@ export class EgressProxy implements AsyncDisposable {
       if (!this.#connections.hasRoomFor(client)) {
         throw new Refusal(503, 'busy', 'Too many connections of this agent are open. Try again later');
       }
-      const socket = connect({ ...allowedTarget(target.host, addresses), port: target.port });
+      const proxy = companyProxy?.(target.host);
+      const socket = proxy
+        ? await connectThrough(proxy, target, addresses)
+        : connect({ ...allowedTarget(target.host, addresses), port: target.port });
       this.#connections.add(socket, { client, target: name });
-      await once(socket, 'connect');
+      if (socket.connecting) await once(socket, 'connect');
       // Errors after this end the streams that use the socket.
       socket.on('error', () => undefined);
       metrics.connections.inc({ rule, result: 'connected' });
@@ -150,6 +168,10 @@ export class EgressProxy implements AsyncDisposable {
   }
 }
 
-function addressOf({ remoteAddress = 'unknown' }: { readonly remoteAddress?: string | undefined }): string {
+function addressOf({
+  remoteAddress = WITHOUT_ADDRESS,
+}: {
+  readonly remoteAddress?: string | undefined;
+}): string {
   return remoteAddress.replace(/^::ffff:/, '');
 }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { decideEgress, type EgressMode, parseHostList, parseHostRule } from './egress-rules.ts';
 import { parseAuthority } from './target.ts';
 
-const LIST = readFileSync(new URL('../../../../deploy/package-registries.txt', import.meta.url), 'utf8');
+const LIST = readFileSync(new URL('../../../../../deploy/package-registries.txt', import.meta.url), 'utf8');
 const registries = parseHostList(LIST);
 const allowed = parseHostList('git.example\n*.cdn.example\nnexus.example:8081\n[2001:db8::1]:8443');
 

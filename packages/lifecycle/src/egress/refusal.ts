@@ -1,4 +1,4 @@
-import { ForbiddenAddressError } from '@whoosh/lifecycle/allowed-addresses';
+import { ForbiddenAddressError } from '../allowed-addresses/index.ts';
 import { LimitExceeded } from './open-connections.ts';
 
 /** Why a client gets no connection. The text reaches the agent, so it names what an operator can change. */

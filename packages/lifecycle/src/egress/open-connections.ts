@@ -1,5 +1,5 @@
 import { type Socket } from 'node:net';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Log } from '../telemetry/index.ts';
 import {
   CONNECTIONS_MAX,
   CONNECTIONS_PER_AGENT_MAX,

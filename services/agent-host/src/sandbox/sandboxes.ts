@@ -1,0 +1,118 @@
+/**
+ * The sandboxes of the round that this host works on. A path decides which one runs a process or uses a file. While the round lasts, a path
+ * that belongs to none is an error, so nothing gets outside by mistake. Without such a round, everything happens on the machine.
+ */
+import assert from 'node:assert';
+import { spawn } from 'node:child_process';
+import { type EventEmitter } from 'node:events';
+import { resolve } from 'node:path';
+import { type Readable, type Writable } from 'node:stream';
+import { type EgressProxy } from '@whoosh/lifecycle/egress';
+import { type OwnFiles, PROXY_PORT, Sandbox, type Shared } from './sandbox.ts';
+import { type ProcessOptions } from './sandboxed-process.ts';
+
+const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
+const LOOPBACK = 'localhost,127.0.0.1,::1';
+
+interface Round {
+  readonly shared: Shared;
+  readonly proxy: EgressProxy;
+  readonly open: Set<Sandbox>;
+}
+
+let round: Round | undefined;
+
+/** Dispose ends all of them, and the proxy. */
+export function useSandboxes(shared: Omit<Shared, 'toProxy'>, proxy: EgressProxy): AsyncDisposable {
+  assert(round === undefined, 'a host works on one round at a time');
+  const open = new Set<Sandbox>();
+  round = { shared: { ...shared, toProxy: (stream) => proxy.accept(stream) }, proxy, open };
+  return {
+    async [Symbol.asyncDispose]() {
+      const ending = [...open].map((sandbox) => sandbox.stop());
+      open.clear();
+      await Promise.all(ending);
+      await proxy[Symbol.asyncDispose]();
+      round = undefined;
+    },
+  };
+}
+
+export function hasSandboxes(): boolean {
+  return round !== undefined;
+}
+
+/** Gives these folders a sandbox of their own, until dispose. Only the host may have changed the folders above them. */
+export async function enclose(own: OwnFiles): Promise<AsyncDisposable | undefined> {
+  if (round === undefined) return undefined;
+  const { shared, open } = round;
+  const sandbox = await Sandbox.create(shared, own);
+  open.add(sandbox);
+  return {
+    async [Symbol.asyncDispose]() {
+      open.delete(sandbox);
+      await sandbox.stop();
+    },
+  };
+}
+
+/** Undefined without sandboxes. */
+export function sandboxOf(path: string): Sandbox | undefined {
+  if (round === undefined) return undefined;
+  const sandbox = round.open.values().find((each) => each.has(resolve(path)));
+  assert(sandbox, `${path} belongs to no sandbox`);
+  return sandbox;
+}
+
+/** For all sandboxes that start afterwards. */
+export function share({
+  readable = [],
+  ports = [],
+  texts = {},
+}: {
+  readonly readable?: readonly string[];
+  readonly ports?: readonly number[];
+  readonly texts?: Readonly<Record<string, string>>;
+}): void {
+  for (const folder of readable) round?.shared.readable.add(folder);
+  for (const port of ports) round?.shared.ports.add(port);
+  for (const [name, text] of Object.entries(texts)) round?.shared.texts.set(name, text);
+}
+
+/** They replace the proxy of the machine. */
+export function proxyVariables(): Record<string, string> {
+  if (round === undefined) return {};
+  const variables = Object.entries({ HTTP_PROXY: PROXY, HTTPS_PROXY: PROXY, NO_PROXY: LOOPBACK });
+  const lowerCase = variables.map(([name, value]) => [name.toLowerCase(), value] as const);
+  return { ...Object.fromEntries([...variables, ...lowerCase]), NODE_USE_ENV_PROXY: '1' };
+}
+
+/** Why connections were refused since then, on the clock of `performance.now()`. Undefined without sandboxes. */
+export function refusalsSince(sinceMs: number): string[] | undefined {
+  return round?.proxy.refusedSince(sinceMs).map(({ reason }) => reason);
+}
+
+/** What a `ChildProcess` and a process in a sandbox have in common. */
+export interface StartedProcess extends EventEmitter {
+  readonly stdin: Writable | null;
+  readonly stdout: Readable;
+  readonly stderr: Readable;
+  readonly pid?: number | undefined;
+  readonly exitCode: number | null;
+  kill(signal: NodeJS.Signals): unknown;
+}
+
+/**
+ * @param owner a path whose sandbox runs it. Null for a program that reads nothing of a checkout or a home folder
+ * @param isLeader of a new process group. In a sandbox, each process is one
+ */
+export function startProcess(
+  owner: string | null,
+  options: ProcessOptions,
+  { isLeader = false } = {},
+): StartedProcess {
+  const { program, args, cwd, env, hasInput } = options;
+  const stdio = [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'] as ['pipe', 'pipe', 'pipe'];
+  const sandbox = owner === null ? undefined : sandboxOf(owner);
+  return sandbox?.spawn(options) ?? spawn(program, args, { cwd, env, stdio, detached: isLeader });
+}
