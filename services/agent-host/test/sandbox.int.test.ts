@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { workingBubblewrap } from '@whoosh/devkit';
 import { processesWith } from '@whoosh/lifecycle';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -42,13 +42,19 @@ async function openMachine() {
     gateway: TestGateway,
     turns: readonly (string | Step)[],
     env: Record<string, string> = {},
+    sandbox?: { paths: string[] },
   ) => {
     const steps = turns.map((turn) => (typeof turn === 'string' ? { run: turn, says: DONE } : turn));
     const profile = scriptedProfile(steps);
     return playRound(gateway, [], {
       user: NOBODY,
       workFolder: join(home, 'data/work'),
-      profile: { ...profile, sandbox: { paths: [dirname(profile.command[1] ?? '')] } },
+      // A sandbox has the files that the command names.
+      profile: {
+        ...profile,
+        command: [...profile.command, join(profile.command[1] ?? '', '../program.mjs')],
+        ...(sandbox && { sandbox }),
+      },
       env: {
         HOME: home,
         PATH: '/usr/local/bin:/usr/bin:/bin',
@@ -159,11 +165,11 @@ describe.skipIf(bubblewrap === undefined)('the sandbox', () => {
       gateway,
       [`(${lines.map((line) => `(${line}) 2>/dev/null || printf no; echo`).join('\n')}) > got.txt`],
       {
-        WHOOSH_SANDBOX_PATHS: `${home}/private`,
         WHOOSH_SANDBOX_PORTS: String(port),
         WHOOSH_AGENT_EGRESS_ALLOW: `localhost:${other.port}`,
         WHOOSH_AGENT_EGRESS_NETWORKS: '127.0.0.0/8',
       },
+      { paths: [`${home}/private`] },
     );
     expect(gateway.read(gateway.task.branch, 'got.txt').trim().split('\n')).toEqual([
       'of the user',

@@ -3,7 +3,7 @@ import { buffer, text } from 'node:stream/consumers';
 import { inSpan } from '@whoosh/lifecycle/telemetry';
 import { decodeFile } from '@whoosh/stdx';
 import { decodePaths, encodePaths } from './domain/path-bytes.ts';
-import { proxyVariables, startProcess } from '../sandbox/sandboxes.ts';
+import { hasSandboxes, proxyVariables, startProcess } from '../sandbox/sandboxes.ts';
 import { addAbortListener } from 'node:events';
 
 export interface GitOptions {
@@ -86,12 +86,15 @@ async function runGit(
   }: GitOptions,
   settings: Readonly<Record<string, string>>,
 ): Promise<GitResult> {
-  const passed = Object.entries(process.env).filter(([name]) => PASSED.test(name));
+  const isInside = checkout !== undefined && hasSandboxes();
+  const passed = Object.entries(process.env).filter(
+    ([name]) => PASSED.test(name) && !(isInside && /^TMPDIR$|_proxy$/i.test(name)),
+  );
   const limit = AbortSignal.timeout(COMMAND_TIMEOUT_MS);
   const stop = signal === undefined ? limit : AbortSignal.any([limit, signal]);
   const variables = {
     ...Object.fromEntries(passed),
-    ...(checkout !== undefined && proxyVariables()),
+    ...(isInside && proxyVariables()),
     LC_ALL: 'C',
     GIT_TERMINAL_PROMPT: '0',
     GIT_CONFIG_NOSYSTEM: '1',

@@ -77,11 +77,13 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
   );
   const repository = await WorkRepository.open(join(folder, 'repository.git'), origin, mirror, runner);
   await mkdir(mirror.folder, { recursive: true });
-  share({
-    readable: [own, repository.folder, mirror.folder],
-    ports: [Number(new URL(relay.url('read')).port)],
-    texts: { '.gitconfig': config },
-  });
+  resources.use(
+    share({
+      readable: [own, repository.folder, mirror.folder],
+      ports: [Number(new URL(relay.url('read')).port)],
+      texts: { '.gitconfig': config },
+    }),
+  );
   const { base = main ?? 'main', own: branch = base } = options.branches ?? {};
   const parts = { repository, mirror, git: runner, origin, hasLfs, refusals: relay.refusals };
   const checkout = (path: string) => new Checkout(path, { own: branch, base, main: main ?? base }, parts);

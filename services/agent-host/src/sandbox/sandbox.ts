@@ -52,6 +52,8 @@ export class Sandbox {
   /** Also the real paths. */
   readonly #folders: readonly string[];
   #start: Start | undefined;
+  /** The ports on which the present start listens. */
+  readonly #listening = new Set<number>();
 
   private constructor(shared: Shared, own: OwnFiles, folders: readonly string[]) {
     this.#shared = shared;
@@ -125,6 +127,7 @@ export class Sandbox {
   async #run(resources: AsyncDisposableStack): Promise<RunningSandbox> {
     const { bubblewrap, machine, limits, temporaryFolder, readable, ports, texts, toProxy } = this.#shared;
     const { writable, login } = this.#own;
+    this.#listening.clear();
     const create = async (prefix: string) => resources.adopt(await mkdtemp(prefix), deleteFolder);
     await mkdir(temporaryFolder, FOLDER);
     // Bubblewrap creates mount points in these folders, so they must not contain the links of an earlier start.
@@ -166,17 +169,19 @@ export class Sandbox {
     );
     await Promise.all([
       running.call('listen', PROXY_PORT, running.expect(toProxy)),
-      ...[...new Set([...ports, ...this.#ports])].map((port) => this.#listen(running, port)),
+      ...[...ports, ...this.#ports].map((port) => this.#listen(running, port)),
     ]);
     return running;
   }
 
   /** Another program of the machine can get a port after the host has closed it. */
-  #listen(running: RunningSandbox, port: number): Promise<void> {
+  async #listen(running: RunningSandbox, port: number): Promise<void> {
+    if (this.#listening.has(port)) return;
+    this.#listening.add(port);
     const pass = (stream: Socket) => {
       if (!this.#ports.has(port) && !this.#shared.ports.has(port)) stream.destroy();
       else joinSockets(stream, connect({ host: '127.0.0.1', port, allowHalfOpen: true, noDelay: true }));
     };
-    return running.call('listen', port, running.expect(pass));
+    await running.call('listen', port, running.expect(pass));
   }
 }

@@ -64,7 +64,7 @@ export function sandboxOf(path: string): Sandbox | undefined {
   return sandbox;
 }
 
-/** For all sandboxes that start afterwards. */
+/** For all sandboxes that start afterwards. Dispose closes the ports, which another program can get then. */
 export function share({
   readable = [],
   ports = [],
@@ -73,10 +73,11 @@ export function share({
   readonly readable?: readonly string[];
   readonly ports?: readonly number[];
   readonly texts?: Readonly<Record<string, string>>;
-}): void {
+}): Disposable {
   for (const folder of readable) round?.shared.readable.add(folder);
   for (const port of ports) round?.shared.ports.add(port);
   for (const [name, text] of Object.entries(texts)) round?.shared.texts.set(name, text);
+  return { [Symbol.dispose]: () => ports.forEach((port) => round?.shared.ports.delete(port)) };
 }
 
 /** They replace the proxy of the machine. */

@@ -133,11 +133,14 @@ export const readMocha: Reader = (lines) => {
 export const readAva: Reader = (lines) => {
   if (!hasLine(lines, /^ {2}\d+ (?:tests? (?:passed|failed)|uncaught exceptions?)$/)) return undefined;
   const headings = new Set(lines.map((line) => line.trim()));
-  const failures = findAll(lines, /^ {2}[✘✖] \[fail\]: (.+)$/).map((text): Failure => {
+  const failures = findAll(lines, /^ {2}[✘✖] (.+)$/).flatMap((line): Failure[] => {
+    const text = line.replace(/^\[fail\]: /, '');
     // The message follows the title without a separator. The details below have the title in a line of its own.
     const words = text.split(' ');
     const beginnings = words.map((_, index) => words.slice(0, index + 1).join(' '));
-    return { name: beginnings.findLast((title) => headings.has(title)) ?? text };
+    // Before version 5, other messages begin like failures.
+    const name = beginnings.findLast((title) => headings.has(title)) ?? (text === line ? undefined : text);
+    return name === undefined ? [] : [{ name }];
   });
   const isComplete = failures.length === sumOf(lines, /^ {2}(\d+) (?:tests?|hooks?) failed$/);
   for (const [index, line] of lines.entries()) {

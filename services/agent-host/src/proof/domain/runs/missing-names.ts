@@ -21,14 +21,20 @@ export function lacksName(text: string, { product, testFiles }: Change, removed:
       (sum, file) => sum + (file[side]?.match(/\w+/g)?.filter((word) => word === name).length ?? 0),
       0,
     );
+  // A package is imported by the name of its folder.
+  const files = product
+    .filter(({ before }) => before === undefined)
+    .flatMap(({ path }) =>
+      [path, path.replace(/\/(?:__init__|index)\.\w+$/, '')].map((each) =>
+        baseName(each).replace(/\..*/, ''),
+      ),
+    );
   const isNew = (name: string) =>
     removed.includes(name) ||
+    files.includes(name) ||
     (testFiles.some(({ after = '' }) => mentions(after, name)) &&
       count('after', name) > count('before', name));
   const names = new Set([...text.matchAll(MISSING_NAME)].map((groups) => groups.slice(1).join('')));
-  const files = product
-    .filter(({ before }) => before === undefined)
-    .map(({ path }) => baseName(path).replace(/\..*/, ''));
   return (
     [...names].some(isNew) ||
     text.split('\n').some((line) => MISSING_FILE.test(line) && files.some((file) => mentions(line, file)))

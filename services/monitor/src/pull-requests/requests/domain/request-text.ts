@@ -80,7 +80,9 @@ function partsOf(
       return [`**Nothing to change**, says ${agent}:`, ...text];
     case 'failed':
       return summary === work.NEEDS_CONTAINER
-        ? [`**Not started:** ${summary}`]
+        ? [
+            `**Not started:** ${summary} \`WHOOSH_SANDBOX=on\` also allows it, unless the agent uses the operator's login.`,
+          ]
         : [`**The work of ${agent} failed:**`, ...text, isTrial(request) ? TRIAL_AGAIN : AGAIN];
     default:
       return undefined;
