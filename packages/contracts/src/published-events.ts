@@ -48,3 +48,4 @@ export const monitor = listOf('monitor');
 export const council = listOf('council');
 export const composer = listOf('composer');
 export const orchestrator = listOf('orchestrator');
+export const BY_SERVICE = { monitor, council, composer, orchestrator };

@@ -3,7 +3,7 @@ import { type DB } from '@whoosh/db';
 import { type Kysely, sql } from 'kysely';
 import { type OutboxService, outboxTable } from './tables.ts';
 
-type Call = (typeof publishedEvents)[OutboxService];
+type Call = typeof publishedEvents.monitor;
 
 /** Of the messages of one page. A reply must stay below the 1 MB of NATS. */
 const PAGE_BYTES_MAX = 900_000;

@@ -67,7 +67,10 @@ export class OutboxRelay {
     this.#options = options;
     this.#lag = new OutboxLag(options);
     this.#metrics = new OutboxMetrics(options.registry, () => this.#lag.seconds());
-    options.bus.serve(publishedEvents[options.service], listPublished(options.db, options.service));
+    options.bus.serve(
+      publishedEvents.BY_SERVICE[options.service],
+      listPublished(options.db, options.service),
+    );
   }
 
   /** The age of the oldest unpublished event in seconds; 0 when there is none. It grows while it cannot be measured. */

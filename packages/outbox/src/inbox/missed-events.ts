@@ -16,7 +16,7 @@ import { inboxTable, type OutboxService } from '../tables.ts';
 import { type ReceivedMessage } from './inbox-store.ts';
 
 export type MissedEvent = Omit<ReceivedMessage, 'entity'>;
-type Call = (typeof publishedEvents)[OutboxService];
+type Call = typeof publishedEvents.monitor;
 type Published = ReplyOf<Call>['items'][number];
 
 /** The service that publishes the events of a noun. */
@@ -131,7 +131,7 @@ export class MissedEvents {
     let cursor: string | null = null;
     do {
       const request = { subjects: [...consumer.filters], since, ...only, ...(cursor !== null && { cursor }) };
-      const page: ReplyOf<Call> = await bus.call(publishedEvents[publisher], request);
+      const page: ReplyOf<Call> = await bus.call(publishedEvents.BY_SERVICE[publisher], request);
       yield page;
       cursor = page.next_cursor;
     } while (cursor !== null);

@@ -119,7 +119,8 @@ export class Sandbox {
     const running = this.#run(resources);
     const ended = running
       .then(({ ended: end }) => end)
-      .finally(() => resources.disposeAsync())
+      .catch(() => undefined)
+      .then(() => resources.disposeAsync())
       .catch(() => undefined);
     return { running, ended, readable: this.#shared.readable.size };
   }

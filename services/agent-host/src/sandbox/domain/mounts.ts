@@ -13,9 +13,9 @@ export interface Mount {
 export const USER = { name: 'agent', id: '1000' } as const;
 
 const ISOLATION = [
-  ...['--unshare-all', '--unshare-user', '--uid', USER.id, '--gid', USER.id, '--cap-drop', 'ALL'],
-  ...['--die-with-parent', '--new-session', '--hostname', 'localhost', '--proc', '/proc', '--dev', '/dev'],
-];
+  `--unshare-all --unshare-user --uid ${USER.id} --gid ${USER.id} --cap-drop ALL --hostname localhost`,
+  '--die-with-parent --new-session --proc /proc --dev /dev --chdir /',
+].flatMap((line) => line.split(' '));
 
 /**
  * A later mount of the same path wins.
@@ -43,7 +43,6 @@ export function sandboxArguments(mounts: readonly Mount[], links: ReadonlyMap<st
     ),
     // These folders are in memory, where no limit counts their files.
     ...[...hidden, '/dev', '/'].flatMap((path) => ['--remount-ro', path]),
-    ...['--chdir', '/'],
   ];
 }
 
