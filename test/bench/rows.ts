@@ -25,12 +25,14 @@ import { largeRepository } from './tasks/large-repository-row.ts';
 import { processorTime } from './tasks/processor-time-row.ts';
 import { projectGraph } from './tasks/project-row.ts';
 import { labelToPullRequest } from './tasks/pull-request-row.ts';
+import { sandboxCost } from './tasks/sandbox-row.ts';
 
 /** In the order of the page. */
 export const ROWS: readonly Row[] = [
   // Tasks
   labelToPullRequest,
   processorTime,
+  sandboxCost,
   largeRepository,
   projectGraph,
 
@@ -79,7 +81,7 @@ export const SHORT_GROUPS: readonly (readonly Row[])[] = [
   // M9 leaves a backlog of tasks.
   [eventReaders, webhookToCouncil, taskToTeam, initialScan, besideAgents, pageLoad, restRequests],
   [coldStart, labelToPullRequest, largeRepository, tenTimesTheSize, processorTime, idleCost],
-  [projectGraph, inboxThroughput, install],
+  [projectGraph, inboxThroughput, install, sandboxCost],
   [soak],
   // These share no system, but each process needs seconds to load the rows.
   [takeOver, driverJitter, delivery, brokerLoss, alone, raftCommit],

@@ -7,18 +7,23 @@ import { faultsOf, IS_SHORT, type Row, scaled } from '../row.ts';
 import { type StartedCommand } from '../systems/start-command.ts';
 import { startWorkingWhoosh } from '../systems/working-whoosh.ts';
 
-const TASKS = scaled(12);
+export const TASKS = scaled(12);
 const WAIT = { timeoutMs: 300_000, everyMs: 500 };
 /** For the comments that follow a ready pull request, and the webhooks that they cause. */
 const SETTLE_MS = IS_SHORT ? 0 : 2_000;
 
-interface Cost {
+export interface Cost {
   readonly processorMs: number;
   readonly seconds: number;
   readonly doubled: number;
 }
 
-async function costPerTask(whoosh: StartedCommand, name: string): Promise<Cost> {
+/** @param used the processor seconds so far */
+export async function costPerTask(
+  whoosh: StartedCommand,
+  name: string,
+  used: () => number = () => processorSeconds({ whoosh: whoosh.pid }).get('whoosh') ?? Number.NaN,
+): Promise<Cost> {
   const repository = await (await UserRepository.create(whoosh, name, { 'README.md': 'Hello\n' })).watch();
   const pulls = () => repository.api<{ draft: boolean }[]>('GET', '/pulls?state=all&limit=50');
   let ordered = 0;
@@ -30,7 +35,6 @@ async function costPerTask(whoosh: StartedCommand, name: string): Promise<Cost> 
     await until(async () => (await running()).rowCount === 0, WAIT);
     await delay(SETTLE_MS);
   };
-  const used = () => processorSeconds({ whoosh: whoosh.pid }).get('whoosh') ?? Number.NaN;
   // The first task fills the caches.
   if (!IS_SHORT) await work(1);
   const [before, startedMs] = [used(), performance.now()];
