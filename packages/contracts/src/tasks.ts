@@ -268,7 +268,9 @@ export const TaskView = z.object({
   author: z.string().nullable(),
   kind: z.enum(TASK_KINDS),
   issue_state: z.enum(['open', 'closed']),
-  status: z.enum(TASK_STATUSES),
+  status: z
+    .enum(TASK_STATUSES)
+    .describe('The stage of its work. `state` says whether it has failed or needs a person'),
   state: TaskState.optional(),
   state_reason: z
     .string()

@@ -294,7 +294,11 @@ function sandboxFinding(sandbox: gateway.SandboxHealth | undefined): Finding[] {
   const limits = `${sandbox.memory_mib_max} MiB of memory and ${sandbox.processes_max} processes, measured each second`;
   return [
     sandbox.is_on
-      ? { check, state: 'ok', text: `on; each ends above ${limits}. Processor time has no limit` }
+      ? {
+          check,
+          state: 'ok',
+          text: `on: a task gets only its own files, programs and added paths. Its sandbox ends above ${limits}. Processor time has no limit`,
+        }
       : {
           check,
           state: 'warning',

@@ -17,6 +17,8 @@ export function proofText({
   if (weakened.length > 0) return `failed: tests are removed or weakened (${weakened.join('; ')})`;
   if (finding !== undefined)
     return finding === 'new_code' ? 'new code, behaviour not shown' : `the tests are ${words(finding)}`;
+  if (verdict === 'passes_without' && !NEEDS_NONE.has(kind))
+    return 'none: the tests also pass without the change';
   if (verdict === 'proven' || !NEEDS_NONE.has(kind)) return words(verdict);
   return `needs none (only ${kind}${isClaimed ? ', says the agent' : ''}); ${words(verdict)}`;
 }

@@ -79,12 +79,12 @@ export async function finishStart(
     ],
     print,
   );
+  print(isolationText());
   if (home.isSample) return true;
   const { items } = await rest
     .get<{ items: { full_name: string; removed_at: string | null }[] }>('/api/v1/repositories?limit=20')
     .catch(() => ({ items: [] }));
   const name = items.find(({ removed_at: removedAt }) => removedAt === null)?.full_name;
-  print(isolationText());
   print(
     name === undefined
       ? 'Next: add a repository with `whoosh repos add OWNER/NAME`, or on the page.'

@@ -46,14 +46,15 @@ export function getDetails({ bus, db, clock, tasks, work }: Dependencies) {
     const endedAt = startedAt && endOfWork(task, changes, results.at(-1)?.at);
     const attemptOf = (time: string): number | null =>
       record.attempts.findLast(({ at }) => isoTime(at) <= time)?.attempt ?? null;
+    const evidence = evidenceOf(task, results, later);
     return {
       task: { ...taskView(task), body: task.body, ...(order && { order }) },
-      now: describeNow(task, teamWaitsFor),
+      now: describeNow(task, teamWaitsFor, evidence?.proof?.is_passed === false),
       started_at: startedAt === undefined ? null : isoTime(startedAt),
       ended_at: endedAt === undefined ? null : isoTime(endedAt),
       ...timelineOf(task, record),
       agents: agents === undefined ? null : agentsOf({ ...agents, attemptOf }, clock.now()),
-      evidence: evidenceOf(task, results, later),
+      evidence,
       refusals: {
         stop: whyNoStop(task) ?? null,
         retry: whyNoRetry(task) ?? null,

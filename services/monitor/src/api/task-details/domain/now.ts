@@ -14,7 +14,11 @@ const ACTIVE: ReadonlySet<string | null> = new Set(['open', 'forming', 'assigned
  * Returns Markdown.
  * @param teamWaitsFor what its team says that it waits for, as plain text
  */
-export function describeNow(task: Task, teamWaitsFor: string | undefined): string {
+export function describeNow(
+  task: Task,
+  teamWaitsFor: string | undefined,
+  lacksProof: boolean = false,
+): string {
   const { brief, stuck, providerWait: wait } = task;
   if (stuck !== null) return stuck;
   if (brief !== undefined && brief.needs.length > 0) return brief.needs.join('\n\n');
@@ -22,7 +26,8 @@ export function describeNow(task: Task, teamWaitsFor: string | undefined): strin
   if (brief !== undefined)
     return sentence(brief.text || `the project is ${brief.stage.replaceAll('_', ' ')}`);
   if (task.notStarted !== null && task.issueState === 'open') return task.notStarted;
-  return describeReason(task, teamWaitsFor);
+  const caveat = lacksProof && stateReason(task) === 'pull_request' ? ' **Its proof has not passed.**' : '';
+  return describeReason(task, teamWaitsFor) + caveat;
 }
 
 function describeReason(task: Task, teamWaitsFor: string | undefined): string {
