@@ -14,12 +14,13 @@ const PER_TASK: Budgets = {
   giteaRequests: 150,
   gitProcesses: 60,
 };
-/** With one repository and no open work. A job that runs once in the short measurement weighs ten times. */
+/** With one repository and no open work. A job that runs once in the short measurement weighs four times. */
 const PER_IDLE_MINUTE: Budgets = {
   statements: 1_200,
   commits: 150,
   events: 0,
-  calls: 30,
+  /** Every 15 s, the inboxes make 12 calls to find lost events. */
+  calls: 60,
   giteaRequests: 120,
   gitProcesses: 0,
 };
@@ -32,7 +33,7 @@ function expectWithin(budgets: Budgets, counts: Counts, factor: number): void {
 }
 
 test('a task and an idle minute stay within their budgets', async () => {
-  const { perTask, perIdleSecond } = await measureCosts({ tasks: 2, atOnce: 1, idleSeconds: 6 });
+  const { perTask, perIdleSecond } = await measureCosts({ tasks: 2, atOnce: 1, idleSeconds: 15 });
   // A counter that sees nothing would keep every budget.
   expect(KINDS.filter((kind) => !(total(perTask[kind]) >= 1))).toEqual([]);
   expectWithin(PER_TASK, perTask, 1);
