@@ -40,13 +40,17 @@ describe('the table of routes', () => {
       ROUTES.flatMap(({ answer }) => (answer.by === 'call' ? [answer.contract.name] : [])),
     );
     const unreached = CALLS.map(({ name }) => name).filter((name) => !reached.has(name));
-    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need the seats of agents, the preferred profile and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay.
+    // /backbeat/status contains both statuses, and /history all histories. Reverb serves its windows on its admin port. The model relay reserves and settles usage, and its checks read the models and prices of the profiles. Only services need lost events, the seats of agents, the preferred profile and the token of Gitea. The monitor deploys runs, archives travel as streams, and screenshots through the git relay.
     expect(unreached.toSorted()).toEqual([
       'agent.get_seat',
       'agent.list_profile_models',
       'agent.list_repositories',
       'agent.list_shared_files',
       'deployment.set_run',
+      'event.list_composer',
+      'event.list_council',
+      'event.list_monitor',
+      'event.list_orchestrator',
       'git.get_push_refusal',
       'git.get_signing_key',
       'git.get_submodule',

@@ -11,7 +11,7 @@ test('a private folder in a readable one is covered, and only its wanted parts c
     mountsOf(
       { path: '/usr/src/whoosh/packages', access: 'read' },
       { path: '/usr/src/whoosh', access: 'hide' },
-      { path: '/home/ada', access: 'hide' },
+      { path: '/srv/ada', access: 'hide' },
       { path: '/usr/lib', access: 'read' },
       { path: '/bin/sh', access: 'read' },
       { path: '/usr', access: 'read' },
