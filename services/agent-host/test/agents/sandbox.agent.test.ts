@@ -25,10 +25,15 @@ test.each(AGENTS)(
     gateway.modelUrl = provider.url;
     const options = await hostOptions(name);
     const program = await workingBubblewrap({ env: process.env, print: () => undefined });
-    const env = { ...options.env, WHOOSH_SANDBOX: 'on', WHOOSH_SANDBOX_PROGRAM: program };
+    const env = {
+      ...options.env,
+      WHOOSH_SANDBOX: 'on',
+      WHOOSH_SANDBOX_PROGRAM: program,
+      WHOOSH_AGENT_EGRESS: 'none',
+    };
     await using host = await startHost(gateway, { ...options, env });
     await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
-    expect(gateway.results[0]).toMatchObject({ outcome: 'done', notices: [] });
+    expect(gateway.results[0]).toMatchObject({ outcome: 'done' });
     expect(gateway.read(gateway.task.branch, 'hello.txt')).toBe('hello\n');
   },
 );

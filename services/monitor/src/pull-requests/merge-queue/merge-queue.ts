@@ -193,6 +193,9 @@ export class MergeQueue {
   ): Promise<Step> {
     const { forge, steps } = this.#deps;
     const step = stepEntry(entry, facts);
+    // A new base makes approvals stale. They are read after the pull request, so the removal could name the wrong cause.
+    if (step.entry.state === 'removed' && 'refusal' in facts.admission)
+      await requireUnchanged(candidate.context.remote, candidate.pull);
     if (step.action === undefined) return step;
     // The remote of the look has the former settings of the repository.
     const context = { ...candidate.context, remote: forge.repository(candidate.context.due.giteaId) };
