@@ -5,7 +5,7 @@ import { type OutboxService, outboxTable } from './tables.ts';
 
 type Call = typeof publishedEvents.monitor;
 
-/** Of the messages of one page. A reply must stay below the 1 MB of NATS. */
+/** The size of all messages in one page. A reply must stay below the 1 MB of NATS. */
 const PAGE_BYTES_MAX = 900_000;
 
 /** Serves the published events of one outbox. Leaves out a message that fits in no reply: the relay has stored it as a dead letter. */

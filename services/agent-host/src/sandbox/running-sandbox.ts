@@ -39,7 +39,7 @@ export class RunningSandbox implements AsyncDisposable {
   readonly #receivers = new Map<string, (stream: Socket) => void>();
   readonly #waiting = new Map<number, (reply: Reply) => void>();
   #lastId = 0;
-  /** Of the first process of its namespace. */
+  /** The id that the first process of its namespace has on the machine. */
   #pid: number | undefined;
   #reason: string | undefined;
 

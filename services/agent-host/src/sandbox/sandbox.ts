@@ -11,7 +11,7 @@ import { type MachineFiles } from './machine-files.ts';
 import { RunningSandbox } from './running-sandbox.ts';
 import { type ProcessOptions, SandboxedProcess } from './sandboxed-process.ts';
 
-/** Of the egress proxy in each sandbox. Tests of repositories rarely want it, unlike 3128. */
+/** The port of the egress proxy in each sandbox. Tests of repositories rarely want it, unlike 3128. */
 export const PROXY_PORT = 31_283;
 const FOLDER = { recursive: true, mode: 0o700 } as const;
 

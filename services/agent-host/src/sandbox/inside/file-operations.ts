@@ -40,7 +40,7 @@ export const FILE_OPERATIONS = {
     await fs.copyFile(path, copy);
     await fs.utimes(copy, stats.atime, stats.mtime);
   },
-  /** Of a link itself. Undefined when it is missing. `bytes` is the path, if it is no UTF-8. */
+  /** Does not follow a link. Returns undefined for a missing file. Pass `bytes` for a path that is not UTF-8. */
   status: (path: string, bytes?: Uint8Array): Promise<FileStatus | undefined> =>
     fs.lstat(bytes ? Buffer.from(bytes) : path).then(statusOf, () => undefined),
   /** Empty when the folder is missing. */
