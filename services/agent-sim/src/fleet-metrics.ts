@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
+import { type Counter, MetricGroup, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type FleetFigures } from './fleet-figures.ts';
 import { type SimMetrics } from './metrics.ts';
 
@@ -10,32 +10,30 @@ type Counted = { readonly counter: Pick<Counter, 'inc'>; readonly of: (figures: 
  * Copies the counts of a fleet into metrics now and then. Counting 20,000 claims a second one by one would cost more than sending
  * them.
  */
-export class FleetMetrics {
+export class FleetMetrics extends MetricGroup {
   readonly #common: SimMetrics;
   readonly #counted: readonly Counted[];
   readonly #reported: number[];
-  readonly #waiting: Gauge;
-  readonly #storeSeconds: Histogram;
+  readonly #waiting = this.gauge(
+    'agent_sim_claims_waiting',
+    'StatusClaims that are neither stored nor lost yet.',
+  );
+  readonly #storeSeconds = this.histogram(
+    'agent_sim_claim_store_seconds',
+    'From sending a StatusClaim until it is stored, for one claim in 64.',
+    STORE_SECONDS,
+  );
 
   constructor(common: SimMetrics, registry: Registry) {
+    super(registry);
     this.#common = common;
-    const registers = [registry];
-    const counter = (name: string, help: string): Counter => new Counter({ name, help, registers });
-    this.#waiting = new Gauge({
-      name: 'agent_sim_claims_waiting',
-      help: 'StatusClaims that are neither stored nor lost yet.',
-      registers,
-    });
-    this.#storeSeconds = new Histogram({
-      name: 'agent_sim_claim_store_seconds',
-      help: 'From sending a StatusClaim until it is stored, for one claim in 64.',
-      buckets: STORE_SECONDS,
-      registers,
-    });
-    const sent = counter('agent_sim_claims_sent_total', 'StatusClaims sent to the stream.');
-    const stored = counter('agent_sim_claims_stored_total', 'StatusClaims that the stream acknowledged.');
-    const held = counter('agent_sim_claims_held_total', 'StatusClaims skipped because of overload.');
-    const silent = counter(
+    const sent = this.counter('agent_sim_claims_sent_total', 'StatusClaims sent to the stream.');
+    const stored = this.counter(
+      'agent_sim_claims_stored_total',
+      'StatusClaims that the stream acknowledged.',
+    );
+    const held = this.counter('agent_sim_claims_held_total', 'StatusClaims skipped because of overload.');
+    const silent = this.counter(
       'agent_sim_beats_silent_total',
       'Beats on which the workload sends no StatusClaim, summed over agents.',
     );

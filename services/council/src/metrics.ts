@@ -1,5 +1,5 @@
 import { councils } from '@whoosh/contracts';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
+import { MetricGroup, type Registry } from '@whoosh/lifecycle/telemetry';
 import { type CouncilTransition } from './domain/transitions.ts';
 import { type Council } from './domain/council.ts';
 
@@ -7,88 +7,56 @@ const CLAIM_OUTCOMES = ['accepted', 'taken', 'not_qualified', 'unavailable', 're
 export type ClaimOutcome = (typeof CLAIM_OUTCOMES)[number];
 
 /** The metrics of the council service. */
-export class CouncilMetrics {
-  readonly #statesTotal: Counter<'status'>;
-  readonly #claimsTotal: Counter<'outcome'>;
-  readonly #artifactsTotal: Counter<'kind'>;
-  readonly #votesTotal: Counter<'vote'>;
-  readonly #roundsTotal: Counter<'outcome'>;
-  readonly #formationSeconds: Histogram;
-  readonly #durationSeconds: Histogram;
-  readonly opportunitiesTotal: Counter<'way'>;
-  readonly documentsForwarded: Counter<'result'>;
-  readonly running: Gauge<'status'>;
-  readonly pacedLocally: Gauge;
+export class CouncilMetrics extends MetricGroup {
+  readonly #statesTotal = this.counter('whoosh_council_states_total', 'Councils that reached each status.', [
+    'status',
+  ]);
+  readonly #claimsTotal = this.counter(
+    'whoosh_council_role_claims_total',
+    'Claims of seats, by their outcome.',
+    ['outcome'],
+  );
+  readonly #artifactsTotal = this.counter('whoosh_council_artifacts_total', 'Stored versions of artifacts.', [
+    'kind',
+  ]);
+  readonly #votesTotal = this.counter(
+    'whoosh_council_votes_total',
+    'Votes. `missing` counts core seats that did not vote before the end of the phase.',
+    ['vote'],
+  );
+  readonly #roundsTotal = this.counter('whoosh_council_rounds_total', 'Finished rounds, by their outcome.', [
+    'outcome',
+  ]);
+  readonly #formationSeconds = this.histogram(
+    'whoosh_council_formation_seconds',
+    'Time until agents hold all core seats of a new council.',
+    // Agents that run as processes need a few seconds. The deadline for seats is two minutes or more.
+    [1, 2, 5, 10, 20, 40, 80, 120, 300, 600],
+  );
+  readonly #durationSeconds = this.histogram(
+    'whoosh_council_duration_seconds',
+    'Time from the start of a council to its end.',
+    // Four bars at a high tempo take seconds, three rounds at a low tempo take hours.
+    [5, 15, 60, 300, 900, 3_600, 10_800],
+  );
+  readonly opportunitiesTotal = this.counter(
+    'whoosh_council_opportunities_total',
+    'Sent offers of seats, including repeated ones, by transport.',
+    ['way'],
+  );
+  readonly documentsForwarded = this.counter(
+    'whoosh_council_documents_forwarded_total',
+    'Attempts to send a document to another SLURP server: stored, rejected, failed or unavailable.',
+    ['result'],
+  );
+  readonly running = this.gauge('whoosh_council_live', 'Forming and active councils.', ['status']);
+  readonly pacedLocally = this.gauge(
+    'whoosh_council_paced_locally',
+    '1 while rounds follow the local grid because there is no pulse, otherwise 0.',
+  );
 
   constructor(registry: Registry) {
-    const registers = [registry];
-    this.#statesTotal = new Counter({
-      name: 'whoosh_council_states_total',
-      help: 'Councils that reached each status.',
-      labelNames: ['status'],
-      registers,
-    });
-    this.#claimsTotal = new Counter({
-      name: 'whoosh_council_role_claims_total',
-      help: 'Claims of seats, by their outcome.',
-      labelNames: ['outcome'],
-      registers,
-    });
-    this.#artifactsTotal = new Counter({
-      name: 'whoosh_council_artifacts_total',
-      help: 'Stored versions of artifacts.',
-      labelNames: ['kind'],
-      registers,
-    });
-    this.#votesTotal = new Counter({
-      name: 'whoosh_council_votes_total',
-      help: 'Votes. `missing` counts core seats that did not vote before the end of the phase.',
-      labelNames: ['vote'],
-      registers,
-    });
-    this.#roundsTotal = new Counter({
-      name: 'whoosh_council_rounds_total',
-      help: 'Finished rounds, by their outcome.',
-      labelNames: ['outcome'],
-      registers,
-    });
-    this.documentsForwarded = new Counter({
-      name: 'whoosh_council_documents_forwarded_total',
-      help: 'Attempts to send a document to another SLURP server: stored, rejected, failed or unavailable.',
-      labelNames: ['result'],
-      registers,
-    });
-    this.#formationSeconds = new Histogram({
-      name: 'whoosh_council_formation_seconds',
-      help: 'Time until agents hold all core seats of a new council.',
-      // Agents that run as processes need a few seconds. The deadline for seats is two minutes or more.
-      buckets: [1, 2, 5, 10, 20, 40, 80, 120, 300, 600],
-      registers,
-    });
-    this.#durationSeconds = new Histogram({
-      name: 'whoosh_council_duration_seconds',
-      help: 'Time from the start of a council to its end.',
-      // Four bars at a high tempo take seconds, three rounds at a low tempo take hours.
-      buckets: [5, 15, 60, 300, 900, 3_600, 10_800],
-      registers,
-    });
-    this.opportunitiesTotal = new Counter({
-      name: 'whoosh_council_opportunities_total',
-      help: 'Sent offers of seats, including repeated ones, by transport.',
-      labelNames: ['way'],
-      registers,
-    });
-    this.running = new Gauge({
-      name: 'whoosh_council_live',
-      help: 'Forming and active councils.',
-      labelNames: ['status'],
-      registers,
-    });
-    this.pacedLocally = new Gauge({
-      name: 'whoosh_council_paced_locally',
-      help: '1 while rounds follow the local grid because there is no pulse, otherwise 0.',
-      registers,
-    });
+    super(registry);
     this.#beginAtZero();
   }
 

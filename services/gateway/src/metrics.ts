@@ -1,74 +1,51 @@
 import { type LinkCounters } from '@whoosh/backbeat-sdk';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
+import { Counter, MetricGroup, type Registry } from '@whoosh/lifecycle/telemetry';
 
 /** The metrics of the gateway. The bus and the process add their own. */
-export class GatewayMetrics {
-  readonly requests: Counter<'method' | 'route' | 'status'>;
-  readonly requestSeconds: Histogram<'method' | 'route'>;
-  readonly refusedByRate: Counter<'limit'>;
-  readonly unknownFields: Counter<'route'>;
-  readonly modelCalls: Counter<'provider' | 'status'>;
-  readonly deliveries: Counter<'result'>;
-  readonly readers: Gauge;
-  readonly readersCut: Counter<'reason'>;
-  readonly invalidMessages: Counter;
+export class GatewayMetrics extends MetricGroup {
+  readonly requests = this.counter(
+    'gateway_http_requests_total',
+    'HTTP requests by method, route and status.',
+    ['method', 'route', 'status'],
+  );
+  readonly requestSeconds = this.histogram(
+    'gateway_http_request_seconds',
+    'Duration of HTTP requests, without event streams.',
+    // Most requests are one call over NATS, about 1 ms. The last bucket is the deadline of a call.
+    [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
+    ['method', 'route'],
+  );
+  readonly refusedByRate = this.counter('gateway_rate_limited_total', 'Requests rejected by a rate limit.', [
+    'limit',
+  ]);
+  readonly unknownFields = this.counter(
+    'gateway_unknown_fields_total',
+    'Unknown fields in requests of agents. The gateway ignores them.',
+    ['route'],
+  );
+  readonly modelCalls = this.counter(
+    'gateway_model_calls_total',
+    'Relayed model calls by provider and the status of its response.',
+    ['provider', 'status'],
+  );
+  readonly deliveries = this.counter(
+    'gateway_webhook_deliveries_total',
+    'Webhook deliveries: stored, duplicate, wrong_signature, refused or failed.',
+    ['result'],
+  );
+  readonly readers = this.gauge('gateway_event_readers', 'Open event streams.');
+  readonly readersCut = this.counter(
+    'gateway_event_readers_cut_total',
+    'Event streams that the gateway closed, because the client was too slow or its token expired.',
+    ['reason'],
+  );
+  readonly invalidMessages = this.counter(
+    'gateway_invalid_messages_total',
+    'BarReports and StatusClaims that do not match their schema.',
+  );
 
   constructor(registry: Registry, link: LinkCounters | undefined) {
-    const registers = [registry];
-    this.requests = new Counter({
-      name: 'gateway_http_requests_total',
-      help: 'HTTP requests by method, route and status.',
-      labelNames: ['method', 'route', 'status'],
-      registers,
-    });
-    this.requestSeconds = new Histogram({
-      name: 'gateway_http_request_seconds',
-      help: 'Duration of HTTP requests, without event streams.',
-      labelNames: ['method', 'route'],
-      // Most requests are one call over NATS, about 1 ms. The last bucket is the deadline of a call.
-      buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
-      registers,
-    });
-    this.refusedByRate = new Counter({
-      name: 'gateway_rate_limited_total',
-      help: 'Requests rejected by a rate limit.',
-      labelNames: ['limit'],
-      registers,
-    });
-    this.unknownFields = new Counter({
-      name: 'gateway_unknown_fields_total',
-      help: 'Unknown fields in requests of agents. The gateway ignores them.',
-      labelNames: ['route'],
-      registers,
-    });
-    this.modelCalls = new Counter({
-      name: 'gateway_model_calls_total',
-      help: 'Relayed model calls by provider and the status of its response.',
-      labelNames: ['provider', 'status'],
-      registers,
-    });
-    this.deliveries = new Counter({
-      name: 'gateway_webhook_deliveries_total',
-      help: 'Webhook deliveries: stored, duplicate, wrong_signature, refused or failed.',
-      labelNames: ['result'],
-      registers,
-    });
-    this.readers = new Gauge({
-      name: 'gateway_event_readers',
-      help: 'Open event streams.',
-      registers,
-    });
-    this.readersCut = new Counter({
-      name: 'gateway_event_readers_cut_total',
-      help: 'Event streams that the gateway closed, because the client was too slow or its token expired.',
-      labelNames: ['reason'],
-      registers,
-    });
-    this.invalidMessages = new Counter({
-      name: 'gateway_invalid_messages_total',
-      help: 'BarReports and StatusClaims that do not match their schema.',
-      registers,
-    });
+    super(registry);
     if (link) countFrames(registry, link);
   }
 }

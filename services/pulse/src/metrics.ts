@@ -1,5 +1,5 @@
 import { unreachable } from '@whoosh/stdx';
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
+import { Gauge, MetricGroup, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Objectives, SLOS } from './domain/objectives.ts';
 import { type DriverEvent, type DriverSnapshot } from './beat-driver/messages.ts';
 
@@ -8,61 +8,60 @@ const JITTER_BUCKETS = [0.000_1, 0.000_2, 0.000_5, 0.001, 0.002, 0.005, 0.01, 0.
 const DELIVERY_BUCKETS = [0.000_5, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1];
 
 /** The metrics of pulse. The README describes them. */
-export class PulseMetrics {
-  readonly #beats: Counter;
-  readonly #missed: Counter;
-  readonly #jitter: Histogram;
-  readonly #delivery: Histogram;
-  readonly #commit: Histogram;
-  readonly #isLeader: Gauge;
-  readonly #hasQuorum: Gauge;
-  readonly #term: Gauge;
-  readonly #tempo: Gauge;
-  readonly #drift: Gauge;
-  readonly #elections: Counter;
-  readonly #reconnects: Counter;
-  readonly #hedged: Counter;
-  readonly #copies: Counter;
-  readonly #refused: Counter<'reason'>;
-  readonly #raftRefused: Counter<'reason'>;
+export class PulseMetrics extends MetricGroup {
+  readonly #beats = this.counter('backbeat_beats_total', 'Beats sent by this node');
+  readonly #missed = this.counter('backbeat_beats_missed_total', 'Skipped beats that this node reported');
+  readonly #jitter = this.histogram(
+    'backbeat_pulse_jitter_seconds',
+    'How far from its grid time a beat was sent',
+    JITTER_BUCKETS,
+  );
+  readonly #delivery = this.histogram(
+    'backbeat_beat_delivery_seconds',
+    'From sending a beat to receiving it back',
+    DELIVERY_BUCKETS,
+  );
+  readonly #commit = this.histogram(
+    'backbeat_reservation_commit_seconds',
+    'From proposing a reservation to its application',
+    DELIVERY_BUCKETS,
+  );
+  readonly #isLeader = this.gauge('backbeat_is_leader', '1 on the node that leads');
+  readonly #hasQuorum = this.gauge('backbeat_has_quorum', '1 while this node knows a leader');
+  readonly #term = this.gauge('backbeat_raft_term', 'Raft term');
+  readonly #tempo = this.gauge('backbeat_current_tempo_bpm', 'Tempo in beats per minute');
+  readonly #drift = this.gauge(
+    'backbeat_tempo_drift_seconds',
+    'Arrival of the last beat against the estimated grid, positive is late',
+  );
+  readonly #elections = this.counter(
+    'backbeat_elections_total',
+    'Terms in which this node saw a leader elected',
+  );
+  readonly #reconnects = this.counter('backbeat_reconnects_total', 'Reconnects to NATS');
+  readonly #hedged = this.counter(
+    'backbeat_beats_hedged_total',
+    'Beats published again on the second connection',
+  );
+  readonly #copies = this.counter('backbeat_beat_copies_total', 'Received copies');
+  readonly #refused = this.counter(
+    'backbeat_frames_refused_total',
+    'Rejected frames: they do not continue the known ones or belong to another cluster',
+    ['reason'],
+  );
+  readonly #raftRefused = this.counter(
+    'backbeat_raft_refused_total',
+    'Rejected Raft connections, from peers and by peers',
+    ['reason'],
+  );
   /** Source of the gauge `backbeat_slo_met` and of the status. */
   readonly objectives = new Objectives();
   #connects = 0;
   #electedTerm = 0;
 
   constructor(registry: Registry) {
+    super(registry);
     const registers = [registry];
-    const counter = (name: string, help: string) => new Counter({ name, help, registers });
-    const gauge = (name: string, help: string) => new Gauge({ name, help, registers });
-    const histogram = (name: string, help: string, buckets: number[]) =>
-      new Histogram({ name, help, buckets, registers });
-    this.#beats = counter('backbeat_beats_total', 'Beats sent by this node');
-    this.#missed = counter('backbeat_beats_missed_total', 'Skipped beats that this node reported');
-    this.#jitter = histogram(
-      'backbeat_pulse_jitter_seconds',
-      'How far from its grid time a beat was sent',
-      JITTER_BUCKETS,
-    );
-    this.#delivery = histogram(
-      'backbeat_beat_delivery_seconds',
-      'From sending a beat to receiving it back',
-      DELIVERY_BUCKETS,
-    );
-    this.#commit = histogram(
-      'backbeat_reservation_commit_seconds',
-      'From proposing a reservation to its application',
-      DELIVERY_BUCKETS,
-    );
-    this.#isLeader = gauge('backbeat_is_leader', '1 on the node that leads');
-    this.#hasQuorum = gauge('backbeat_has_quorum', '1 while this node knows a leader');
-    this.#term = gauge('backbeat_raft_term', 'Raft term');
-    this.#tempo = gauge('backbeat_current_tempo_bpm', 'Tempo in beats per minute');
-    this.#drift = gauge(
-      'backbeat_tempo_drift_seconds',
-      'Arrival of the last beat against the estimated grid, positive is late',
-    );
-    this.#elections = counter('backbeat_elections_total', 'Terms in which this node saw a leader elected');
-    this.#reconnects = counter('backbeat_reconnects_total', 'Reconnects to NATS');
     const slo = new Gauge({
       name: 'backbeat_slo_met',
       help: '1 while the objective was met over the last five minutes',
@@ -72,20 +71,6 @@ export class PulseMetrics {
         const met = this.objectives.met(performance.now());
         for (const name of SLOS) slo.set({ slo: name }, met[name] ? 1 : 0);
       },
-    });
-    this.#hedged = counter('backbeat_beats_hedged_total', 'Beats published again on the second connection');
-    this.#copies = counter('backbeat_beat_copies_total', 'Received copies');
-    this.#refused = new Counter({
-      name: 'backbeat_frames_refused_total',
-      help: 'Rejected frames: they do not continue the known ones or belong to another cluster',
-      labelNames: ['reason'],
-      registers,
-    });
-    this.#raftRefused = new Counter({
-      name: 'backbeat_raft_refused_total',
-      help: 'Rejected Raft connections, from peers and by peers',
-      labelNames: ['reason'],
-      registers,
     });
   }
 

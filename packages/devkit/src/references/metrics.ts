@@ -13,8 +13,11 @@ const CONSTRUCTED = new RegExp(
   String.raw`new (?<type>Counter|Gauge|Histogram|Summary)\(\{\s*name: '(?<name>\w+)',\s*help:\s*${TEXT}(?<options>.*?)\bregisters\b`,
   'gs',
 );
-/** Some services create metrics through a local function that is named after their type. */
-const PLAIN = new RegExp(String.raw`\b(?<type>counter|gauge|histogram)\(\s*'(?<name>\w+)',\s*${TEXT}`, 'gs');
+/** The methods of `MetricGroup`, and local functions that are named after the type of their metrics. */
+const PLAIN = new RegExp(
+  String.raw`\b(?<type>counter|gauge|histogram)\(\s*'(?<name>\w+)',\s*${TEXT}(?:[^);]*?\[\s*(?<labels>'.*?)\])?`,
+  'gs',
+);
 const NAMED = /new (?:Counter|Gauge|Histogram|Summary)\b[^{]*\{\s*name:/g;
 
 /** Throws for a metric whose name or help is no literal, because the page would lack it. */
@@ -25,7 +28,7 @@ export function readMetrics(file: string, source: string): Metric[] {
   const [shared = ''] = /new \w+\(\{\s*name,.*?\bregisters\b/s.exec(source) ?? [];
   return [...constructed, ...source.matchAll(PLAIN)].map(({ groups = {} }) => {
     const { name = '', type = '', help = '', options = shared } = groups;
-    const labels = /labelNames: \[(.*?)\]/s.exec(options)?.[1]?.match(/\w+/g) ?? [];
+    const labels = (groups['labels'] ?? /labelNames: \[(.*?)\]/s.exec(options)?.[1])?.match(/\w+/g) ?? [];
     return { name, type: type.toLowerCase(), labels, help };
   });
 }

@@ -1,29 +1,25 @@
-import { Counter, Gauge, Histogram, type Registry } from '@whoosh/lifecycle/telemetry';
+import { Gauge, MetricGroup, type Registry } from '@whoosh/lifecycle/telemetry';
 
 const SECONDS_BUCKETS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5];
 /** Every other outcome of the inbox counts as `failed`. */
 const OUTCOMES: Readonly<Record<string, string>> = { done: 'handled', paused: 'away', dead_letter: 'dead' };
 
 /** The metrics of the inbox under the names that dashboards for an earlier release query. */
-export class DeprecatedMetrics {
-  readonly #consumed: Counter<'consumer' | 'outcome'>;
-  readonly #seconds: Histogram<'consumer'>;
+export class DeprecatedMetrics extends MetricGroup {
+  readonly #consumed = this.counter('bus_consumed_total', 'Deprecated. Use inbox_handled_total.', [
+    'consumer',
+    'outcome',
+  ]);
+  readonly #seconds = this.histogram(
+    'bus_consume_duration_seconds',
+    'Deprecated. Use inbox_handle_duration_seconds.',
+    SECONDS_BUCKETS,
+    ['consumer'],
+  );
 
   constructor(registry: Registry, { open, paused }: Record<'open' | 'paused', Gauge<'consumer'>>) {
+    super(registry);
     const registers = [registry];
-    this.#consumed = new Counter({
-      name: 'bus_consumed_total',
-      help: 'Deprecated. Use inbox_handled_total.',
-      labelNames: ['consumer', 'outcome'],
-      registers,
-    });
-    this.#seconds = new Histogram({
-      name: 'bus_consume_duration_seconds',
-      help: 'Deprecated. Use inbox_handle_duration_seconds.',
-      labelNames: ['consumer'],
-      buckets: SECONDS_BUCKETS,
-      registers,
-    });
     const pendingCopy: Gauge<'consumer'> = new Gauge({
       name: 'bus_consumer_pending',
       help: 'Deprecated. Use inbox_open_messages.',

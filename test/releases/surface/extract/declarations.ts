@@ -4,8 +4,8 @@ import { type Checkout } from './checkout.ts';
 
 const TEST_CODE = /\.test\.ts$|\/testing\/|^packages\/(testkit|fake-gitea|gitea-standin)\//;
 const METRIC = /new (Counter|Gauge|Histogram|Summary)\(\{\s*name: '(\w+)'(.*?)\bregisters\b/gs;
-/** Some services create metrics without labels through a local function that is named after their type. */
-const PLAIN_METRIC = /\b(counter|gauge|histogram)\(\s*'(\w+)'()/g;
+/** The methods of `MetricGroup`, and local functions that are named after the type of their metrics. The labels are the last argument. */
+const PLAIN_METRIC = /\b(counter|gauge|histogram)\(\s*'(\w+)'(?:,\s*'[^']*'[^);]*?(\[\s*'.*?\]))?/gs;
 
 export function extractDeclarations(checkout: Checkout): Surface {
   const sources = checkout
@@ -28,7 +28,7 @@ export function extractDeclarations(checkout: Checkout): Surface {
 function metrics(source: string): [string, Entry][] {
   return [...source.matchAll(METRIC), ...source.matchAll(PLAIN_METRIC)].map(
     ([, type = '', name, options = '']) => {
-      const labels = /labelNames: \[(.*?)\]/s.exec(options)?.[1]?.match(/\w+/g) ?? [];
+      const labels = /(?:^|labelNames: )\[(.*?)\]/s.exec(options)?.[1]?.match(/\w+/g) ?? [];
       return [
         `metric ${name}`,
         { gives: { ...objectShape(labels.map((label) => [label, {}])), type: type.toLowerCase() } },
