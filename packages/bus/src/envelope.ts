@@ -1,3 +1,4 @@
+import { parseJson } from '@whoosh/stdx';
 import * as z from 'zod';
 import { CallError, type CallContract, ERROR_CODES } from '@whoosh/contracts';
 import { classifyFailure } from '@whoosh/contracts/failures';
@@ -92,13 +93,4 @@ export function decodeReply<Request, Reply>(contract: CallContract<Request, Repl
   throw new CallError('internal', `The reply does not match the contract ${contract.name}.`, {
     cause: reply.error,
   });
-}
-
-// Returns undefined for invalid JSON. No schema accepts undefined.
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

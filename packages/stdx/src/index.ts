@@ -15,6 +15,7 @@ export { LogThrottle } from './log-throttle.ts';
 export { type FencedBlock, fencedBlocks, headingsByLine, withoutFencedBlocks } from './markdown-blocks.ts';
 export { misspeltPlaceholders } from './misspelt-placeholders.ts';
 export { editDistance, nearestName } from './nearest-name.ts';
+export { parseJson } from './parse-json.ts';
 export { parseSwitch } from './parse-switch.ts';
 export { Random } from './random.ts';
 export { relevantProse } from './relevant-prose.ts';

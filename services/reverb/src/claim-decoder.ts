@@ -1,3 +1,4 @@
+import { parseJson } from '@whoosh/stdx';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { backbeat, claimedWork } from '@whoosh/contracts';
 import * as z from 'zod';
@@ -14,8 +15,6 @@ type ClaimOnWire = z.input<typeof backbeat.StatusClaim>;
 const isClaim = new Ajv2020({ strict: false, strictNumbers: true, validateFormats: false }).compile(
   z.toJSONSchema(backbeat.StatusClaim, { io: 'input' }),
 ) as ValidateFunction<ClaimOnWire>;
-
-const decoder = new TextDecoder();
 
 export { type StreamPosition } from './control-decoder.ts';
 
@@ -37,7 +36,7 @@ export function readClaim(payload: Uint8Array, subject: string, agentAt = 0): Cl
 
 /** The same without the fast scanner. */
 export function readBySchema(payload: Uint8Array, agent: string): ClaimReading {
-  const body = parse(payload);
+  const body = parseJson(payload);
   if (body === undefined) return { ok: false, reason: 'malformed' };
   if (!isClaim(body)) return { ok: false, reason: 'schema' };
   if (body.agent_id !== agent) return { ok: false, reason: 'foreign_agent' };
@@ -92,11 +91,3 @@ function workFactsOf(work: claimedWork.WorkMetadata): WorkFacts {
 }
 
 const SYNONYMS = backbeat.CLAIM_STATE_SYNONYMS;
-
-function parse(payload: Uint8Array): unknown {
-  try {
-    return JSON.parse(decoder.decode(payload)) as unknown;
-  } catch {
-    return undefined;
-  }
-}

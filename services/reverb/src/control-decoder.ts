@@ -1,13 +1,12 @@
 import { windowIdOf } from '@whoosh/beat-rules';
 import { backbeat } from '@whoosh/contracts';
+import { parseJson } from '@whoosh/stdx';
 import { type StreamEntry } from './domain/entry.ts';
 
 /** Larger rotations and markers are not parsed. */
 export const CONTROL_BYTES_MAX = 8 * 1024;
 /** The longest bar. A marker that closes more beats is invalid. */
 const WINDOW_BEATS_MAX = 10_000;
-
-const decoder = new TextDecoder();
 
 /** The position of a message in the stream. */
 export interface StreamPosition {
@@ -54,9 +53,5 @@ export function readMarker(
  */
 function parse(payload: Uint8Array): unknown {
   if (payload.byteLength > CONTROL_BYTES_MAX) return null;
-  try {
-    return JSON.parse(decoder.decode(payload)) as unknown;
-  } catch {
-    return undefined;
-  }
+  return parseJson(payload);
 }

@@ -2,7 +2,7 @@ import { AckPolicy, type JsMsg } from '@nats-io/jetstream';
 import { type Bus, readConsumer } from '@whoosh/bus';
 import { backbeat, reportsConsumer, STREAMS } from '@whoosh/contracts';
 import { pause } from '@whoosh/lifecycle';
-import { type Backoff, backoffMs } from '@whoosh/stdx';
+import { type Backoff, backoffMs, parseJson } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type InvalidMessage } from './domain/entry.ts';
 import { NO_PROMISES, type PromiseList, readPromiseList } from './domain/promise-list.ts';
@@ -65,7 +65,7 @@ async function project(
   { clusterId, store, log, onState, onBroken }: ProjectionOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const report = backbeat.BarReport.safeParse(parse(message.data));
+  const report = backbeat.BarReport.safeParse(parseJson(message.data));
   if (!report.success) {
     log.debug({ subject: message.subject, sequence: message.seq }, 'a stored report breaks its contract');
     onBroken({ what: 'report', reason: 'schema' });
@@ -111,13 +111,5 @@ function isRowAtFault(cause: unknown): boolean {
 function promisesOf(message: JsMsg): PromiseList {
   const text = message.headers?.get(PROMISES_HEADER) ?? '';
   if (text === '') return NO_PROMISES;
-  return readPromiseList(parse(new TextEncoder().encode(text))) ?? NO_PROMISES;
-}
-
-function parse(data: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(data)) as unknown;
-  } catch {
-    return undefined;
-  }
+  return readPromiseList(parseJson(new TextEncoder().encode(text))) ?? NO_PROMISES;
 }

@@ -1,4 +1,5 @@
 import { backbeat } from '@whoosh/contracts';
+import { parseJson } from '@whoosh/stdx';
 import type * as z from 'zod';
 import { CONTROL_BYTES_MAX } from './control-decoder.ts';
 
@@ -29,7 +30,7 @@ export function wrongFields(kind: string, reason: string, payload: Uint8Array): 
   if (contract === undefined) return '';
   if (payload.byteLength > contract.bytesMax)
     return `the whole message, which exceeds ${contract.bytesMax} bytes`;
-  const read = contract.schema.safeParse(parse(payload));
+  const read = contract.schema.safeParse(parseJson(payload));
   // If every field of a marker is valid, its number of beats is wrong.
   if (read.success) return kind === 'marker' ? 'to_beat' : '';
   const names = read.error.issues.flatMap(namesOf);
@@ -49,12 +50,4 @@ function nameOf(path: readonly PropertyKey[]): string {
   const parts = path.map((part) => String(part) || '""');
   const name = parts.join('.').replaceAll(/[^!-~]/g, '?');
   return name.length > NAME_CHARACTERS_MAX ? `${name.slice(0, NAME_CHARACTERS_MAX)}...` : name;
-}
-
-function parse(payload: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(payload)) as unknown;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,6 @@
 /** Reads who did what on an issue or pull request, which pull requests close it, and which reviews were dismissed. */
 import * as z from 'zod';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, parseJson } from '@whoosh/stdx';
 import { type Activity, type Timeline, type TimelineEvent } from '../model.ts';
 import { Author, Flag, LabelDocument, OptionalTime, orElse, Text, Time } from './documents.ts';
 import { type Api, Entries, pagePath, parse } from './http/api.ts';
@@ -117,10 +117,6 @@ function toActivity({ id: entry, created_at: at, type, user, body, ...rest }: En
 }
 
 function parsePush(body: string): { head: string | null; isForced: boolean } {
-  try {
-    const { is_force_push: isForced, commit_ids: commits } = PushDocument.parse(JSON.parse(body));
-    return { head: commits.at(-1) ?? null, isForced };
-  } catch {
-    return { head: null, isForced: true };
-  }
+  const push = PushDocument.safeParse(parseJson(body)).data;
+  return { head: push?.commit_ids.at(-1) ?? null, isForced: push?.is_force_push ?? true };
 }

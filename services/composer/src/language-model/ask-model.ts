@@ -1,7 +1,7 @@
 import { type Secret } from '@whoosh/lifecycle/config';
 import { assertNoTransaction } from '@whoosh/lifecycle';
 import { callModel, readErrorBody } from '@whoosh/lifecycle/http-client';
-import { maskSecrets } from '@whoosh/stdx';
+import { maskSecrets, parseJson } from '@whoosh/stdx';
 import * as z from 'zod';
 import { type ChatReply, type ChatRequest, type ModelApi, PROTOCOLS } from './protocols.ts';
 
@@ -81,12 +81,4 @@ async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

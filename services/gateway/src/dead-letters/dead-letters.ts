@@ -8,7 +8,7 @@ import {
   type DeadLetter,
 } from '@whoosh/bus';
 import { CallError, type gateway, receiverOf } from '@whoosh/contracts';
-import { truncateUtf8 } from '@whoosh/stdx';
+import { parseJson, truncateUtf8 } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
 
 const EXCERPT_BYTES_MAX = 2_048;
@@ -90,12 +90,8 @@ function toView(letter: DeadLetter, canReplay: boolean): gateway.DeadLetter {
 }
 
 function eventTypeOf(text: string): string | null {
-  try {
-    const { type } = JSON.parse(text) as { type?: unknown };
-    return typeof type === 'string' ? type : null;
-  } catch {
-    return null;
-  }
+  const { type } = (parseJson(text) ?? {}) as { type?: unknown };
+  return typeof type === 'string' ? type : null;
 }
 
 function sequenceOf(cursor: string): number {

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { type OutgoingRequest } from '@whoosh/lifecycle/http-client';
 import type * as z from 'zod';
 import { CallError } from '@whoosh/contracts';
-import { sha256Hex } from '@whoosh/stdx';
+import { parseJson, sha256Hex } from '@whoosh/stdx';
 import { BODY_BYTES_MAX } from '../domain/failure.ts';
 import {
   BatchReply,
@@ -139,11 +139,7 @@ function jsonRequest(value: object, signal: AbortSignal): Omit<OutgoingRequest, 
 /** Returns undefined when the body is no JSON. */
 async function readJson(message: IncomingMessage, bytesMax: number): Promise<unknown> {
   const body = await readBody(message, bytesMax);
-  try {
-    return JSON.parse(body.toString());
-  } catch {
-    return undefined;
-  }
+  return parseJson(body.toString());
 }
 
 function checked<T>(schema: z.ZodType<T>, value: unknown): T {

@@ -11,10 +11,9 @@ import {
   isObject,
   type Json,
   type ModelRoute,
-  parseJson,
   RELAY_HEADERS,
 } from '@whoosh/agent-profiles/providers';
-import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
+import { parseJson, sha256Hex, uuidFromHash } from '@whoosh/stdx';
 import { HttpError } from '../domain/failure.ts';
 import { type Authenticator } from '../http/authenticate.ts';
 import { errorHandler, type Log } from '../http/error-handler.ts';

@@ -1,5 +1,6 @@
 import { windowIdOf } from '@whoosh/beat-rules';
 import { backbeat } from '@whoosh/contracts';
+import { parseJson } from '@whoosh/stdx';
 import { isBehind, type ListedReport, type ReportCursor } from '../domain/report-cursor.ts';
 import { EPOCH_HEADER, epochOf } from '../report-writer.ts';
 import { type ReportSource, type SourceMessage } from './report-source.ts';
@@ -75,7 +76,7 @@ export class ReportStream {
   }
 
   #read(message: SourceMessage): ListedReport | undefined {
-    const report = backbeat.BarReport.safeParse(parsed(message.data));
+    const report = backbeat.BarReport.safeParse(parseJson(message.data));
     if (!report.success) return undefined;
     const stored = {
       cluster_id: this.#clusterId,
@@ -83,13 +84,5 @@ export class ReportStream {
       recorded_at: message.storedAt.toISOString(),
     };
     return { stored, epoch: epochOf(message.header(EPOCH_HEADER)) };
-  }
-}
-
-function parsed(data: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(data)) as unknown;
-  } catch {
-    return undefined;
   }
 }

@@ -1,8 +1,8 @@
 import { type usage } from '@whoosh/contracts';
-import { type Instant } from '@whoosh/stdx';
+import { type Instant, parseJson } from '@whoosh/stdx';
 import { createParser, type EventSourceParser } from 'eventsource-parser';
 import { classify, errorIn, type Failure } from './classify.ts';
-import { at, type Headers, parseJson, textAt } from './json.ts';
+import { at, type Headers, textAt } from './json.ts';
 import { isModelName, type ReportedUsage, usageIn } from './reported-usage.ts';
 
 /** A longer event or document is not read. */

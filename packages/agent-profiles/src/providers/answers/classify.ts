@@ -1,7 +1,7 @@
 /** Decides what a failed model call means: by status, error code and headers, and by the text only where these are equal for two kinds. */
-import { cleanText, type Instant } from '@whoosh/stdx';
+import { cleanText, type Instant, parseJson } from '@whoosh/stdx';
 import { RELAY_HEADERS } from '../relay-headers.ts';
-import { at, type Headers, listAt, parseJson, textAt } from './json.ts';
+import { at, type Headers, listAt, textAt } from './json.ts';
 import { endInText, limitEnd, retryAfter } from './limit-end.ts';
 
 export interface Failure {

@@ -1,4 +1,5 @@
 /** Gitea as a provider of OpenID Connect. Errors of the library never become a `cause`, because they can contain tokens. */
+import { parseJson } from '@whoosh/stdx';
 import * as client from 'openid-client';
 import * as z from 'zod';
 import { ForgeError } from '../../errors.ts';
@@ -140,10 +141,6 @@ function isRefusal(error: unknown): error is client.ResponseBodyError {
 
 /** Gitea's access token is a JWT that names its grant. A permission that was revoked and given again has another id. */
 function grantId(accessToken: string): number | undefined {
-  try {
-    const claims: unknown = JSON.parse(Buffer.from(accessToken.split('.')[1] ?? '', 'base64url').toString());
-    return z.object({ gnt: z.number() }).parse(claims).gnt;
-  } catch {
-    return undefined;
-  }
+  const claims = parseJson(Buffer.from(accessToken.split('.')[1] ?? '', 'base64url').toString());
+  return z.object({ gnt: z.number() }).safeParse(claims).data?.gnt;
 }
