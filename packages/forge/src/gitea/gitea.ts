@@ -13,8 +13,8 @@ import { CloneDocument, RepositoryDocument, UserDocument } from './documents.ts'
 import { Api } from './http/api.ts';
 import { type GiteaOptions, GiteaRequests } from './http/requests.ts';
 import { GiteaIssues, readIssuePages } from './issues.ts';
-import { GiteaLabels } from './labels.ts';
-import { GiteaMerging } from './merging.ts';
+import { giteaLabels } from './labels.ts';
+import { giteaMerging } from './merging.ts';
 import { giteaMilestones } from './milestones.ts';
 import { findOwnAuthor } from './own-author.ts';
 import { GiteaPullRequests } from './pull-requests.ts';
@@ -25,7 +25,7 @@ import { readServer } from './server.ts';
 import { hasSigningKey } from './signing-keys.ts';
 import { giteaStatuses } from './statuses.ts';
 import { checkToken, isTokenOnlyUser } from './token.ts';
-import { GiteaWebhooks } from './webhooks.ts';
+import { giteaWebhooks } from './webhooks.ts';
 import { readWriters } from './writers.ts';
 
 /** Shorter than the deadline of a call, so that the caller gets the reason. */
@@ -133,14 +133,14 @@ class Gitea implements Forge {
       issues: new GiteaIssues(scope),
       ci: new GiteaCi(scope),
       conflicts: new GiteaConflicts(scope),
-      labels: new GiteaLabels(scope),
+      labels: giteaLabels(scope),
       milestones: giteaMilestones(scope),
       pulls,
       diffs: new GiteaDiffs(scope, pulls),
       branches: new GiteaBranches(scope, getOwnUser),
       statuses: giteaStatuses(scope),
-      merging: new GiteaMerging(scope),
-      webhooks: new GiteaWebhooks(scope),
+      merging: giteaMerging(scope),
+      webhooks: giteaWebhooks(scope),
     };
   }
 

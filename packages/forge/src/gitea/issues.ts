@@ -30,7 +30,7 @@ import {
 import { type Api, describeProblem, parse } from './http/api.ts';
 import { giteaError, recover } from './http/errors.ts';
 import { responseTime } from './http/requests.ts';
-import { GiteaLabels } from './labels.ts';
+import { giteaLabels } from './labels.ts';
 import { type RepositoryScope } from './scope.ts';
 import { DISCUSSION_BYTES_MAX, readTimeline } from './timeline.ts';
 
@@ -198,9 +198,7 @@ export class GiteaIssues implements Issues {
     const names = await add(name);
     if (names.includes(name)) return names;
     // Gitea 1.22 finds the label of an organization only by its id.
-    const inherited = (await new GiteaLabels(this.#scope).listInherited()).find(
-      (label) => label.name === name,
-    );
+    const inherited = (await giteaLabels(this.#scope).listInherited()).find((label) => label.name === name);
     return inherited === undefined ? names : add(inherited.id);
   }
 

@@ -4,29 +4,25 @@ import { LabelDocument } from './documents.ts';
 import { emptyWhenHidden } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
 
-export class GiteaLabels implements Labels {
-  readonly #scope: RepositoryScope;
+export function giteaLabels(scope: RepositoryScope): Labels {
+  const { api } = scope;
 
-  constructor(scope: RepositoryScope) {
-    this.#scope = scope;
-  }
+  return {
+    async list(): Promise<Label[]> {
+      return api.list(await scope.path('labels'), LabelDocument);
+    },
 
-  async list(): Promise<Label[]> {
-    return this.#scope.api.list(await this.#scope.path('labels'), LabelDocument);
-  }
+    async listInherited(): Promise<Label[]> {
+      const { owner } = await scope.get();
+      return api.list(`/orgs/${encodeURIComponent(owner)}/labels`, LabelDocument).catch(emptyWhenHidden);
+    },
 
-  async listInherited(): Promise<Label[]> {
-    const { owner } = await this.#scope.get();
-    return this.#scope.api
-      .list(`/orgs/${encodeURIComponent(owner)}/labels`, LabelDocument)
-      .catch(emptyWhenHidden);
-  }
+    async create(label: Parameters<Labels['create']>[0]): Promise<void> {
+      await api.send('POST', await scope.path('labels'), label);
+    },
 
-  async create(label: Parameters<Labels['create']>[0]): Promise<void> {
-    await this.#scope.api.send('POST', await this.#scope.path('labels'), label);
-  }
-
-  async delete(id: number): Promise<void> {
-    await this.#scope.api.delete(await this.#scope.path(`labels/${id}`));
-  }
+    async delete(id: number): Promise<void> {
+      await api.delete(await scope.path(`labels/${id}`));
+    },
+  };
 }

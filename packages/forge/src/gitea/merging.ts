@@ -6,7 +6,6 @@ import { type Merging } from '../forge.ts';
 import { type CommitNode, type MergeOutcome } from '../model.ts';
 import { Flag, listOf, Time, RepositoryDocument } from './documents.ts';
 import { readRefusal, refusedUpdate } from './domain/merge-refusals.ts';
-import { type Api } from './http/api.ts';
 import { recover, NO_REASON } from './http/errors.ts';
 import { type RepositoryScope } from './scope.ts';
 import { readTree } from './trees.ts';
@@ -22,79 +21,72 @@ const SettingsDocument = z.object({ default_delete_branch_after_merge: Flag });
 
 const EventDocument = z.object({ type: z.string(), created_at: Time });
 
-export class GiteaMerging implements Merging {
-  readonly #scope: RepositoryScope;
-  readonly #api: Api;
+export function giteaMerging(scope: RepositoryScope): Merging {
+  const { api } = scope;
 
-  constructor(scope: RepositoryScope) {
-    this.#scope = scope;
-    this.#api = scope.api;
+  async function post(rest: string, body?: object): Promise<void> {
+    await api.with({ timeoutMs: MERGE_TIMEOUT_MS }).send('POST', await scope.path(rest), body);
   }
 
-  async listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]> {
-    const details = { stat: 'false', files: 'false', verification: 'false' };
-    const query = new URLSearchParams({ sha: tip, not: without, limit: `${limit}`, ...details });
-    const path = await this.#scope.path(`commits?${query.toString()}`);
-    // A skipped entry would make a branch look up to date.
-    return this.#api.get(path, z.array(CommitDocument));
-  }
+  return {
+    async listCommits(tip: string, without: string, limit: number): Promise<CommitNode[]> {
+      const details = { stat: 'false', files: 'false', verification: 'false' };
+      const query = new URLSearchParams({ sha: tip, not: without, limit: `${limit}`, ...details });
+      const path = await scope.path(`commits?${query.toString()}`);
+      // A skipped entry would make a branch look up to date.
+      return api.get(path, z.array(CommitDocument));
+    },
 
-  /** The hashes in the root folder cover all files. */
-  async findFilesDigest(commit: string): Promise<string | undefined> {
-    const entries = await readTree(this.#scope, commit).catch(recover(undefined, 'not_found', 'rejected'));
-    return entries && sha256Hex(JSON.stringify([...entries.values()]));
-  }
+    /** The hashes in the root folder cover all files. */
+    async findFilesDigest(commit: string): Promise<string | undefined> {
+      const entries = await readTree(scope, commit).catch(recover(undefined, 'not_found', 'rejected'));
+      return entries && sha256Hex(JSON.stringify([...entries.values()]));
+    },
 
-  async findBaseChange(number: number): Promise<Instant | undefined> {
-    const events = await this.#api.list(await this.#scope.path(`issues/${number}/timeline`), EventDocument);
-    return events.findLast(({ type }) => type === 'change_target_branch')?.created_at;
-  }
+    async findBaseChange(number: number): Promise<Instant | undefined> {
+      const events = await api.list(await scope.path(`issues/${number}/timeline`), EventDocument);
+      return events.findLast(({ type }) => type === 'change_target_branch')?.created_at;
+    },
 
-  /** Forgejo shows a key for SSH only for the whole server. */
-  async canSign(): Promise<boolean> {
-    const own = await Promise.all(['gpg', 'pub'].map((kind) => this.#scope.path(`signing-key.${kind}`)));
-    for (const path of [...own, '/signing-key.ssh']) if (await this.#api.find(path, z.unknown())) return true;
-    return false;
-  }
+    /** Forgejo shows a key for SSH only for the whole server. */
+    async canSign(): Promise<boolean> {
+      const own = await Promise.all(['gpg', 'pub'].map((kind) => scope.path(`signing-key.${kind}`)));
+      for (const path of [...own, '/signing-key.ssh']) if (await api.find(path, z.unknown())) return true;
+      return false;
+    },
 
-  async updateBranch(number: number, way: 'merge' | 'rebase' = 'merge'): Promise<MergeOutcome> {
-    try {
-      await this.#post(`pulls/${number}/update?style=${way}`);
-      return { state: 'done' };
-    } catch (error) {
-      if (isForgeError(error, 'conflict')) return { state: 'conflict' };
-      return isForgeError(error, 'forbidden') ? refusedUpdate(way) : outcomeOf(error);
-    }
-  }
+    async updateBranch(number: number, way: 'merge' | 'rebase' = 'merge'): Promise<MergeOutcome> {
+      try {
+        await post(`pulls/${number}/update?style=${way}`);
+        return { state: 'done' };
+      } catch (error) {
+        if (isForgeError(error, 'conflict')) return { state: 'conflict' };
+        return isForgeError(error, 'forbidden') ? refusedUpdate(way) : outcomeOf(error);
+      }
+    },
 
-  async merge(number: number, head: string): Promise<MergeOutcome> {
-    const { mergeStyle: style, default_delete_branch_after_merge: deletes } = await this.#api.get(
-      `/repositories/${this.#scope.id}`,
-      RepositoryDocument.and(SettingsDocument),
-    );
-    if (style === null) return { state: 'refused', reason: 'The repository allows no merge style' };
-    try {
-      await this.#post(`pulls/${number}/merge`, {
-        Do: style,
-        head_commit_id: head,
-        delete_branch_after_merge: deletes,
-      });
-      return { state: 'done' };
-    } catch (error) {
-      const outcome = outcomeOf(error);
-      if (outcome.state !== 'refused') return outcome;
-      // Forgejo refuses after the merge, when the user may not delete the branch.
-      const pull = await this.#api.find(
-        await this.#scope.path(`pulls/${number}`),
-        z.object({ merged: Flag }),
+    async merge(number: number, head: string): Promise<MergeOutcome> {
+      const { mergeStyle: style, default_delete_branch_after_merge: deletes } = await api.get(
+        `/repositories/${scope.id}`,
+        RepositoryDocument.and(SettingsDocument),
       );
-      return pull?.merged === true ? { state: 'done' } : outcome;
-    }
-  }
-
-  async #post(rest: string, body?: object): Promise<void> {
-    await this.#api.with({ timeoutMs: MERGE_TIMEOUT_MS }).send('POST', await this.#scope.path(rest), body);
-  }
+      if (style === null) return { state: 'refused', reason: 'The repository allows no merge style' };
+      try {
+        await post(`pulls/${number}/merge`, {
+          Do: style,
+          head_commit_id: head,
+          delete_branch_after_merge: deletes,
+        });
+        return { state: 'done' };
+      } catch (error) {
+        const outcome = outcomeOf(error);
+        if (outcome.state !== 'refused') return outcome;
+        // Forgejo refuses after the merge, when the user may not delete the branch.
+        const pull = await api.find(await scope.path(`pulls/${number}`), z.object({ merged: Flag }));
+        return pull?.merged === true ? { state: 'done' } : outcome;
+      }
+    },
+  };
 }
 
 /** Gitea responds with 500 and no text when a branch is up to date already, cannot be fast-forwarded, or an open issue blocks its merge. */

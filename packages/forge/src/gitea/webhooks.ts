@@ -17,39 +17,37 @@ const HookDocument = z.object({
   config: z.object({ url: Text }),
 });
 
-export class GiteaWebhooks implements Webhooks {
-  readonly #scope: RepositoryScope;
-
-  constructor(scope: RepositoryScope) {
-    this.#scope = scope;
-  }
-
-  async list(): Promise<Webhook[]> {
-    const hooks = await this.#scope.api.list(await this.#scope.path('hooks'), HookDocument).catch(explain);
-    const wanted = hooks.length === 0 ? [] : await this.#events();
-    return hooks.map(({ id, active, events, config: { url } }) => ({
-      id,
-      url,
-      isComplete: active && wanted.every((event) => events.includes(event)),
-    }));
-  }
-
-  async create(url: string, secret: string): Promise<number> {
-    const config = { url, content_type: 'json', secret };
-    const hook = { type: 'gitea', active: true, events: await this.#events(), config };
-    const response = await this.#scope.api.send('POST', await this.#scope.path('hooks'), hook).catch(explain);
-    return parse(HookDocument, response).id;
-  }
-
-  async delete(id: number): Promise<void> {
-    await this.#scope.api.delete(await this.#scope.path(`hooks/${id}`)).catch(explain);
-  }
+export function giteaWebhooks(scope: RepositoryScope): Webhooks {
+  const { api } = scope;
 
   /** A server drops an event that it does not know without an error, so a webhook with it would never look complete. */
-  async #events(): Promise<string[]> {
-    const { capabilities } = await readServer(this.#scope.api);
+  async function events(): Promise<string[]> {
+    const { capabilities } = await readServer(api);
     return capabilities.checkEvents ? [...EVENTS, 'status'] : EVENTS;
   }
+
+  return {
+    async list(): Promise<Webhook[]> {
+      const hooks = await api.list(await scope.path('hooks'), HookDocument).catch(explain);
+      const wanted = hooks.length === 0 ? [] : await events();
+      return hooks.map(({ id, active, events, config: { url } }) => ({
+        id,
+        url,
+        isComplete: active && wanted.every((event) => events.includes(event)),
+      }));
+    },
+
+    async create(url: string, secret: string): Promise<number> {
+      const config = { url, content_type: 'json', secret };
+      const hook = { type: 'gitea', active: true, events: await events(), config };
+      const response = await api.send('POST', await scope.path('hooks'), hook).catch(explain);
+      return parse(HookDocument, response).id;
+    },
+
+    async delete(id: number): Promise<void> {
+      await api.delete(await scope.path(`hooks/${id}`)).catch(explain);
+    },
+  };
 }
 
 function explain(cause: unknown): never {
