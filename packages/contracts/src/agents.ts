@@ -10,7 +10,7 @@ import {
   Revision,
   Timestamp,
 } from './common.ts';
-import { call, entityEvent } from './define.ts';
+import { call, entityEvents } from './define.ts';
 import { CLAIM_STATES } from './backbeat.ts';
 import { text } from './text.ts';
 import { ModelApi, ModelProvider } from './usage.ts';
@@ -76,28 +76,15 @@ export const AgentView = z.object({
 });
 export type AgentView = z.infer<typeof AgentView>;
 
-export const agentRegistered = entityEvent(
-  'agent',
-  'registered',
-  AgentView,
-  'An agent registered, or changed its registration',
-);
-export const agentOnline = entityEvent(
-  'agent',
+const agentEvent = entityEvents('agent', AgentView);
+export const agentRegistered = agentEvent('registered', 'An agent registered, or changed its registration');
+export const agentOnline = agentEvent(
   'online',
-  AgentView,
   'It sends StatusClaims again, with a new epoch after it was offline; or a deployed agent started its task',
 );
-export const agentStale = entityEvent(
-  'agent',
-  'stale',
-  AgentView,
-  `It sent no StatusClaim for ${inWords(STALE_AFTER)}`,
-);
-export const agentOffline = entityEvent(
-  'agent',
+export const agentStale = agentEvent('stale', `It sent no StatusClaim for ${inWords(STALE_AFTER)}`);
+export const agentOffline = agentEvent(
   'offline',
-  AgentView,
   `It sent no StatusClaim for ${inWords(OFFLINE_AFTER)}, signed off, or its deployment was removed`,
 );
 

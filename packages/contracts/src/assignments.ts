@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { AgentId, ById, Capability, Id, ListRequest, pageOf, Revision, Timestamp } from './common.ts';
-import { call, entityEvent, keyedCall } from './define.ts';
+import { call, entityEvents, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
 export const ASSIGNMENT_STATES = [
@@ -55,8 +55,7 @@ export const AssignmentView = z.object({
 });
 export type AssignmentView = z.infer<typeof AssignmentView>;
 
-const event = (happened: string, description: string) =>
-  entityEvent('assignment', happened, AssignmentView, description);
+const event = entityEvents('assignment', AssignmentView);
 
 export const assignmentRequested = event('requested', 'A task waits for an agent');
 export const assignmentOffered = event('offered', 'An idle agent got the lease and must accept it');

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { CriterionId } from './acceptance.ts';
 import { ById, Id, ListRequest, pageOf, RepositoryFilter, Revision, Timestamp } from './common.ts';
-import { call, entityEvent } from './define.ts';
+import { call, entityEvents } from './define.ts';
 import { AdoptedComment, BriefStage, BriefSummary, Criterion, StepKind, StepStatus } from './project.ts';
 import { PullRequestView, TaskOrder } from './tasks.ts';
 import { text } from './text.ts';
@@ -83,18 +83,9 @@ export const BriefView = z.object({
 });
 export type BriefView = z.infer<typeof BriefView>;
 
-export const briefStageChanged = entityEvent(
-  'brief',
-  'stage_changed',
-  BriefView,
-  'It has begun, or has reached another stage',
-);
-export const briefChanged = entityEvent(
-  'brief',
-  'changed',
-  BriefView,
-  'Its steps, criteria or needs have changed within a stage',
-);
+const briefEvent = entityEvents('brief', BriefView);
+export const briefStageChanged = briefEvent('stage_changed', 'It has begun, or has reached another stage');
+export const briefChanged = briefEvent('changed', 'Its steps, criteria or needs have changed within a stage');
 
 export const listBriefs = call('monitor', 'brief.list', {
   request: z.strictObject({

@@ -13,7 +13,7 @@ import {
   Sha256,
   Timestamp,
 } from './common.ts';
-import { call, entityEvent, message, keyedCall } from './define.ts';
+import { call, entityEvents, message, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
 export const COUNCIL_STATUSES = ['forming', 'active', 'completed', 'failed', 'cancelled'] as const;
@@ -157,76 +157,32 @@ export const CouncilWithRoles = CouncilView.extend({
 });
 export type CouncilWithRoles = z.infer<typeof CouncilWithRoles>;
 
-export const councilForming = entityEvent(
-  'council',
-  'forming',
-  CouncilView,
-  'A council for a new Design Brief; its seats are open',
-);
-export const councilRoleOffered = entityEvent(
-  'council',
-  'role_offered',
-  CouncilView,
-  'Any qualified agent may claim the seat',
-);
-export const councilSeatChanged = entityEvent(
-  'council',
+const councilEvent = entityEvents('council', CouncilView);
+export const councilForming = councilEvent('forming', 'A council for a new Design Brief; its seats are open');
+export const councilRoleOffered = councilEvent('role_offered', 'Any qualified agent may claim the seat');
+export const councilSeatChanged = councilEvent(
   'seat_changed',
-  CouncilView,
   'A seat was reserved, its agent answered, went offline or came back, its deadline changed or passed, or the turn changed',
 );
-export const councilRoleClaimed = entityEvent(
-  'council',
-  'role_claimed',
-  CouncilView,
-  'An agent holds the seat',
-);
-export const councilActive = entityEvent(
-  'council',
-  'active',
-  CouncilView,
-  'Agents hold all core seats; round 1 has begun',
-);
-export const councilArtifactAdded = entityEvent(
-  'council',
-  'artifact_added',
-  CouncilView,
-  'A version of an artifact was stored',
-);
-export const councilPhaseChanged = entityEvent(
-  'council',
+export const councilRoleClaimed = councilEvent('role_claimed', 'An agent holds the seat');
+export const councilActive = councilEvent('active', 'Agents hold all core seats; round 1 has begun');
+export const councilArtifactAdded = councilEvent('artifact_added', 'A version of an artifact was stored');
+export const councilPhaseChanged = councilEvent(
   'phase_changed',
-  CouncilView,
   'The round has reached its next phase, or repeats a phase',
 );
-export const councilVoteCast = entityEvent(
-  'council',
-  'vote_cast',
-  CouncilView,
-  'A seat voted on a version of an artifact',
-);
-export const councilRoundClosed = entityEvent(
-  'council',
+export const councilVoteCast = councilEvent('vote_cast', 'A seat voted on a version of an artifact');
+export const councilRoundClosed = councilEvent(
   'round_closed',
-  CouncilView,
   'A round has ended; the next one begins, or the council ends',
 );
-export const councilCompleted = entityEvent(
-  'council',
-  'completed',
-  CouncilView,
-  'The required artifacts are ratified',
-);
-export const councilFailed = entityEvent(
-  'council',
+export const councilCompleted = councilEvent('completed', 'The required artifacts are ratified');
+export const councilFailed = councilEvent(
   'failed',
-  CouncilView,
   'Core seats stayed empty, or the council did not ratify its artifacts',
 );
-export const councilCancelled = entityEvent(
-  'council',
+export const councilCancelled = councilEvent(
   'cancelled',
-  CouncilView,
   'Its issue was closed or lost its label, or an administrator cancelled it',
 );
 

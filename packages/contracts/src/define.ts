@@ -100,20 +100,16 @@ export function entityEvent<View extends z.ZodObject>(
 ): EventContract<z.infer<View> & { change: Change }> {
   // The type of `extend` loses the shape of a generic object.
   const data = view.extend({ change: Change }) as unknown as z.ZodType<z.infer<View> & { change: Change }>;
-  return eventOf(noun, happened, data, description);
+  return plainEvent(noun, happened, data, description);
+}
+
+/** {@link entityEvent} for the events of one entity. */
+export function entityEvents<View extends z.ZodObject>(noun: string, view: View) {
+  return (happened: string, description: string) => entityEvent(noun, happened, view, description);
 }
 
 /** An event without an entity: something that happened in an outside system. */
 export function plainEvent<Data>(
-  noun: string,
-  happened: string,
-  data: z.ZodType<Data>,
-  description: string,
-): EventContract<Data> {
-  return eventOf(noun, happened, data, description);
-}
-
-function eventOf<Data>(
   noun: string,
   happened: string,
   data: z.ZodType<Data>,

@@ -10,7 +10,7 @@ import {
   RoleId,
   Timestamp,
 } from './common.ts';
-import { call, entityEvent } from './define.ts';
+import { call, entityEvents } from './define.ts';
 
 /**
  * Where agents run. An orchestrator also reports it in `dependencies.runtime` of its health, followed by `: <reason>` while agents cannot
@@ -72,43 +72,26 @@ export const DeploymentView = z.object({
 });
 export type DeploymentView = z.infer<typeof DeploymentView>;
 
-export const deploymentWanted = entityEvent(
-  'deployment',
+const deploymentEvent = entityEvents('deployment', DeploymentView);
+export const deploymentWanted = deploymentEvent(
   'wanted',
-  DeploymentView,
   'An agent is needed. The runtime has not been called yet',
 );
-export const deploymentCreating = entityEvent(
-  'deployment',
+export const deploymentCreating = deploymentEvent(
   'creating',
-  DeploymentView,
   'The runtime starts it. Every attempt has its own generation',
 );
-export const deploymentRunning = entityEvent(
-  'deployment',
-  'running',
-  DeploymentView,
-  'Its process or container runs',
-);
-export const deploymentHealthy = entityEvent(
-  'deployment',
+export const deploymentRunning = deploymentEvent('running', 'Its process or container runs');
+export const deploymentHealthy = deploymentEvent(
   'healthy',
-  DeploymentView,
   'It runs, and its first valid StatusClaim was received',
 );
-export const deploymentFailed = entityEvent(
-  'deployment',
+export const deploymentFailed = deploymentEvent(
   'failed',
-  DeploymentView,
   'It ended or never became healthy. Another attempt follows until the limit',
 );
-export const deploymentDraining = entityEvent(
-  'deployment',
-  'draining',
-  DeploymentView,
-  'It is no longer needed and is being stopped',
-);
-export const deploymentRemoved = entityEvent('deployment', 'removed', DeploymentView, 'It no longer runs');
+export const deploymentDraining = deploymentEvent('draining', 'It is no longer needed and is being stopped');
+export const deploymentRemoved = deploymentEvent('removed', 'It no longer runs');
 
 export const listDeployments = call('orchestrator', 'deployment.list', {
   request: z.strictObject({

@@ -9,7 +9,7 @@ import {
   Revision,
   Timestamp,
 } from './common.ts';
-import { call, entityEvent, plainEvent, keyedCall } from './define.ts';
+import { call, entityEvents, plainEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
 export const REPOSITORY_STATUSES = ['pending', 'initial_scan', 'active', 'error', 'disabled'] as const;
@@ -75,30 +75,11 @@ export const SyncLogEntry = z.object({
 });
 export type SyncLogEntry = z.infer<typeof SyncLogEntry>;
 
-export const repositoryAdded = entityEvent(
-  'repository',
-  'added',
-  RepositoryView,
-  'A repository is monitored from now on',
-);
-export const repositoryChanged = entityEvent(
-  'repository',
-  'changed',
-  RepositoryView,
-  'Its settings, name or sync state changed',
-);
-export const repositoryRemoved = entityEvent(
-  'repository',
-  'removed',
-  RepositoryView,
-  'It is no longer monitored',
-);
-export const repositoryFailed = entityEvent(
-  'repository',
-  'failed',
-  RepositoryView,
-  'It could not be read. The monitor tries again',
-);
+const repositoryEvent = entityEvents('repository', RepositoryView);
+export const repositoryAdded = repositoryEvent('added', 'A repository is monitored from now on');
+export const repositoryChanged = repositoryEvent('changed', 'Its settings, name or sync state changed');
+export const repositoryRemoved = repositoryEvent('removed', 'It is no longer monitored');
+export const repositoryFailed = repositoryEvent('failed', 'It could not be read. The monitor tries again');
 
 const fromDelivery = { repository_id: Id, full_name: z.string(), delivery_id: z.string() };
 export const repositoryPushed = plainEvent(

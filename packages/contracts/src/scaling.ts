@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { ById, Id, LIST_ITEMS_MAX, ListRequest, pageOf, Revision, RoleId, Timestamp } from './common.ts';
-import { call, entityEvent, keyedCall } from './define.ts';
+import { call, entityEvents, keyedCall } from './define.ts';
 import { text } from './text.ts';
 
 export const SCALING_STATES = ['running', 'held', 'completed', 'failed', 'cancelled'] as const;
@@ -53,8 +53,7 @@ export const ScalingOperationView = z.object({
 });
 export type ScalingOperationView = z.infer<typeof ScalingOperationView>;
 
-const event = (happened: string, description: string) =>
-  entityEvent('scaling', happened, ScalingOperationView, description);
+const event = entityEvents('scaling', ScalingOperationView);
 
 export const scalingStarted = event('started', 'Agents of a role are to be started in waves');
 export const scalingWaveStarted = event('wave_started', 'The agents of a wave are being started');

@@ -10,7 +10,7 @@ import {
   Sha256,
   Timestamp,
 } from './common.ts';
-import { call, entityEvent, keyedCall } from './define.ts';
+import { call, entityEvents, keyedCall } from './define.ts';
 import { BriefSummary, PlanRequest, StepLink } from './project.ts';
 import { text } from './text.ts';
 
@@ -351,21 +351,12 @@ export const TaskWithBody = TaskView.extend({
 });
 export type TaskWithBody = z.infer<typeof TaskWithBody>;
 
-export const taskOpened = entityEvent(
-  'task',
-  'opened',
-  TaskView,
-  'An issue with a CHORUS label was seen for the first time',
-);
-export const taskChanged = entityEvent('task', 'changed', TaskView, 'Its content or its state changed');
-export const taskAssigned = entityEvent('task', 'assigned', TaskView, 'A team took it');
-export const taskClosed = entityEvent('task', 'closed', TaskView, 'Its issue was closed or deleted');
-export const taskReopened = entityEvent(
-  'task',
-  'reopened',
-  TaskView,
-  'Its issue was opened again: a new attempt',
-);
+const taskEvent = entityEvents('task', TaskView);
+export const taskOpened = taskEvent('opened', 'An issue with a CHORUS label was seen for the first time');
+export const taskChanged = taskEvent('changed', 'Its content or its state changed');
+export const taskAssigned = taskEvent('assigned', 'A team took it');
+export const taskClosed = taskEvent('closed', 'Its issue was closed or deleted');
+export const taskReopened = taskEvent('reopened', 'Its issue was opened again: a new attempt');
 
 export const listTasks = call('monitor', 'task.list', {
   request: z.strictObject({

@@ -11,7 +11,7 @@ import {
   Revision,
   Timestamp,
 } from './common.ts';
-import { call, entityEvent, keyedCall, message } from './define.ts';
+import { call, entityEvents, keyedCall, message } from './define.ts';
 import { Queued, TaskGoal } from './tasks.ts';
 import { text } from './text.ts';
 import { REVIEW_RULES } from './work.ts';
@@ -157,43 +157,26 @@ export const TeamView = z.object({
 });
 export type TeamView = z.infer<typeof TeamView>;
 
-export const teamComposed = entityEvent(
-  'team',
-  'composed',
-  TeamView,
-  'Every seat has a profile, and the first round begins',
-);
-export const teamWaiting = entityEvent('team', 'waiting', TeamView, 'A seat has no suitable profile yet');
-export const teamChanged = entityEvent(
-  'team',
+const teamEvent = entityEvents('team', TeamView);
+export const teamComposed = teamEvent('composed', 'Every seat has a profile, and the first round begins');
+export const teamWaiting = teamEvent('waiting', 'A seat has no suitable profile yet');
+export const teamChanged = teamEvent(
   'changed',
-  TeamView,
   'A deployment of the team has another status, another round began, or a person should review the result',
 );
-export const teamJoined = entityEvent('team', 'joined', TeamView, 'The agent of a round is healthy');
-export const teamDeployed = entityEvent(
-  'team',
-  'deployed',
-  TeamView,
-  'The agent of the first round is healthy',
-);
-export const teamWorking = entityEvent(
-  'team',
+export const teamJoined = teamEvent('joined', 'The agent of a round is healthy');
+export const teamDeployed = teamEvent('deployed', 'The agent of the first round is healthy');
+export const teamWorking = teamEvent(
   'working',
-  TeamView,
   'An agent works on the task, for the first time or after a review',
 );
-export const teamCompleted = entityEvent('team', 'completed', TeamView, 'Its work is done');
-export const teamFailed = entityEvent(
-  'team',
+export const teamCompleted = teamEvent('completed', 'Its work is done');
+export const teamFailed = teamEvent(
   'failed',
-  TeamView,
   'An agent could not be deployed, or an administrator set this status',
 );
-export const teamCancelled = entityEvent(
-  'team',
+export const teamCancelled = teamEvent(
   'cancelled',
-  TeamView,
   'Its issue was closed or lost its label, or an administrator cancelled it',
 );
 
