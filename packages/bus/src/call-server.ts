@@ -1,5 +1,13 @@
 import { type Msg, type NatsConnection, type Subscription } from '@nats-io/transport-node';
-import { type CallContract, CallError, ERRORS, HEADERS, type Principal } from '@whoosh/contracts';
+import {
+  type CallContract,
+  CallError,
+  ERRORS,
+  HEADERS,
+  type Principal,
+  type ReplyOf,
+  type RequestOf,
+} from '@whoosh/contracts';
 import { inSpan, type Log, withRemoteTrace } from '@whoosh/lifecycle/telemetry';
 import { identityOf } from './call-identity.ts';
 import { callSpan, TIMEOUT_HEADER } from './caller.ts';
@@ -19,6 +27,9 @@ export interface CallContext {
 }
 
 export type CallHandler<Request, Reply> = (request: Request, context: CallContext) => Promise<Reply>;
+
+/** The handler of this call, as in `HandlerOf<typeof tasks.getTask>`. */
+export type HandlerOf<Contract> = CallHandler<RequestOf<Contract>, ReplyOf<Contract>>;
 
 /** The counters of one call, for `$SRV.STATS`. */
 export interface EndpointStats {

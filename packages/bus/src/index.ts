@@ -1,6 +1,5 @@
-export { type CallContext, type CallHandler, type EndpointStats } from './call-server.ts';
+export { type CallContext, type HandlerOf } from './call-server.ts';
 export { Bus, connectBus } from './bus.ts';
-export { type CallOptions } from './caller.ts';
 export { type BusOptions } from './connect.ts';
 export {
   dropDeadLetter,
@@ -10,16 +9,11 @@ export {
   ORIGINAL_SUBJECT_HEADER,
   replayDeadLetter,
   type DeadLetter,
-  type DeadLetterPage,
   type NewDeadLetter,
 } from './dead-letters.ts';
 export { recordOf as headersOfMessage } from './nats-headers.ts';
-export { ServiceStats, type DiscoveryOptions, type HealthReport } from './discovery.ts';
-export {
-  type PublishResult,
-  type PublishOptions,
-  type PublishRejection,
-  PublishRejected,
-} from './publish-to-stream.ts';
-export { readConsumer, type ReadConsumerOptions } from './read-consumer.ts';
+export { type HealthReport } from './discovery.ts';
+export { PublishRejected } from './publish-to-stream.ts';
+export { readConsumer } from './read-consumer.ts';
+export { serviceBusOptions } from './service-options.ts';
 export { type SharedWakeUps } from './shared-wake-ups.ts';

@@ -5,6 +5,9 @@ import { type AccessMode, type IsolationLevel, type Kysely, type Transaction } f
 import { type DB } from './schema.ts';
 import { isRetryable } from './sqlstate.ts';
 
+/** Runs statements: the pool, or one transaction. */
+export type Connection = Kysely<DB>;
+
 /** After this many attempts, the caller gets the error. */
 export const TRANSACTION_ATTEMPTS_MAX = 5;
 const BACKOFF = { baseMs: 10, maxMs: 200 };

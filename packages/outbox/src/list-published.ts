@@ -1,6 +1,6 @@
 import { publishedEvents, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 import { type OutboxService, outboxTable } from './tables.ts';
 
 type Call = typeof publishedEvents.monitor;
@@ -9,7 +9,7 @@ type Call = typeof publishedEvents.monitor;
 const PAGE_BYTES_MAX = 900_000;
 
 /** Serves the published events of one outbox. Leaves out a message that fits in no reply: the relay has stored it as a dead letter. */
-export function listPublished(db: Kysely<DB>, service: OutboxService) {
+export function listPublished(db: Connection, service: OutboxService) {
   return async ({ subjects, since, ids, cursor = '0' }: RequestOf<Call>): Promise<ReplyOf<Call>> => {
     const pattern = subjects.join('|').replaceAll('.', '\\.').replaceAll('*', '[^.]+').replaceAll('>', '.+');
     const published = db

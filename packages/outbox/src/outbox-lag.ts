@@ -1,5 +1,5 @@
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { type OutboxService, outboxTable } from './tables.ts';
 
@@ -13,7 +13,7 @@ const STALE_AFTER_MS = 10_000;
  * When the measurement hangs too, the lag grows by the time since the last one.
  */
 export class OutboxLag {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #service: OutboxService;
   readonly #now: () => number;
   #seconds = 0;
@@ -25,7 +25,7 @@ export class OutboxLag {
     service,
     now = () => performance.now(),
   }: {
-    db: Kysely<DB>;
+    db: Connection;
     service: OutboxService;
     now?: () => number;
   }) {

@@ -1,11 +1,11 @@
 import { type Bus, type SharedWakeUps } from '@whoosh/bus';
 import { publishedEvents } from '@whoosh/contracts';
-import { AdvisoryLock, type DB, type LockConnection } from '@whoosh/db';
+import { AdvisoryLock, type Connection, type LockConnection } from '@whoosh/db';
 import { classifyFailure, isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
 import { backoffMs } from '@whoosh/stdx';
 import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
-import { type Kysely, sql } from 'kysely';
+import { sql } from 'kysely';
 import { listPublished } from './list-published.ts';
 import { OutboxMetrics } from './metrics.ts';
 import { OutboxLag } from './outbox-lag.ts';
@@ -14,7 +14,7 @@ import { type OutboxService, outboxTable, WITHOUT_FLUSH } from './tables.ts';
 
 export interface OutboxRelayOptions {
   readonly service: OutboxService;
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   /** The connection for the locks of the service. */
   readonly locks: LockConnection;
   readonly bus: Bus;

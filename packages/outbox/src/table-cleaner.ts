@@ -1,6 +1,6 @@
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely, type RawBuilder, sql } from 'kysely';
+import { type RawBuilder, sql } from 'kysely';
 import { pause } from '@whoosh/lifecycle';
 import { historyTable, inboxTable, type OutboxService, outboxTable, processedTable } from './tables.ts';
 
@@ -43,7 +43,7 @@ export function cleanPauseMs(keptMs: number): number {
 
 /** Deletes the oldest rows of a table: those over the age, and those over the number. Returns how many. */
 export async function deleteOldRows(
-  db: Kysely<DB>,
+  db: Connection,
   { table, column, maxAgeMs, rowsMax }: OldRows,
 ): Promise<number> {
   const from = sql.table(table);
@@ -67,7 +67,7 @@ export async function deleteOldRows(
 }
 
 async function countExcess(
-  db: Kysely<DB>,
+  db: Connection,
   { table, column, rowsMax }: Omit<OldRows, 'maxAgeMs'>,
 ): Promise<number> {
   const { rows } = await sql<{ count: number }>`
@@ -76,7 +76,7 @@ async function countExcess(
 }
 
 interface TableCleanerOptions {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly service: OutboxService;
   readonly retention: Retention;
   readonly log: Log;

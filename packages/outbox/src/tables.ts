@@ -1,12 +1,12 @@
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 
 /** The services that own entities. Each one is the only writer of its tables. */
 export const OUTBOX_SERVICES = ['monitor', 'council', 'composer', 'orchestrator'] as const;
 export type OutboxService = (typeof OUTBOX_SERVICES)[number];
 
 /** A transaction, or the pool when one statement is enough. */
-export type Executor = Kysely<DB> | Transaction<DB>;
+export type Executor = Connection;
 
 // The tables of all services have the same columns, so the types of one service fit all.
 export const outboxTable = (service: OutboxService) => `${service}_outbox` as 'monitor_outbox';

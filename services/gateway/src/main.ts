@@ -4,8 +4,8 @@ import { type AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
-import { connectBus } from '@whoosh/bus';
-import { callSecrets, clusterName, natsAuth, natsServers } from '@whoosh/lifecycle/config';
+import { connectBus, serviceBusOptions } from '@whoosh/bus';
+import { clusterName } from '@whoosh/lifecycle/config';
 import { runService, supervise } from '@whoosh/lifecycle';
 import { Env, gatewayConfig, problems } from './config.ts';
 import { DiscardedEvents } from './events/discarded-events.ts';
@@ -24,24 +24,11 @@ await runService({
   service: 'gateway',
   env: Env,
   check: problems,
-  start: async ({ env, log, registry, resources, readiness, stopping, tracing, instance, version }) => {
+  start: async (context) => {
+    const { env, log, registry, resources, readiness, stopping, tracing, version } = context;
     const signer = env.WHOOSH_GIT_SIGNING_KEY && (await openSigner(env.WHOOSH_GIT_SIGNING_KEY.reveal()));
     if (signer) log.info(signer.key, 'commits of agents are signed');
-    const auth = natsAuth(env);
-    const bus = resources.use(
-      await connectBus({
-        servers: natsServers(env),
-        callSecrets: callSecrets(env),
-        pingIntervalMs: env.NATS_PING_INTERVAL,
-        service: 'gateway',
-        instance,
-        profile: 'service',
-        log,
-        registry,
-        readiness,
-        ...(auth && { auth }),
-      }),
-    );
+    const bus = resources.use(await connectBus({ ...serviceBusOptions('gateway', context), readiness }));
     await bus.ensureStreams(['WHOOSH_EVENTS', 'WHOOSH_INBOX', 'WHOOSH_DEAD', 'WHOOSH_TRANSCRIPTS']);
     const config = gatewayConfig(env, clusterName(env));
     const listener = env.WHOOSH_BACKBEAT_ENABLED

@@ -1,8 +1,7 @@
 import { listenToBeats } from '@whoosh/backbeat-sdk';
 import { signaturePolicy } from '@whoosh/beat-signatures';
-import { connectBus } from '@whoosh/bus';
+import { connectBus, serviceBusOptions } from '@whoosh/bus';
 import {
-  callSecrets,
   clusterName,
   databaseConfig,
   isDatabaseConfigured,
@@ -21,20 +20,11 @@ await runService({
   service: 'reverb',
   env: Env,
   check: problems,
-  async start({ env, log, registry, resources, readiness, admin, instance, version }) {
+  async start(context) {
+    const { env, log, registry, resources, readiness, admin, version } = context;
     const clusterId = clusterName(env);
     const auth = natsAuth(env);
-    const options = {
-      servers: natsServers(env),
-      callSecrets: callSecrets(env),
-      pingIntervalMs: env.NATS_PING_INTERVAL,
-      service: 'reverb',
-      instance,
-      profile: 'beat',
-      log,
-      registry,
-      auth,
-    } as const;
+    const options = { ...serviceBusOptions('reverb', context), profile: 'beat' } as const;
     const bus = resources.use(await connectBus({ ...options, readiness }));
     // Beats have their own connection, so that many claims do not delay them.
     const beats = resources.use(await connectBus(options));

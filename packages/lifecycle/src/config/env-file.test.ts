@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as z from 'zod';
-import { formatEnvLine, parseEnvFile } from './env-file.ts';
+import { parseEnvFile } from './env-file.ts';
 import { readEnv, readSwitch } from './env.ts';
 import { loadEnvFiles, readEnvFile } from './read-files.ts';
 import { unknownVariableWarnings } from './unknown-variables.ts';
@@ -115,13 +115,6 @@ test('a switch has the same forms everywhere, and any other value is an error', 
   expect(['False', 'no', '0', 'OFF ', 'Yes', ''].map(read)).toEqual([false, false, false, false, true, true]);
   for (const value of ['flase', 'constructor']) expect(() => read(value)).toThrow('X: must be true or false');
 });
-
-test.each(['', 'a b', 'a#b', "it's $HOME", '"a"', '~/a', 'a\nb', 'a\\nb'])(
-  '%j is written and read again',
-  (value) => {
-    expect(parse(formatEnvLine('A', value))).toMatchObject({ values: { A: value }, warnings: [] });
-  },
-);
 
 test('a file with YAML keeps its first lines and its indent', () => {
   const read = (path: string) =>

@@ -121,17 +121,3 @@ function expansionWarning(text: string): Pick<Value, 'warning'> {
     warning: 'is used as it stands: $ is not expanded. Write the value itself, or put it into single quotes',
   };
 }
-
-/** One line that `parseEnvFile` reads as exactly this value. Throws for a value that no kind of quotes can hold. */
-export function formatEnvLine(name: string, value: string): string {
-  const forms = [...(/^[\w@%+=:,./-]*$/.test(value) ? [''] : []), "'", '`', '"'];
-  const line = forms
-    .map((quote) => `${name}=${quote}${value}${quote}`)
-    .find((candidate) => {
-      const { values, problems } = parseEnvFile(candidate, name);
-      return problems.length === 0 && values[name] === value;
-    });
-  if (line === undefined)
-    throw new Error(`The value of ${name} does not fit into a line. Save it in a file, and set ${name}_FILE`);
-  return line;
-}

@@ -8,7 +8,6 @@ export {
   type EnvOfShape,
   type EnvSchema,
   type EnvShape,
-  type ReadEnvOptions,
 } from './env.ts';
 export { type EnvSource } from './unknown-variables.ts';
 export {
@@ -54,10 +53,9 @@ export {
   natsServers,
   tableRetention,
   type DatabaseConfig,
-  type NatsAuth,
 } from './resolve.ts';
-export { type EnvFile, formatEnvLine, parseEnvFile } from './env-file.ts';
+export { parseEnvFile } from './env-file.ts';
 export { loadEnvFiles, readEnvFile, readTextFile, readValueFile } from './read-files.ts';
 export { sandboxEnv, sandboxMemoryMib } from './sandbox.ts';
 export { Secret } from './secret.ts';
-export { unknownVariables, unknownVariableWarnings, type UnknownVariable } from './unknown-variables.ts';
+export { unknownVariables, unknownVariableWarnings } from './unknown-variables.ts';

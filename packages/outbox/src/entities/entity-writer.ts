@@ -1,4 +1,4 @@
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, transaction } from '@whoosh/db';
 import {
   idempotent,
   type IdempotentCall,
@@ -6,12 +6,11 @@ import {
   type OutboxService,
   type OutboxWriter,
 } from '../index.ts';
-import { type Kysely } from 'kysely';
 import { UnitOfWork } from './unit-of-work.ts';
 
 export interface EntityWriterOptions {
   readonly service: OutboxService;
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly outbox: OutboxWriter;
   /** Called after each commit that has stored an event. */
   readonly onCommit: () => void;

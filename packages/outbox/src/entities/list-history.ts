@@ -1,12 +1,11 @@
 import { type history, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type OutboxService, readHistory } from '../index.ts';
-import { type Kysely } from 'kysely';
 
 type Call = typeof history.listMonitorHistory;
 
 export interface ListHistoryOptions {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly service: OutboxService;
   /** Finds the entity with this id and the entities that belong to it, each with a name for people. With `repositoryIds`, only those of these repositories. */
   readonly findEntities: (

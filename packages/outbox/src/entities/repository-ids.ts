@@ -5,10 +5,10 @@
 import { type Bus } from '@whoosh/bus';
 import { CallError, environments, tasks } from '@whoosh/contracts';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely, sql } from 'kysely';
+import { sql } from 'kysely';
 import { type Entity, type EntityType } from './entity-type.ts';
 
 /** Stored for a task without a repository. */
@@ -18,7 +18,7 @@ const IDLE_MS = 15_000;
 /** A row was locked, or the monitor did not answer. */
 const RETRY_MS = 1_000;
 
-type Table = 'teams' | 'councils' | 'deployments' | 'assignments' | 'model_calls';
+export type Table = 'teams' | 'councils' | 'deployments' | 'assignments' | 'model_calls';
 
 interface Owner {
   readonly kind: 'task' | 'run';
@@ -31,7 +31,7 @@ export function isRepository(stored: string | null | undefined): stored is strin
 
 /** For a row that this transaction has created. */
 export async function storeRepository(
-  trx: Kysely<DB>,
+  trx: Connection,
   table: Table,
   id: string,
   task: Pick<tasks.TaskView, 'repository_id'>,
@@ -55,7 +55,7 @@ export async function repositoryOf(bus: Pick<Bus, 'call'>, { kind, id }: Owner):
 }
 
 export interface RepositoryIdsOptions {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly bus: Pick<Bus, 'call'>;
   readonly log: Log;
   readonly tables: readonly Table[];

@@ -1,8 +1,8 @@
 import { type Bus } from '@whoosh/bus';
 import { type EventContract, readEvent } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely, sql } from 'kysely';
+import { sql } from 'kysely';
 import { inboxEntitiesTable, inboxTable, type OutboxService } from '../tables.ts';
 import { type StoredMessage } from './inbox-store.ts';
 
@@ -14,7 +14,7 @@ const TAKEN_WITHIN_S = 10;
 const PARKED_S = 60;
 
 interface DeferredMessagesOptions {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly bus: Bus;
   readonly service: OutboxService;
   readonly version: string;

@@ -1,6 +1,6 @@
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, type DB, transaction } from '@whoosh/db';
 import { type FailureClass } from '@whoosh/contracts/failures';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql, type Transaction } from 'kysely';
 import { jsonText, storableText } from '../json-text.ts';
 import { storedError } from '../stored-error.ts';
 import { inboxEntitiesTable, inboxTable, type OutboxService, WITHOUT_FLUSH } from '../tables.ts';
@@ -51,7 +51,7 @@ const WAIT_MAX_MS = 10 * 60_000;
 const MESSAGES_AT_ONCE = 10;
 
 interface InboxStoreOptions {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly service: OutboxService;
   /** Names this process in the column `owner`. */
   readonly owner: string;
@@ -61,7 +61,7 @@ interface InboxStoreOptions {
 
 /** The SQL of the tables `<service>_inbox` and `<service>_inbox_entities`. */
 export class InboxStore {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #owner: string;
   readonly #version: string;
   readonly #messages: ReturnType<typeof sql.table>;

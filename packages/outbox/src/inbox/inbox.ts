@@ -8,11 +8,10 @@ import {
   readEvent,
   type tasks,
 } from '@whoosh/contracts';
-import { type DB, untilAvailable } from '@whoosh/db';
+import { type Connection, untilAvailable } from '@whoosh/db';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause } from '@whoosh/lifecycle';
 import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
 import { type OutboxService } from '../tables.ts';
 import { contractVersion } from './contract-version.ts';
 import { DeferredMessages } from './deferred-messages.ts';
@@ -27,7 +26,7 @@ import { defaultProbe, type Probes } from './probe.ts';
 
 export interface InboxOptions {
   readonly service: OutboxService;
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly bus: Bus;
   readonly log: Log;
   readonly registry: Registry;

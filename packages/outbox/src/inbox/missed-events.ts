@@ -9,9 +9,9 @@ import {
   type RequestOf,
   tasks,
 } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
-import { type Kysely, sql } from 'kysely';
+import { sql } from 'kysely';
 import { inboxTable, type OutboxService } from '../tables.ts';
 import { type ReceivedMessage } from './inbox-store.ts';
 
@@ -37,7 +37,7 @@ const OVERLAP_MS = 60_000;
 const OPEN_TASK_AGE_MS = 30_000;
 
 interface MissedEventsOptions {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly bus: Bus;
   readonly service: OutboxService;
   readonly consumer: ConsumerDecl;

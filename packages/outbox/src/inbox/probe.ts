@@ -1,7 +1,7 @@
 import { type Bus } from '@whoosh/bus';
-import { type DB } from '@whoosh/db';
 import { type Failure } from '@whoosh/contracts/failures';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 
 /** Asks a dependency something simple. Rejects, or takes longer than {@link PROBE_TIMEOUT_MS}, when it is unavailable. */
 export type Probe = () => Promise<unknown>;
@@ -11,7 +11,7 @@ export type Probes = Readonly<Record<string, Probe>>;
 const PROBE_TIMEOUT_MS = 2_000;
 
 /** `database` is asked `SELECT 1`. A service is asked `$SRV.PING.<service>`. The owner of another system gives its own probe. */
-export function defaultProbe(dependency: string, { db, bus }: { db: Kysely<DB>; bus: Bus }): Probe {
+export function defaultProbe(dependency: string, { db, bus }: { db: Connection; bus: Bus }): Probe {
   if (dependency === 'database') return () => sql`select 1`.execute(db);
   if (dependency === 'nats') return () => bus.connection.flush();
   return () => bus.connection.request(`$SRV.PING.${dependency}`, '', { timeout: PROBE_TIMEOUT_MS });
