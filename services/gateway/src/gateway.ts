@@ -11,10 +11,10 @@ import { exportBeatStatus } from './events/beat-metrics.ts';
 import { BeatSubscriber, type MessageKind } from './events/beat-subscriber.ts';
 import { EventFeed } from './events/event-feed.ts';
 import { PulseStatusCache } from './events/pulse-status-cache.ts';
-import { HistoryReader } from './history/history-reader.ts';
 import { HealthReporter } from './health/health-reporter.ts';
 import { ForgeCredentials } from './git/forge-credentials.ts';
 import { type Signer } from './git/signer.ts';
+import { readHistory } from './history/history-reader.ts';
 import { errorHandler } from './http/error-handler.ts';
 import { Authenticator } from './http/authenticate.ts';
 import { busCaller } from './http/caller.ts';
@@ -228,7 +228,7 @@ export function buildGateway(options: GatewayOptions): Gateway {
           bus,
           config.receivers.map(({ name }) => name),
         ),
-        history: new HistoryReader(bus),
+        readHistory: (query) => readHistory(bus, query),
         checkProviders: () => checkProviders(config.endpoints),
         checkProfiles: (how) => checkProfiles({ bus, endpoints: config.endpoints }, how),
         transcripts: new TranscriptStore(bus, mask),

@@ -2,7 +2,7 @@ import { type gateway, type Principal } from '@whoosh/contracts';
 import { type DeadLetters } from './dead-letters/dead-letters.ts';
 import { type BeatSubscriber } from './events/beat-subscriber.ts';
 import { type PulseStatusCache } from './events/pulse-status-cache.ts';
-import { type HistoryReader } from './history/history-reader.ts';
+import { type HistoryQuery, type readHistory } from './history/history-reader.ts';
 import { type LimitedTokens } from './sign-in/limited-tokens.ts';
 import { type Sessions } from './sign-in/sessions.ts';
 import { type TranscriptStore } from './transcripts/transcript-store.ts';
@@ -12,7 +12,7 @@ export interface RouteContext {
   readonly beats: BeatSubscriber;
   readonly pulses: PulseStatusCache;
   readonly deadLetters: DeadLetters;
-  readonly history: HistoryReader;
+  readonly readHistory: (query: HistoryQuery) => ReturnType<typeof readHistory>;
   checkProviders(): Promise<gateway.ProviderState[]>;
   checkProfiles(how: {
     readonly isFree: boolean;

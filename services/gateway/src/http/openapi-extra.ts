@@ -11,6 +11,16 @@ const json = (description: string) => ({
   content: { 'application/json': { schema: { type: 'object' } } },
 });
 
+const STREAM = {
+  description: 'A stream that stays open until the token expires',
+  content: { 'text/event-stream': { schema: { type: 'string' } } },
+};
+const LAST_EVENT_ID = {
+  name: 'Last-Event-ID',
+  in: 'header',
+  required: false,
+  schema: { type: 'string', pattern: '^[0-9]+$' },
+};
 const STREAM_ERRORS = errorResponses([
   'invalid_argument',
   'unauthenticated',
@@ -74,12 +84,7 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
         'The event `reset` means that they are no longer stored. Load the lists again then. ' +
         'A caller who is limited to repositories gets only their events, BarReports without descriptions, and `reset` when its rights change.',
       parameters: [
-        {
-          name: 'Last-Event-ID',
-          in: 'header',
-          required: false,
-          schema: { type: 'string', pattern: '^[0-9]+$' },
-        },
+        LAST_EVENT_ID,
         {
           name: 'beats',
           in: 'query',
@@ -89,10 +94,7 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
         },
       ],
       responses: {
-        '200': {
-          description: 'A stream that stays open until the token expires',
-          content: { 'text/event-stream': { schema: { type: 'string' } } },
-        },
+        '200': STREAM,
         ...STREAM_ERRORS,
       },
     },
@@ -107,7 +109,7 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
         'continue. WHOOSH keeps transcripts for 30 days, without the secrets that it knows. ' +
         'A caller who is limited to repositories gets only the parts about them, and 404 for an agent that has not worked there. When it loses the access, the stream sends `reset` and ends.',
       parameters: [
-        { name: 'agentID', in: 'path', required: true, schema: { type: 'string' } },
+        required('agentID', 'path'),
         {
           name: 'follow',
           in: 'query',
@@ -115,18 +117,10 @@ export const EXTRA_PATHS: Readonly<Record<string, Json>> = {
           schema: { type: 'boolean', default: true },
           description: 'With `false`, the stream sends the stored parts and the event `end`, and closes',
         },
-        {
-          name: 'Last-Event-ID',
-          in: 'header',
-          required: false,
-          schema: { type: 'string', pattern: '^[0-9]+$' },
-        },
+        LAST_EVENT_ID,
       ],
       responses: {
-        '200': {
-          description: 'A stream that stays open until the token expires',
-          content: { 'text/event-stream': { schema: { type: 'string' } } },
-        },
+        '200': STREAM,
         ...STREAM_ERRORS,
         ...errorResponses(['not_found']),
       },

@@ -17,6 +17,7 @@ import { ACCESS } from '../domain/access.ts';
 import { type HttpCode } from '../domain/failure.ts';
 import { describeLimitedAccess } from '../domain/limited-access.ts';
 import { agentScopeOf, inputOf, keepsKey, splitRequest, type Route } from '../routes/route.ts';
+import { type TaggedRoute } from '../routes/table.ts';
 import { errorResponses } from './openapi-errors.ts';
 import { EXTRA_PATHS } from './openapi-extra.ts';
 
@@ -56,7 +57,7 @@ const ALWAYS: readonly HttpCode[] = [
 ];
 
 /** Creates the OpenAPI 3.1 document from the same table and schemas as the router. */
-export function openApiDocument(routes: readonly Route[], version: string): Json {
+export function openApiDocument(routes: readonly TaggedRoute[], version: string): Json {
   const registry = z.registry<{ id: string }>();
   for (const [id, schema] of Object.entries(NAMED)) registry.add(schema, { id });
   const components: Record<string, unknown> = { Error: ERROR_SCHEMA };
@@ -101,7 +102,7 @@ export function openApiDocument(routes: readonly Route[], version: string): Json
 
 type SchemaOf = (schema: z.ZodType, io: 'input' | 'output') => Json;
 
-function operationOf(route: Route, schemaOf: SchemaOf): Json {
+function operationOf(route: TaggedRoute, schemaOf: SchemaOf): Json {
   const { fromPath, fromInput } = splitRequest(route);
   const isBody = inputOf(route) === 'body';
   const fields = Object.keys(fromInput.shape);

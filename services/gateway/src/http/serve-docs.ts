@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import express, { Router, type RequestHandler } from 'express';
-import { type Route } from '../routes/route.ts';
+import { type TaggedRoute } from '../routes/table.ts';
 import { openApiDocument } from './openapi.ts';
 import { methodNotAllowed } from './serve-routes.ts';
 
@@ -37,7 +37,7 @@ const INIT = `window.ui = SwaggerUIBundle({
 `;
 
 /** Serves the API description at `/openapi.json`, and as a page at `/docs`. */
-export function serveDocs(routes: readonly Route[], version: string): Router {
+export function serveDocs(routes: readonly TaggedRoute[], version: string): Router {
   const document = JSON.stringify(openApiDocument(routes, version));
   const router = Router({ strict: true });
   router.get('/openapi.json', (_request, response) => {

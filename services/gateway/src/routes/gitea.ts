@@ -1,21 +1,19 @@
 import { gitea } from '@whoosh/contracts';
 import { callRoute, type Route } from './route.ts';
 
-const common = { path: '/api/v1/gitea', who: 'admin', tag: 'repositories' } as const;
+const at = '/api/v1/gitea';
+const common = { who: 'admin' } as const;
 
 export const GITEA_ROUTES: readonly Route[] = [
-  callRoute(
-    { ...common, method: 'get', operation: 'getGiteaConnection', message: 'Connection to Gitea' },
-    gitea.getConnection,
-  ),
-  callRoute(
-    {
-      ...common,
-      method: 'put',
-      operation: 'setGiteaConnection',
-      progressAt: common.path,
-      message: 'Connected to Gitea',
-    },
-    gitea.setConnection,
-  ),
+  callRoute('get', at, gitea.getConnection, {
+    ...common,
+    operation: 'getGiteaConnection',
+    message: 'Connection to Gitea',
+  }),
+  callRoute('put', at, gitea.setConnection, {
+    ...common,
+    operation: 'setGiteaConnection',
+    progressAt: at,
+    message: 'Connected to Gitea',
+  }),
 ];

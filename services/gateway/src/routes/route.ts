@@ -11,9 +11,6 @@ export type Method = 'get' | 'post' | 'put' | 'delete';
 
 /** The HTTP side of a route. */
 export interface RouteOptions {
-  readonly method: Method;
-  /** Path parameters have the form `{name}`, as in OpenAPI. */
-  readonly path: string;
   readonly who: Access;
   /**
    * Limits agents that WHOOSH has started. The first path parameter, or the field `task_id`, names the task or council. Routes for any
@@ -26,7 +23,6 @@ export interface RouteOptions {
   readonly redact?: (reply: never) => unknown;
   /** Whether the token of a run without a coding agent is valid here. On all other routes it gets 403. */
   readonly allowsRuns?: true;
-  readonly tag: string;
   /** The operation's name in the OpenAPI document. */
   readonly operation: string;
   /** Maps each path parameter to a field of the request. */
@@ -57,6 +53,9 @@ export interface RouteExamples {
 
 /** One route with everything that the router and the OpenAPI document need. */
 export interface Route extends RouteOptions {
+  readonly method: Method;
+  /** Path parameters have the form `{name}`, as in OpenAPI. */
+  readonly path: string;
   readonly description: string;
   readonly request: z.ZodObject;
   readonly reply: z.ZodType;
@@ -66,7 +65,6 @@ export interface Route extends RouteOptions {
     | {
         readonly by: 'call';
         readonly contract: CallContract;
-        readonly perCluster: boolean;
         readonly prepare?: ((request: never, context: RouteContext) => unknown) | undefined;
       }
     | {
@@ -80,33 +78,29 @@ export interface Route extends RouteOptions {
       };
 }
 
-/**
- * Creates a route that makes one call. The gateway validates the request with the schema of the called service.
- *
- * @param prepare changes the valid request before the call
- */
+interface CallRouteOptions<Request> extends RouteOptions {
+  /** Changes the valid request before the call. */
+  readonly prepare?: (request: Request, context: RouteContext) => Request;
+}
+
+/** Creates a route that makes one call. The gateway validates the request with the schema of the called service. */
 export function callRoute<Request, Reply>(
-  form: RouteOptions,
+  method: Method,
+  path: string,
   contract: CallContract<Request, Reply, string>,
-  prepare?: (request: Request, context: RouteContext) => Request,
+  { prepare, ...form }: CallRouteOptions<Request>,
 ): Route {
-  return {
-    ...form,
-    ...describe(contract, form.path),
-    errors: contract.errors,
-    answer: {
-      by: 'call',
-      contract: contract as CallContract<unknown, unknown>,
-      perCluster: contract.subject.pattern.includes('{cluster}'),
-      prepare,
-    },
-  };
+  const { name, description, request, reply, errors } = contract;
+  assert(request instanceof z.ZodObject, `the request of ${name} (${path}) is an object`);
+  const answer = { by: 'call', contract: contract as CallContract<unknown, unknown>, prepare } as const;
+  return { ...form, method, path, description, request, reply, errors, answer };
 }
 
 /** Creates a route that the gateway answers itself. */
 export function ownRoute<Request extends z.ZodObject, Reply extends z.ZodType>(
-  form: RouteOptions,
-  own: {
+  method: Method,
+  path: string,
+  options: RouteOptions & {
     readonly description: string;
     readonly request: Request;
     readonly reply: Reply;
@@ -119,16 +113,8 @@ export function ownRoute<Request extends z.ZodObject, Reply extends z.ZodType>(
     ) => Promise<z.input<Reply>>;
   },
 ): Route {
-  const { description, request, reply, errors = [], handle } = own;
-  return { ...form, description, request, reply, errors, answer: { by: 'gateway', handle } };
-}
-
-function describe(
-  contract: { request: z.ZodType; reply: z.ZodType; description: string; name: string },
-  path: string,
-) {
-  assert(contract.request instanceof z.ZodObject, `the request of ${contract.name} (${path}) is an object`);
-  return { request: contract.request, reply: contract.reply, description: contract.description };
+  const { errors = [], handle, ...form } = options;
+  return { ...form, method, path, errors, answer: { by: 'gateway', handle } };
 }
 
 /** Undefined for routes whose service checks the agent itself. */

@@ -22,30 +22,36 @@ import { TRANSCRIPT_ROUTES } from './transcripts.ts';
 import { USAGE_ROUTES } from './usage.ts';
 import { type Route } from './route.ts';
 
+/** The tag is the heading of the route in the OpenAPI document. */
+export type TaggedRoute = Route & { readonly tag: string };
+
+const tagged = (tag: string, routes: readonly Route[]): TaggedRoute[] =>
+  routes.map((route) => ({ ...route, tag }));
+
 /** All routes of the REST API. The router and the OpenAPI document are created from this list. */
-export const ROUTES: readonly Route[] = [
-  ...SESSION_ROUTES,
-  ...SIGN_IN_ROUTES,
-  ...GITEA_ROUTES,
-  ...REPOSITORY_ROUTES,
-  ...RUN_ROUTES,
-  ...SECRET_ROUTES,
-  ...PROJECT_ROUTES,
-  ...TASK_ROUTES,
-  ...BRIEF_ROUTES,
-  ...COUNCIL_ROUTES,
-  ...SLURP_ROUTES,
-  ...TEAM_ROUTES,
-  ...AGENT_ROUTES,
-  ...TRANSCRIPT_ROUTES,
-  ...SPAN_ROUTES,
-  ...DEPLOYMENT_ROUTES,
-  ...SCALING_ROUTES,
-  ...ASSIGNMENT_ROUTES,
-  ...USAGE_ROUTES,
-  ...INSIGHT_ROUTES,
-  ...PROVIDER_ROUTES,
-  ...HISTORY_ROUTES,
-  ...DEAD_LETTER_ROUTES,
-  ...BACKBEAT_ROUTES,
+export const ROUTES: readonly TaggedRoute[] = [
+  ...tagged('access', SESSION_ROUTES),
+  ...tagged('access', SIGN_IN_ROUTES),
+  ...tagged('repositories', GITEA_ROUTES),
+  ...tagged('repositories', REPOSITORY_ROUTES),
+  ...tagged('repositories', RUN_ROUTES),
+  ...tagged('repositories', SECRET_ROUTES),
+  ...tagged('projects', PROJECT_ROUTES),
+  ...tagged('tasks', TASK_ROUTES),
+  ...tagged('briefs', BRIEF_ROUTES),
+  ...tagged('councils', COUNCIL_ROUTES),
+  ...tagged('documents', SLURP_ROUTES),
+  ...tagged('teams', TEAM_ROUTES),
+  ...tagged('agents', AGENT_ROUTES),
+  ...tagged('agents', TRANSCRIPT_ROUTES),
+  ...tagged('agents', SPAN_ROUTES),
+  ...tagged('deployments', DEPLOYMENT_ROUTES),
+  ...tagged('scaling', SCALING_ROUTES),
+  ...tagged('assignments', ASSIGNMENT_ROUTES),
+  ...tagged('usage', USAGE_ROUTES),
+  ...tagged('usage', INSIGHT_ROUTES),
+  ...tagged('usage', PROVIDER_ROUTES),
+  ...tagged('history', HISTORY_ROUTES),
+  ...tagged('dead letters', DEAD_LETTER_ROUTES),
+  ...tagged('backbeat', BACKBEAT_ROUTES),
 ];

@@ -6,25 +6,18 @@ import { ownRoute, type Route } from './route.ts';
 export const TRANSCRIPT_PATH = '/api/v1/agents/{agentID}/transcript';
 
 export const TRANSCRIPT_ROUTES: readonly Route[] = [
-  ownRoute(
-    {
-      method: 'post',
-      path: TRANSCRIPT_PATH,
-      params: { agentID: 'agent_id' },
-      who: 'agent',
-      tag: 'agents',
-      operation: 'addTranscript',
-      status: 202,
-      message: 'Transcript stored',
-      lenient: true,
-    },
-    {
-      description:
-        'Adds a part to the transcript of the calling agent. Repeat a failed request with the same `id`. Send at most one part in 2 seconds',
-      request: transcripts.Transcript,
-      reply: z.object({ id: Id }),
-      errors: ['permission_denied', 'resource_exhausted'],
-      handle: async (part, context, principal) => context.transcripts.add(part, principal),
-    },
-  ),
+  ownRoute('post', TRANSCRIPT_PATH, {
+    params: { agentID: 'agent_id' },
+    who: 'agent',
+    operation: 'addTranscript',
+    status: 202,
+    message: 'Transcript stored',
+    lenient: true,
+    description:
+      'Adds a part to the transcript of the calling agent. Repeat a failed request with the same `id`. Send at most one part in 2 seconds',
+    request: transcripts.Transcript,
+    reply: z.object({ id: Id }),
+    errors: ['permission_denied', 'resource_exhausted'],
+    handle: async (part, context, principal) => context.transcripts.add(part, principal),
+  }),
 ];
