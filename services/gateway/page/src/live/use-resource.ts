@@ -1,4 +1,4 @@
-import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { ApiError, messageOf } from './api.ts';
 import { type LiveData, type Part, RETRY_EVERY_MS } from './live-data.ts';
 import { useObservable } from './observable.ts';
@@ -12,10 +12,9 @@ export interface Resource<Data> {
   readonly error: string | undefined;
   /** True after a 403 or 404. */
   readonly isMissing: boolean;
-  readonly reload: () => void;
 }
 
-interface Loaded<Data> extends Partial<Omit<Resource<Data>, 'reload'>> {
+interface Loaded<Data> extends Partial<Resource<Data>> {
   readonly path: string;
 }
 
@@ -49,9 +48,8 @@ export function useResource<Data>(
     return loader.close;
   }, [live, path]);
   useEffect(() => request.current?.(), [live, path, version, epoch]);
-  const reload = useCallback(() => request.current?.(), []);
   const { data, error, isMissing = false } = (loaded?.path === path && loaded) || {};
-  return { data, error, isMissing, reload };
+  return { data, error, isMissing };
 }
 
 /** Runs `load` on request, one at a time and with a pause. `load` returns false when it must be repeated. */

@@ -50,6 +50,16 @@ export function LoadError({ live, part }: { live: LiveData; part: Part }) {
   );
 }
 
+/** Says why a request has failed. Without an error, it shows nothing. */
+export function ErrorAlert({ error }: { error: string | undefined }) {
+  if (!error) return null;
+  return (
+    <p class="refused" role="alert">
+      {error}
+    </p>
+  );
+}
+
 /** A bar for a value from 0 to 1. Screen readers get the label. */
 export function Meter({ share, label }: { share: number; label: string }) {
   return (

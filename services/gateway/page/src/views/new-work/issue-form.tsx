@@ -3,6 +3,7 @@ import { issueAddress, parseAddress } from '../../live/address.ts';
 import { messageOf, newIdempotencyKey } from '../../live/api.ts';
 import type { LiveData } from '../../live/live-data.ts';
 import { type Repository } from '../../live/views.ts';
+import { ErrorAlert } from '../../parts/bits.tsx';
 import { TEMPLATES, type Template } from './templates.ts';
 
 const [FIRST] = TEMPLATES as [Template];
@@ -77,11 +78,7 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
           changed();
         }}
       />
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
       <p class="hint">WHOOSH creates an issue in Gitea. {template.effect}</p>
       <button type="submit" class="primary" disabled={isBusy}>
         {isBusy ? 'Starting …' : 'Start agents'}

@@ -3,6 +3,7 @@ import type { LiveData } from '../../live/live-data.ts';
 import { messageOf } from '../../live/api.ts';
 import { bytes, clock, plain } from '../../live/format.ts';
 import { type Artifact, type Council } from '../../live/views.ts';
+import { ErrorAlert } from '../../parts/bits.tsx';
 import { Dialog } from '../../parts/dialog.tsx';
 import { Prose } from '../../parts/prose.tsx';
 import { Votes } from './council-parts.tsx';
@@ -67,11 +68,7 @@ export function ArtifactReader({
           </dd>
         </div>
       </dl>
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
       {!error && !loaded && <p class="hint">Loading …</p>}
       {loaded && <Prose text={loaded.content} mediaType={loaded.media_type} />}
     </Dialog>

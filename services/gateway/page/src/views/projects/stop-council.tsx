@@ -1,10 +1,10 @@
-import { useState } from 'preact/hooks';
-import { messageOf } from '../../live/api.ts';
 import { isActiveCouncil } from '../../live/counts.ts';
 import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { mayWrite } from '../../live/rights.ts';
+import { useRequest } from '../../live/use-request.ts';
 import { type Council } from '../../live/views.ts';
+import { ErrorAlert } from '../../parts/bits.tsx';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
 
 export function StopCouncil({
@@ -16,17 +16,13 @@ export function StopCouncil({
   council: Council;
   repositoryId: string;
 }) {
-  const [error, setError] = useState('');
+  const { error, run } = useRequest();
   const session = useObservable(live.session);
   if (!isActiveCouncil(council) || !mayWrite(session, repositoryId)) return null;
-  const stop = async () => {
-    try {
-      live.councils.put([await live.api.post<Council>(`/api/v1/councils/${council.id}/cancel`)]);
-      setError('');
-    } catch (cause) {
-      setError(messageOf(cause));
-    }
-  };
+  const stop = () =>
+    run(async () =>
+      live.councils.put([await live.api.post<Council>(`/api/v1/councils/${council.id}/cancel`)]),
+    );
   return (
     <>
       <ConfirmButton
@@ -34,11 +30,7 @@ export function StopCouncil({
         question="Stop this council and its agents?"
         onConfirm={() => void stop()}
       />
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
     </>
   );
 }

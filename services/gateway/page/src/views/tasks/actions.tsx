@@ -5,6 +5,7 @@ import type { LiveData } from '../../live/live-data.ts';
 import { useObservable } from '../../live/observable.ts';
 import { mayWrite } from '../../live/rights.ts';
 import { type Task } from '../../live/views.ts';
+import { ErrorAlert } from '../../parts/bits.tsx';
 import { ConfirmButton } from '../../parts/confirm-button.tsx';
 
 interface ActionProps {
@@ -31,11 +32,7 @@ function useAction<Reply>({ live, task }: ActionProps, name: string) {
       return undefined;
     }
   };
-  const alert = state.error !== '' && (
-    <p class="refused" role="alert">
-      {state.error}
-    </p>
-  );
+  const alert = <ErrorAlert error={state.error} />;
   return {
     run,
     alert,

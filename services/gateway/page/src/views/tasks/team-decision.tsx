@@ -4,6 +4,7 @@ import { percent, plain, profileName } from '../../live/format.ts';
 import type { LiveData } from '../../live/live-data.ts';
 import { useResource } from '../../live/use-resource.ts';
 import { type Team } from '../../live/views.ts';
+import { ErrorAlert } from '../../parts/bits.tsx';
 
 type Decision = teams.CompositionDecision;
 
@@ -18,11 +19,7 @@ export function TeamDecision({ live, teamId }: { live: LiveData; teamId: string 
   return (
     <details class="decision" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>Why this agent?</summary>
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
       {decision ? (
         <Explanation decision={decision} review={team?.review} />
       ) : (

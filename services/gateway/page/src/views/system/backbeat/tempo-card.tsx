@@ -1,9 +1,9 @@
-import { useState } from 'preact/hooks';
 import type { gateway } from '@whoosh/contracts';
-import { messageOf } from '../../../live/api.ts';
 import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
 import type { LiveData } from '../../../live/live-data.ts';
+import { useRequest } from '../../../live/use-request.ts';
+import { ErrorAlert } from '../../../parts/bits.tsx';
 import { TempoForm } from './tempo-form.tsx';
 
 const STEPS_SHOWN = 6;
@@ -60,18 +60,13 @@ interface RampProps {
 
 /** The next steps of a ramp. Each bar has one step. */
 function Ramp({ live, ramp, beat, canCancel }: RampProps) {
-  const [error, setError] = useState('');
+  const { error, run } = useRequest();
   const steps = (ramp.steps ?? [{ tempo_bpm: ramp.next_bpm, at_beat: ramp.at_beat }]).filter(
     ({ at_beat: atBeat }) => beat === null || atBeat > beat,
   );
   const end = steps.at(-1);
   const cancel = async () => {
-    try {
-      await live.api.delete('/api/v1/backbeat/ramp');
-      setError('');
-    } catch (cause) {
-      setError(messageOf(cause));
-    }
+    await run(() => live.api.delete('/api/v1/backbeat/ramp'));
     await live.load('BACKBEAT');
   };
   return (
@@ -98,11 +93,7 @@ function Ramp({ live, ramp, beat, canCancel }: RampProps) {
           Cancel ramp
         </button>
       )}
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
     </div>
   );
 }

@@ -1,8 +1,7 @@
-import { useState } from 'preact/hooks';
-import { messageOf } from '../../../live/api.ts';
 import { plain } from '../../../live/format.ts';
 import type { LiveData } from '../../../live/live-data.ts';
 import { isAdmin } from '../../../live/rights.ts';
+import { useRequest } from '../../../live/use-request.ts';
 import { type ScalingOperation } from '../../../live/views.ts';
 import { ConfirmButton } from '../../../parts/confirm-button.tsx';
 
@@ -42,16 +41,11 @@ export function ScalingProgress({ live, operation }: ProgressProps) {
 }
 
 function Decision({ live, operation: { id, status } }: { live: LiveData; operation: ScalingOperation }) {
-  const [error, setError] = useState('');
+  const { error, run } = useRequest();
   const isOpen = status === 'running' || status === 'held';
   if (!isOpen || !isAdmin(live.session.value)) return null;
   const decide = async (decision: 'resume' | 'cancel') => {
-    try {
-      await live.api.post(`/api/v1/scaling/operations/${id}/${decision}`);
-      setError('');
-    } catch (cause) {
-      setError(messageOf(cause));
-    }
+    await run(() => live.api.post(`/api/v1/scaling/operations/${id}/${decision}`));
     await live.load('scaling operations');
   };
   return (

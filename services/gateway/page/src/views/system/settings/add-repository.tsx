@@ -1,26 +1,21 @@
 import { useState } from 'preact/hooks';
-import { messageOf } from '../../../live/api.ts';
 import type { LiveData } from '../../../live/live-data.ts';
 import { isAdmin } from '../../../live/rights.ts';
+import { useRequest } from '../../../live/use-request.ts';
+import { ErrorAlert } from '../../../parts/bits.tsx';
 
 /** The form that adds a repository, for admins. All others read who can do it. */
 export function AddRepository({ live }: { live: LiveData }) {
   const [name, setName] = useState('');
-  const [isBusy, setBusy] = useState(false);
-  const [error, setError] = useState('');
+  const { isBusy, error, run } = useRequest();
   if (!isAdmin(live.session.value)) return <p class="hint">An admin can add repositories.</p>;
   const submit = async (event: Event) => {
     event.preventDefault();
-    setBusy(true);
-    try {
+    await run(async () => {
       await live.api.post('/api/v1/repositories', { full_name: name.trim() });
       setName('');
-      setError('');
       await live.load('repositories');
-    } catch (cause) {
-      setError(messageOf(cause));
-    }
-    setBusy(false);
+    });
   };
   return (
     <form class="card add-repository" onSubmit={(event) => void submit(event)}>
@@ -40,11 +35,7 @@ export function AddRepository({ live }: { live: LiveData }) {
           {isBusy ? 'Adding …' : 'Add repository'}
         </button>
       </div>
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
       <p class="hint" id="repository-hint">
         WHOOSH creates labels and comments in the repository, and a webhook if it may.
       </p>

@@ -1,8 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { gitea } from '@whoosh/contracts';
-import { ApiError, messageOf } from '../../../live/api.ts';
+import { ApiError } from '../../../live/api.ts';
 import type { LiveData } from '../../../live/live-data.ts';
-import { Ago } from '../../../parts/bits.tsx';
+import { useRequest } from '../../../live/use-request.ts';
+import { Ago, ErrorAlert } from '../../../parts/bits.tsx';
 
 type View = gitea.GiteaConnectionView;
 
@@ -19,25 +20,15 @@ export function Connection({
   onChange: () => void;
 }) {
   const [view, setView] = useState<View>();
-  const [error, setError] = useState('');
   // It begins with a check.
-  const [isBusy, setBusy] = useState(true);
+  const { isBusy, error, run: send } = useRequest({ isBusy: true });
   const [isEditing, setEditing] = useState(false);
-  const run = async (request: () => Promise<View>): Promise<boolean> => {
-    setBusy(true);
-    try {
+  const run = (request: () => Promise<View>): Promise<boolean> =>
+    send(async () => {
       const found = await request();
       setView(found);
       onView(found);
-      setError('');
-      return true;
-    } catch (cause) {
-      setError(messageOf(cause));
-      return false;
-    } finally {
-      setBusy(false);
-    }
-  };
+    });
   const check = () => run(() => live.api.get<View>(PATH));
   useEffect(() => void check(), [live]);
   const connect = async (given: { base_url: string; token: string }) => {
@@ -70,11 +61,7 @@ export function Connection({
           </button>
         )}
       </header>
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
       {view && view.source !== 'none' && <Checks view={view} />}
       {needsForm && <ConnectForm isBusy={isBusy} address={view.base_url ?? ''} onConnect={connect} />}
       {view?.change_problem && <p class="hint">{view.change_problem}</p>}

@@ -6,7 +6,7 @@ import { useObservable } from '../../../live/observable.ts';
 import { isAdmin } from '../../../live/rights.ts';
 import { useParts } from '../../../live/use-resource.ts';
 import { type Repository } from '../../../live/views.ts';
-import { EmptyList } from '../../../parts/bits.tsx';
+import { EmptyList, ErrorAlert } from '../../../parts/bits.tsx';
 import { AddRepository } from './add-repository.tsx';
 import { Connection } from './connection.tsx';
 import { SecretsDialog } from './secrets.tsx';
@@ -115,11 +115,7 @@ export function AvailableRepositories({ live, present }: { live: LiveData; prese
   return (
     <section class="card available" aria-busy={items === undefined && error === ''}>
       <h3>In Gitea</h3>
-      {error && (
-        <p class="refused" role="alert">
-          {error}
-        </p>
-      )}
+      <ErrorAlert error={error} />
       {items === undefined && !error && <p class="hint">Loading …</p>}
       {items !== undefined && others.length === 0 && (
         <p class="hint">WHOOSH has all repositories that are shared with its user in Gitea.</p>

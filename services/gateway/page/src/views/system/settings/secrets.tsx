@@ -2,7 +2,7 @@ import { useCallback, useEffect, useState } from 'preact/hooks';
 import type { secrets } from '@whoosh/contracts';
 import { type Api, messageOf } from '../../../live/api.ts';
 import { type Repository } from '../../../live/views.ts';
-import { Ago } from '../../../parts/bits.tsx';
+import { Ago, ErrorAlert } from '../../../parts/bits.tsx';
 import { ConfirmButton } from '../../../parts/confirm-button.tsx';
 import { Dialog } from '../../../parts/dialog.tsx';
 
@@ -66,11 +66,7 @@ export function SecretsDialog({ api, repository, onClose }: Props) {
           />
         )}
         <p role="status">{result.done}</p>
-        {result.error && (
-          <p class="refused" role="alert">
-            {result.error}
-          </p>
-        )}
+        <ErrorAlert error={result.error} />
       </div>
     </Dialog>
   );

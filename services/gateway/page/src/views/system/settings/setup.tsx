@@ -1,8 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { environments } from '@whoosh/contracts';
 import { type Api, messageOf } from '../../../live/api.ts';
+import { useRequest } from '../../../live/use-request.ts';
 import { type Repository } from '../../../live/views.ts';
-import { Ago } from '../../../parts/bits.tsx';
+import { Ago, ErrorAlert } from '../../../parts/bits.tsx';
 import { Chip } from '../../../parts/chip.tsx';
 import { Dialog } from '../../../parts/dialog.tsx';
 import { inline } from '../../../live/markdown.ts';
@@ -24,8 +25,7 @@ export function SetupDialog({ api, repository, onClose }: Props) {
   const path = `/api/v1/repositories/${repository.id}`;
   // Undefined until it is loaded, and null when there is none.
   const [run, setRun] = useState<Run | null>();
-  const [isStarting, setStarting] = useState(false);
-  const [startError, setStartError] = useState('');
+  const { isBusy: isStarting, error: startError, run: request } = useRequest();
   const [loadError, setLoadError] = useState('');
   const isOpen = run === undefined || run?.status === 'waiting' || run?.status === 'running';
   const runId = run?.id;
@@ -49,16 +49,7 @@ export function SetupDialog({ api, repository, onClose }: Props) {
       clearTimeout(timer);
     };
   }, [api, path, runId, isOpen]);
-  const start = async () => {
-    setStarting(true);
-    try {
-      setRun(await api.post<Run>(`${path}/setup`));
-      setStartError('');
-    } catch (cause) {
-      setStartError(messageOf(cause));
-    }
-    setStarting(false);
-  };
+  const start = () => request(async () => setRun(await api.post<Run>(`${path}/setup`)));
   const error = startError || loadError;
   return (
     <Dialog title={`Setup of ${repository.full_name}`} onClose={onClose} wide>
@@ -69,11 +60,7 @@ export function SetupDialog({ api, repository, onClose }: Props) {
         <button type="button" class="primary" disabled={isOpen || isStarting} onClick={() => void start()}>
           {run ? 'Run setup again' : 'Run setup'}
         </button>
-        {error && (
-          <p class="refused" role="alert">
-            {error}
-          </p>
-        )}
+        <ErrorAlert error={error} />
         <p>
           <span role="status">{run && <Verdict run={run} />}</span>{' '}
           {run && (
@@ -118,21 +105,14 @@ function verdictText({ status, reason, report }: Run): string {
 
 function Offer({ api, run }: { api: Api; run: Run }) {
   const [proposal, setProposal] = useState<environments.Proposal>();
-  const [isBusy, setBusy] = useState(false);
-  const [error, setError] = useState('');
+  const { isBusy, error, run: request } = useRequest();
   const file = run.report?.proposed_file;
   if (!file)
     return <p class="hint">There is nothing to add to .whoosh.yaml, so no pull request is offered.</p>;
-  const open = async () => {
-    setBusy(true);
-    try {
-      setProposal(await api.post<environments.Proposal>(`/api/v1/runs/${run.id}/pull-request`));
-      setError('');
-    } catch (cause) {
-      setError(messageOf(cause));
-    }
-    setBusy(false);
-  };
+  const open = () =>
+    request(async () =>
+      setProposal(await api.post<environments.Proposal>(`/api/v1/runs/${run.id}/pull-request`)),
+    );
   return (
     <section>
       <h3>Proposed .whoosh.yaml</h3>
