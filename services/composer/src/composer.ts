@@ -1,13 +1,9 @@
-import { type Bus, type HealthReport } from '@whoosh/bus';
-import { type Secret } from '@whoosh/lifecycle/config';
+import { type HealthReport } from '@whoosh/bus';
 import { CONSUMERS, history, teams } from '@whoosh/contracts';
-import { type DB, databaseHealth, LockConnection } from '@whoosh/db';
-import { EntityWriter, listHistory, RepositoryIds } from '@whoosh/outbox/entities';
+import { type ConnectedService } from '@whoosh/outbox';
+import { listHistory, startEntityService } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
-import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
-import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
-import { Hlc, nodeSuffix } from 'hlc-ts';
-import { type Kysely } from 'kysely';
+import { type Parts } from './parts.ts';
 import { TeamComposer } from './team-composer.ts';
 import { type ComposerSettings } from './config.ts';
 import { onAgent } from './consumers/agents.ts';
@@ -27,16 +23,9 @@ import { TaskJudge } from './language-model/task-judge.ts';
 import { ComposerMetrics } from './metrics.ts';
 import { findTeams } from './store/find-teams.ts';
 import { ModelUsage } from './store/model-usage.ts';
-import { TeamStore } from './store/teams.ts';
 
-export interface ComposerOptions {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly databaseUrl: Secret;
+export interface ComposerOptions extends ConnectedService {
   readonly settings: ComposerSettings;
-  readonly instance: string;
-  readonly log: Log;
-  readonly registry: Registry;
 }
 
 export interface ComposerService extends AsyncDisposable {
@@ -46,105 +35,51 @@ export interface ComposerService extends AsyncDisposable {
 
 /** Starts the service: its calls, its consumers and its jobs. */
 export async function startComposer(options: ComposerOptions): Promise<ComposerService> {
-  const { bus, db, databaseUrl, log, registry } = options;
+  const { bus, db, settings, log, registry } = options;
   await using resources = new AsyncDisposableStack();
   await bus.ensureStreams(['WHOOSH_EVENTS']);
-  const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'composer', log }));
-  const relay = new OutboxRelay({
-    service: 'composer',
-    db,
-    locks,
-    bus,
-    log,
-    registry,
-    retention: options.settings.retention,
-  });
-  resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
-  const repositoryIds = new RepositoryIds({ db, bus, log, tables: ['teams'] });
-  resources.use(supervise('repository ids', (signal) => repositoryIds.run(signal), { log }));
-  const inbox = resources.use(new Inbox({ service: 'composer', db, bus, log, registry }));
-  const parts = createParts(options, () => relay.wake());
-  if (parts.judge !== undefined) resources.use(parts.judge);
+  const { inbox, writer, health } = startEntityService(
+    { ...options, service: 'composer', table: 'teams', retention: settings.retention },
+    resources,
+  );
 
-  serveCalls(options, parts);
-  await startConsumers(inbox, options, parts);
-  resources.use(supervise('waiting teams', (signal) => parts.waiting.run(signal), { log }));
-
-  await bus.flush();
-  const started = resources.move();
-  return {
-    health: async () => {
-      const database = await databaseHealth(db);
-      const isConnected = bus.isConnected();
-      const { isDegraded, ...inboxDetails } = await inbox.health();
-      return {
-        status: isConnected && database.state === 'ok' && !isDegraded ? 'ok' : 'degraded',
-        dependencies: { database: database.state, bus: isConnected ? 'ok' : 'disconnected' },
-        details: {
-          database: database.statistics,
-          outbox_lag_seconds: relay.lagSeconds(),
-          inbox: inboxDetails,
-        },
-      };
-    },
-    [Symbol.asyncDispose]: () => started.disposeAsync(),
-  };
-}
-
-type Parts = ReturnType<typeof createParts>;
-
-/** What calls, consumers and jobs share. */
-function createParts({ bus, db, settings, instance, log, registry }: ComposerOptions, onCommit: () => void) {
   const clock = systemClock;
   const metrics = new ComposerMetrics(registry);
-  const store = new TeamStore();
-  const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
-  const outbox = new OutboxWriter({ service: 'composer', clock, hlc, newId });
-  const writer = new EntityWriter({ service: 'composer', db, outbox, onCommit });
-  const teamType = createTeamType({ store, metrics });
   const model = settings.languageModel;
   const judge =
     model && new TaskJudge({ settings: model, usage: new ModelUsage(db, model.limits), metrics, clock, log });
-  const composer = new TeamComposer({
-    bus,
-    store,
-    writer,
-    teamType,
-    settings,
-    judge,
-    metrics,
-    clock,
-    newId,
-    log,
+  if (judge !== undefined) resources.use(judge);
+  const base = { bus, db, writer, teamType: createTeamType(metrics), metrics, clock, newId, log };
+  const parts = { ...base, composer: new TeamComposer({ ...base, settings, judge }) };
+  const waiting = new WaitingTeams({ ...parts, retryMs: settings.retryMs });
+
+  serveCalls(parts);
+  await inbox.consume(CONSUMERS['composer-tasks'], onTask(parts), {
+    openTasks: 'work',
+    ignores: ignoresTaskEvent,
   });
-  const { retryMs } = settings;
-  const waiting = new WaitingTeams({ bus, db, store, composer, metrics, log, retryMs });
-  return { clock, store, writer, teamType, judge, composer, waiting };
+  const followAgents = onAgent({ ...parts, onAvailable: () => waiting.wake() });
+  await inbox.consume(CONSUMERS['composer-agents'], followAgents, { ignores: ignoresAgentEvent });
+  resources.use(supervise('waiting teams', (signal) => waiting.run(signal), { log }));
+
+  await bus.flush();
+  const started = resources.move();
+  return { health, [Symbol.asyncDispose]: () => started.disposeAsync() };
 }
 
-function serveCalls({ bus, db }: ComposerOptions, parts: Parts): void {
-  bus.serve(teams.listTeams, listTeams({ db, ...parts }));
-  bus.serve(teams.getTeam, getTeam({ db, ...parts }));
-  bus.serve(teams.getDecision, getDecision({ db, ...parts }));
-  bus.serve(teams.createTeam, createTeam({ bus, ...parts }));
-  const claim = claimSeat({ bus, db, ...parts });
+function serveCalls(parts: Parts): void {
+  const { bus, db } = parts;
+  bus.serve(teams.listTeams, listTeams(parts));
+  bus.serve(teams.getTeam, getTeam(parts));
+  bus.serve(teams.getDecision, getDecision(parts));
+  bus.serve(teams.createTeam, createTeam(parts));
+  const claim = claimSeat(parts);
   bus.serve(teams.claimSeat, claim);
   bus.serve(teams.claimTask, claimTask({ bus, claim }));
-  bus.serve(teams.analyzeTask, analyzeTask({ db, newId, ...parts }));
+  bus.serve(teams.analyzeTask, analyzeTask(parts));
   bus.serve(teams.setTeamStatus, setTeamStatus(parts));
   bus.serve(
     history.listComposerHistory,
     listHistory({ db, service: 'composer', findEntities: findTeams(db) }),
   );
-}
-
-async function startConsumers(inbox: Inbox, { bus, db }: ComposerOptions, parts: Parts): Promise<void> {
-  await inbox.consume(CONSUMERS['composer-tasks'], onTask({ bus, db, ...parts }), {
-    openTasks: 'work',
-    ignores: ignoresTaskEvent,
-  });
-  const onAvailable = () => parts.waiting.wake();
-  await inbox.consume(CONSUMERS['composer-agents'], onAgent({ bus, db, onAvailable, ...parts }), {
-    ignores: ignoresAgentEvent,
-  });
 }

@@ -4,7 +4,7 @@ import { type Team } from './domain/team.ts';
 import { type TeamInput } from './domain/team-input.ts';
 import { step, type TeamTransitionName } from './domain/team-step.ts';
 import { type ComposerMetrics } from './metrics.ts';
-import { type TeamStore } from './store/teams.ts';
+import * as teamStore from './store/teams.ts';
 import { teamView } from './store/view.ts';
 
 export type TeamType = EntityType<Team, TeamInput>;
@@ -22,12 +22,12 @@ const EVENTS = {
 } as const satisfies Record<TeamTransitionName, unknown>;
 
 /** Connects the rules of a team with its tables, its events and its metrics. */
-export function createTeamType({ store, metrics }: { store: TeamStore; metrics: ComposerMetrics }): TeamType {
+export function createTeamType(metrics: ComposerMetrics): TeamType {
   return {
     step,
-    lock: (trx, id) => store.load(trx, id, { lock: true }),
-    insert: (trx, team) => store.insert(trx, team),
-    update: (trx, before, after) => store.save(trx, before, after),
+    lock: (trx, id) => teamStore.load(trx, id, { lock: true }),
+    insert: (trx, team) => teamStore.insert(trx, team),
+    update: (trx, before, after) => teamStore.save(trx, before, after),
     events: EVENTS,
     continuesTrace: true,
     toView: teamView,

@@ -1,10 +1,10 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type tasks, work } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection, type DB } from '@whoosh/db';
 import { type EntityWriter, type UnitOfWork, storeRepository } from '@whoosh/outbox/entities';
 import { type Clock, isoTime, truncateUtf8 } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql, type Transaction } from 'kysely';
 import { announceSeats } from './announce-seats.ts';
 import { type ComposerSettings } from './config.ts';
 import { analyse, type Strategy } from './domain/analysis.ts';
@@ -19,8 +19,8 @@ import { type TeamType } from './entities.ts';
 import { type TaskJudge } from './language-model/task-judge.ts';
 import { type ComposerMetrics } from './metrics.ts';
 import { allowedAgents, availableAgents, candidatesFrom } from './available-agents.ts';
+import * as teamStore from './store/teams.ts';
 import { trackRecords } from './store/track-records.ts';
-import { type TeamStore } from './store/teams.ts';
 
 const NAME_BYTES_MAX = 200;
 /** Callers wait 5 seconds for a reply. A later answer of the model counts the next time. */
@@ -29,7 +29,6 @@ const NO_REPOSITORY = 'the task belongs to no repository, so an agent has no cod
 
 export interface TeamComposerDependencies {
   readonly bus: Bus;
-  readonly store: TeamStore;
   readonly writer: EntityWriter;
   readonly teamType: TeamType;
   readonly settings: ComposerSettings;
@@ -170,14 +169,14 @@ export class TeamComposer {
       review,
     }: Recomposition & TeamPreferences & { teamId: string; task: tasks.TaskWithBody; judgement: Judgement },
   ): Promise<{ team: Team | undefined } | { unknown: string[] }> {
-    const { writer, teamType, store, clock } = this.#deps;
+    const { writer, teamType, clock } = this.#deps;
     return await writer.transaction(async (unit) => {
       await lockDecisions(unit.trx);
-      const waiting = await store.load(unit.trx, teamId);
+      const waiting = await teamStore.load(unit.trx, teamId);
       if (waiting?.status !== 'waiting') return { team: waiting };
       const seat = claim && seatFor(waiting, claim);
       if (seat instanceof CallError) throw seat;
-      const earlier = (await store.decision(unit.trx, teamId))?.input.claims ?? [];
+      const earlier = (await teamStore.decision(unit.trx, teamId))?.input.claims ?? [];
       // An agent can also claim the seat for which it was chosen. Without a claim, a later decision could choose another agent.
       const isNewClaim = claim !== undefined && !hasClaim(earlier, claim);
       if (seat === 'held' && !isNewClaim) return { team: waiting };
@@ -225,8 +224,8 @@ export class TeamComposer {
   }
 
   async #saveDecision(unit: UnitOfWork, team: Team, decision: Decision): Promise<void> {
-    const { store, metrics } = this.#deps;
-    await store.saveDecision(unit.trx, decision);
+    const { metrics } = this.#deps;
+    await teamStore.saveDecision(unit.trx, decision);
     unit.afterCommit(() => {
       metrics.decided(decision);
       this.#logDecision(team, decision);
@@ -234,7 +233,7 @@ export class TeamComposer {
   }
 
   async decide(
-    db: Kysely<DB>,
+    db: Connection,
     {
       id,
       task,

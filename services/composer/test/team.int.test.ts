@@ -4,7 +4,7 @@ import { until } from '@whoosh/testkit';
 import { describe, expect, test } from 'vitest';
 import { type TeamInput } from '../src/domain/team-input.ts';
 import { replay } from '../src/domain/team-step.ts';
-import { TeamStore } from '../src/store/teams.ts';
+import * as teamStore from '../src/store/teams.ts';
 import { ADMIN, deploymentOf, RunningComposer } from './running-composer.ts';
 
 /** Lets the agent of the current round start and work. */
@@ -78,7 +78,7 @@ test('a team works in rounds until the pull request is merged, and a replay of i
     .orderBy('revision')
     .execute();
   const inputs = rows.flatMap(({ input }) => (input === null ? [] : [input as unknown as TeamInput]));
-  expect(replay(inputs)).toEqual(await new TeamStore().load(running.db, team.id));
+  expect(replay(inputs)).toEqual(await teamStore.load(running.db, team.id));
 });
 
 test('a registered agent coordinates a team, and the team goes on when it leaves', async () => {

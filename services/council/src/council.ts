@@ -1,16 +1,12 @@
 import { type BeatListener } from '@whoosh/backbeat-sdk';
-import { type Bus, type HealthReport } from '@whoosh/bus';
-import { type Secret } from '@whoosh/lifecycle/config';
+import { type HealthReport } from '@whoosh/bus';
 import { CONSUMERS, councils, history, slurp } from '@whoosh/contracts';
-import { AdvisoryLock, type DB, databaseHealth, LockConnection } from '@whoosh/db';
-import { EntityWriter, listHistory, RepositoryIds } from '@whoosh/outbox/entities';
+import { AdvisoryLock, type LockConnection } from '@whoosh/db';
+import { type ConnectedService } from '@whoosh/outbox';
+import { listHistory, startEntityService } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock } from '@whoosh/lifecycle';
-import { Inbox, OutboxRelay, OutboxWriter } from '@whoosh/outbox';
-import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
-import { Hlc, nodeSuffix } from 'hlc-ts';
-import { type Kysely } from 'kysely';
 import { BeatSource } from './backbeat/beat-source.ts';
-import { type CouncilSettings, type SlurpServer } from './config.ts';
+import { type CouncilSettings } from './config.ts';
 import { onAgent } from './consumers/agents.ts';
 import { onTask } from './consumers/tasks.ts';
 import { ignoresAgentEvent, ignoresTaskEvent } from './domain/ignored-events.ts';
@@ -21,7 +17,6 @@ import { answerPhase } from './handlers/answer-phase.ts';
 import { cancelCouncil } from './handlers/cancel-council.ts';
 import { castVote } from './handlers/cast-vote.ts';
 import { claimRole } from './handlers/claim-role.ts';
-import { DocumentAccess } from './handlers/document-access.ts';
 import { getArtifact } from './handlers/get-artifact.ts';
 import { getCouncil } from './handlers/get-council.ts';
 import { getDocument } from './handlers/get-document.ts';
@@ -39,23 +34,15 @@ import { RegistrationCheck } from './jobs/registration-check.ts';
 import { roundsJob } from './jobs/rounds.ts';
 import { RunningCouncils } from './jobs/running-councils.ts';
 import { CouncilMetrics } from './metrics.ts';
+import { type Parts } from './parts.ts';
 import { type Role } from './roles.ts';
-import { CouncilStore } from './store/councils.ts';
 import { findCouncils } from './store/find-councils.ts';
-import { CouncilQueries } from './store/queries.ts';
-import { ForwardedDocuments } from './store/forwarded-documents.ts';
-import { SlurpStore } from './store/slurp.ts';
+import { countRunning } from './store/queries.ts';
 
-export interface CouncilOptions {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly databaseUrl: Secret;
+export interface CouncilOptions extends ConnectedService {
   readonly listener: BeatListener | undefined;
   readonly roles: ReadonlyMap<string, Role>;
   readonly settings: CouncilSettings;
-  readonly instance: string;
-  readonly log: Log;
-  readonly registry: Registry;
 }
 
 export interface CouncilService extends AsyncDisposable {
@@ -65,143 +52,88 @@ export interface CouncilService extends AsyncDisposable {
 
 /** Starts the service: its calls, its consumers and its jobs. */
 export async function startCouncil(options: CouncilOptions): Promise<CouncilService> {
-  const { bus, db, databaseUrl, log, registry } = options;
+  const { bus, db, listener, settings } = options;
   await using resources = new AsyncDisposableStack();
   await bus.ensureStreams(['WHOOSH_EVENTS', 'WHOOSH_AGENTS', 'WHOOSH_DEAD']);
-  const locks = resources.use(new LockConnection({ url: databaseUrl, name: 'council', log }));
-  const relay = new OutboxRelay({
-    service: 'council',
-    db,
-    locks,
-    bus,
-    log,
-    registry,
-    retention: options.settings.retention,
-  });
-  resources.use(supervise('outbox relay', (signal) => relay.run(signal), { log }));
-  const repositoryIds = new RepositoryIds({ db, bus, log, tables: ['councils'] });
-  resources.use(supervise('repository ids', (signal) => repositoryIds.run(signal), { log }));
-  const inbox = resources.use(new Inbox({ service: 'council', db, bus, log, registry }));
-  const replicas = resources.use(bus.shareWakeUps('councils', () => parts.running.changed()));
-  const parts: Parts = createParts(options, () => {
-    relay.wake();
-    parts.running.changed();
+  const running = new RunningCouncils(() => countRunning(db));
+  const onCommit = (): void => {
+    running.changed();
     replicas.wakeOthers();
+  };
+  const { locks, inbox, writer, health } = startEntityService(
+    { ...options, service: 'council', table: 'councils', retention: settings.retention, onCommit },
+    resources,
+  );
+  const replicas = resources.use(bus.shareWakeUps('councils', () => running.changed()));
+  const parts = createParts(options, writer);
+  serveCalls(parts);
+  await inbox.consume(CONSUMERS['council-tasks'], onTask(parts), {
+    openTasks: 'brief',
+    ignores: ignoresTaskEvent,
   });
-
-  serveCalls(options, parts);
-  await startConsumers(inbox, options, parts);
-  startJobs(resources, { ...options, locks }, parts);
+  await inbox.consume(CONSUMERS['council-agents'], onAgent(parts), { ignores: ignoresAgentEvent });
+  startJobs(resources, { ...parts, locks, running });
 
   await bus.flush();
   const started = resources.move();
   return {
-    health: async () => {
-      const database = await databaseHealth(db);
-      const isConnected = bus.isConnected();
-      const { isDegraded, ...inboxDetails } = await inbox.health();
-      return {
-        status: isConnected && database.state === 'ok' && !isDegraded ? 'ok' : 'degraded',
-        dependencies: {
-          database: database.state,
-          bus: isConnected ? 'ok' : 'disconnected',
-          pulse: options.listener?.health().mode ?? 'off',
-        },
-        details: {
-          database: database.statistics,
-          outbox_lag_seconds: relay.lagSeconds(),
-          inbox: inboxDetails,
-        },
-      };
-    },
+    health: () => health({ pulse: listener?.health().mode ?? 'off' }),
     [Symbol.asyncDispose]: () => started.disposeAsync(),
   };
 }
 
-type Parts = ReturnType<typeof createParts>;
-
-/** What calls, consumers and jobs share. */
 function createParts(
-  { db, listener, settings, instance, log, registry }: CouncilOptions,
-  onCommit: () => void,
-) {
+  { bus, db, listener, roles, settings, log, registry }: CouncilOptions,
+  writer: Parts['writer'],
+): Parts {
   const clock = systemClock;
   const metrics = new CouncilMetrics(registry);
-  const store = new CouncilStore();
-  const queries = new CouncilQueries(db);
-  const hlc = new Hlc({ physicalMs: () => clock.now(), node: nodeSuffix(instance) });
-  const outbox = new OutboxWriter({ service: 'council', clock, hlc, newId });
-  return {
-    clock,
-    metrics,
-    store,
-    queries,
-    running: new RunningCouncils(queries),
-    writer: new EntityWriter({ service: 'council', db, outbox, onCommit }),
-    councilType: createCouncilType({ store, metrics }),
-    beats: new BeatSource({
-      listener,
-      grid: settings.localGrid,
-      clock,
-      log,
-      onLocal: (isLocal) => metrics.pacedLocally.set(isLocal ? 1 : 0),
-    }),
-  };
+  const councilType = createCouncilType(metrics);
+  const onLocal = (isLocal: boolean): void => metrics.pacedLocally.set(isLocal ? 1 : 0);
+  const beats = new BeatSource({ listener, grid: settings.localGrid, clock, log, onLocal });
+  return { bus, db, writer, roles, settings, log, clock, newId, metrics, councilType, beats };
 }
 
-function serveCalls({ bus, db, roles, settings, log }: CouncilOptions, parts: Parts): void {
-  const authoring = { bus, db, settings, log, ...parts };
-  bus.serve(councils.listCouncils, listCouncils({ db, ...parts }));
-  bus.serve(councils.getCouncil, getCouncil({ db, roles, ...parts }));
-  bus.serve(councils.listArtifacts, listArtifacts({ db, ...parts }));
-  bus.serve(councils.getArtifact, getArtifact({ db, ...parts }));
-  bus.serve(councils.claimRole, claimRole({ roles, ...parts }));
-  bus.serve(councils.addArtifact, addArtifact({ newId, ...authoring }));
-  bus.serve(councils.answer, answerPhase(authoring));
-  bus.serve(councils.listAnswers, listAnswers({ db, ...parts }));
+function serveCalls(parts: Parts): void {
+  const { bus, db } = parts;
+  bus.serve(councils.listCouncils, listCouncils(parts));
+  bus.serve(councils.getCouncil, getCouncil(parts));
+  bus.serve(councils.listArtifacts, listArtifacts(parts));
+  bus.serve(councils.getArtifact, getArtifact(parts));
+  bus.serve(councils.claimRole, claimRole(parts));
+  bus.serve(councils.addArtifact, addArtifact(parts));
+  bus.serve(councils.answer, answerPhase(parts));
+  bus.serve(councils.listAnswers, listAnswers(parts));
   bus.serve(councils.reportFailure, reportFailure(parts));
   bus.serve(councils.castVote, castVote(parts));
   bus.serve(councils.cancelCouncil, cancelCouncil(parts));
-  const documents = { documents: new SlurpStore(), access: new DocumentAccess(bus) };
-  bus.serve(slurp.submit, submitDocument({ newId, ...parts, ...documents }));
-  bus.serve(slurp.getArtifact, getDocument({ db, ...documents }));
+  bus.serve(slurp.submit, submitDocument(parts));
+  bus.serve(slurp.getArtifact, getDocument(parts));
   bus.serve(
     history.listCouncilHistory,
     listHistory({ db, service: 'council', findEntities: findCouncils(db) }),
   );
 }
 
-async function startConsumers(
-  inbox: Inbox,
-  { bus, roles, settings, log }: CouncilOptions,
-  parts: Parts,
-): Promise<void> {
-  await inbox.consume(CONSUMERS['council-tasks'], onTask({ bus, roles, settings, newId, log, ...parts }), {
-    openTasks: 'brief',
-    ignores: ignoresTaskEvent,
-  });
-  await inbox.consume(CONSUMERS['council-agents'], onAgent({ settings, ...parts }), {
-    ignores: ignoresAgentEvent,
-  });
-}
+type JobParts = Parts & { readonly locks: LockConnection; readonly running: RunningCouncils };
 
-type JobOptions = CouncilOptions & { readonly locks: LockConnection };
-
-function startJobs(resources: AsyncDisposableStack, options: JobOptions, parts: Parts): void {
-  const { bus, db, locks, roles, settings, log } = options;
-  if (settings.slurp !== undefined) startForwarding(resources, options, parts, settings.slurp);
+function startJobs(resources: AsyncDisposableStack, parts: JobParts): void {
+  const { bus, locks, metrics, settings, log } = parts;
+  if (settings.slurp !== undefined) {
+    const lock = new AdvisoryLock({ connection: locks, name: 'council documents' });
+    const { slurp: server, documentCheckMs: checkMs, documentRetry: retry } = settings;
+    const forward = forwardDocuments({ ...parts, server, lock, checkMs, retry });
+    resources.use(supervise('documents for SLURP', forward, { log }));
+  }
   const registration = new RegistrationCheck(bus);
-  const deadlines = deadlineJob({ db, registration, settings, log, ...parts });
+  const deadlines = deadlineJob({ ...parts, registration });
   resources.use(supervise('deadlines', deadlines, { log }));
-  const planRequests = planRequestsJob({ bus, roles, settings, newId, log, ...parts });
-  resources.use(supervise('plan requests', planRequests, { log }));
+  resources.use(supervise('plan requests', planRequestsJob(parts), { log }));
 
   const lock = new AdvisoryLock({ connection: locks, name: 'council opportunities' });
-  const http = resources.use(
-    new HttpOpportunities({ bus, metrics: parts.metrics, log, networks: settings.agentNetworks }),
-  );
-  const offerSeats = opportunitiesJob({ bus, http, roles, lock, ...parts });
-  const advanceRounds = roundsJob({ bus, db, settings, log, ...parts });
+  const http = resources.use(new HttpOpportunities({ bus, metrics, log, networks: settings.agentNetworks }));
+  const offerSeats = opportunitiesJob({ ...parts, http, lock });
+  const advanceRounds = roundsJob(parts);
   let hadCouncils = false;
   const onDownbeat = async (beat: CouncilBeat): Promise<void> => {
     // The bar after the last council ends its offers.
@@ -212,25 +144,4 @@ function startJobs(resources: AsyncDisposableStack, options: JobOptions, parts: 
     await offerSeats();
   };
   resources.use(supervise('rounds', (signal) => parts.beats.run(onDownbeat, signal), { log }));
-}
-
-function startForwarding(
-  resources: AsyncDisposableStack,
-  { bus, db, locks, settings, log }: JobOptions,
-  { metrics }: Parts,
-  server: SlurpServer,
-): void {
-  const lock = new AdvisoryLock({ connection: locks, name: 'council documents' });
-  const documents = new ForwardedDocuments(db);
-  const forward = forwardDocuments({
-    bus,
-    server,
-    documents,
-    metrics,
-    lock,
-    log,
-    checkMs: settings.documentCheckMs,
-    retry: settings.documentRetry,
-  });
-  resources.use(supervise('documents for SLURP', forward, { log }));
 }

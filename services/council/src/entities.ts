@@ -5,7 +5,7 @@ import { type CouncilInput } from './domain/input.ts';
 import { step } from './domain/step.ts';
 import { type CouncilTransition, type TransitionName } from './domain/transitions.ts';
 import { type CouncilMetrics } from './metrics.ts';
-import { type CouncilStore } from './store/councils.ts';
+import * as councilStore from './store/councils.ts';
 import { councilView } from './store/view.ts';
 
 export type CouncilType = EntityType<Council, CouncilInput>;
@@ -26,18 +26,12 @@ const EVENTS = {
 } as const satisfies Record<TransitionName, unknown>;
 
 /** Connects the rules of a council with its tables, its events and its metrics. */
-export function createCouncilType({
-  store,
-  metrics,
-}: {
-  store: CouncilStore;
-  metrics: CouncilMetrics;
-}): CouncilType {
+export function createCouncilType(metrics: CouncilMetrics): CouncilType {
   return {
     step,
-    lock: (trx, id) => store.load(trx, id, { lock: true }),
-    insert: (trx, council) => store.insert(trx, council),
-    update: (trx, before, after) => store.save(trx, before, after),
+    lock: (trx, id) => councilStore.load(trx, id, { lock: true }),
+    insert: (trx, council) => councilStore.insert(trx, council),
+    update: (trx, before, after) => councilStore.save(trx, before, after),
     events: EVENTS,
     continuesTrace: true,
     toView: councilView,

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { type Council } from '../src/domain/council.ts';
 import { type CouncilInput } from '../src/domain/input.ts';
 import { replay } from '../src/domain/step.ts';
-import { CouncilStore } from '../src/store/councils.ts';
+import * as councilStore from '../src/store/councils.ts';
 import {
   ADMIN,
   agentPrincipal,
@@ -96,7 +96,7 @@ test('artifacts and votes complete a council, and a replay of its history gives 
     .orderBy('revision')
     .execute();
   const inputs = rows.flatMap(({ input }) => (input === null ? [] : [input as unknown as CouncilInput]));
-  const stored = await new CouncilStore().load(running.db, council.id);
+  const stored = await councilStore.load(running.db, council.id);
   expect(comparable(replay(inputs))).toEqual(comparable(stored));
 });
 

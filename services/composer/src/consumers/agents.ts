@@ -1,9 +1,10 @@
 import { agents, type assignments, type CloudEvent, deployments } from '@whoosh/contracts';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
-import { followAssignment, type AssignmentDependencies } from './assignments.ts';
+import { type Parts } from '../parts.ts';
+import { followAssignment } from './assignments.ts';
 import { type TeamInput } from '../domain/team-input.ts';
 
-interface AgentDependencies extends AssignmentDependencies {
+interface AgentDependencies extends Parts {
   /** Called when a profile was configured, or an agent accepts assignments, that a waiting team may need. */
   readonly onAvailable: () => void;
 }

@@ -1,25 +1,11 @@
-import { type Bus } from '@whoosh/bus';
 import { agents, type assignments, teams } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type InboxMessage } from '@whoosh/outbox';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { candidatesFrom } from '../available-agents.ts';
 import { changeHolder } from '../domain/change-holder.ts';
 import { type Decision, type TeamRole } from '../domain/match.ts';
 import { type TeamInputOf } from '../domain/team-input.ts';
-import { type TeamType } from '../entities.ts';
-import { type TeamStore } from '../store/teams.ts';
-
-export interface AssignmentDependencies {
-  readonly bus: Pick<Bus, 'call'>;
-  readonly db: Kysely<DB>;
-  readonly store: TeamStore;
-  readonly writer: EntityWriter;
-  readonly teamType: TeamType;
-  readonly clock: Clock;
-}
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 
 const ORCHESTRATOR = 'orchestrator';
 
@@ -28,13 +14,13 @@ const ORCHESTRATOR = 'orchestrator';
  * one. A completed assignment changes nothing: the result of the task ends the round.
  */
 export async function followAssignment(
-  deps: AssignmentDependencies,
+  deps: Parts,
   message: InboxMessage,
   assignment: assignments.AssignmentView,
 ): Promise<void> {
   const { seat, agent_id: agentId, status, reason, queue_position: position } = assignment;
   if (seat == null || status === 'completed') return;
-  const { writer, store, teamType, clock } = deps;
+  const { writer, teamType, clock } = deps;
   const decision = await newDecision(deps, assignment);
   const input: TeamInputOf<'assignment'> = {
     kind: 'assignment',
@@ -50,10 +36,10 @@ export async function followAssignment(
   const actor = { by: ORCHESTRATOR, causationId: message.eventId };
   await writer.transaction(
     async (unit) => {
-      const before = await store.load(unit.trx, seat.team_id, { lock: true });
+      const before = await teamStore.load(unit.trx, seat.team_id, { lock: true });
       const after = await unit.change(teamType, seat.team_id, () => input, actor);
       const isChanged = after !== undefined && after.revision > (before?.revision ?? 0);
-      if (isChanged && decision !== undefined) await store.saveDecision(unit.trx, decision);
+      if (isChanged && decision !== undefined) await teamStore.saveDecision(unit.trx, decision);
     },
     { message },
   );
@@ -61,11 +47,11 @@ export async function followAssignment(
 
 /** Undefined when the chosen agent works, and when no other agent is suitable. */
 async function newDecision(
-  { bus, db, store }: AssignmentDependencies,
+  { bus, db }: Parts,
   { seat, agent_id: agentId, status }: assignments.AssignmentView,
 ): Promise<Decision | undefined> {
   const role = teams.TEAM_ROLES.find((one) => one === seat?.role);
-  const decision = seat && (await store.decision(db, seat.team_id));
+  const decision = seat && (await teamStore.decision(db, seat.team_id));
   if (role === undefined || decision == null) return undefined;
   // An agent is started instead of the running ones.
   if (status === 'failed') return changeHolder(decision, role, (id) => id.startsWith('profile:'));

@@ -1,34 +1,19 @@
-import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler } from '@whoosh/outbox';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { type Instant } from '@whoosh/stdx';
 import { NO_JUDGEMENT } from '../domain/judgement.ts';
 import { reasonToEnd } from '../domain/reason-to-end.ts';
 import { AUTOMATIC, type Team, isEnded } from '../domain/team.ts';
 import { type TeamInput } from '../domain/team-input.ts';
-import { type TeamType } from '../entities.ts';
-import { type TeamStore } from '../store/teams.ts';
-import { type TeamComposer } from '../team-composer.ts';
-
-interface TaskDependencies {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly store: TeamStore;
-  readonly writer: EntityWriter;
-  readonly teamType: TeamType;
-  readonly composer: TeamComposer;
-  readonly clock: Clock;
-}
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 
 /** Composes a team for each task of kind `work`, tells it the results and the feedback, and ends it when its task no longer allows it. */
-export function onTask(deps: TaskDependencies): InboxHandler {
+export function onTask(deps: Parts): InboxHandler {
   return async (message) => {
     const { data: changed } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
-    const { bus, db, store, writer, teamType, composer, clock } = deps;
-    const all = await store.allOfTask(db, changed.id);
+    const { bus, db, writer, teamType, composer, clock } = deps;
+    const all = await teamStore.allOfTask(db, changed.id);
     const running = all.filter(({ status }) => !isEnded(status)).map(({ id }) => id);
     const isNew = needsTeam(changed) && !all.some(({ attempt }) => attempt === changed.attempt);
     if (running.length === 0 && !isNew) return;
@@ -50,7 +35,7 @@ export function onTask(deps: TaskDependencies): InboxHandler {
       async (unit) => {
         for (const id of running) await unit.change(teamType, id, inputFor, { by: 'monitor', causationId });
         if (composed === undefined) return;
-        if (await store.ofTask(unit.trx, composed.id, composed.attempt)) return;
+        if (await teamStore.ofTask(unit.trx, composed.id, composed.attempt)) return;
         await composer.compose(unit, composed, options, { by: AUTOMATIC, causationId, judgement });
       },
       { message },

@@ -1,27 +1,16 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
-import { agents, CallError, type RequestOf, seatIdOf, tasks, type teams } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type CallContext, type HandlerOf } from '@whoosh/bus';
+import { agents, CallError, seatIdOf, tasks, type teams } from '@whoosh/contracts';
 import { seatFor } from '../domain/seat-claim.ts';
-import { type TeamStore } from '../store/teams.ts';
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 import { teamView } from '../store/view.ts';
-import { type TeamComposer } from '../team-composer.ts';
-
-interface ClaimDependencies {
-  readonly bus: Pick<Bus, 'call'>;
-  readonly db: Kysely<DB>;
-  readonly store: TeamStore;
-  readonly composer: TeamComposer;
-}
-
-type Request = RequestOf<typeof teams.claimSeat>;
 
 /** An agent claims an open seat for itself. One decision at a time is stored, so one agent wins, also across replicas. */
-export function claimSeat({ bus, db, store, composer }: ClaimDependencies) {
-  return async ({ id, agent_id: agentId, role }: Request, ctx: CallContext): Promise<teams.TeamView> => {
+export function claimSeat({ bus, db, composer }: Parts): HandlerOf<typeof teams.claimSeat> {
+  return async ({ id, agent_id: agentId, role }, ctx) => {
     rejectOthers(agentId, ctx);
     const claim = { role, agent_id: agentId };
-    const before = await store.read(db, id);
+    const before = await teamStore.read(db, id);
     const seat = seatFor(before, claim);
     if (seat instanceof CallError) throw seat;
     // While the team waits, the claim must still be stored.

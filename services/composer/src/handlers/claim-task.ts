@@ -1,5 +1,5 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
-import { CallError, type RequestOf, tasks, type teams } from '@whoosh/contracts';
+import { type Bus, type HandlerOf } from '@whoosh/bus';
+import { CallError, tasks, type teams } from '@whoosh/contracts';
 import { type claimSeat } from './claim-seat.ts';
 
 interface Dependencies {
@@ -14,11 +14,8 @@ const WITHOUT_TEAM: Readonly<Record<tasks.TaskView['kind'], string>> = {
 };
 
 /** An agent takes a task: it claims the seat of the executor in its team. */
-export function claimTask({ bus, claim }: Dependencies) {
-  return async (
-    { repository_id, number, agent_id: named }: RequestOf<typeof teams.claimTask>,
-    context: CallContext,
-  ): Promise<teams.TeamView> => {
+export function claimTask({ bus, claim }: Dependencies): HandlerOf<typeof teams.claimTask> {
+  return async ({ repository_id, number, agent_id: named }, context) => {
     const { items } = await bus.call(tasks.listTasks, { repository_id, number, limit: 1 });
     const [task] = items;
     if (task === undefined) throw new CallError('not_found', `This project has no task #${number}.`);

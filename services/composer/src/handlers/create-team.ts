@@ -1,24 +1,16 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
-import { CallError, principalName, type RequestOf, tasks, teams } from '@whoosh/contracts';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, principalName, tasks, teams } from '@whoosh/contracts';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { assert } from '@whoosh/stdx';
-import { type TeamStore } from '../store/teams.ts';
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 import { teamView } from '../store/view.ts';
-import { CALL_JUDGE_MS, type TeamComposer } from '../team-composer.ts';
-
-interface CreateDependencies {
-  readonly bus: Bus;
-  readonly store: TeamStore;
-  readonly writer: EntityWriter;
-  readonly composer: TeamComposer;
-}
-
-type Request = RequestOf<typeof teams.createTeam>;
+import { CALL_JUDGE_MS } from '../team-composer.ts';
 
 /** Composes a team for a task that has none in this attempt. */
-export function createTeam({ bus, store, writer, composer }: CreateDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<teams.TeamView> => {
+export function createTeam({ bus, writer, composer }: Parts): HandlerOf<typeof teams.createTeam> {
+  return async (request, ctx) => {
     const task = await bus.call(tasks.getTask, { id: request.task_id });
     if (task.issue_state === 'closed') throw new CallError('failed_precondition', 'The issue is closed.');
     if (task.kind === 'brief') {
@@ -29,7 +21,7 @@ export function createTeam({ bus, store, writer, composer }: CreateDependencies)
     const call = idempotentCall({ contract: teams.createTeam, request, ctx });
     return await writer.transaction(
       async (unit) => {
-        await rejectSecondTeam(store, unit, task);
+        await rejectSecondTeam(unit, task);
         const order = {
           by: principalName(ctx),
           strategy: request.strategy,
@@ -39,7 +31,7 @@ export function createTeam({ bus, store, writer, composer }: CreateDependencies)
         const team = await composer.compose(unit, task, options, order);
         if (team) return teamView(team);
         // Another transaction was faster between the look and the insert.
-        await rejectSecondTeam(store, unit, task);
+        await rejectSecondTeam(unit, task);
         assert(false, 'the team that prevented the insert exists');
       },
       { call },
@@ -47,8 +39,8 @@ export function createTeam({ bus, store, writer, composer }: CreateDependencies)
   };
 }
 
-async function rejectSecondTeam(store: TeamStore, { trx }: UnitOfWork, task: tasks.TaskView): Promise<void> {
-  const known = await store.ofTask(trx, task.id, task.attempt);
+async function rejectSecondTeam({ trx }: UnitOfWork, task: tasks.TaskView): Promise<void> {
+  const known = await teamStore.ofTask(trx, task.id, task.attempt);
   if (known === undefined) return;
   throw new CallError('conflict', `The task already has the team ${known.id} for this attempt.`, {
     details: { team_id: known.id },

@@ -1,15 +1,9 @@
-import { type RequestOf, type teams } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { type TeamStore } from '../store/teams.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type teams } from '@whoosh/contracts';
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 import { teamView } from '../store/view.ts';
 
-interface GetTeamDependencies {
-  readonly db: Kysely<DB>;
-  readonly store: TeamStore;
-}
-
-export function getTeam({ db, store }: GetTeamDependencies) {
-  return async ({ id }: RequestOf<typeof teams.getTeam>): Promise<teams.TeamView> =>
-    teamView(await store.read(db, id));
+export function getTeam({ db }: Parts): HandlerOf<typeof teams.getTeam> {
+  return async ({ id }) => teamView(await teamStore.read(db, id));
 }

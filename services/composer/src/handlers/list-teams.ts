@@ -1,20 +1,16 @@
-import { type ReplyOf, type RequestOf, type teams } from '@whoosh/contracts';
-import { type DB, readSnapshot } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { type TeamStore } from '../store/teams.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type teams } from '@whoosh/contracts';
+import { readSnapshot } from '@whoosh/db';
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 import { teamView } from '../store/view.ts';
 
-interface ListTeamsDependencies {
-  readonly db: Kysely<DB>;
-  readonly store: TeamStore;
-}
-
-export function listTeams({ db, store }: ListTeamsDependencies) {
-  return async (request: RequestOf<typeof teams.listTeams>): Promise<ReplyOf<typeof teams.listTeams>> =>
+export function listTeams({ db }: Parts): HandlerOf<typeof teams.listTeams> {
+  return async (request) =>
     await readSnapshot(db, async (trx) => {
-      const { items, nextCursor } = await store.page(trx, request);
+      const { items, nextCursor } = await teamStore.page(trx, request);
       const ids = items.map(({ id }) => id);
-      const found = await store.loadAll(trx, ids);
+      const found = await teamStore.loadAll(trx, ids);
       return { items: found.map(teamView), next_cursor: nextCursor };
     });
 }

@@ -1,22 +1,11 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, principalName, type RequestOf, teams } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, principalName, teams } from '@whoosh/contracts';
 import { idempotentCall } from '@whoosh/outbox';
-import { type Clock } from '@whoosh/stdx';
-import { type TeamType } from '../entities.ts';
+import { type Parts } from '../parts.ts';
 import { teamView } from '../store/view.ts';
 
-interface SetStatusDependencies {
-  readonly writer: EntityWriter;
-  readonly teamType: TeamType;
-  readonly clock: Clock;
-}
-
-export function setTeamStatus({ writer, teamType, clock }: SetStatusDependencies) {
-  return async (
-    request: RequestOf<typeof teams.setTeamStatus>,
-    ctx: CallContext,
-  ): Promise<teams.TeamView> => {
+export function setTeamStatus({ writer, teamType, clock }: Parts): HandlerOf<typeof teams.setTeamStatus> {
+  return async (request, ctx) => {
     const { id, status, reason } = request;
     const by = principalName(ctx);
     const call = idempotentCall({ contract: teams.setTeamStatus, request, ctx });

@@ -1,27 +1,16 @@
-import { type Bus } from '@whoosh/bus';
 import { type agents, CallError, tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause, WakeSignal } from '@whoosh/lifecycle';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
 import { announceSeats } from '../announce-seats.ts';
-import { type TeamComposer } from '../team-composer.ts';
-import { type ComposerMetrics } from '../metrics.ts';
-import { type TeamStore } from '../store/teams.ts';
+import { type Parts } from '../parts.ts';
+import * as teamStore from '../store/teams.ts';
 
 /** Teams per query. */
 const PAGE_TEAMS = 200;
 /** Several agents often register together. The job waits this long, so that it runs once for all of them. */
 const COLLECT_MS = 200;
 
-interface WaitingDependencies {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly store: TeamStore;
-  readonly composer: TeamComposer;
-  readonly metrics: ComposerMetrics;
-  readonly log: Log;
+interface WaitingDependencies extends Parts {
   readonly retryMs: number;
 }
 
@@ -56,11 +45,11 @@ export class WaitingTeams {
   }
 
   async #recomposeAll(signal: AbortSignal): Promise<void> {
-    const { db, store, composer, metrics } = this.#deps;
+    const { db, composer, metrics } = this.#deps;
     let waiting = 0;
     let available: agents.AgentView[] | undefined;
     for (let after: string | undefined; ;) {
-      const page = await store.waiting(db, PAGE_TEAMS, after);
+      const page = await teamStore.waiting(db, PAGE_TEAMS, after);
       waiting += page.length;
       if (page.length > 0) available ??= await composer.available();
       for (const team of page) {

@@ -1,8 +1,7 @@
-import { type DB, isInRepositories } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection, isInRepositories } from '@whoosh/db';
 
 /** Finds a team by its id, or the teams of a task, for their history. */
-export function findTeams(db: Kysely<DB>) {
+export function findTeams(db: Connection) {
   return async (id: string, repositoryIds?: readonly string[]) =>
     await db
       .selectFrom('teams')

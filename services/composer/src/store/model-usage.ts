@@ -1,5 +1,5 @@
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 
 export interface DailyLimits {
   readonly calls: number;
@@ -10,10 +10,10 @@ const today = sql<Date>`(now() at time zone 'utc')::date`;
 
 /** Counts the requests to language models and their tokens. All replicas share the limits of a day. */
 export class ModelUsage {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #limits: DailyLimits;
 
-  constructor(db: Kysely<DB>, limits: DailyLimits) {
+  constructor(db: Connection, limits: DailyLimits) {
     this.#db = db;
     this.#limits = limits;
   }

@@ -1,6 +1,6 @@
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, sql } from 'kysely';
+import { sql } from 'kysely';
 import { HALF_LIVES_MAX, SEAT_HALF_LIFE_MS } from '../domain/balance.ts';
 
 /** The present and past teams of an agent. A team counts once, although an agent can have several of its seats. */
@@ -37,7 +37,7 @@ interface TrackRecordFilter {
 
 /** The track records of these agents. An agent that was never in a team has none. */
 export async function trackRecords(
-  db: Kysely<DB>,
+  db: Connection,
   { agentIds, at, withoutTeam }: TrackRecordFilter,
 ): Promise<ReadonlyMap<string, TrackRecord>> {
   if (agentIds.length === 0) return new Map();

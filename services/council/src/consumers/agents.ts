@@ -1,26 +1,15 @@
 import { agents, type CloudEvent, type deployments } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
-import { type Clock } from '@whoosh/stdx';
-import { type CouncilSettings } from '../config.ts';
 import { type Council } from '../domain/council.ts';
 import { type CouncilInput } from '../domain/input.ts';
-import { type CouncilType } from '../entities.ts';
-import { type CouncilQueries } from '../store/queries.ts';
-
-interface AgentDependencies {
-  readonly writer: EntityWriter;
-  readonly councilType: CouncilType;
-  readonly queries: CouncilQueries;
-  readonly settings: CouncilSettings;
-  readonly clock: Clock;
-}
+import { type Parts } from '../parts.ts';
+import * as queries from '../store/queries.ts';
 
 /** Deployments that will have, or have, a working agent. */
 const STARTING = new Set<string>(['wanted', 'creating', 'running', 'healthy']);
 
 /** Reserves seats for deployed agents, and records which holders of seats are offline, back, or wait for a slot. */
-export function onAgent(deps: AgentDependencies): InboxHandler {
+export function onAgent(deps: Parts): InboxHandler {
   return async (message) => {
     const event = inboxEvent(message);
     if (event.type.startsWith('whoosh.deployment.')) {
@@ -34,7 +23,7 @@ export function onAgent(deps: AgentDependencies): InboxHandler {
 }
 
 async function onDeployment(
-  deps: AgentDependencies,
+  deps: Parts,
   message: InboxMessage,
   deployment: deployments.DeploymentView,
 ): Promise<void> {
@@ -75,19 +64,19 @@ interface Presence {
 
 /** One input for each council in which the agent holds a seat. */
 async function presenceInputs(
-  { queries, clock }: AgentDependencies,
+  { db, clock }: Parts,
   { agentId, deploymentId, isOnline }: Presence,
 ): Promise<CouncilChange[]> {
   const source = { at: clock.now(), by: 'orchestrator', agentId } as const;
   const input = isOnline
     ? ({ kind: 'agent_back', ...source } as const)
     : ({ kind: 'agent_lost', ...source, deploymentId } as const);
-  return (await queries.heldBy(agentId)).map((councilId) => ({ councilId, input }));
+  return (await queries.heldBy(db, agentId)).map((councilId) => ({ councilId, input }));
 }
 
 /** A council that does not exist in this database changes nothing. */
 async function applyAll(
-  { writer, councilType }: AgentDependencies,
+  { writer, councilType }: Parts,
   message: InboxMessage,
   changes: readonly CouncilChange[],
 ): Promise<void> {

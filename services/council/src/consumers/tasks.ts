@@ -1,35 +1,17 @@
-import { type Bus } from '@whoosh/bus';
 import { type CloudEvent, tasks } from '@whoosh/contracts';
-import { type EntityWriter, storeRepository } from '@whoosh/outbox/entities';
+import { type Connection } from '@whoosh/db';
+import { storeRepository } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
-import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type BeatSource } from '../backbeat/beat-source.ts';
-import { type CouncilSettings } from '../config.ts';
 import { CORE_ROLES } from '../domain/core-seats.ts';
 import { type InputOf } from '../domain/input.ts';
 import { optionalSeats } from '../domain/optional-seats.ts';
 import { reasonToEnd, wantedPlanNumber } from '../domain/reason-to-end.ts';
-import { type CouncilType } from '../entities.ts';
-import { type Role } from '../roles.ts';
-import { type CouncilQueries } from '../store/queries.ts';
-
-export interface TaskDependencies {
-  readonly bus: Bus;
-  readonly writer: EntityWriter;
-  readonly councilType: CouncilType;
-  readonly queries: CouncilQueries;
-  readonly roles: ReadonlyMap<string, Role>;
-  readonly beats: BeatSource;
-  readonly settings: CouncilSettings;
-  readonly clock: Clock;
-  readonly newId: () => string;
-  readonly log: Log;
-}
+import { type Parts } from '../parts.ts';
+import * as queries from '../store/queries.ts';
 
 const STRATEGY = 'project_kickoff';
 
-export function onTask(deps: TaskDependencies): InboxHandler {
+export function onTask(deps: Parts): InboxHandler {
   return async (message) => {
     const { data } = inboxEvent(message) as CloudEvent<tasks.TaskView>;
     await followTask(deps, data, message);
@@ -38,13 +20,13 @@ export function onTask(deps: TaskDependencies): InboxHandler {
 
 /** Forms the council that a Design Brief needs, once, and ends those that its task no longer allows. */
 export async function followTask(
-  deps: TaskDependencies,
+  deps: Parts,
   changed: tasks.TaskView,
   message?: InboxMessage,
 ): Promise<void> {
-  const { writer, councilType, queries, clock, log } = deps;
-  const running = await queries.runningOfTask(changed.id);
-  if (running.length === 0 && !(await lacksCouncil(queries, changed))) return;
+  const { writer, councilType, db, clock, log } = deps;
+  const running = await queries.runningOfTask(db, changed.id);
+  if (running.length === 0 && !(await lacksCouncil(db, changed))) return;
 
   // The task may have changed again since the event. A closed or deleted one stays so until its next attempt.
   const cause = message && { causationId: message.eventId };
@@ -76,8 +58,8 @@ export async function followTask(
   );
 }
 
-export async function lacksCouncil(queries: CouncilQueries, task: tasks.TaskView): Promise<boolean> {
-  return needsCouncil(task) && !(await queries.hasCouncil(task.id, task.attempt, wantedPlanNumber(task)));
+export async function lacksCouncil(db: Connection, task: tasks.TaskView): Promise<boolean> {
+  return needsCouncil(task) && !(await queries.hasCouncil(db, task.id, task.attempt, wantedPlanNumber(task)));
 }
 
 function needsCouncil(task: tasks.TaskView): boolean {
@@ -85,7 +67,7 @@ function needsCouncil(task: tasks.TaskView): boolean {
 }
 
 function formInput(
-  { roles, beats, settings, clock, newId }: TaskDependencies,
+  { roles, beats, settings, clock, newId }: Parts,
   task: tasks.TaskWithBody,
 ): InputOf<'form'> {
   const at = clock.now();

@@ -1,21 +1,17 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
+import { type CallContext, type HandlerOf } from '@whoosh/bus';
+import { CallError, councils, principalName } from '@whoosh/contracts';
 import { type DB } from '@whoosh/db';
 import { assert, sha256Hex } from '@whoosh/stdx';
 import { type Transaction } from 'kysely';
 import { sameArtifact } from '../domain/artifacts.ts';
 import { type InputOf } from '../domain/input.ts';
 import { problemsOf } from '../domain/problems.ts';
-import { noteNewQuestion, type QuestionDependencies } from '../jobs/question.ts';
+import { noteNewQuestion } from '../jobs/question.ts';
+import { type Parts } from '../parts.ts';
+import * as councilStore from '../store/councils.ts';
 import { artifactView } from '../store/view.ts';
 import { applyCall } from './apply-call.ts';
 import { checkedBytes } from './checked-bytes.ts';
-
-interface ArtifactDependencies extends QuestionDependencies {
-  readonly newId: () => string;
-}
-
-type Request = RequestOf<typeof councils.addArtifact>;
 
 /** The path of an artifact whose author gives none. */
 const DEFAULT_PATHS = {
@@ -25,8 +21,8 @@ const DEFAULT_PATHS = {
   gate_tests: 'council/gate-tests',
 } as const;
 
-export function addArtifact(deps: ArtifactDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<councils.ArtifactView> => {
+export function addArtifact(deps: Parts): HandlerOf<typeof councils.addArtifact> {
+  return async (request, ctx) => {
     const { council_id: councilId, kind, content } = request;
     const input: InputOf<'artifact'> = {
       kind: 'artifact',
@@ -44,8 +40,8 @@ export function addArtifact(deps: ArtifactDependencies) {
     if (kind === 'kickoff_manifest') await noteNewQuestion(deps, councilId);
     // Without the lock, two authors could each be validated against the other's earlier version.
     const complete = async (trx: Transaction<DB>) => {
-      await deps.store.lock(trx, councilId);
-      const others = await deps.store.newestContents(trx, councilId);
+      await councilStore.lock(trx, councilId);
+      const others = await councilStore.newestContents(trx, councilId);
       return { ...input, problems: problemsOf({ ...others, [kind]: content }) };
     };
     const call = { contract: councils.addArtifact, request, ctx };

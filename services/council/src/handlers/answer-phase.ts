@@ -1,19 +1,15 @@
-import { type CallContext } from '@whoosh/bus';
+import { type HandlerOf } from '@whoosh/bus';
 import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type InputOf } from '../domain/input.ts';
-import { noteNewQuestion, type QuestionDependencies } from '../jobs/question.ts';
+import { noteNewQuestion } from '../jobs/question.ts';
+import { type Parts } from '../parts.ts';
 import { councilView } from '../store/view.ts';
 import { applyCall } from './apply-call.ts';
 
-interface AnswerDependencies extends QuestionDependencies {
-  readonly beats: BeatSource;
-}
-
 type Request = RequestOf<typeof councils.answer>;
 
-export function answerPhase(deps: AnswerDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<councils.CouncilView> => {
+export function answerPhase(deps: Parts): HandlerOf<typeof councils.answer> {
+  return async (request, ctx) => {
     const { principal } = ctx;
     if (principal?.kind !== 'agent') throw new CallError('permission_denied', 'Only agents answer a phase.');
     const { council_id: councilId, round, phase, text, points } = request;

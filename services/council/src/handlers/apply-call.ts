@@ -1,17 +1,11 @@
 import { CallError, type KeyedCallContract } from '@whoosh/contracts';
 import { type CallContext } from '@whoosh/bus';
 import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { idempotentCall } from '@whoosh/outbox';
 import { type Transaction } from 'kysely';
 import { type Council } from '../domain/council.ts';
 import { type CouncilInput } from '../domain/input.ts';
-import { type CouncilType } from '../entities.ts';
-
-export interface CouncilCallDependencies {
-  readonly writer: EntityWriter;
-  readonly councilType: CouncilType;
-}
+import { type Parts } from '../parts.ts';
 
 interface CouncilChange {
   readonly councilId: string;
@@ -22,7 +16,7 @@ interface CouncilChange {
 
 /** Gives the input of a call to one council, and stores the reply with the idempotency key of the call. */
 export async function applyCall<Request, Reply>(
-  { writer, councilType }: CouncilCallDependencies,
+  { writer, councilType }: Parts,
   call: { contract: KeyedCallContract<Request, Reply>; request: Request; ctx: CallContext },
   { councilId, input, complete }: CouncilChange,
   toReply: (council: Council) => Reply,

@@ -1,17 +1,11 @@
-import { type CallContext } from '@whoosh/bus';
-import { councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { type Clock } from '@whoosh/stdx';
+import { type HandlerOf } from '@whoosh/bus';
+import { councils, principalName } from '@whoosh/contracts';
+import { type Parts } from '../parts.ts';
 import { councilView } from '../store/view.ts';
-import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
+import { applyCall } from './apply-call.ts';
 
-interface CancelDependencies extends CouncilCallDependencies {
-  readonly clock: Clock;
-}
-
-type Request = RequestOf<typeof councils.cancelCouncil>;
-
-export function cancelCouncil(deps: CancelDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<councils.CouncilView> => {
+export function cancelCouncil(deps: Parts): HandlerOf<typeof councils.cancelCouncil> {
+  return async (request, ctx) => {
     const reason = request.reason ?? 'an administrator cancelled the council';
     const input = { kind: 'cancel', at: deps.clock.now(), by: principalName(ctx), reason } as const;
     const call = { contract: councils.cancelCouncil, request, ctx };

@@ -1,20 +1,13 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { assert, type Clock } from '@whoosh/stdx';
-import { type BeatSource } from '../backbeat/beat-source.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, councils, principalName } from '@whoosh/contracts';
+import { assert } from '@whoosh/stdx';
 import { type InputOf } from '../domain/input.ts';
+import { type Parts } from '../parts.ts';
 import { artifactView } from '../store/view.ts';
-import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
+import { applyCall } from './apply-call.ts';
 
-interface VoteDependencies extends CouncilCallDependencies {
-  readonly beats: BeatSource;
-  readonly clock: Clock;
-}
-
-type Request = RequestOf<typeof councils.castVote>;
-
-export function castVote(deps: VoteDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<councils.ArtifactView> => {
+export function castVote(deps: Parts): HandlerOf<typeof councils.castVote> {
+  return async (request, ctx) => {
     const { principal } = ctx;
     if (principal?.kind !== 'agent') throw new CallError('permission_denied', 'Only agents may vote.');
     const { council_id: councilId, artifact_id: artifactId, vote, reason = null } = request;

@@ -1,26 +1,17 @@
-import { type CallContext } from '@whoosh/bus';
+import { type CallContext, type HandlerOf } from '@whoosh/bus';
 import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
 import { classifyFailure } from '@whoosh/contracts/failures';
-import { type Clock } from '@whoosh/stdx';
-import { type BeatSource } from '../backbeat/beat-source.ts';
 import { type InputOf } from '../domain/input.ts';
-import { type ClaimOutcome, type CouncilMetrics } from '../metrics.ts';
-import { type Role } from '../roles.ts';
+import { type ClaimOutcome } from '../metrics.ts';
+import { type Parts } from '../parts.ts';
 import { councilView } from '../store/view.ts';
-import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
-
-interface ClaimDependencies extends CouncilCallDependencies {
-  readonly roles: ReadonlyMap<string, Role>;
-  readonly beats: BeatSource;
-  readonly clock: Clock;
-  readonly metrics: CouncilMetrics;
-}
+import { applyCall } from './apply-call.ts';
 
 type Request = RequestOf<typeof councils.claimRole>;
 
 /** An agent claims a seat for itself. The lock on the council lets one agent win, also across replicas. */
-export function claimRole(deps: ClaimDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<councils.CouncilView> => {
+export function claimRole(deps: Parts): HandlerOf<typeof councils.claimRole> {
+  return async (request, ctx) => {
     try {
       const view = await claim(deps, request, ctx);
       deps.metrics.claimed('accepted');
@@ -32,11 +23,7 @@ export function claimRole(deps: ClaimDependencies) {
   };
 }
 
-async function claim(
-  deps: ClaimDependencies,
-  request: Request,
-  ctx: CallContext,
-): Promise<councils.CouncilView> {
+async function claim(deps: Parts, request: Request, ctx: CallContext): Promise<councils.CouncilView> {
   const { principal } = ctx;
   if (principal?.kind !== 'agent' || principal.id !== request.agent_id) {
     throw new CallError(

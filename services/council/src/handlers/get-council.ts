@@ -1,19 +1,13 @@
-import { type councils, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { agentOfRole, type Role } from '../roles.ts';
-import { type CouncilStore } from '../store/councils.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type councils } from '@whoosh/contracts';
+import { type Parts } from '../parts.ts';
+import { agentOfRole } from '../roles.ts';
+import * as councilStore from '../store/councils.ts';
 import { councilView } from '../store/view.ts';
 
-interface GetCouncilDependencies {
-  readonly db: Kysely<DB>;
-  readonly store: CouncilStore;
-  readonly roles: ReadonlyMap<string, Role>;
-}
-
-export function getCouncil({ db, store, roles }: GetCouncilDependencies) {
-  return async ({ id }: RequestOf<typeof councils.getCouncil>): Promise<councils.CouncilWithRoles> => {
-    const council = await store.read(db, id);
+export function getCouncil({ db, roles }: Parts): HandlerOf<typeof councils.getCouncil> {
+  return async ({ id }) => {
+    const council = await councilStore.read(db, id);
     const ofSeats = council.seats.map(({ role }) => [role, agentOfRole(roles.get(role))] as const);
     return { ...councilView(council), roles: Object.fromEntries(ofSeats) };
   };

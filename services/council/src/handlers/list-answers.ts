@@ -1,13 +1,11 @@
-import { type councils, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { type CouncilStore } from '../store/councils.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type councils } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
+import * as councilStore from '../store/councils.ts';
 import { answerView } from '../store/view.ts';
 
-export function listAnswers({ db, store }: { readonly db: Kysely<DB>; readonly store: CouncilStore }) {
-  return async (
-    request: RequestOf<typeof councils.listAnswers>,
-  ): Promise<ReplyOf<typeof councils.listAnswers>> => ({
-    items: (await store.read(db, request.council_id)).answers.map(answerView),
+export function listAnswers({ db }: { readonly db: Connection }): HandlerOf<typeof councils.listAnswers> {
+  return async (request) => ({
+    items: (await councilStore.read(db, request.council_id)).answers.map(answerView),
   });
 }

@@ -1,17 +1,11 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, councils, principalName, type RequestOf } from '@whoosh/contracts';
-import { type Clock } from '@whoosh/stdx';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, councils, principalName } from '@whoosh/contracts';
+import { type Parts } from '../parts.ts';
 import { councilView } from '../store/view.ts';
-import { applyCall, type CouncilCallDependencies } from './apply-call.ts';
+import { applyCall } from './apply-call.ts';
 
-interface FailureDependencies extends CouncilCallDependencies {
-  readonly clock: Clock;
-}
-
-type Request = RequestOf<typeof councils.reportFailure>;
-
-export function reportFailure(deps: FailureDependencies) {
-  return async (request: Request, ctx: CallContext): Promise<councils.CouncilView> => {
+export function reportFailure(deps: Parts): HandlerOf<typeof councils.reportFailure> {
+  return async (request, ctx) => {
     const { principal } = ctx;
     if (principal?.kind !== 'agent') {
       throw new CallError('permission_denied', 'Only an agent reports that it cannot work.');

@@ -1,48 +1,30 @@
-import { type CallContext } from '@whoosh/bus';
-import {
-  CallError,
-  type Principal,
-  readUcxlAddress,
-  type ReplyOf,
-  type RequestOf,
-  slurp,
-} from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, type Principal, readUcxlAddress, slurp } from '@whoosh/contracts';
 import { idempotentCall } from '@whoosh/outbox';
-import { type Clock, isoTime, sha256Hex } from '@whoosh/stdx';
-import { type SlurpStore } from '../store/slurp.ts';
+import { isoTime, sha256Hex } from '@whoosh/stdx';
+import { type Parts } from '../parts.ts';
+import * as slurpStore from '../store/slurp.ts';
 import { checkedBytes } from './checked-bytes.ts';
-import { type DocumentAccess } from './document-access.ts';
-
-interface SubmitDependencies {
-  readonly writer: EntityWriter;
-  readonly documents: SlurpStore;
-  readonly access: DocumentAccess;
-  readonly clock: Clock;
-  readonly newId: () => string;
-}
+import { checkAccess } from './document-access.ts';
 
 /** Stores a version of a document with a UCXL address. */
-export function submitDocument({ writer, documents, access, clock, newId }: SubmitDependencies) {
-  return async (
-    request: RequestOf<typeof slurp.submit>,
-    ctx: CallContext,
-  ): Promise<ReplyOf<typeof slurp.submit>> => {
+export function submitDocument({ writer, bus, clock, newId }: Parts): HandlerOf<typeof slurp.submit> {
+  return async (request, ctx) => {
     const { ucxl_address: address, content, media_type: mediaType } = request;
     const submittedBy = authorOf(ctx.principal, address);
-    await access.check(ctx.principal, address);
+    await checkAccess(bus, ctx.principal, address);
     const [bytes, sha256] = [checkedBytes(content), sha256Hex(content)];
     const call = idempotentCall({ contract: slurp.submit, request, ctx });
     return await writer.transaction(
       async ({ trx }) => {
-        await documents.lock(trx, address);
-        if (await documents.isOfCouncil(trx, address)) {
+        await slurpStore.lock(trx, address);
+        if (await slurpStore.isOfCouncil(trx, address)) {
           throw new CallError(
             'failed_precondition',
             'This address belongs to an artifact of a council, which adds its versions.',
           );
         }
-        const newest = await documents.newest(trx, address);
+        const newest = await slurpStore.newest(trx, address);
         if (newest?.sha256 === sha256 && newest.media_type === mediaType) return newest;
         const version = (newest?.version ?? 0) + 1;
         if (version > slurp.SLURP_VERSIONS_MAX) {
@@ -61,7 +43,7 @@ export function submitDocument({ writer, documents, access, clock, newId }: Subm
           bytes,
           submitted_by: submittedBy,
         };
-        await documents.insert(trx, { ...stored, content, created_at: new Date(now) });
+        await slurpStore.insert(trx, { ...stored, content, created_at: new Date(now) });
         return { ...stored, created_at: isoTime(now) };
       },
       { call },

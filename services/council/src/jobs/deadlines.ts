@@ -1,25 +1,18 @@
 import { pause } from '@whoosh/lifecycle';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type BeatSource } from '../backbeat/beat-source.ts';
-import { type CouncilSettings } from '../config.ts';
+import { type Instant } from '@whoosh/stdx';
 import { wasInterrupted } from '../domain/seat-deadline.ts';
-import { type CouncilMetrics } from '../metrics.ts';
-import { type CouncilQueries } from '../store/queries.ts';
-import { applyInput, type ApplyDependencies } from './apply-input.ts';
+import { type Parts } from '../parts.ts';
+import * as queries from '../store/queries.ts';
+import { applyInput } from './apply-input.ts';
 import { type RegistrationCheck } from './registration-check.ts';
 import { type RunningCouncils } from './running-councils.ts';
 
 const COUNCILS_MAX = 100;
 const INTERRUPTED = 'agents could not claim seats, because the service council was interrupted';
 
-interface DeadlineDependencies extends ApplyDependencies {
-  readonly queries: CouncilQueries;
+interface DeadlineDependencies extends Parts {
   readonly registration: RegistrationCheck;
   readonly running: RunningCouncils;
-  readonly beats: BeatSource;
-  readonly clock: Clock;
-  readonly metrics: CouncilMetrics;
-  readonly settings: CouncilSettings;
 }
 
 /**
@@ -53,10 +46,10 @@ async function extendDeadlines(
   at: Instant,
   isInterrupted: boolean,
 ): Promise<void> {
-  const { queries, registration, settings } = deps;
+  const { db, registration, settings } = deps;
   const { seatDeadlineMs } = settings;
   const pageAfter = async (id?: string) =>
-    await queries.formingUntil(at + seatDeadlineMs / 2, id, COUNCILS_MAX);
+    await queries.formingUntil(db, at + seatDeadlineMs / 2, id, COUNCILS_MAX);
   let ids = await pageAfter();
   if (ids.length === 0) return;
   const reason = (await registration.problem()) ?? (isInterrupted ? INTERRUPTED : undefined);
@@ -70,5 +63,5 @@ async function extendDeadlines(
 async function checkDeadlines(deps: DeadlineDependencies, at: Instant): Promise<void> {
   const { index, isFromPulse } = deps.beats.now();
   const input = { kind: 'clock', at, by: 'council', beat: isFromPulse ? index : null } as const;
-  for (const id of await deps.queries.due(at, COUNCILS_MAX)) await applyInput(deps, id, input);
+  for (const id of await queries.due(deps.db, at, COUNCILS_MAX)) await applyInput(deps, id, input);
 }

@@ -1,21 +1,16 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { type Bus, type NewDeadLetter } from '@whoosh/bus';
+import { type NewDeadLetter } from '@whoosh/bus';
 import { type AdvisoryLock } from '@whoosh/db';
 import { type Backoff, backoffCeilingMs } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
 import { type SlurpServer } from '../config.ts';
 import { ATTEMPTS_MAX, FailingDocuments } from '../domain/failing-documents.ts';
-import { type CouncilMetrics } from '../metrics.ts';
-import { type Document, type ForwardedDocuments } from '../store/forwarded-documents.ts';
+import { type Parts } from '../parts.ts';
+import * as documents from '../store/forwarded-documents.ts';
 
-interface ForwardDependencies {
-  readonly bus: Pick<Bus, 'storeDeadLetter'>;
+interface ForwardDependencies extends Parts {
   readonly server: SlurpServer;
-  readonly documents: ForwardedDocuments;
-  readonly metrics: Pick<CouncilMetrics, 'documentsForwarded'>;
   /** One replica at a time sends documents. */
   readonly lock: AdvisoryLock;
-  readonly log: Log;
   /** How often it looks for new documents. */
   readonly checkMs?: number | undefined;
   /** Between two attempts for a document, or for the server while it is unavailable. */
@@ -39,22 +34,14 @@ type Result = { readonly kind: 'stored' | 'rejected' | 'failed' | 'unavailable';
  * Sends each document to another SLURP server. The versions of a document arrive in their order, so that its newest version is ours. While
  * the server is unavailable, all documents wait. One that the server rejects, or fails to handle several times, becomes a dead letter.
  */
-export function forwardDocuments({
-  bus,
-  server,
-  documents,
-  metrics,
-  lock,
-  log,
-  checkMs = CHECK_MS,
-  retry = RETRY,
-}: ForwardDependencies) {
+export function forwardDocuments(deps: ForwardDependencies) {
+  const { bus, db, server, metrics, lock, log, checkMs = CHECK_MS, retry = RETRY } = deps;
   return async (signal: AbortSignal): Promise<void> => {
     const failing = new FailingDocuments(retry);
     let failures = 0;
     while (!signal.aborted) {
       const document = (await lock.tryAcquire())
-        ? await documents.next(failing.waiting(performance.now()))
+        ? await documents.next(db, failing.waiting(performance.now()))
         : undefined;
       if (document === undefined) {
         await wait(checkMs, undefined, { signal });
@@ -85,13 +72,13 @@ export function forwardDocuments({
         log.warn({ ucxl_address, reason }, 'document not accepted by SLURP, stored as dead letter');
         await bus.storeDeadLetter(deadLetterOf(document, { kind, reason }));
       }
-      await documents.save(document.id, kind === 'stored' ? null : reason);
+      await documents.save(db, document.id, kind === 'stored' ? null : reason);
     }
   };
 }
 
 /** Its body is the request, so that an operator can send it by hand. */
-function deadLetterOf({ id, ...body }: Document, { kind, reason }: Result): NewDeadLetter {
+function deadLetterOf({ id, ...body }: documents.Document, { kind, reason }: Result): NewDeadLetter {
   return {
     consumer: DEAD_LETTERS_OF,
     subject: body.ucxl_address,
@@ -103,7 +90,11 @@ function deadLetterOf({ id, ...body }: Document, { kind, reason }: Result): NewD
   };
 }
 
-async function submit({ url, token }: SlurpServer, document: Document, signal: AbortSignal): Promise<Result> {
+async function submit(
+  { url, token }: SlurpServer,
+  document: documents.Document,
+  signal: AbortSignal,
+): Promise<Result> {
   const { ucxl_address, media_type, content } = document;
   try {
     const response = await fetch(`${url.replace(/\/+$/, '')}/api/v1/slurp/submit`, {

@@ -1,13 +1,14 @@
 import { tasks } from '@whoosh/contracts';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { pause } from '@whoosh/lifecycle';
-import { followTask, lacksCouncil, type TaskDependencies } from '../consumers/tasks.ts';
+import { followTask, lacksCouncil } from '../consumers/tasks.ts';
+import { type Parts } from '../parts.ts';
 
 const CHECK_MS = 60_000;
 const PAGE_TASKS = 50;
 
 /** Forms the further councils whose event has had no effect. During an update, a replica of the release before can have taken it. */
-export function planRequestsJob(deps: TaskDependencies) {
+export function planRequestsJob(deps: Parts) {
   return async (signal: AbortSignal): Promise<void> => {
     for (;;) {
       await pause(deps.settings.planRequestCheckMs ?? CHECK_MS, signal);
@@ -21,7 +22,7 @@ export function planRequestsJob(deps: TaskDependencies) {
   };
 }
 
-async function formMissingCouncils(deps: TaskDependencies): Promise<void> {
+async function formMissingCouncils(deps: Parts): Promise<void> {
   let cursor: string | null = null;
   do {
     const request = {
@@ -35,7 +36,7 @@ async function formMissingCouncils(deps: TaskDependencies): Promise<void> {
       request,
     );
     for (const task of page.items) {
-      if (task.plan_request !== undefined && (await lacksCouncil(deps.queries, task)))
+      if (task.plan_request !== undefined && (await lacksCouncil(deps.db, task)))
         await followTask(deps, task);
     }
     cursor = page.next_cursor;

@@ -1,35 +1,27 @@
-import { type Bus } from '@whoosh/bus';
 import { briefs } from '@whoosh/contracts';
-import { type Clock } from '@whoosh/stdx';
-import { type CouncilSettings } from '../config.ts';
 import { type Council } from '../domain/council.ts';
 import { type InputOf } from '../domain/input.ts';
 import { watchesQuestion } from '../domain/question.ts';
-import { applyInput, type ApplyDependencies } from './apply-input.ts';
+import { type Parts } from '../parts.ts';
+import { applyInput } from './apply-input.ts';
 
 /** A member's call and the downbeats of other councils wait for the monitor. */
 const MONITOR_TIMEOUT_MS = 2_000;
 
-export interface QuestionDependencies extends ApplyDependencies {
-  readonly bus: Bus;
-  readonly clock: Clock;
-  readonly settings: Pick<CouncilSettings, 'phaseMsMax'>;
-}
-
 /** Tells a council what has become of the question of its brief. */
-export async function followQuestion(deps: QuestionDependencies, id: string): Promise<void> {
+export async function followQuestion(deps: Parts, id: string): Promise<void> {
   await applyInput(deps, id, (council) => readQuestion(deps, council));
 }
 
 /** An author asks before it submits. So the council must learn of the question first, or the next author would begin. */
-export async function noteNewQuestion(deps: QuestionDependencies, id: string): Promise<void> {
+export async function noteNewQuestion(deps: Parts, id: string): Promise<void> {
   await applyInput(deps, id, async (council) =>
     council.question === null ? await readQuestion(deps, council) : undefined,
   );
 }
 
 async function readQuestion(
-  { bus, clock, settings, log }: QuestionDependencies,
+  { bus, clock, settings, log }: Parts,
   council: Council,
 ): Promise<InputOf<'question'> | undefined> {
   if (!watchesQuestion(council)) return undefined;

@@ -3,28 +3,25 @@ import { type Council } from '../domain/council.ts';
 import { type InputOf } from '../domain/input.ts';
 import { type CouncilBeat } from '../domain/local-grid.ts';
 import { isTurnOverdue } from '../domain/rounds.ts';
-import { type CouncilQueries } from '../store/queries.ts';
+import { type Parts } from '../parts.ts';
+import * as queries from '../store/queries.ts';
 import { applyInput } from './apply-input.ts';
-import { followQuestion, type QuestionDependencies } from './question.ts';
+import { followQuestion } from './question.ts';
 
 const PAGE_COUNCILS = 100;
-
-interface RoundsDependencies extends QuestionDependencies {
-  readonly queries: CouncilQueries;
-}
 
 /**
  * Gives the downbeat to each active council. All replicas do this. The second replica changes nothing, because the council
  * already has the beat at which its phase began.
  */
-export function roundsJob(deps: RoundsDependencies) {
-  const { queries, clock, settings } = deps;
+export function roundsJob(deps: Parts) {
+  const { db, clock, settings } = deps;
   return async ({ barFrom: beat, barLength, beatMs }: CouncilBeat): Promise<void> => {
     const { phaseMsMax } = settings;
     const barMs = barLength * beatMs;
     let after: string | undefined;
     for (;;) {
-      const ids = await queries.active(after, PAGE_COUNCILS);
+      const ids = await queries.active(db, after, PAGE_COUNCILS);
       for (const id of ids) {
         await followQuestion(deps, id);
         const input = { kind: 'downbeat', at: clock.now(), by: 'council', beat, barMs, phaseMsMax } as const;
@@ -38,7 +35,7 @@ export function roundsJob(deps: RoundsDependencies) {
 
 /** Asks the monitor for waits before a phase times out. Returns undefined without its answer, so that the phase goes on. */
 async function withLastWait(
-  { bus, log }: RoundsDependencies,
+  { bus, log }: Parts,
   council: Council,
   input: InputOf<'downbeat'>,
 ): Promise<InputOf<'downbeat'> | undefined> {

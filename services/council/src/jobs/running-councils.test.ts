@@ -3,9 +3,9 @@ import { RunningCouncils } from './running-councils.ts';
 
 test('without councils, the count is read again only after a change, also one during the reading', async () => {
   let reads = 0;
-  const running = new RunningCouncils({
-    countRunning: () => Promise.resolve((reads += 1) < 3 ? [] : [{ status: 'forming', count: 1 }]),
-  });
+  const running = new RunningCouncils(() =>
+    Promise.resolve((reads += 1) < 3 ? [] : [{ status: 'forming', count: 1 }]),
+  );
   await running.count();
   await running.count();
   expect(reads).toBe(1);

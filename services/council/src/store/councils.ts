@@ -1,7 +1,8 @@
+/** Reads and writes councils with their seats, artifacts, votes and rounds. Only this service writes these tables. */
 import { CallError } from '@whoosh/contracts';
-import { type DB, readSnapshot } from '@whoosh/db';
+import { type Connection, type DB, readSnapshot } from '@whoosh/db';
 import { sha256Hex, uuidFromHash } from '@whoosh/stdx';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql, type Transaction } from 'kysely';
 import {
   type Answer,
   type ArtifactKind,
@@ -11,129 +12,133 @@ import {
 } from '../domain/council.ts';
 import { ARTIFACT_COLUMNS, artifactRow, councilRow, fromRows, seatRow } from './rows.ts';
 
-/** Reads and writes councils with their seats, artifacts, votes and rounds. Only this service writes these tables. */
-export class CouncilStore {
-  /** With `lock`, no other transaction can change the council until this one ends. */
-  async load(db: Kysely<DB>, id: string, { lock = false } = {}): Promise<Council | undefined> {
-    if (lock) await this.lock(db, id);
-    return (await this.loadAll(db, [id]))[0];
-  }
+/** With `lock`, no other transaction can change the council until this one ends. */
+export async function load(
+  db: Connection,
+  id: string,
+  { lock: mustLock = false } = {},
+): Promise<Council | undefined> {
+  if (mustLock) await lock(db, id);
+  return (await loadAll(db, [id]))[0];
+}
 
-  async lock(db: Kysely<DB>, id: string): Promise<void> {
-    await db.selectFrom('councils').select('id').where('id', '=', id).forUpdate().execute();
-  }
+export async function lock(db: Connection, id: string): Promise<void> {
+  await db.selectFrom('councils').select('id').where('id', '=', id).forUpdate().execute();
+}
 
-  /** Reads a council for a view. Throws `not_found` when there is none. */
-  async read(db: Kysely<DB>, id: string): Promise<Council> {
-    const council = await readSnapshot(db, (trx) => this.load(trx, id));
-    if (council === undefined) throw new CallError('not_found', `There is no council ${id}.`);
-    return council;
-  }
+/** Reads a council for a view. Throws `not_found` when there is none. */
+export async function read(db: Connection, id: string): Promise<Council> {
+  const council = await readSnapshot(db, (trx) => load(trx, id));
+  if (council === undefined) throw new CallError('not_found', `There is no council ${id}.`);
+  return council;
+}
 
-  /** The councils that exist, in the order of `ids`. */
-  async loadAll(db: Kysely<DB>, ids: readonly string[]): Promise<Council[]> {
-    if (ids.length === 0) return [];
-    const rows = await readRows(db, ids);
-    return ids.flatMap((id) => {
-      const council = rows.councils.find((row) => row.id === id);
-      if (council === undefined) return [];
-      const ofCouncil = (row: { council_id: string }): boolean => row.council_id === id;
-      return fromRows({
-        council,
-        seats: rows.seats.filter(ofCouncil),
-        artifacts: rows.artifacts.filter(ofCouncil),
-        votes: rows.votes.filter(ofCouncil),
-        answers: rows.answers.filter(ofCouncil),
-        rounds: rows.rounds.filter(ofCouncil),
-      });
+/** The councils that exist, in the order of `ids`. */
+export async function loadAll(db: Connection, ids: readonly string[]): Promise<Council[]> {
+  if (ids.length === 0) return [];
+  const rows = await readRows(db, ids);
+  return ids.flatMap((id) => {
+    const council = rows.councils.find((row) => row.id === id);
+    if (council === undefined) return [];
+    const ofCouncil = (row: { council_id: string }): boolean => row.council_id === id;
+    return fromRows({
+      council,
+      seats: rows.seats.filter(ofCouncil),
+      artifacts: rows.artifacts.filter(ofCouncil),
+      votes: rows.votes.filter(ofCouncil),
+      answers: rows.answers.filter(ofCouncil),
+      rounds: rows.rounds.filter(ofCouncil),
     });
-  }
+  });
+}
 
-  /** The content of the newest version of each artifact. */
-  async newestContents(db: Kysely<DB>, id: string): Promise<Partial<Record<ArtifactKind, string>>> {
-    const rows = await db
-      .selectFrom('council_artifacts')
-      .distinctOn('kind')
-      .select(['kind', 'content'])
-      .where('council_id', '=', id)
-      .orderBy('kind')
-      .orderBy('version', 'desc')
-      .execute();
-    return Object.fromEntries(rows.map(({ kind, content }) => [kind, content]));
-  }
+/** The content of the newest version of each artifact. */
+export async function newestContents(
+  db: Connection,
+  id: string,
+): Promise<Partial<Record<ArtifactKind, string>>> {
+  const rows = await db
+    .selectFrom('council_artifacts')
+    .distinctOn('kind')
+    .select(['kind', 'content'])
+    .where('council_id', '=', id)
+    .orderBy('kind')
+    .orderBy('version', 'desc')
+    .execute();
+  return Object.fromEntries(rows.map(({ kind, content }) => [kind, content]));
+}
 
-  /** Returns false when the task already has a council for this attempt and plan number. */
-  async insert(trx: Transaction<DB>, council: Council): Promise<boolean> {
-    const inserted = await trx
-      .insertInto('councils')
-      .values(councilRow(council))
-      .onConflict((conflict) => conflict.columns(['task_id', 'attempt']).doNothing())
-      .returning('id')
-      .executeTakeFirst();
-    if (inserted === undefined) return false;
+/** Returns false when the task already has a council for this attempt and plan number. */
+export async function insert(trx: Transaction<DB>, council: Council): Promise<boolean> {
+  const inserted = await trx
+    .insertInto('councils')
+    .values(councilRow(council))
+    .onConflict((conflict) => conflict.columns(['task_id', 'attempt']).doNothing())
+    .returning('id')
+    .executeTakeFirst();
+  if (inserted === undefined) return false;
+  await trx
+    .insertInto('council_agents')
+    .values(council.seats.map((seat) => seatRow(council.id, seat)))
+    .execute();
+  return true;
+}
+
+/** Writes the rows that differ. */
+export async function save(trx: Transaction<DB>, before: Council, now: Council): Promise<void> {
+  const { id: _, ...row } = councilRow(now);
+  await trx.updateTable('councils').set(row).where('id', '=', now.id).execute();
+  for (const [at, seat] of now.seats.entries()) {
+    if (seat === before.seats[at]) continue;
+    const { id: seatId, ...columns } = seatRow(now.id, seat);
+    await trx.updateTable('council_agents').set(columns).where('id', '=', seatId).execute();
+  }
+  await saveArtifacts(trx, before, now);
+  const votes = now.votes.slice(before.votes.length);
+  if (votes.length > 0)
     await trx
-      .insertInto('council_agents')
-      .values(council.seats.map((seat) => seatRow(council.id, seat)))
+      .insertInto('council_votes')
+      .values(votes.map(voteRow(now.id)))
       .execute();
-    return true;
+  for (const answer of now.answers.filter((one) => !before.answers.includes(one))) {
+    const { id, ...columns } = answerRow(now.id, answer);
+    await trx
+      .insertInto('council_answers')
+      .values({ id, ...columns })
+      .onConflict((conflict) => conflict.column('id').doUpdateSet(columns))
+      .execute();
   }
+  await saveRounds(trx, before, now);
+}
 
-  /** Writes the rows that differ. */
-  async save(trx: Transaction<DB>, before: Council, now: Council): Promise<void> {
-    const { id: _, ...row } = councilRow(now);
-    await trx.updateTable('councils').set(row).where('id', '=', now.id).execute();
-    for (const [at, seat] of now.seats.entries()) {
-      if (seat === before.seats[at]) continue;
-      const { id: seatId, ...columns } = seatRow(now.id, seat);
-      await trx.updateTable('council_agents').set(columns).where('id', '=', seatId).execute();
-    }
-    await this.#saveArtifacts(trx, before, now);
-    const votes = now.votes.slice(before.votes.length);
-    if (votes.length > 0)
+async function saveArtifacts(trx: Transaction<DB>, before: Council, now: Council): Promise<void> {
+  for (const [at, artifact] of now.artifacts.entries()) {
+    const known = before.artifacts[at];
+    if (known === undefined) {
+      await trx.insertInto('council_artifacts').values(artifactRow(now.id, artifact)).execute();
+    } else if (known !== artifact) {
       await trx
-        .insertInto('council_votes')
-        .values(votes.map(voteRow(now.id)))
-        .execute();
-    for (const answer of now.answers.filter((one) => !before.answers.includes(one))) {
-      const { id, ...columns } = answerRow(now.id, answer);
-      await trx
-        .insertInto('council_answers')
-        .values({ id, ...columns })
-        .onConflict((conflict) => conflict.column('id').doUpdateSet(columns))
+        .updateTable('council_artifacts')
+        .set({ ratified: artifact.ratified, problems: JSON.stringify(artifact.problems) })
+        .where('id', '=', artifact.id)
         .execute();
     }
-    await this.#saveRounds(trx, before, now);
   }
+}
 
-  async #saveArtifacts(trx: Transaction<DB>, before: Council, now: Council): Promise<void> {
-    for (const [at, artifact] of now.artifacts.entries()) {
-      const known = before.artifacts[at];
-      if (known === undefined) {
-        await trx.insertInto('council_artifacts').values(artifactRow(now.id, artifact)).execute();
-      } else if (known !== artifact) {
-        await trx
-          .updateTable('council_artifacts')
-          .set({ ratified: artifact.ratified, problems: JSON.stringify(artifact.problems) })
-          .where('id', '=', artifact.id)
-          .execute();
-      }
-    }
-  }
-
-  async #saveRounds(trx: Transaction<DB>, before: Council, now: Council): Promise<void> {
-    for (const [at, record] of now.rounds.entries()) {
-      if (record === before.rounds[at]) continue;
-      const row = roundRow(now.id, record);
-      await trx
-        .insertInto('council_rounds')
-        .values(row)
-        .onConflict((conflict) =>
-          conflict
-            .columns(['council_id', 'number'])
-            .doUpdateSet({ closed_at_beat: row.closed_at_beat, outcome: row.outcome }),
-        )
-        .execute();
-    }
+async function saveRounds(trx: Transaction<DB>, before: Council, now: Council): Promise<void> {
+  for (const [at, record] of now.rounds.entries()) {
+    if (record === before.rounds[at]) continue;
+    const row = roundRow(now.id, record);
+    await trx
+      .insertInto('council_rounds')
+      .values(row)
+      .onConflict((conflict) =>
+        conflict
+          .columns(['council_id', 'number'])
+          .doUpdateSet({ closed_at_beat: row.closed_at_beat, outcome: row.outcome }),
+      )
+      .execute();
   }
 }
 
@@ -144,7 +149,7 @@ const FILLED_TABLES = sql<(string | null)[]>`array[
   (select 'rounds' from council_rounds where council_id = councils.id limit 1)
 ]`.as('filled');
 
-async function readRows(db: Kysely<DB>, ids: readonly string[]) {
+async function readRows(db: Connection, ids: readonly string[]) {
   const councils = await db
     .selectFrom('councils')
     .selectAll()

@@ -1,8 +1,7 @@
-import { type DB, isInRepositories } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection, isInRepositories } from '@whoosh/db';
 
 /** Finds a council by its id, or the councils of a task, for their history. */
-export function findCouncils(db: Kysely<DB>) {
+export function findCouncils(db: Connection) {
   return async (id: string, repositoryIds?: readonly string[]) =>
     await db
       .selectFrom('councils')
