@@ -1,13 +1,12 @@
 import { type HealthReport } from '@whoosh/bus';
-import { databaseHealth, type DB } from '@whoosh/db';
+import { type Connection, databaseHealth } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
 import { type Inbox, type OutboxRelay } from '@whoosh/outbox';
-import { type Kysely } from 'kysely';
 import { type IssueProblems } from './intake/issue-problems.ts';
 import { type GiteaConnection } from './repositories/connection/gitea-connection.ts';
 
 interface HealthSources {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly forge: Forge;
   readonly problems: IssueProblems;
   readonly relay: OutboxRelay;
@@ -46,7 +45,7 @@ export async function monitorHealth(sources: HealthSources): Promise<HealthRepor
 }
 
 /** The monitored repositories that cannot be read, with the reason. */
-async function unreadRepositories(db: Kysely<DB>): Promise<{ name: string; error: string; since: string }[]> {
+async function unreadRepositories(db: Connection): Promise<{ name: string; error: string; since: string }[]> {
   const rows = await db
     .selectFrom('repositories')
     .select(['full_name', 'sync_error', 'updated_at'])

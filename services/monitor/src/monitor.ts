@@ -64,26 +64,26 @@ export async function wireFloors(
     onChecked: (repositoryId, commit) => pullRequests.checked(repositoryId, commit),
     onTested: (repositoryId) => projects.tested(repositoryId),
   });
-  const below = { ...common, ...tasks };
+  const shared = { ...service, ...common, ...tasks };
   const reconcileNow = (): void => pullRequests.reconcileNow();
-  wireConversation(service, { ...tasks, reconcileNow });
+  wireConversation({ ...shared, reconcileNow });
   const insights = wireInsights(service, forge, registry);
-  const pullRequests: PullRequests = wirePullRequests(service, {
-    ...below,
+  const pullRequests: PullRequests = wirePullRequests({
+    ...shared,
     ciLimits: settings.ciLimits,
-    steps: stepRules(service, below),
+    steps: stepRules(service, shared),
     onStepChanged: () => projects.reconcileNow(),
     onEnded: insights.pullRequestEnded,
   });
   const started = Promise.withResolvers<Intake>();
-  const projects: Projects = wireProjects(service, {
-    ...below,
+  const projects: Projects = wireProjects({
+    ...shared,
     createsIssues: settings.createsIssues,
     questionWaitMs: settings.questionWaitMs,
     recordIssue: async (id, number) => (await started.promise).recordIssue(id, number),
   });
-  const intake = await wireIntake(service, {
-    ...below,
+  const intake = await wireIntake({
+    ...shared,
     settings,
     inbox,
     outbox,
@@ -101,6 +101,6 @@ export async function wireFloors(
   });
   const { problems, isRequested } = intake;
   const { councilChanged } = projects;
-  await wireApi(service, { ...below, settings, inbox, publicUrl, isRequested, reconcileNow, councilChanged });
+  await wireApi({ ...shared, settings, inbox, publicUrl, isRequested, reconcileNow, councilChanged });
   return { forge, health: () => monitorHealth({ db, forge, problems, relay, inbox, connection }) };
 }

@@ -12,7 +12,7 @@ import { wireComments } from '../src/tasks/comments/wiring.ts';
 import { WriteAccess } from '../src/repositories/access/write-access.ts';
 import { type Task } from '../src/tasks/domain/task.ts';
 import { taskType } from '../src/tasks/entity.ts';
-import { TaskStore } from '../src/tasks/store.ts';
+import * as taskStore from '../src/tasks/store.ts';
 import { INSTALLATION, openMonitorOptions } from './monitor-options.ts';
 import { type EnvironmentOptions, openIntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
@@ -60,7 +60,7 @@ async function openBriefs(test?: EnvironmentOptions) {
   const forge = calls.of(environment.ownForge);
   const comments = wireComments(service, { forge, installation: INSTALLATION, isEnabled: true });
   const access = new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false });
-  const deps = { ...service, comments, access, taskType: taskType(new TaskStore(), [followTask]) };
+  const deps = { ...service, comments, access, taskType: taskType([followTask]) };
   resources.use(await environment.startMonitor());
   await environment.addRepository();
   const tokens = { input: 1, cache_read: 0, cache_write: 0, output: 1 };
@@ -71,7 +71,7 @@ async function openBriefs(test?: EnvironmentOptions) {
   const follow = async (number: number) => {
     const find = async () => (await listDue(db, clock.now(), 9)).find(({ issue }) => issue === number);
     const due = await until(find, { describe: 'the brief' });
-    const task = () => new TaskStore().get(db, due.taskId);
+    const task = () => taskStore.get(db, due.taskId);
     return {
       id: due.taskId,
       task,

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { ON_GITEA, until } from '@whoosh/testkit';
-import { CommentStore } from '../src/tasks/comments/store.ts';
+import * as commentStore from '../src/tasks/comments/store.ts';
 import { INSTALLATION } from './monitor-options.ts';
 import { openIntakeEnvironment, type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
 
@@ -133,12 +133,11 @@ test('finds unposted comments by their index among 20,000 posted ones, and delet
   );
   await environment.sql.query('analyze issue_comments');
   const db = openTestDatabase(environment.databaseUrl, 'monitor');
-  const store = new CommentStore();
-  const plan = await store.unpostedQuery(db, Date.now(), 20).explain('text');
+  const plan = await commentStore.unpostedQuery(db, Date.now(), 20).explain('text');
   await environment.sql.query(
     "update issue_comments set updated_at = now() - interval '1 d' where attempt > 5",
   );
-  await store.deleteOlder(db, Date.now() - 3_600_000);
+  await commentStore.deleteOlder(db, Date.now() - 3_600_000);
   await db.destroy();
   expect((await environment.sql.query('select 1 from issue_comments')).rowCount).toBe(5);
   expect(JSON.stringify(plan)).toContain('idx_issue_comments_unposted');

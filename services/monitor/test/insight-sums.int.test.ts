@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { listDueOutcomes } from '../src/api/insights/outcome-store.ts';
 import { choosePeriod } from '../src/api/insights/period.ts';
 import { readInsights } from '../src/api/insights/read-sums.ts';
-import { TaskStore } from '../src/tasks/store.ts';
+import * as taskStore from '../src/tasks/store.ts';
 
 const BEFORE_INSIGHTS = 69;
 const resources = new AsyncDisposableStack();
@@ -77,7 +77,7 @@ beforeAll(async () => {
   await addCost(23, '2026-03-01', 8, 2);
   await addCost(24, '2026-03-02', 100);
   for (const task of [25, 26, 27]) await addCost(task, '2026-03-02', task - 24);
-  await new TaskStore().repairStates(db);
+  await taskStore.repairStates(db);
 }, 120_000);
 afterAll(() => resources.disposeAsync());
 

@@ -6,12 +6,13 @@ import { openService } from '../src/base/index.ts';
 import { type PlanningFacts, type Target } from '../src/projects/domain/facts.ts';
 import { addReviewItem } from '../src/projects/planning/add-review-item.ts';
 import { closeMilestone } from '../src/projects/progress/milestone.ts';
-import { wireSteps } from '../src/projects/steps/wiring.ts';
+import { runSteps } from '../src/projects/steps/run-steps.ts';
+import { StepRun } from '../src/projects/steps/step-run.ts';
 import { followTask } from '../src/projects/store.ts';
 import { wireComments } from '../src/tasks/comments/wiring.ts';
 import { WriteAccess } from '../src/repositories/access/write-access.ts';
 import { taskType } from '../src/tasks/entity.ts';
-import { TaskStore } from '../src/tasks/store.ts';
+import * as taskStore from '../src/tasks/store.ts';
 import { INSTALLATION, openMonitorOptions } from './monitor-options.ts';
 import { openIntakeEnvironment, REPO } from './running-monitor.ts';
 import { FOLDER, PLAN_FILE, planText } from './running-steps.ts';
@@ -47,17 +48,18 @@ async function openPart(resources: AsyncDisposableStack) {
     .execute();
 
   const forge = watch.of(environment.ownForge);
-  const { runSteps } = wireSteps(service, {
+  const deps = {
+    ...service,
     ...options.settings,
     forge,
     comments: wireComments(service, { forge, installation: INSTALLATION, isEnabled: false }),
     access: new WriteAccess({ forge, clock, bots: [], acceptOwnUser: false }),
-    taskType: taskType(new TaskStore(), [followTask]),
+    taskType: taskType([followTask]),
     tokens: () => [],
     reconcileNow: () => {},
     // A poll has at most two pages here, so one has begun and ended by then.
     recordIssue: () => environment.untilPolled(4),
-  });
+  };
   const due = {
     taskId,
     attempt: 1,
@@ -80,8 +82,15 @@ async function openPart(resources: AsyncDisposableStack) {
   const { plan } = readPlan({ scaffold_plan: planText(['a', 'b', 'c']) });
   const run = async (planning: Partial<PlanningFacts> = {}, target: Partial<Target> = {}) =>
     runSteps(
-      { due, task: await new TaskStore().get(db, taskId), remote: forge.repository(giteaId) },
-      { merged, plan, target: { needs: [], branch: 'main', commit: '', isProjectBranch: false, ...target } },
+      new StepRun(
+        deps,
+        { due, task: await taskStore.get(db, taskId), remote: forge.repository(giteaId) },
+        {
+          merged,
+          plan,
+          target: { needs: [], branch: 'main', commit: '', isProjectBranch: false, ...target },
+        },
+      ),
       { state: 'merged', needs: [], merged, ...nothing, ...planning },
     );
   return { environment, watch, db, due, run, remote: forge.repository(giteaId) };
@@ -132,7 +141,7 @@ test('steps wait for an amendment that concerns them, follow their target, and o
   await run({ amendment }, target);
   await dev.merge(REPO, number);
   expect((await run({}, target)).steps[0]).toMatchObject({ status: 'in_work' });
-  expect(await new TaskStore().get(db, steps[0]!.task_id!)).toMatchObject({ attempt: 2 });
+  expect(await taskStore.get(db, steps[0]!.task_id!)).toMatchObject({ attempt: 2 });
 
   await closeMilestone(db, remote, due);
   expect(await remote.milestones.list()).toMatchObject([{ state: 'closed' }]);

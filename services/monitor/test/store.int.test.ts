@@ -3,15 +3,15 @@ import { type DB } from '@whoosh/db';
 import { openTestDatabase } from '@whoosh/outbox/testing';
 import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import { sql, type Kysely, type Transaction } from 'kysely';
+import * as requestedIssueStore from '../src/intake/requested-issues/store.ts';
+import * as triggerCheckStore from '../src/intake/triggers/trigger-check-store.ts';
 import { ensureBrief } from '../src/projects/planning/store.ts';
 import { listDue, makeRepositoryDue, reconcileFailed } from '../src/projects/store.ts';
-import { CommentStore } from '../src/tasks/comments/store.ts';
-import { TriggerCheckStore } from '../src/intake/triggers/trigger-check-store.ts';
-import { RepositoryStore } from '../src/repositories/store.ts';
-import { RequestedIssueStore } from '../src/intake/requested-issues/store.ts';
-import { SyncLogStore } from '../src/repositories/sync-log-store.ts';
-import { TaskStore } from '../src/tasks/store.ts';
-import { WorkStore } from '../src/tasks/work-store.ts';
+import * as repositoryStore from '../src/repositories/store.ts';
+import * as syncLogStore from '../src/repositories/sync-log-store.ts';
+import * as commentStore from '../src/tasks/comments/store.ts';
+import * as taskStore from '../src/tasks/store.ts';
+import * as workStore from '../src/tasks/work-store.ts';
 
 let database: TestDatabase;
 let db: Kysely<DB>;
@@ -53,16 +53,13 @@ async function plansOf(work: (observed: Kysely<DB>) => Promise<unknown>): Promis
   return plans.join('\n');
 }
 
-const repositories = new RepositoryStore();
-const tasks = new TaskStore();
-
 test.each([
-  { name: 'monitored repositories', query: (on: Kysely<DB>) => repositories.monitored(on) },
+  { name: 'monitored repositories', query: (on: Kysely<DB>) => repositoryStore.monitored(on) },
   {
     name: 'open issues of a repository',
-    query: async (on: Kysely<DB>) => tasks.openNumbers(on, (await repositories.byGiteaId(on, 7))!.id),
+    query: async (on: Kysely<DB>) => taskStore.openNumbers(on, (await repositoryStore.byGiteaId(on, 7))!.id),
   },
-  { name: 'known issues of a page', query: (on: Kysely<DB>) => tasks.known(on, ['7#1', '7#2']) },
+  { name: 'known issues of a page', query: (on: Kysely<DB>) => taskStore.known(on, ['7#1', '7#2']) },
 ])('the search for $name uses an index', async ({ query }) => {
   const plans = await plansOf(query);
   expect(plans).toContain('Index');
@@ -70,19 +67,18 @@ test.each([
 });
 
 test('the sync log keeps the newest entries of each repository, and none that is too old', async () => {
-  const logs = new SyncLogStore();
   const now = Date.now();
-  const { id } = (await repositories.monitored(db))[0]!;
+  const { id } = (await repositoryStore.monitored(db))[0]!;
   await sql`
     insert into repository_sync_logs (id, repository_id, operation, status, at)
     select gen_random_uuid(), ${id}, 'poll', 'changed', ${new Date(now)}::timestamptz - n * interval '1 min'
     from generate_series(1, 30) n`.execute(db);
-  await logs.trim(db, { before: now - 20 * 60_000 - 1, keptPerRepository: 12 });
-  const { items } = await logs.list(db, { id, limit: 200 });
+  await syncLogStore.trim(db, { before: now - 20 * 60_000 - 1, keptPerRepository: 12 });
+  const { items } = await syncLogStore.list(db, { id, limit: 200 });
   const ages = items.map(({ at }) => Math.round((now - Date.parse(at)) / 60_000)).toSorted((a, b) => a - b);
   expect(ages).toEqual(Array.from({ length: 12 }, (_, index) => index + 1));
-  await logs.trim(db, { before: now - 5 * 60_000 - 1, keptPerRepository: 12 });
-  expect((await logs.list(db, { id, limit: 200 })).items).toHaveLength(5);
+  await syncLogStore.trim(db, { before: now - 5 * 60_000 - 1, keptPerRepository: 12 });
+  expect((await syncLogStore.list(db, { id, limit: 200 })).items).toHaveLength(5);
 });
 
 test('an attempt stays due when a result was stored while it was compared, although the result has an earlier time', async () => {
@@ -91,15 +87,14 @@ test('an attempt stays due when a result was stored while it was compared, altho
     select id, attempt, 't', '', 'main', 'whoosh/100', '2026-01-01Z', now() from tasks where external_id = '7#100'`.execute(
     db,
   );
-  const work = new WorkStore();
   const later = Date.now() + 60_000;
-  const dueRows = async () => work.due(db, later, 5);
+  const dueRows = async () => workStore.due(db, later, 5);
   const [due] = await dueRows();
-  await work.dueNow(db, due!, due!.dueAt - 1);
-  await work.reconciled(db, due!, null);
+  await workStore.dueNow(db, due!, due!.dueAt - 1);
+  await workStore.reconciled(db, due!, null);
   const [again] = await dueRows();
   expect(again).toBeDefined();
-  await work.reconciled(db, again!, null);
+  await workStore.reconciled(db, again!, null);
   expect(await dueRows()).toEqual([]);
 });
 
@@ -108,9 +103,8 @@ test('the result of the last round is the newest, although the clock was set bac
   await sql`
     insert into task_attempts (task_id, attempt, title, body, base_branch, branch, created_at)
     values (${rows[0]!.id}, 1, 't', '', 'main', 'whoosh/100', now())`.execute(db);
-  const work = new WorkStore();
   const submit = (round: number, at: string) =>
-    work.addResult(db as Transaction<DB>, {
+    workStore.addResult(db as Transaction<DB>, {
       id: `${at}-0000-7000-8000-000000000000`,
       taskId: rows[0]!.id,
       attempt: 1,
@@ -130,7 +124,7 @@ test('the result of the last round is the newest, although the clock was set bac
     });
   await submit(1, '019b5000');
   await submit(2, '019b4000');
-  const results = await work.results(db, { taskId: rows[0]!.id, attempt: 1 });
+  const results = await workStore.results(db, { taskId: rows[0]!.id, attempt: 1 });
   expect(results.map(({ round }) => round)).toEqual([1, 2]);
 });
 
@@ -146,31 +140,28 @@ async function newAttempt() {
 
 test('a scan wakes work that waits after a failure', async () => {
   const { repositoryId, key } = await newAttempt();
-  const work = new WorkStore();
   const at = Date.now();
   await ensureBrief(db, key, at);
-  await work.reconcileFailed(db, key, 'no', at + 5_000);
+  await workStore.reconcileFailed(db, key, 'no', at + 5_000);
   await reconcileFailed(db, key, 'no', at + 5_000);
-  const due = async () => [(await work.due(db, at, 5)).length, (await listDue(db, at, 5)).length];
+  const due = async () => [(await workStore.due(db, at, 5)).length, (await listDue(db, at, 5)).length];
   expect(await due()).toEqual([0, 0]);
-  await work.reconcileWaiting(db, repositoryId, at);
+  await workStore.reconcileWaiting(db, repositoryId, at);
   await makeRepositoryDue(db, repositoryId, 'all', at);
   expect(await due()).toEqual([1, 1]);
 });
 
 test('planned work does not wait an hour longer when the clock is set back by an hour', async () => {
   const { repositoryId, key } = await newAttempt();
-  const [work, comments] = [new WorkStore(), new CommentStore()];
-  const [checks, requests] = [new TriggerCheckStore(), new RequestedIssueStore()];
   const at = Date.now();
-  await work.dueNow(db, key, at);
+  await workStore.dueNow(db, key, at);
   const councilId = '018f0000-0000-7000-8000-0000000000c1';
   const trx = db as Transaction<DB>;
   await ensureBrief(db, key, at);
-  await comments.want(trx, { ...key, topic: 'council', body: 'Hello', at });
-  const [comment] = await comments.unposted(db, at, 5);
-  await comments.failed(db, comment!, { reason: 'no', retryAt: at });
-  await checks.add(db, repositoryId, [{ number: 100, error: 'no' }], at);
+  await commentStore.want(trx, { ...key, topic: 'council', body: 'Hello', at });
+  const [comment] = await commentStore.unposted(db, at, 5);
+  await commentStore.failed(db, comment!, { reason: 'no', retryAt: at });
+  await triggerCheckStore.add(db, repositoryId, [{ number: 100, error: 'no' }], at);
   const request = {
     id: councilId,
     repositoryId,
@@ -179,32 +170,32 @@ test('planned work does not wait an hour longer when the clock is set back by an
     body: '',
     requester: { name: 'ada', isLogin: false },
   } as const;
-  await requests.add(trx, request, { at, dueAt: at });
+  await requestedIssueStore.add(trx, request, { at, dueAt: at });
 
   const dueAt = async (now: number) => [
-    (await work.due(db, now, 5)).length,
+    (await workStore.due(db, now, 5)).length,
     (await listDue(db, now, 5)).length,
-    (await comments.unposted(db, now, 5)).length,
-    (await checks.takeDue(db, now)).length,
-    (await requests.takeDue(db, now)).length,
+    (await commentStore.unposted(db, now, 5)).length,
+    (await triggerCheckStore.takeDue(db, now)).length,
+    (await requestedIssueStore.takeDue(db, now)).length,
   ];
   expect(await dueAt(at - 1_000)).toEqual([0, 0, 0, 0, 0]);
   expect(await dueAt(at - 3_599_000)).toEqual([1, 1, 1, 1, 1]);
   // The clock of another replica is a second behind. It leaves alone what was taken.
   expect(await dueAt(at - 3_600_000)).toEqual([1, 1, 1, 0, 0]);
   const earlier = { at: at - 7_200_000, dueAt: at - 7_200_000 };
-  expect(await requests.resume(db, request.id, earlier)).toBe(true);
+  expect(await requestedIssueStore.resume(db, request.id, earlier)).toBe(true);
 });
 
 test('a scan ends its request also when the clock was set back, and leaves a newer one', async () => {
-  const { id } = (await repositories.monitored(db))[0]!;
+  const { id } = (await repositoryStore.monitored(db))[0]!;
   const now = Date.now();
-  const requested = async () => (await repositories.get(db, id)).scan.requestedAt;
-  await repositories.requestScan(db, id, now + 3_600_000);
+  const requested = async () => (await repositoryStore.get(db, id)).scan.requestedAt;
+  await repositoryStore.requestScan(db, id, now + 3_600_000);
   const requestedAt = await requested();
-  await repositories.finishScan(db, id, { requestedAt, now, isComplete: true });
+  await repositoryStore.finishScan(db, id, { requestedAt, now, isComplete: true });
   expect(await requested()).toBeNull();
-  await repositories.requestScan(db, id, now);
-  await repositories.finishScan(db, id, { requestedAt: null, now, isComplete: true });
+  await repositoryStore.requestScan(db, id, now);
+  await repositoryStore.finishScan(db, id, { requestedAt: null, now, isComplete: true });
   expect(await requested()).toBe(now);
 });

@@ -6,7 +6,7 @@ import { cloneDatabase, type TestDatabase } from '@whoosh/testkit';
 import { type Kysely, sql } from 'kysely';
 import { taskState } from '../src/tasks/domain/task-state.ts';
 import { type Task } from '../src/tasks/domain/task.ts';
-import { TaskStore, taskView } from '../src/tasks/store.ts';
+import * as taskStore from '../src/tasks/store.ts';
 
 const [ORDERS, SHOP] = ['018f0000-0000-7000-8000-000000000001', '018f0000-0000-7000-8000-000000000002'];
 type Filter = Partial<RequestOf<typeof tasks.listTasks>>;
@@ -41,7 +41,7 @@ async function list(filter: Filter): Promise<Task[]> {
   const all: Task[] = [];
   let cursor: string | undefined;
   do {
-    const page = await new TaskStore().list(db, { limit: 200, ...filter, cursor });
+    const page = await taskStore.list(db, { limit: 200, ...filter, cursor });
     all.push(...page.items);
     cursor = page.nextCursor ?? undefined;
   } while (cursor !== undefined);
@@ -98,7 +98,7 @@ test('the tasks of an earlier release get their state, and the filter agrees wit
   // A brief has no results of agents.
   await sql`update task_attempts set result = null, team_state = null where branch is null`.execute(db);
   await sql`update tasks set status = 'completed' where kind = 'brief' and status = 'in_review'`.execute(db);
-  await new TaskStore().repairStates(db);
+  await taskStore.repairStates(db);
   const shown = Map.groupBy(await list({}), taskState);
   for (const state of tasks.TASK_STATES)
     expect((await list({ state })).map(({ id }) => id)).toEqual(shown.get(state)?.map(({ id }) => id));
@@ -108,9 +108,9 @@ test('a change by a monitor of an earlier release is repaired, also the code of 
   await sql`update tasks set kind = 'other', not_started = '**Waiting**: #1', revision = revision + 1 where number = 70`.execute(
     db,
   );
-  await new TaskStore().repairStates(db);
+  await taskStore.repairStates(db);
   // From now on, the code counts.
   await sql`update tasks set not_started = 'Other words' where number = 70`.execute(db);
   const found = await list({ state: 'waiting', number: 70 });
-  expect(found.map(taskView)).toMatchObject([{ state_reason: 'blocked', is_blocked: true }]);
+  expect(found.map(taskStore.taskView)).toMatchObject([{ state_reason: 'blocked', is_blocked: true }]);
 });

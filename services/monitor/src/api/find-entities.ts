@@ -1,8 +1,7 @@
-import { type DB, isInRepositories } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection, isInRepositories } from '@whoosh/db';
 
 /** Finds the task or repository with this id, for its history. */
-export function findEntities(db: Kysely<DB>) {
+export function findEntities(db: Connection) {
   return async (id: string, repositoryIds?: readonly string[]) => {
     const task = await db
       .selectFrom('tasks')

@@ -1,25 +1,15 @@
 /** The bottom floor: what the process offers to all others, such as the database, the bus, locks and repeated jobs. It knows no subject. */
-import { type Bus } from '@whoosh/bus';
-import { type Secret } from '@whoosh/lifecycle/config';
-import { AdvisoryLock, LockConnection, WorkWatch, type DB } from '@whoosh/db';
+import { AdvisoryLock, LockConnection, WorkWatch } from '@whoosh/db';
 import { EntityWriter } from '@whoosh/outbox/entities';
 import { newId, supervise, systemClock, systemTimers, WakeSignal, type Timers } from '@whoosh/lifecycle';
-import { OutboxRelay, OutboxWriter, type Retention } from '@whoosh/outbox';
+import { type ConnectedService, OutboxRelay, OutboxWriter, type Retention } from '@whoosh/outbox';
 import { type Clock } from '@whoosh/stdx';
-import { type Log, type Registry } from '@whoosh/lifecycle/telemetry';
 import { Hlc, nodeSuffix } from 'hlc-ts';
-import { type Kysely } from 'kysely';
 import { MonitorMetrics } from './metrics.ts';
 import { SCHEDULE_INTERVAL_MS, type Service } from './service.ts';
 
-export interface ServiceOptions {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly databaseUrl: Secret;
+export interface ServiceOptions extends ConnectedService {
   readonly settings: { readonly retention?: Retention };
-  readonly instance: string;
-  readonly log: Log;
-  readonly registry: Registry;
   /** Both are those of the system, unless a test passes its own. */
   readonly clock?: Clock;
   readonly timers?: Timers;

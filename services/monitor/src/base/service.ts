@@ -1,10 +1,9 @@
 import { type Bus } from '@whoosh/bus';
-import { type AdvisoryLock, type DB, type HasWork } from '@whoosh/db';
+import { type AdvisoryLock, type Connection, type HasWork } from '@whoosh/db';
 import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Timers, type WakeSignal } from '@whoosh/lifecycle';
 import { type Clock } from '@whoosh/stdx';
 import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from './metrics.ts';
 
 /** A job repeats this often while it has work. */
@@ -14,7 +13,7 @@ export const TRIM_INTERVAL_MS = 3_600_000;
 /** What the process offers to every subject. It knows no subject: what one needs of another is an argument of its wiring. */
 export interface Service {
   readonly bus: Bus;
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   readonly writer: EntityWriter;
   readonly clock: Clock;
   readonly timers: Timers;

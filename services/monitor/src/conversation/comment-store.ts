@@ -1,29 +1,28 @@
 /** The table `task_remarks`. Only the reconciliation of an attempt writes its rows. */
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { ofAttempt } from '../base/row-keys.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type Judged, type UserComment } from './domain/user-comment.ts';
 
 type Key = Pick<UserComment, 'kind' | 'id'>;
 
 export class JudgedComments {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #attempt: AttemptKey;
   readonly #known: Map<string, Judged>;
 
-  private constructor(db: Kysely<DB>, attempt: AttemptKey, known: Map<string, Judged>) {
+  private constructor(db: Connection, attempt: AttemptKey, known: Map<string, Judged>) {
     this.#db = db;
     this.#attempt = attempt;
     this.#known = known;
   }
 
-  static async read(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Promise<JudgedComments> {
+  static async read(db: Connection, { taskId, attempt }: AttemptKey): Promise<JudgedComments> {
     const rows = await db
       .selectFrom('task_remarks')
       .select(['kind', 'gitea_id', 'sha256', 'versions'])
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
+      .where(ofAttempt({ taskId, attempt }))
       .execute();
     const known = new Map(rows.map(({ kind, gitea_id: id, ...judged }) => [`${kind} ${id}`, judged]));
     return new JudgedComments(db, { taskId, attempt }, known);
@@ -47,15 +46,11 @@ export class JudgedComments {
 }
 
 /** Undefined for an attempt that began with this table. */
-export async function upgradedAt(
-  db: Kysely<DB>,
-  { taskId, attempt }: AttemptKey,
-): Promise<Instant | undefined> {
+export async function upgradedAt(db: Connection, key: AttemptKey): Promise<Instant | undefined> {
   const row = await db
     .selectFrom('task_attempts')
     .select('upgraded_at')
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .executeTakeFirst();
   return row?.upgraded_at?.getTime();
 }

@@ -1,23 +1,17 @@
 /** What a request can refer to besides the comments of people: earlier results of WHOOSH, and reviews of a person's pull request. */
 import { work } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge } from '@whoosh/forge';
+import { type Connection } from '@whoosh/db';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { hasMarker } from '../base/domain/marker.ts';
-import { type WriteAccess } from '../repositories/access/write-access.ts';
 import { type Border } from '../tasks/domain/issue-context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
+import { type Shared } from '../tasks/shared.ts';
 import { readLineComments } from './read-comments.ts';
 
 /** The newest results, and the newest reviews. */
 const ENTRIES_MAX = 10;
 
-interface Dependencies {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly access: WriteAccess;
-}
+type Dependencies = Pick<Shared, 'db' | 'forge' | 'access'>;
 
 interface PersonsPull {
   readonly giteaId: number;
@@ -43,7 +37,7 @@ export async function withConversation(
 }
 
 /** The results come from the database, because everybody with write access can edit a comment of WHOOSH. */
-async function readResults(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Promise<work.IssueComment[]> {
+async function readResults(db: Connection, { taskId, attempt }: AttemptKey): Promise<work.IssueComment[]> {
   if (attempt === 1) return [];
   const rows = await db
     .selectFrom('task_results as result')

@@ -1,6 +1,4 @@
 import { type work } from '@whoosh/contracts';
-import { type Forge } from '@whoosh/forge';
-import { type WriteAccess } from '../repositories/access/write-access.ts';
 import {
   type Border,
   type DatedComment,
@@ -8,13 +6,11 @@ import {
   issueContext,
   type ReadContext,
 } from '../tasks/domain/issue-context.ts';
+import { type Shared } from '../tasks/shared.ts';
 import { type UserComment } from './domain/user-comment.ts';
 import { readComments } from './read-comments.ts';
 
-export interface IssueContextDeps {
-  readonly forge: Forge;
-  readonly access: WriteAccess;
-}
+export type IssueContextDeps = Pick<Shared, 'forge' | 'access'>;
 
 interface AttemptIssue {
   readonly giteaId: number;

@@ -2,24 +2,14 @@
  * Gives each new or edited comment to its recipient, the agents of a task or a council, and shows its author that it has arrived. Each step
  * can be repeated after a crash without a second effect.
  */
-import { type DB } from '@whoosh/db';
-import { type Emoji, type Forge, type ForgeRepository, isUnavailableAfter } from '@whoosh/forge';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
-import { type WriteAccess } from '../repositories/access/write-access.ts';
-import { type StatusComments } from '../tasks/comments/status-comments.ts';
+import { type Emoji, type ForgeRepository, isUnavailableAfter } from '@whoosh/forge';
 import { type AttemptKey } from '../tasks/domain/work.ts';
+import { type Shared } from '../tasks/shared.ts';
 import { JudgedComments } from './comment-store.ts';
 import { refusalComment } from './domain/notices.ts';
 import { commentIdOf, digestOf, type UserComment } from './domain/user-comment.ts';
 
-export interface RouterDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly access: WriteAccess;
-  readonly comments: StatusComments;
-  readonly log: Log;
-}
+export type RouterDeps = Pick<Shared, 'db' | 'forge' | 'access' | 'comments' | 'log'>;
 
 export interface Conversation {
   readonly due: AttemptKey & { readonly giteaId: number };

@@ -1,20 +1,17 @@
-import { type DB } from '@whoosh/db';
 import { type Issue } from '@whoosh/forge';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { type Instant } from '@whoosh/stdx';
+import { type Service } from '../base/service.ts';
 import { type ChangeListener } from '../repositories/change-listener.ts';
 import { type Repository } from '../repositories/domain/repository.ts';
 import { releasedIssues } from '../repositories/issues/domain/closing-pull-request.ts';
 import { awaitsWebhook, isSettled } from './domain/settling.ts';
 import { type TriggerEventHints } from './trigger-events/trigger-event-hints.ts';
-import { type TriggerCheckStore } from './triggers/trigger-check-store.ts';
+import type * as triggerCheckStore from './triggers/trigger-check-store.ts';
 
 const SETTLED_MAX = 10_000;
 
-export interface ChangeHintsDeps {
-  readonly db: Kysely<DB>;
-  readonly triggerChecks: TriggerCheckStore;
-  readonly clock: Clock;
+export interface ChangeHintsDeps extends Pick<Service, 'db' | 'clock'> {
+  readonly triggerChecks: Pick<typeof triggerCheckStore, 'add'>;
   readonly listeners: readonly ChangeListener[];
   readonly triggerEvents: TriggerEventHints;
 }

@@ -1,6 +1,6 @@
-import { type EntityWriter } from '@whoosh/outbox/entities';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type RepositoryType } from '../repositories/entity.ts';
+import { type Instant } from '@whoosh/stdx';
+import { type Service } from '../base/service.ts';
+import { repositoryType } from '../repositories/entity.ts';
 
 export interface IssueProblem {
   /** Undefined when the response does not even name the issue. */
@@ -12,10 +12,7 @@ export interface IssueProblem {
 
 type Known = Omit<IssueProblem, 'number'> & { readonly since: Instant };
 
-interface IssueProblemsOptions {
-  readonly writer: EntityWriter;
-  readonly type: RepositoryType;
-  readonly clock: Clock;
+interface IssueProblemsOptions extends Pick<Service, 'writer' | 'clock'> {
   /** Receives the number of issues that are skipped at present. */
   readonly onCount: (issues: number) => void;
 }
@@ -64,11 +61,11 @@ export class IssueProblems {
   }
 
   async #save(repositoryId: string, issues: Map<string, Known>): Promise<void> {
-    const { writer, type, clock, onCount } = this.#options;
+    const { writer, clock, onCount } = this.#options;
     const text = summary(issues);
     const input = { type: 'problem', topic: 'issues', text, at: clock.now() } as const;
     await writer.transaction((unit) =>
-      unit.change(type, { id: repositoryId }, () => input, { by: 'monitor' }),
+      unit.change(repositoryType, { id: repositoryId }, () => input, { by: 'monitor' }),
     );
     if (issues.size === 0) this.#byRepository.delete(repositoryId);
     else this.#byRepository.set(repositoryId, issues);

@@ -1,56 +1,40 @@
-import { type DB } from '@whoosh/db';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
-import { type Forge, type ForgeRepository, type Issue, isUnavailableAfter } from '@whoosh/forge';
+import { type ForgeRepository, type Issue, isUnavailableAfter } from '@whoosh/forge';
 import { type InboxMessage } from '@whoosh/outbox';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
-import { type MonitorMetrics } from '../base/metrics.ts';
+import { type Instant } from '@whoosh/stdx';
 import { type Repository } from '../repositories/domain/repository.ts';
-import { type RepositoryType } from '../repositories/entity.ts';
-import { type StatusComments } from '../tasks/comments/status-comments.ts';
+import { repositoryType } from '../repositories/entity.ts';
 import { isBlocked, waitingComment } from '../tasks/domain/blockers.ts';
 import { type Content } from '../tasks/domain/content.ts';
 import { hasEarlierTime } from '../tasks/domain/task-reading.ts';
 import { needsNoLabel } from '../tasks/domain/task.ts';
 import { labelComment, warningComment } from '../tasks/domain/trigger-text.ts';
 import { asksForWork, isNewTrigger, type Trigger } from '../tasks/domain/trigger.ts';
-import { recordContents, type SeenInput, type TaskType } from '../tasks/entity.ts';
+import { recordContents, type SeenInput } from '../tasks/entity.ts';
 import { toReading, toReadTexts } from '../tasks/issue-content.ts';
-import { type KnownTask, type TaskStore } from '../tasks/store.ts';
+import { type Shared } from '../tasks/shared.ts';
+import * as taskStore from '../tasks/store.ts';
 import { awaitsWebhook } from './domain/settling.ts';
 import { type IssueProblem, type IssueProblems } from './issue-problems.ts';
 import { isRunning } from './triggers/domain/check-trigger.ts';
-import { type IssueTextStore } from './triggers/issue-text-store.ts';
+import * as issueTextStore from './triggers/issue-text-store.ts';
 import { type TriggerChecker } from './triggers/trigger-checker.ts';
 
-export interface IssueRecorderDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly repositoryType: RepositoryType;
-  readonly tasks: TaskStore;
-  readonly issueTexts: IssueTextStore;
+export interface IssueRecorderDeps extends Shared {
   readonly problems: IssueProblems;
   readonly triggerChecker: TriggerChecker;
   /** A merge closes the issue, and the pull request tells whether there was one. */
   readonly readPullRequest: (giteaId: number, taskId: string) => Promise<void>;
-  readonly comments: StatusComments;
   /** Plans a check for trigger events. */
   readonly planCheck: (unit: UnitOfWork, repositoryId: string, number: number) => Promise<void>;
-  readonly clock: Clock;
-  readonly newId: () => string;
-  readonly metrics: MonitorMetrics;
-  readonly log: Log;
 }
 
 /** What led to the reading: `webhook`, `poll`, `initial_scan`, `sweep` or `manual`. */
 export type IntakeSource = 'webhook' | 'poll' | 'initial_scan' | 'sweep' | 'manual';
 
 interface StoreContext {
-  readonly known: ReadonlyMap<string, KnownTask>;
+  readonly known: ReadonlyMap<string, taskStore.KnownTask>;
   readonly triggers: ReadonlyMap<string, Trigger>;
   /** Set only when the task was read before its issue, which proves that the reading is the newer one. */
   readonly formerUpdatedAt?: Instant | null;
@@ -79,8 +63,8 @@ export class IssueRecorder {
   async recordAll(repository: Repository, issues: readonly Issue[], source: IntakeSource): Promise<Recorded> {
     const readings = issues.map((issue) => toReading(issue, repository));
     const contents = readings.map(({ content }) => content);
-    const { db, tasks, issueTexts, log } = this.#deps;
-    const known = await tasks.known(
+    const { db, log } = this.#deps;
+    const known = await taskStore.known(
       db,
       contents.map(({ externalId }) => externalId),
     );
@@ -93,7 +77,7 @@ export class IssueRecorder {
     const due = readings.filter(({ content }) => !mayWait(content));
     const { triggers, problems } = await this.#deps.triggerChecker.checkAll(repository, due, known);
     // After the check, which compares with the text of the reading before.
-    await issueTexts.save(db, repository.id, toReadTexts(issues), { isReadAgain: source === 'poll' });
+    await issueTextStore.save(db, repository.id, toReadTexts(issues), { isReadAgain: source === 'poll' });
     problems.push(...(await this.#readPullRequests(repository, contents, known)));
     const unchecked = new Set(problems.map(({ number }) => number));
     const news = contents
@@ -152,10 +136,10 @@ export class IssueRecorder {
     source: IntakeSource,
     message?: InboxMessage,
   ): Promise<boolean> {
-    const { db, forge, tasks, problems } = this.#deps;
+    const { db, forge, problems } = this.#deps;
     try {
       // Before the request, so that the reading is newer than the stored task, whatever Gitea's clock says.
-      const known = await tasks.known(db, [`${repository.giteaId}#${number}`]);
+      const known = await taskStore.known(db, [`${repository.giteaId}#${number}`]);
       const remote = forge.repository(repository.giteaId);
       const issue = await remote.issues.find(number);
       // Only a trigger event gives a pull request a task.
@@ -207,18 +191,18 @@ export class IssueRecorder {
   async #recordOne(
     repository: Repository,
     { issue, remote }: { readonly issue: Issue; readonly remote: ForgeRepository },
-    known: ReadonlyMap<string, KnownTask>,
+    known: ReadonlyMap<string, taskStore.KnownTask>,
     source: IntakeSource,
     message: InboxMessage | undefined,
   ): Promise<number> {
-    const { db, issueTexts, triggerChecker } = this.#deps;
+    const { db, triggerChecker } = this.#deps;
     const reading = toReading(issue, repository);
     const { content } = reading;
     const { externalId } = content;
     const task = known.get(externalId);
     if (isClosing(task, content)) await this.#deps.readPullRequest(repository.giteaId, task.id);
     const trigger = await triggerChecker.checkOne(repository, reading, task, remote);
-    await issueTexts.save(db, repository.id, toReadTexts([issue]));
+    await issueTextStore.save(db, repository.id, toReadTexts([issue]));
     const triggers = new Map(trigger === undefined ? [] : [[externalId, trigger]]);
     const formerUpdatedAt = task?.sourceUpdatedAt ?? null;
     return this.#store(repository, [content], { known, triggers, formerUpdatedAt }, source, message);
@@ -228,7 +212,7 @@ export class IssueRecorder {
   async #readPullRequests(
     repository: Repository,
     contents: readonly Content[],
-    known: ReadonlyMap<string, KnownTask>,
+    known: ReadonlyMap<string, taskStore.KnownTask>,
   ): Promise<IssueProblem[]> {
     const problems: IssueProblem[] = [];
     for (const content of contents) {
@@ -252,7 +236,7 @@ export class IssueRecorder {
     source: IntakeSource,
     message?: InboxMessage,
   ): Promise<number> {
-    const { writer, taskType, repositoryType, clock, newId, metrics, comments } = this.#deps;
+    const { writer, taskType, clock, newId, metrics, comments } = this.#deps;
     const { chorusLabelsOnly } = repository;
     let changed = 0;
     await writer.transaction(
@@ -290,17 +274,24 @@ export class IssueRecorder {
   }
 }
 
-function isClosing(known: KnownTask | undefined, { issueState }: Content): known is KnownTask {
+function isClosing(
+  known: taskStore.KnownTask | undefined,
+  { issueState }: Content,
+): known is taskStore.KnownTask {
   return known?.kind === 'work' && known.issueState === 'open' && issueState === 'closed';
 }
 
-function hasEarlierTimeThanKnown(known: ReadonlyMap<string, KnownTask>, content: Content): boolean {
+function hasEarlierTimeThanKnown(known: ReadonlyMap<string, taskStore.KnownTask>, content: Content): boolean {
   const task = known.get(content.externalId);
   return task !== undefined && hasEarlierTime(content, task);
 }
 
 /** Whether a reading can change the task. */
-function isNews(known: KnownTask | undefined, content: Content, trigger: Trigger | undefined): boolean {
+function isNews(
+  known: taskStore.KnownTask | undefined,
+  content: Content,
+  trigger: Trigger | undefined,
+): boolean {
   if (known === undefined || known.removedAt !== null) return true;
   if (trigger !== undefined && (trigger.kind !== known.kind || isNewTrigger(known, trigger))) return true;
   return known.contentRevision !== content.contentRevision || known.repository !== content.repository;

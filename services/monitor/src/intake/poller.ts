@@ -4,7 +4,7 @@ import { ForgeError, type Issue, type IssuePage } from '@whoosh/forge';
 import { type Timers } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';
 import { isReadable, type Repository } from '../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../repositories/store.ts';
+import * as repositoryStore from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { cursorAfter, planPoll } from './domain/cursor.ts';
@@ -18,7 +18,6 @@ export interface PollerOptions extends Pick<
   readonly lock: AdvisoryLock;
   readonly timers: Timers;
   readonly recorder: IssueRecorder;
-  readonly repositories: RepositoryStore;
   readonly syncLog: SyncLog;
   readonly hints: ChangeHints;
 }
@@ -57,7 +56,7 @@ export class Poller {
       return;
     }
     if (this.#options.timers.monotonicMs() < this.#notBefore) return;
-    const readable = (await this.#options.repositories.monitored(db)).filter(isReadable);
+    const readable = (await repositoryStore.monitored(db)).filter(isReadable);
     const startedAt = performance.now();
     try {
       if (readable.length > 0) await this.#poll(readable);
@@ -128,7 +127,7 @@ export class Poller {
 
   /** Reads the changed issues of one repository. A failure concerns only this repository; a scan finds the reason. */
   async #readList(repository: Repository, since: Instant): Promise<void> {
-    const { forge, clock, db, repositories, hints, log } = this.#options;
+    const { forge, clock, db, hints, log } = this.#options;
     let serverTime: Instant | undefined;
     try {
       for await (const page of forge.repository(repository.giteaId).issues.list({ since, withPulls: true })) {
@@ -143,7 +142,7 @@ export class Poller {
       log.warn({ err: error, repository: repository.fullName }, 'repository not polled, scanning it');
       // The poll continues from the scan, so a page that Gitea never returns does not lead to one scan after another.
       this.#cursors.delete(repository.id);
-      await repositories.requestScan(db, repository.id, clock.now());
+      await repositoryStore.requestScan(db, repository.id, clock.now());
     }
   }
 
@@ -171,11 +170,11 @@ export class Poller {
   ): Promise<void> {
     const former = this.#cursors.get(id) ?? lastIssueSync;
     if (former === null) return;
-    const { db, clock, repositories, log } = this.#options;
+    const { db, clock, log } = this.#options;
     const { cursor, wasClockSetBack } = cursorAfter(former, serverTime);
     if (wasClockSetBack) {
       log.warn({ repository: fullName }, "Gitea's clock was set back, reading all issues again");
-      await repositories.requestScan(db, id, clock.now());
+      await repositoryStore.requestScan(db, id, clock.now());
     }
     this.#cursors.set(id, cursor);
   }
@@ -183,11 +182,11 @@ export class Poller {
   async #saveCursors(now: Instant): Promise<void> {
     if (this.#options.timers.monotonicMs() - this.#cursorsSavedAt < CURSOR_SAVE_MS) return;
     this.#cursorsSavedAt = this.#options.timers.monotonicMs();
-    const { repositories, db } = this.#options;
+    const { db } = this.#options;
     const byCursor = Map.groupBy(this.#cursors, ([, cursor]) => cursor);
     for (const [cursor, entries] of byCursor) {
       const ids = entries.map(([id]) => id);
-      await repositories.saveCursor(db, ids, cursor, now);
+      await repositoryStore.saveCursor(db, ids, cursor, now);
     }
   }
 }

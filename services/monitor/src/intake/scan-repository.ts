@@ -7,24 +7,27 @@ import {
   isDeleted,
   REPOSITORY_MISSING,
   type Repository,
+  type RepositoryInput,
   toGiteaRepository,
 } from '../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../repositories/store.ts';
+import { repositoryType } from '../repositories/entity.ts';
+import * as repositoryStore from '../repositories/store.ts';
 import { type SyncLog } from '../repositories/sync-log.ts';
 import { toReadTexts } from '../tasks/issue-content.ts';
+import * as taskStore from '../tasks/store.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { SCAN_RETRY, type ScanOperation } from './domain/scan-schedule.ts';
 import { type IssueProblem } from './issue-problems.ts';
 import { type IssueRecorder, type IssueRecorderDeps } from './issue-recorder.ts';
 import { listIssues, listsAllIssues } from './list-issues.ts';
 import { readAhead } from './read-ahead.ts';
+import * as issueTextStore from './triggers/issue-text-store.ts';
 
 export interface ScanDeps extends Omit<
   IssueRecorderDeps,
   'taskType' | 'triggerChecker' | 'readPullRequest' | 'comments' | 'planCheck' | 'newId'
 > {
   readonly recorder: IssueRecorder;
-  readonly repositories: RepositoryStore;
   readonly syncLog: SyncLog;
   readonly hints: ChangeHints;
   /** Reads only issues with a CHORUS label, where the repository allows it. */
@@ -51,12 +54,12 @@ export async function scanRepository(
   repository: Repository,
   operation: ScanOperation,
 ): Promise<void> {
-  const { clock, db, repositories, syncLog, log, stopping } = deps;
+  const { clock, db, syncLog, log, stopping } = deps;
   const startedAt = clock.now();
   const { requestedAt } = repository.scan;
   try {
     // The counts of the scan before must not pass for those of a scan that fails at once.
-    await repositories.saveProgress(db, repository.id, {
+    await repositoryStore.saveProgress(db, repository.id, {
       startedAt,
       issuesRead: 0,
       issuesChanged: 0,
@@ -76,15 +79,16 @@ export async function scanRepository(
       complete: true,
       at: clock.now(),
     });
-    if (serverTime !== undefined) await repositories.advanceCursor(db, [current.id], serverTime, clock.now());
+    if (serverTime !== undefined)
+      await repositoryStore.advanceCursor(db, [current.id], serverTime, clock.now());
     await deps.hints.scanned(current);
-    await repositories.saveProgress(db, current.id, {
+    await repositoryStore.saveProgress(db, current.id, {
       startedAt,
       issuesRead: issues,
       issuesChanged: result.changed,
       issuesTotal: issues,
     });
-    await repositories.finishScan(db, current.id, { requestedAt, now: clock.now(), isComplete: true });
+    await repositoryStore.finishScan(db, current.id, { requestedAt, now: clock.now(), isComplete: true });
     if (operation === 'sweep') deps.metrics.missedIssues.inc(result.changed);
     await syncLog.add(repository.id, { operation, message: `${issues} issues read`, startedAt, ...result });
     await rememberTexts(deps, current);
@@ -96,23 +100,23 @@ export async function scanRepository(
 }
 
 async function change(
-  { writer, repositoryType }: ScanDeps,
+  { writer }: ScanDeps,
   { id }: Repository,
-  input: Parameters<ScanDeps['repositoryType']['step']>[1],
+  input: RepositoryInput,
 ): Promise<Repository | undefined> {
   return writer.transaction((unit) => unit.change(repositoryType, { id }, () => input, { by: 'monitor' }));
 }
 
 /** The repository with its present names. Throws when Gitea does not know its id. */
 export async function updateName(
-  deps: Pick<ScanDeps, 'forge' | 'writer' | 'repositoryType' | 'clock' | 'log'>,
+  deps: Pick<ScanDeps, 'forge' | 'writer' | 'clock' | 'log'>,
   repository: Repository,
 ): Promise<Repository> {
   const gitea = toGiteaRepository(await deps.forge.getRepository(repository.giteaId));
   if (hasSameNames(repository, gitea)) return repository;
   const input = { type: 'renamed', gitea, at: deps.clock.now() } as const;
   const changed = await deps.writer.transaction((unit) =>
-    unit.change(deps.repositoryType, { id: repository.id }, () => input, { by: 'monitor' }),
+    unit.change(repositoryType, { id: repository.id }, () => input, { by: 'monitor' }),
   );
   const { fullName: to, defaultBranch: branch } = gitea;
   deps.log.info({ from: repository.fullName, to, branch }, 'repository or its default branch renamed');
@@ -125,7 +129,7 @@ async function readIssues(
   startedAt: Instant,
   operation: ScanOperation,
 ): Promise<ScanResult> {
-  const { db, recorder, repositories, tasks, problems, stopping } = deps;
+  const { db, recorder, problems, stopping } = deps;
   const seen = new Set<number>();
   const invalid: IssueProblem[] = [];
   let [changed, chorus, serverTime]: [number, number, Instant | undefined] = [0, 0, undefined];
@@ -145,10 +149,10 @@ async function readIssues(
       issuesChanged: changed,
       issuesTotal: page.total ?? null,
     };
-    await repositories.saveProgress(db, repository.id, progress);
+    await repositoryStore.saveProgress(db, repository.id, progress);
   }
   await problems.replace(repository.id, invalid);
-  const missing = (await tasks.openNumbers(db, repository.id)).filter((number) => !seen.has(number));
+  const missing = (await taskStore.openNumbers(db, repository.id)).filter((number) => !seen.has(number));
   const readNext = async (): Promise<void> => {
     for (let number = missing.shift(); number !== undefined; number = missing.shift()) {
       stopping.throwIfAborted();
@@ -164,17 +168,17 @@ async function readIssues(
  * written them, and a label counts only for a text from before it.
  */
 async function rememberTexts(
-  { db, forge, issueTexts, clock, stopping, eagerFilter }: ScanDeps,
+  { db, forge, clock, stopping, eagerFilter }: ScanDeps,
   repository: Repository,
 ): Promise<void> {
   const { id, giteaId } = repository;
-  if (await issueTexts.isComplete(db, id)) return;
-  if (listsAllIssues(eagerFilter, repository)) return issueTexts.completed(db, id, clock.now());
+  if (await issueTextStore.isComplete(db, id)) return;
+  if (listsAllIssues(eagerFilter, repository)) return issueTextStore.completed(db, id, clock.now());
   for await (const { issues } of forge.repository(giteaId).issues.list({ onlyOpen: true })) {
     stopping.throwIfAborted();
-    await issueTexts.save(db, id, toReadTexts(issues));
+    await issueTextStore.save(db, id, toReadTexts(issues));
   }
-  await issueTexts.completed(db, id, clock.now());
+  await issueTextStore.completed(db, id, clock.now());
 }
 
 /** An issue that fails is named in `sync_error` and does not stop the scan. */
@@ -199,14 +203,14 @@ async function storeFailure(
   error: unknown,
   startedAt: Instant,
 ): Promise<void> {
-  const { clock, db, forge, repositories, syncLog, metrics } = deps;
+  const { clock, db, forge, syncLog, metrics } = deps;
   const isMissing = isForgeError(error, 'not_found') && !(await isUnavailableAfter(forge, error));
   const reason = isMissing ? REPOSITORY_MISSING : error instanceof Error ? error.message : String(error);
   metrics.syncFailures.inc({ operation });
   const retryInMs = backoffCeilingMs(SCAN_RETRY, repository.syncFailures + 1);
   const failed = await change(deps, repository, { type: 'failed', reason, retryInMs, at: clock.now() });
   const { requestedAt } = repository.scan;
-  await repositories.finishScan(db, repository.id, { requestedAt, now: clock.now(), isComplete: false });
+  await repositoryStore.finishScan(db, repository.id, { requestedAt, now: clock.now(), isComplete: false });
   await syncLog.add(repository.id, { operation, status: 'failed', message: reason, startedAt });
   if (isMissing && failed !== undefined && isDeleted(failed, clock.now()))
     await endTasks(deps, repository, reason);
@@ -216,12 +220,12 @@ const TASKS_PER_TRANSACTION = 50;
 
 /** Ends the work on all issues of a repository that was deleted or removed. */
 export async function endTasks(
-  { db, tasks, recorder, stopping }: Pick<ScanDeps, 'db' | 'tasks' | 'recorder' | 'stopping'>,
+  { db, recorder, stopping }: Pick<ScanDeps, 'db' | 'recorder' | 'stopping'>,
   repository: Pick<Repository, 'id' | 'giteaId'>,
   reason: string,
 ): Promise<void> {
   while (!stopping.aborted) {
-    const numbers = await tasks.openNumbers(db, repository.id, TASKS_PER_TRANSACTION);
+    const numbers = await taskStore.openNumbers(db, repository.id, TASKS_PER_TRANSACTION);
     if (numbers.length === 0) return;
     await recorder.recordDeleted(repository, numbers, reason, 'monitor');
   }

@@ -3,7 +3,7 @@ import { type Timers } from '@whoosh/lifecycle';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type Repository } from '../repositories/domain/repository.ts';
-import { hasScanCandidates } from '../repositories/store.ts';
+import * as repositoryStore from '../repositories/store.ts';
 import { dueScan, type ScanOperation, sweepPauseMs } from './domain/scan-schedule.ts';
 import { scanRepository, type ScanDeps } from './scan-repository.ts';
 
@@ -41,12 +41,12 @@ export class Scanner {
   /** The job also runs during an outage of Gitea, so that it notices the end. */
   readonly hasWork: HasWork = (now) => {
     const { forge, fullRescan, sweepIntervalMs } = this.#options;
-    return sql`${fullRescan || forge.state !== 'ok'}::boolean or ${hasScanCandidates(now, sweepIntervalMs)}`;
+    return sql`${fullRescan || forge.state !== 'ok'}::boolean or ${repositoryStore.hasScanCandidates(now, sweepIntervalMs)}`;
   };
 
   /** Starts the scans that are due and have a free place. Does not wait for their end. */
   async startDue(): Promise<void> {
-    const { lock, repositories, db, clock, forge, sweepIntervalMs, fullRescan } = this.#options;
+    const { lock, db, clock, forge, sweepIntervalMs, fullRescan } = this.#options;
     if (!(await lock.tryAcquire())) return;
     const now = clock.now();
     const isOk = forge.state === 'ok';
@@ -56,8 +56,8 @@ export class Scanner {
     // A scan that ends during this read can still look due in its result.
     const busy = new Set(this.#running.keys());
     const candidates = fullRescan
-      ? (await repositories.monitored(db)).toSorted((a, b) => (a.lastSweepAt ?? 0) - (b.lastSweepAt ?? 0))
-      : await repositories.scanCandidates(db, now, sweepIntervalMs);
+      ? (await repositoryStore.monitored(db)).toSorted((a, b) => (a.lastSweepAt ?? 0) - (b.lastSweepAt ?? 0))
+      : await repositoryStore.scanCandidates(db, now, sweepIntervalMs);
     for (const repository of candidates.filter(({ id }) => !busy.has(id))) {
       const isRescan = fullRescan && !this.#rescanned.has(repository.id);
       const due = dueScan(repository, schedule);

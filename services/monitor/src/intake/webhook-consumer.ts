@@ -3,29 +3,20 @@
  * pushes and pull requests become events too.
  */
 import { repositories as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type ForgeEvent, type WebhookFormat } from '@whoosh/forge';
 import { type EntityOf, type InboxHandler, type InboxMessage, type OutboxWriter } from '@whoosh/outbox';
 import { truncateUtf8 } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
-import { type MonitorMetrics } from '../base/metrics.ts';
+import { type Service } from '../base/service.ts';
 import { isMonitored, type Repository } from '../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../repositories/store.ts';
+import * as repositoryStore from '../repositories/store.ts';
 import { type ChangeHints } from './change-hints.ts';
 import { type IssueRecorder } from './issue-recorder.ts';
 import { isOwnWrite, type OwnWritesDeps } from './own-writes.ts';
 
-export interface InboxDeps extends OwnWritesDeps {
-  readonly db: Kysely<DB>;
-  readonly writer: EntityWriter;
+export interface InboxDeps extends OwnWritesDeps, Pick<Service, 'db' | 'writer' | 'metrics' | 'log'> {
   readonly outbox: OutboxWriter;
-  readonly repositories: RepositoryStore;
   readonly recorder: IssueRecorder;
   readonly hints: ChangeHints;
-  readonly metrics: MonitorMetrics;
-  readonly log: Log;
   readonly webhooks: WebhookFormat;
 }
 
@@ -45,7 +36,7 @@ export function onDelivery(deps: InboxDeps): InboxHandler {
     const { id: deliveryId = message.eventId, name, event } = deps.webhooks.parse(message);
     deps.metrics.deliveries.inc({ event: name });
     if (event === undefined) return deps.log.debug({ event: name, delivery: deliveryId }, 'delivery ignored');
-    const repository = await deps.repositories.byGiteaId(deps.db, event.repositoryId);
+    const repository = await repositoryStore.byGiteaId(deps.db, event.repositoryId);
     if (repository === undefined || !isMonitored(repository)) return;
     const isOwn = await isOwnWrite(deps, event);
     await handle(deps, event, { deliveryId, repository, message, isOwn });

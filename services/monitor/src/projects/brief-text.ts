@@ -1,10 +1,10 @@
 import { type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { ofAttempt } from '../base/row-keys.ts';
 import { type BriefKey } from './store.ts';
 
 /** The newest title and body that a user with write access stands for. The task can have a text that somebody else has edited. */
-export async function readBriefText(db: Kysely<DB>, { taskId, attempt }: BriefKey): Promise<tasks.TaskOrder> {
+export async function readBriefText(db: Connection, { taskId, attempt }: BriefKey): Promise<tasks.TaskOrder> {
   const row = await db
     .selectFrom('task_attempts as first')
     .leftJoin('briefs as brief', (join) =>
@@ -26,12 +26,11 @@ export async function readBriefText(db: Kysely<DB>, { taskId, attempt }: BriefKe
 }
 
 /** The adopted edits that have changed what the brief asks for. */
-export async function countBriefChanges(db: Kysely<DB>, { taskId, attempt }: BriefKey): Promise<number> {
+export async function countBriefChanges(db: Connection, key: BriefKey): Promise<number> {
   const { count } = await db
     .selectFrom('brief_points')
     .select(({ fn }) => fn.countAll().as('count'))
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .where('kind', '=', 'changed_brief')
     .executeTakeFirstOrThrow();
   return Number(count);

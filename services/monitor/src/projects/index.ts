@@ -5,16 +5,17 @@
 import { WakeSignal } from '@whoosh/lifecycle';
 import { type Reconciler, reconcileDue } from '../base/reconcile-due.ts';
 import { type Service } from '../base/service.ts';
+import { ConflictReader } from '../pull-requests/ci/conflict-reader.ts';
 import { type ChangeListener } from '../repositories/change-listener.ts';
 import { type OwnTrigger } from '../tasks/own-trigger.ts';
-import { wireCriteria } from './criteria/wiring.ts';
-import { wireFinish } from './finish/wiring.ts';
+import { KnownOutcomes } from './criteria/known-outcome.ts';
 import { type PartNeeds } from './parts.ts';
 import { type PlanningSettings, wirePlanning, type PlanningSubject } from './planning/wiring.ts';
 import { PUSH_POLL_MS_MIN, PushWatcher } from './push-watcher.ts';
 import { reconcileBrief } from './reconcile-brief.ts';
+import { showStuck } from './status/show.ts';
 import { wireStatus } from './status/wiring.ts';
-import { wireSteps } from './steps/wiring.ts';
+import { isStepTrigger } from './steps/own-trigger.ts';
 import {
   type DueBrief,
   listDue,
@@ -40,29 +41,26 @@ export interface Projects {
   readonly isOwnTrigger: OwnTrigger;
 }
 
-export function wireProjects(service: Service, given: Needs): Projects {
-  const { db, clock, log, lockFor, every, whileWork } = service;
+export function wireProjects(given: Service & Needs): Projects {
+  const { db, clock, log, lockFor, every, whileWork } = given;
   const wake = new WakeSignal();
-  const needs = { ...given, reconcileNow: () => wake.wake() };
-  const planning = wirePlanning(service, needs);
-  const steps = wireSteps(service, needs);
-  const status = wireStatus(service, needs);
-  const parts = {
-    ...planning,
-    ...steps,
-    ...wireCriteria(service),
-    ...wireFinish(service, needs),
-    ...status,
+  const deps = {
+    ...given,
+    reconcileNow: () => wake.wake(),
+    known: new KnownOutcomes(db),
+    conflicts: new ConflictReader({ forge: given.forge, clock, log }),
   };
+  const planning = wirePlanning(deps);
+  wireStatus(given);
   const reconciler: Reconciler<DueBrief> = {
     async due(now, limit) {
       await planning.adopt();
       return listDue(db, now, limit);
     },
-    reconcile: (due) => reconcileBrief({ ...given, db, clock, parts }, due),
+    reconcile: (due) => reconcileBrief(deps, due),
     reconciled: (due, nextAt) => reconciled(db, due, nextAt),
     failed: (due, reason, retryAt) => reconcileFailed(db, due, reason, retryAt),
-    stuck: status.showStuck,
+    stuck: (...stuck) => showStuck(deps, ...stuck),
   };
   const job = { forge: given.forge, clock, log, lock: lockFor('monitor-kickoffs') };
   whileWork('briefs', hasDueBriefs, () => reconcileDue({ ...job, wake }, reconciler), wake);
@@ -89,8 +87,8 @@ export function wireProjects(service: Service, given: Needs): Projects {
   return {
     tested: (repositoryId) => hint(repositoryId, 'watched'),
     listener,
-    reconcileNow: needs.reconcileNow,
+    reconcileNow: deps.reconcileNow,
     councilChanged: planning.councilChanged,
-    isOwnTrigger: steps.isOwnTrigger,
+    isOwnTrigger: isStepTrigger(db),
   };
 }

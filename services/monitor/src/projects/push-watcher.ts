@@ -1,8 +1,6 @@
-import { type DB } from '@whoosh/db';
-import { type Forge, ForgeError } from '@whoosh/forge';
+import { ForgeError } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { type Shared } from '../tasks/shared.ts';
 import { listBuildingRepositories } from './store.ts';
 
 /** A push causes a reconciliation in each poll for some seconds, so this poll is not faster than that of issues by default. */
@@ -12,10 +10,7 @@ const OVERLAP_MS = 5_000;
 /** When Gitea cannot list the pushes, all briefs are reconciled this often. */
 const UNLISTED_INTERVAL_MS = 20_000;
 
-interface Deps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly log: Log;
+interface Deps extends Pick<Shared, 'db' | 'forge' | 'log'> {
   readonly pushed: (repositoryId: string) => Promise<void>;
 }
 

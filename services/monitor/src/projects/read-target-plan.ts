@@ -1,6 +1,6 @@
 /** The plan is what the branch of the steps has, because people can change it before and after its merge. */
 import { councils } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import {
   type DocumentKind,
   type Documents,
@@ -8,7 +8,6 @@ import {
   type Plan,
   readPlan,
 } from '@whoosh/repository-rules/plans';
-import { type Kysely } from 'kysely';
 import { type MergedPlan } from './domain/facts.ts';
 import { type BriefContext } from './parts.ts';
 import { readJudgedSteps } from './progress/read-steps.ts';
@@ -18,7 +17,7 @@ type Place = Pick<MergedPlan, 'folder' | 'planPath'>;
 
 /** Reads each commit once. */
 export async function readTargetPlan(
-  db: Kysely<DB>,
+  db: Connection,
   context: BriefContext,
   merged: MergedPlan,
   commit: string,
@@ -43,7 +42,7 @@ export async function readTargetPlan(
 
 /** An earlier version has stored the steps of a plan, and not the plan. */
 async function findStoredList(
-  db: Kysely<DB>,
+  db: Connection,
   { due }: BriefContext,
   { decisions }: Plan,
 ): Promise<Plan | null> {

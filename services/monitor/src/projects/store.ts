@@ -1,18 +1,15 @@
 /** When each brief is due, and its plan. The monitor is the only writer of `briefs`. */
-import { type DB, type HasWork } from '@whoosh/db';
+import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { type Plan } from '@whoosh/repository-rules/plans';
-import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull, type Transaction, sql } from 'kysely';
+import { cleanText, type Instant } from '@whoosh/stdx';
+import { type NotNull, type Transaction, sql } from 'kysely';
 import { isRowDue, reconcileWaitMs, isInPresentRepository } from '../base/due-rows.ts';
 import { type DueRow } from '../base/reconcile-due.ts';
+import { ofAttempt } from '../base/row-keys.ts';
 import { type Task } from '../tasks/domain/task.ts';
+import { type AttemptKey } from '../tasks/domain/work.ts';
 
-type Connection = Kysely<DB> | Transaction<DB>;
-
-export interface BriefKey {
-  readonly taskId: string;
-  readonly attempt: number;
-}
+export type BriefKey = AttemptKey;
 
 export interface DueBrief extends BriefKey, DueRow {
   readonly repositoryId: string;
@@ -51,7 +48,7 @@ export async function followTask(trx: Transaction<DB>, before: Task | undefined,
 }
 
 export async function makeDue(db: Connection, key: BriefKey, now: Instant): Promise<void> {
-  await update(db, key)
+  await updateBrief(db, key)
     .where('ended_at', 'is', null)
     .set({ due_at: new Date(now) })
     .execute();
@@ -125,7 +122,7 @@ export async function listDue(db: Connection, now: Instant, limit: number): Prom
 
 /** Plans the next reconciliation; null waits for a hint. Keeps a time that was set since the brief was read. */
 export async function reconciled(db: Connection, due: DueBrief, nextAt: Instant | null): Promise<void> {
-  await update(db, due)
+  await updateBrief(db, due)
     .where('due_at', '=', new Date(due.dueAt))
     .set({ due_at: nextAt === null ? null : new Date(nextAt), failures: 0, last_error: null })
     .execute();
@@ -137,37 +134,31 @@ export async function reconcileFailed(
   reason: string,
   retryAt: Instant,
 ): Promise<void> {
-  await update(db, key)
+  await updateBrief(db, key)
     .set((set) => ({ due_at: new Date(retryAt), failures: set('failures', '+', 1), last_error: reason }))
     .execute();
 }
 
-export async function findPlan(db: Connection, { taskId, attempt }: BriefKey): Promise<StoredPlan> {
-  const row = await db
-    .selectFrom('briefs')
-    .select(['plan', 'plan_commit', 'plan_problem'])
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
-    .executeTakeFirst();
+export async function findPlan(db: Connection, key: BriefKey): Promise<StoredPlan> {
+  const row = await selectBrief(db, key).select(['plan', 'plan_commit', 'plan_problem']).executeTakeFirst();
   // Only `savePlan` writes this column.
   const plan = (row?.plan ?? null) as Plan | null;
   return { plan, commit: row?.plan_commit ?? null, problem: row?.plan_problem ?? null };
 }
 
 export async function savePlan(db: Connection, key: BriefKey, stored: StoredPlan): Promise<void> {
-  const plan = stored.plan === null ? null : JSON.stringify(stored.plan, storable);
-  await update(db, key)
+  const plan = stored.plan === null ? null : JSON.stringify(cleanText(stored.plan));
+  await updateBrief(db, key)
     .set({ plan, plan_commit: stored.commit, plan_problem: stored.problem?.replaceAll('\0', '') ?? null })
     .execute();
 }
 
-/** PostgreSQL rejects NUL and half of a surrogate pair. */
-function storable(_key: string, value: unknown): unknown {
-  return typeof value === 'string' ? value.replaceAll('\0', '').toWellFormed() : value;
+export function selectBrief(db: Connection, key: BriefKey) {
+  return db.selectFrom('briefs').where(ofAttempt(key));
 }
 
-function update(db: Connection, { taskId, attempt }: BriefKey) {
-  return db.updateTable('briefs').where('task_id', '=', taskId).where('attempt', '=', attempt);
+export function updateBrief(db: Connection, key: BriefKey) {
+  return db.updateTable('briefs').where(ofAttempt(key));
 }
 
 export const hasDueBriefs: HasWork = (now) =>

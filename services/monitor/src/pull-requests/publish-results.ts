@@ -3,7 +3,7 @@
  * Each step looks first, so a repeated one has no further effect.
  */
 import { type PullRequest } from '@whoosh/forge';
-import { type StoredResult } from '../tasks/work-store.ts';
+import * as workStore from '../tasks/work-store.ts';
 import { checkCommits, withdraw } from './check-commits.ts';
 import { withPushedSecrets } from './domain/diff-check.ts';
 import { isDone } from './domain/evidence.ts';
@@ -46,7 +46,7 @@ async function checkNewCommits(
   deps: PublishDeps,
   { remote, results, team, shown }: PullContext,
   pull: PullRequest,
-  newest: StoredResult,
+  newest: workStore.StoredResult,
 ): Promise<readonly string[]> {
   const cacheKey = [newest.id, pull.headCommit, pull.baseBranch, team.isIdle].join(' ');
   if (shown.value.diff?.cacheKey === cacheKey) return [];
@@ -60,7 +60,7 @@ async function checkNewCommits(
 
 /** The text of the pull request shows the first result, so its comment has only the answers to requested changes. */
 async function publishRounds(
-  { db, work, comments, clock }: PublishDeps,
+  { db, comments, clock }: PublishDeps,
   { due, results, shown }: PullContext,
   pull: PullRequest,
 ): Promise<void> {
@@ -69,7 +69,7 @@ async function publishRounds(
   for (const [index, result] of done.entries()) {
     if (result.isPublished) continue;
     if ((index > 0 || result.answers.length > 0) && pull.state === 'open') {
-      const feedback = await work.feedback(db, due);
+      const feedback = await workStore.feedback(db, due);
       const body =
         index > 0
           ? roundComment(result, feedback, [...problems, ...warnings])
@@ -77,6 +77,6 @@ async function publishRounds(
       if (body !== '')
         await comments.ensure(due, { topic: `round_${result.round}`, body, pullRequest: pull.number });
     }
-    await work.resultsPublished(db, [result.id], clock.now());
+    await workStore.resultsPublished(db, [result.id], clock.now());
   }
 }

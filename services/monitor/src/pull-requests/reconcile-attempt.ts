@@ -9,9 +9,9 @@ import { type Task } from '../tasks/domain/task.ts';
 import { presentTeamState, type TeamState } from '../tasks/domain/team-state.ts';
 import { listSources } from '../tasks/feedback-store.ts';
 import { storeFeedback } from '../tasks/store-feedback.ts';
-import { type TaskStore } from '../tasks/store.ts';
+import * as taskStore from '../tasks/store.ts';
 import { readTeamState } from '../tasks/team-state-store.ts';
-import { type DueAttempt } from '../tasks/work-store.ts';
+import * as workStore from '../tasks/work-store.ts';
 import { type CiFeedback } from './ci/ci-feedback.ts';
 import { type CiReader } from './ci/ci-reader.ts';
 import { readCi } from './ci/read-ci.ts';
@@ -34,14 +34,16 @@ import { showReadiness, showEnd } from './show-readiness.ts';
 import { ShownRecord } from './shown-record.ts';
 
 export interface ReconcileDeps extends RequestAttemptDeps, RequestDeps, LaterHeadDeps {
-  readonly tasks: TaskStore;
   readonly ci: CiReader;
   readonly ciFeedback: CiFeedback;
   readonly mergeQueue: MergeQueue;
 }
 
 /** Returns when to reconcile again; null waits for a hint. */
-export async function reconcileAttempt(deps: ReconcileDeps, due: DueAttempt): Promise<Instant | null> {
+export async function reconcileAttempt(
+  deps: ReconcileDeps,
+  due: workStore.DueAttempt,
+): Promise<Instant | null> {
   try {
     return await reconcile(deps, due);
   } catch (error) {
@@ -57,10 +59,14 @@ interface Opened {
   readonly remote: ForgeRepository;
 }
 
-async function reconcile(deps: ReconcileDeps, due: DueAttempt, opened?: Opened): Promise<Instant | null> {
+async function reconcile(
+  deps: ReconcileDeps,
+  due: workStore.DueAttempt,
+  opened?: Opened,
+): Promise<Instant | null> {
   // The team comes first: all results that it knows of are then among those that are read below.
   const team = await readTeamState(deps.db, due);
-  const task = await deps.tasks.get(deps.db, due.taskId);
+  const task = await taskStore.get(deps.db, due.taskId);
   // With a person's own token, their pull request would look like one of WHOOSH.
   if (!due.isCurrent) return due.goal === 'change' ? closeEarlier(deps, due) : null;
   if (task.attempt !== due.attempt) throw new AttemptEnded('a new attempt has begun');
@@ -68,7 +74,7 @@ async function reconcile(deps: ReconcileDeps, due: DueAttempt, opened?: Opened):
   if (opensNoPullRequest(task.work)) return reconcileRequest(deps, due, task);
   const nextAt = await reconcileCurrent(deps, due, { task, team, opened });
   if (typeof nextAt === 'object' && nextAt !== null) {
-    await deps.work.dropHints(deps.db, due);
+    await workStore.dropHints(deps.db, due);
     return reconcile(deps, due, nextAt);
   }
   // Removing an obstacle is no hint.
@@ -80,15 +86,15 @@ async function reconcile(deps: ReconcileDeps, due: DueAttempt, opened?: Opened):
 /** Returns a new pull request when the task and its team must be read again. */
 async function reconcileCurrent(
   deps: ReconcileDeps,
-  due: DueAttempt,
+  due: workStore.DueAttempt,
   {
     task,
     team: storedTeam,
     opened,
   }: { task: AttemptContext['task']; team: TeamState | undefined; opened: Opened | undefined },
 ): Promise<Instant | null | 'blocked' | Opened> {
-  const { db, forge, work } = deps;
-  const results = await work.results(db, due);
+  const { db, forge } = deps;
+  const results = await workStore.results(db, due);
   const hasEnded = task.status === 'cancelled' || task.issueState === 'closed';
   const team = presentTeamState(storedTeam, task, results);
   const shown = await ShownRecord.read(db, due);
@@ -168,7 +174,7 @@ async function reconcileOpen(deps: ReconcileDeps, context: PullContext, pull: Pu
     });
   await collect();
   await storeFeedback(deps, task, [...ci.found, ...found]);
-  const feedback = (await deps.tasks.get(db, task.id)).work?.feedback ?? 0;
+  const feedback = (await taskStore.get(db, task.id)).work?.feedback ?? 0;
   const { hasConflict } = ci;
   const judged = await showReadiness(deps, context, {
     pull,
@@ -233,11 +239,11 @@ function hasWork(task: Task): task is AttemptContext['task'] {
 
 /** Stores the present state of a task's pull request. */
 export async function readPullRequest(
-  deps: Pick<ReconcileDeps, 'db' | 'forge' | 'writer' | 'taskType' | 'tasks' | 'clock'>,
+  deps: Pick<ReconcileDeps, 'db' | 'forge' | 'writer' | 'taskType' | 'clock'>,
   giteaId: number,
   taskId: string,
 ): Promise<void> {
-  const task = await deps.tasks.get(deps.db, taskId);
+  const task = await taskStore.get(deps.db, taskId);
   const known = task.work?.pullRequest;
   if (known === null || known === undefined || known.state === 'merged') return;
   const remote = deps.forge.repository(giteaId);
@@ -264,10 +270,10 @@ async function storePullRequest(
 }
 
 /** A newer attempt has its own pull request. */
-async function closeEarlier(deps: ReconcileDeps, due: DueAttempt): Promise<null> {
+async function closeEarlier(deps: ReconcileDeps, due: workStore.DueAttempt): Promise<null> {
   await deps.mergeQueue.remove(due, 'a new attempt has begun', 'That attempt gets its own pull request.');
   const remote = deps.forge.repository(due.giteaId);
-  const pull = await findPull(deps, { due, remote, results: await deps.work.results(deps.db, due) });
+  const pull = await findPull(deps, { due, remote, results: await workStore.results(deps.db, due) });
   if (pull?.state === 'open') await remote.pulls.close(pull.number);
   return null;
 }

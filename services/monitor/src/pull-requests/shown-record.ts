@@ -1,7 +1,7 @@
 /** The column `task_attempts.pull_request_shown`. With it, a reconciliation that finds no news writes nothing. */
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { ofAttempt } from '../base/row-keys.ts';
 import { type ReadySince } from '../conversation/domain/context.ts';
 import { type AttemptKey } from '../tasks/domain/work.ts';
 import { type CheckedDiff } from './domain/diff-check.ts';
@@ -45,22 +45,21 @@ function renameKeys(shown: NonNullable<unknown>, from: string, to: string): Show
 
 /** Only the reconciliation of an attempt uses its record, and never two at once. */
 export class ShownRecord {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #key: AttemptKey;
   #value: Shown;
 
-  private constructor(db: Kysely<DB>, key: AttemptKey, value: Shown) {
+  private constructor(db: Connection, key: AttemptKey, value: Shown) {
     this.#db = db;
     this.#key = key;
     this.#value = value;
   }
 
-  static async read(db: Kysely<DB>, key: AttemptKey): Promise<ShownRecord> {
+  static async read(db: Connection, key: AttemptKey): Promise<ShownRecord> {
     const row = await db
       .selectFrom('task_attempts')
       .select('pull_request_shown')
-      .where('task_id', '=', key.taskId)
-      .where('attempt', '=', key.attempt)
+      .where(ofAttempt(key))
       .executeTakeFirstOrThrow();
     return new ShownRecord(db, key, renameKeys(row.pull_request_shown ?? {}, STORED_KEY, 'cacheKey'));
   }
@@ -74,8 +73,7 @@ export class ShownRecord {
     if (JSON.stringify(value) === JSON.stringify(this.#value)) return;
     await this.#db
       .updateTable('task_attempts')
-      .where('task_id', '=', this.#key.taskId)
-      .where('attempt', '=', this.#key.attempt)
+      .where(ofAttempt(this.#key))
       .set({ pull_request_shown: JSON.stringify(renameKeys(value, 'cacheKey', STORED_KEY)) })
       .execute();
     this.#value = value;

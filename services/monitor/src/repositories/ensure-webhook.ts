@@ -1,17 +1,12 @@
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type Forge, ForgeError, type Webhook } from '@whoosh/forge';
-import { sha256Hex, type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { sha256Hex } from '@whoosh/stdx';
+import { type Service } from '../base/service.ts';
 import { type MonitorSettings } from '../config.ts';
 import { type Repository, type RepositoryInput } from './domain/repository.ts';
-import { type RepositoryType } from './entity.ts';
+import { repositoryType } from './entity.ts';
 
-export interface WebhookDeps {
+export interface WebhookDeps extends Pick<Service, 'writer' | 'clock' | 'log'> {
   readonly forge: Forge;
-  readonly writer: EntityWriter;
-  readonly repositoryType: RepositoryType;
-  readonly clock: Clock;
-  readonly log: Log;
   readonly webhook: MonitorSettings['webhook'];
 }
 
@@ -93,6 +88,6 @@ function isRejection(error: unknown): error is ForgeError {
 async function save(deps: WebhookDeps, { id }: Repository, webhook: WebhookState): Promise<void> {
   const input = { type: 'hook', ...webhook, at: deps.clock.now() } as const;
   await deps.writer.transaction((unit) =>
-    unit.change(deps.repositoryType, { id }, () => input, { by: 'monitor' }),
+    unit.change(repositoryType, { id }, () => input, { by: 'monitor' }),
   );
 }

@@ -1,20 +1,16 @@
-import { type DB, type AdvisoryLock, type HasWork } from '@whoosh/db';
+import { type AdvisoryLock, type HasWork } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, isForgeError, type Label } from '@whoosh/forge';
-import { type Timers } from '@whoosh/lifecycle';
-import { type Kysely, sql } from 'kysely';
-import { SCHEDULE_INTERVAL_MS } from '../base/service.ts';
+import { sql } from 'kysely';
+import { SCHEDULE_INTERVAL_MS, type Service } from '../base/service.ts';
 import { findObstacle } from './domain/obstacle.ts';
 import { hasSameNames, REPOSITORY_MISSING, type Repository, toGiteaRepository } from './domain/repository.ts';
 import { ensureWebhook, hasOutdatedSecret, removeWebhook, type WebhookDeps } from './ensure-webhook.ts';
 import { prepareLabels, storeWarnings } from './prepare-repository.ts';
 import { storeProblem } from './store-problem.ts';
-import { hasRepositoryChanges, type RepositoryStore } from './store.ts';
+import * as repositoryStore from './store.ts';
 
-export interface RepositoryCheckerOptions extends WebhookDeps {
-  readonly db: Kysely<DB>;
+export interface RepositoryCheckerOptions extends WebhookDeps, Pick<Service, 'db' | 'timers'> {
   readonly lock: AdvisoryLock;
-  readonly timers: Timers;
-  readonly repositories: RepositoryStore;
   /** Each repository is checked once in this time, or less often when there are many. */
   readonly intervalMs: number;
   /** Ends the tasks of a removed repository. */
@@ -55,18 +51,18 @@ export class RepositoryChecker {
   readonly hasWork: HasWork = () => {
     const dueBefore = this.#options.timers.monotonicMs() + SCHEDULE_INTERVAL_MS - this.#options.intervalMs;
     const isDue = this.#ids.some((id) => (this.#checks.get(id)?.at ?? dueBefore) <= dueBefore);
-    return sql`${isDue}::boolean or ${hasRepositoryChanges(this.#ids.length)}`;
+    return sql`${isDue}::boolean or ${repositoryStore.hasRepositoryChanges(this.#ids.length)}`;
   };
 
   async tick(): Promise<void> {
-    const { lock, repositories, db, intervalMs, forge } = this.#options;
+    const { lock, db, intervalMs, forge } = this.#options;
     if (forge.state !== 'ok' || !(await lock.tryAcquire())) return;
-    for (const repository of await repositories.removedWithWork(db, CHECKS_PER_TICK)) {
+    for (const repository of await repositoryStore.removedWithWork(db, CHECKS_PER_TICK)) {
       await this.#guard(repository, () => this.#cleanUp(repository));
     }
     const now = this.#options.timers.monotonicMs();
     const ageOf = (id: string): number => now - (this.#checks.get(id)?.at ?? -intervalMs);
-    const ids = await repositories.readableIds(db);
+    const ids = await repositoryStore.readableIds(db);
     this.#ids = ids;
     const due = ids.filter((id) => ageOf(id) >= intervalMs).toSorted((a, b) => ageOf(b) - ageOf(a));
     const checksPerWebhook = Math.min(Math.ceil(ids.length / WEBHOOKS_PER_INTERVAL), CHECKS_PER_WEBHOOK_MAX);
@@ -74,19 +70,19 @@ export class RepositoryChecker {
       // Each repository begins with another count, so that the webhooks are spread over the rounds.
       const count = (this.#checks.get(id)?.count ?? this.#checks.size) + 1;
       this.#checks.set(id, { at: now, count });
-      const repository = await repositories.get(db, id);
+      const repository = await repositoryStore.get(db, id);
       await this.#guard(repository, () => this.#check(repository, count % checksPerWebhook === 0));
     }
   }
 
   async #check(repository: Repository, withWebhook: boolean): Promise<void> {
-    const { forge, repositories, db, clock } = this.#options;
+    const { forge, db, clock } = this.#options;
     const { id, giteaId } = repository;
     const remote = forge.repository(giteaId);
     const present = await remote.get();
     // The scan stores the new names with the repository and its tasks.
     if (!hasSameNames(repository, toGiteaRepository(present)))
-      await repositories.requestScan(db, id, clock.now());
+      await repositoryStore.requestScan(db, id, clock.now());
     // The page and `whoosh doctor` say it before somebody sets a label.
     await storeProblem(this.#options, repository, 'work', findObstacle(present));
     if (withWebhook)
@@ -100,7 +96,7 @@ export class RepositoryChecker {
     const labels = JSON.stringify(all.map(({ id: labelId, name }) => [labelId, name]));
     const former = this.#labels.get(id);
     this.#labels.set(id, labels);
-    if (former !== undefined && former !== labels) await repositories.requestScan(db, id, clock.now());
+    if (former !== undefined && former !== labels) await repositoryStore.requestScan(db, id, clock.now());
   }
 
   async #listInherited({ labels }: ForgeRepository, owner: string): Promise<readonly Label[]> {
@@ -118,7 +114,7 @@ export class RepositoryChecker {
 
   /** One repository that fails does not keep the others from their check. */
   async #guard(repository: Repository, work: () => Promise<void>): Promise<void> {
-    const { db, clock, repositories, log } = this.#options;
+    const { db, clock, log } = this.#options;
     try {
       await work();
     } catch (error) {
@@ -126,7 +122,7 @@ export class RepositoryChecker {
       log.warn({ err: error, repository: repository.fullName }, 'repository not checked');
       // The scan stores the reason, and ends the work when the repository does not come back.
       if (isForgeError(error, 'not_found') && repository.syncError !== REPOSITORY_MISSING)
-        await repositories.requestScan(db, repository.id, clock.now());
+        await repositoryStore.requestScan(db, repository.id, clock.now());
     }
   }
 }

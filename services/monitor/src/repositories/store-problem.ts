@@ -1,9 +1,10 @@
 import { type Repository, type ProblemTopic } from './domain/repository.ts';
 import { type WebhookDeps } from './ensure-webhook.ts';
+import { repositoryType } from './entity.ts';
 
 /** @param text undefined when the problem is solved */
 export async function storeProblem(
-  { writer, repositoryType, clock }: WebhookDeps,
+  { writer, clock }: WebhookDeps,
   { id, problems }: Repository,
   topic: ProblemTopic,
   text: string | undefined,

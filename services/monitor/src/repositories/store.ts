@@ -1,18 +1,10 @@
-import {
-  type Insertable,
-  type Kysely,
-  type RawBuilder,
-  type Selectable,
-  sql,
-  type Transaction,
-} from 'kysely';
+/** The monitored repositories. The monitor is the only writer of `repositories`. */
+import { type Insertable, type RawBuilder, type Selectable, sql, type Transaction } from 'kysely';
 import { CallError, type Page, type repositories } from '@whoosh/contracts';
 import { type PageOptions, readPage } from '@whoosh/outbox/entities';
-import { type DB, isInRepositories, type Repositories } from '@whoosh/db';
+import { type Connection, type DB, isInRepositories, type Repositories } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { isMonitored, type Repository, type Scan } from './domain/repository.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 /** The rule of `isMonitored`. */
 const IS_MONITORED = sql<boolean>`removed_at is null and monitor_issues and sync_status <> 'disabled'`;
@@ -21,225 +13,232 @@ const IS_REMOVED_WITH_WORK = sql<boolean>`removed_at is not null and (webhook_id
 /** The rule of `isReadable`. */
 const IS_READABLE = sql<boolean>`sync_status in ('active', 'initial_scan')`;
 
-/** The monitored repositories. The monitor is the only writer of `repositories`. */
-export class RepositoryStore {
-  async lock(trx: Transaction<DB>, id: string): Promise<Repository | undefined> {
-    const row = await trx
-      .selectFrom('repositories')
-      .selectAll()
-      .where('id', '=', id)
-      .forUpdate()
-      .executeTakeFirst();
-    return row === undefined ? undefined : fromRow(row);
-  }
+export async function lock(trx: Transaction<DB>, id: string): Promise<Repository | undefined> {
+  const row = await trx
+    .selectFrom('repositories')
+    .selectAll()
+    .where('id', '=', id)
+    .forUpdate()
+    .executeTakeFirst();
+  return row === undefined ? undefined : fromRow(row);
+}
 
-  async lockByGiteaId(trx: Transaction<DB>, giteaId: number): Promise<Repository | undefined> {
-    const row = await trx
-      .selectFrom('repositories')
-      .selectAll()
-      .where('gitea_id', '=', String(giteaId))
-      .forUpdate()
-      .executeTakeFirst();
-    return row === undefined ? undefined : fromRow(row);
-  }
+export async function lockByGiteaId(trx: Transaction<DB>, giteaId: number): Promise<Repository | undefined> {
+  const row = await trx
+    .selectFrom('repositories')
+    .selectAll()
+    .where('gitea_id', '=', String(giteaId))
+    .forUpdate()
+    .executeTakeFirst();
+  return row === undefined ? undefined : fromRow(row);
+}
 
-  async get(db: Connection, id: string): Promise<Repository> {
-    const row = await db.selectFrom('repositories').selectAll().where('id', '=', id).executeTakeFirst();
-    if (row === undefined)
-      throw new CallError('not_found', `There is no repository ${id}.`, { details: { id } });
-    return fromRow(row);
-  }
+export async function get(db: Connection, id: string): Promise<Repository> {
+  const row = await db.selectFrom('repositories').selectAll().where('id', '=', id).executeTakeFirst();
+  if (row === undefined)
+    throw new CallError('not_found', `There is no repository ${id}.`, { details: { id } });
+  return fromRow(row);
+}
 
-  async byGiteaId(db: Connection, giteaId: number): Promise<Repository | undefined> {
-    const row = await db
-      .selectFrom('repositories')
-      .selectAll()
-      .where('gitea_id', '=', String(giteaId))
-      .executeTakeFirst();
-    return row === undefined ? undefined : fromRow(row);
-  }
+export async function byGiteaId(db: Connection, giteaId: number): Promise<Repository | undefined> {
+  const row = await db
+    .selectFrom('repositories')
+    .selectAll()
+    .where('gitea_id', '=', String(giteaId))
+    .executeTakeFirst();
+  return row === undefined ? undefined : fromRow(row);
+}
 
-  async presentGiteaIds(db: Connection): Promise<number[]> {
-    const rows = await db
-      .selectFrom('repositories')
-      .select('gitea_id')
-      .where('removed_at', 'is', null)
-      .execute();
-    return rows.map(({ gitea_id: id }) => Number(id));
-  }
+export async function presentGiteaIds(db: Connection): Promise<number[]> {
+  const rows = await db
+    .selectFrom('repositories')
+    .select('gitea_id')
+    .where('removed_at', 'is', null)
+    .execute();
+  return rows.map(({ gitea_id: id }) => Number(id));
+}
 
-  /** Every repository that is not removed, also paused ones, by name. */
-  async names(db: Connection): Promise<{ id: string; fullName: string; giteaId: number }[]> {
-    const rows = await db
-      .selectFrom('repositories')
-      .select(['id', 'full_name', 'gitea_id'])
-      .where('removed_at', 'is', null)
-      .orderBy('full_name')
-      .execute();
-    return rows.map((row) => ({ id: row.id, fullName: row.full_name, giteaId: Number(row.gitea_id) }));
-  }
+/** Every repository that is not removed, also paused ones, by name. */
+export async function names(db: Connection): Promise<{ id: string; fullName: string; giteaId: number }[]> {
+  const rows = await db
+    .selectFrom('repositories')
+    .select(['id', 'full_name', 'gitea_id'])
+    .where('removed_at', 'is', null)
+    .orderBy('full_name')
+    .execute();
+  return rows.map((row) => ({ id: row.id, fullName: row.full_name, giteaId: Number(row.gitea_id) }));
+}
 
-  /** Every monitored repository, oldest first. */
-  async monitored(db: Connection): Promise<Repository[]> {
-    return (await selectMonitored(db).selectAll().orderBy('id').execute()).map(fromRow);
-  }
+/** Every monitored repository, oldest first. */
+export async function monitored(db: Connection): Promise<Repository[]> {
+  return (await selectMonitored(db).selectAll().orderBy('id').execute()).map(fromRow);
+}
 
-  async readableIds(db: Connection): Promise<string[]> {
-    const rows = await selectMonitored(db).select('id').where(IS_READABLE).orderBy('id').execute();
-    return rows.map(({ id }) => id);
-  }
+export async function readableIds(db: Connection): Promise<string[]> {
+  const rows = await selectMonitored(db).select('id').where(IS_READABLE).orderBy('id').execute();
+  return rows.map(({ id }) => id);
+}
 
-  /** The repositories that may need a scan now, but only the one whose sweep is most overdue. `dueScan` decides. */
-  async scanCandidates(db: Connection, now: Instant, sweepIntervalMs: number): Promise<Repository[]> {
-    const overdue = selectMonitored(db)
-      .select('id')
-      .where(sql<boolean>`${IS_READABLE} and (${isSwept(now, sweepIntervalMs)}) is not true`)
-      .orderBy(sql`last_sweep_at nulls first`)
-      .limit(1);
-    const rows = await selectMonitored(db)
-      .selectAll()
-      .where(sql<boolean>`(not ${IS_READABLE} or scan_requested_at is not null or id = ${overdue})`)
-      .orderBy('id')
-      .execute();
-    return rows.map(fromRow);
-  }
+/** The repositories that may need a scan now, but only the one whose sweep is most overdue. `dueScan` decides. */
+export async function scanCandidates(
+  db: Connection,
+  now: Instant,
+  sweepIntervalMs: number,
+): Promise<Repository[]> {
+  const overdue = selectMonitored(db)
+    .select('id')
+    .where(sql<boolean>`${IS_READABLE} and (${isSwept(now, sweepIntervalMs)}) is not true`)
+    .orderBy(sql`last_sweep_at nulls first`)
+    .limit(1);
+  const rows = await selectMonitored(db)
+    .selectAll()
+    .where(sql<boolean>`(not ${IS_READABLE} or scan_requested_at is not null or id = ${overdue})`)
+    .orderBy('id')
+    .execute();
+  return rows.map(fromRow);
+}
 
-  /** Removed repositories that still have a webhook or open tasks. */
-  async removedWithWork(db: Connection, limit: number): Promise<Repository[]> {
-    const rows = await db
-      .selectFrom('repositories')
-      .selectAll()
-      .where(IS_REMOVED_WITH_WORK)
-      .limit(limit)
-      .execute();
-    return rows.map(fromRow);
-  }
+/** Removed repositories that still have a webhook or open tasks. */
+export async function removedWithWork(db: Connection, limit: number): Promise<Repository[]> {
+  const rows = await db
+    .selectFrom('repositories')
+    .selectAll()
+    .where(IS_REMOVED_WITH_WORK)
+    .limit(limit)
+    .execute();
+  return rows.map(fromRow);
+}
 
-  async list(
-    db: Connection,
-    filter: PageOptions & {
-      sync_status?: string | undefined;
-      repository_ids?: readonly string[] | undefined;
-    },
-  ): Promise<Page<Repository>> {
-    let query = db
-      .selectFrom('repositories')
-      .selectAll()
-      .where('removed_at', 'is', null)
-      .where(isInRepositories('id', filter.repository_ids));
-    if (filter.sync_status !== undefined) query = query.where('sync_status', '=', filter.sync_status);
-    const { items, nextCursor } = await readPage(query, filter);
-    return { items: items.map(fromRow), nextCursor };
-  }
+export async function list(
+  db: Connection,
+  filter: PageOptions & {
+    sync_status?: string | undefined;
+    repository_ids?: readonly string[] | undefined;
+  },
+): Promise<Page<Repository>> {
+  let query = db
+    .selectFrom('repositories')
+    .selectAll()
+    .where('removed_at', 'is', null)
+    .where(isInRepositories('id', filter.repository_ids));
+  if (filter.sync_status !== undefined) query = query.where('sync_status', '=', filter.sync_status);
+  const { items, nextCursor } = await readPage(query, filter);
+  return { items: items.map(fromRow), nextCursor };
+}
 
-  /** Returns false when Gitea's id is stored already. */
-  async insert(trx: Transaction<DB>, repository: Repository): Promise<boolean> {
-    const inserted = await trx
-      .insertInto('repositories')
-      .values(toRow(repository))
-      .onConflict((conflict) => conflict.column('gitea_id').doNothing())
-      .returning('id')
-      .executeTakeFirst();
-    return inserted !== undefined;
-  }
+/** Returns false when Gitea's id is stored already. */
+export async function insert(trx: Transaction<DB>, repository: Repository): Promise<boolean> {
+  const inserted = await trx
+    .insertInto('repositories')
+    .values(toRow(repository))
+    .onConflict((conflict) => conflict.column('gitea_id').doNothing())
+    .returning('id')
+    .executeTakeFirst();
+  return inserted !== undefined;
+}
 
-  async update(trx: Transaction<DB>, repository: Repository): Promise<void> {
-    const { id, created_at: _created, ...rest } = toRow(repository);
-    // The trigger events from a time in which WHOOSH was not wanted start nothing later.
-    const row = { ...rest, ...(!isMonitored(repository) && { gestures_since: null }) };
-    await trx.updateTable('repositories').set(row).where('id', '=', id).execute();
-  }
+export async function update(trx: Transaction<DB>, repository: Repository): Promise<void> {
+  const { id, created_at: _created, ...rest } = toRow(repository);
+  // The trigger events from a time in which WHOOSH was not wanted start nothing later.
+  const row = { ...rest, ...(!isMonitored(repository) && { gestures_since: null }) };
+  await trx.updateTable('repositories').set(row).where('id', '=', id).execute();
+}
 
-  /** Stores up to which time of Gitea's clock a scan has read all changes. A newer cursor stays. */
-  async advanceCursor(db: Connection, ids: readonly string[], cursor: Instant, now: Instant): Promise<void> {
-    if (ids.length === 0) return;
-    await db
-      .updateTable('repositories')
-      .set({
-        last_issue_sync: sql`greatest(last_issue_sync, ${new Date(cursor)})`,
-        last_sync_at: new Date(now),
-      })
-      .where('id', 'in', ids)
-      .execute();
-  }
+/** Stores up to which time of Gitea's clock a scan has read all changes. A newer cursor stays. */
+export async function advanceCursor(
+  db: Connection,
+  ids: readonly string[],
+  cursor: Instant,
+  now: Instant,
+): Promise<void> {
+  if (ids.length === 0) return;
+  await db
+    .updateTable('repositories')
+    .set({
+      last_issue_sync: sql`greatest(last_issue_sync, ${new Date(cursor)})`,
+      last_sync_at: new Date(now),
+    })
+    .where('id', 'in', ids)
+    .execute();
+}
 
-  /** Stores up to which time of Gitea's clock the poll has read all changes. */
-  async saveCursor(db: Connection, ids: readonly string[], cursor: Instant, now: Instant): Promise<void> {
-    if (ids.length === 0) return;
-    await db
-      .updateTable('repositories')
-      .set({ last_issue_sync: new Date(cursor), last_sync_at: new Date(now) })
-      .where('id', 'in', ids)
-      .execute();
-  }
+/** Stores up to which time of Gitea's clock the poll has read all changes. */
+export async function saveCursor(
+  db: Connection,
+  ids: readonly string[],
+  cursor: Instant,
+  now: Instant,
+): Promise<void> {
+  if (ids.length === 0) return;
+  await db
+    .updateTable('repositories')
+    .set({ last_issue_sync: new Date(cursor), last_sync_at: new Date(now) })
+    .where('id', 'in', ids)
+    .execute();
+}
 
-  /** Requests a scan. A second request before its end joins the first one. */
-  async requestScan(db: Connection, id: string, now: Instant): Promise<void> {
-    await db
-      .updateTable('repositories')
-      .set({ scan_requested_at: new Date(now) })
-      .where('id', '=', id)
-      .where('scan_requested_at', 'is', null)
-      .execute();
-  }
+/** Requests a scan. A second request before its end joins the first one. */
+export async function requestScan(db: Connection, id: string, now: Instant): Promise<void> {
+  await db
+    .updateTable('repositories')
+    .set({ scan_requested_at: new Date(now) })
+    .where('id', '=', id)
+    .where('scan_requested_at', 'is', null)
+    .execute();
+}
 
-  async saveProgress(
-    db: Connection,
-    id: string,
-    scan: Omit<Scan, 'requestedAt'> & { issuesChanged: number },
-  ): Promise<void> {
-    await db
-      .updateTable('repositories')
-      .set({
-        scan_started_at: date(scan.startedAt),
-        scan_issues_read: scan.issuesRead,
-        scan_issues_changed: scan.issuesChanged,
-        scan_issues_total: scan.issuesTotal,
-      })
-      .where('id', '=', id)
-      .execute();
-  }
+export async function saveProgress(
+  db: Connection,
+  id: string,
+  scan: Omit<Scan, 'requestedAt'> & { issuesChanged: number },
+): Promise<void> {
+  await db
+    .updateTable('repositories')
+    .set({
+      scan_started_at: date(scan.startedAt),
+      scan_issues_read: scan.issuesRead,
+      scan_issues_changed: scan.issuesChanged,
+      scan_issues_total: scan.issuesTotal,
+    })
+    .where('id', '=', id)
+    .execute();
+}
 
-  /** Reads the counts of the newest scan. They are zero while a requested scan has not begun. */
-  async getScanProgress(
-    db: Connection,
-    id: string,
-  ): Promise<{ repository: repositories.RepositoryView; issues_seen: number; issues_changed: number }> {
-    const row = await db
-      .selectFrom('repositories')
-      .selectAll()
-      .where('id', '=', id)
-      .executeTakeFirstOrThrow();
-    const { scan_requested_at: requestedAt, scan_started_at: startedAt } = row;
-    const hasBegun = requestedAt === null || (startedAt !== null && startedAt >= requestedAt);
-    return {
-      repository: repositoryView(fromRow(row)),
-      issues_seen: hasBegun ? row.scan_issues_read : 0,
-      issues_changed: hasBegun ? row.scan_issues_changed : 0,
-    };
-  }
+/** Reads the counts of the newest scan. They are zero while a requested scan has not begun. */
+export async function getScanProgress(
+  db: Connection,
+  id: string,
+): Promise<{ repository: repositories.RepositoryView; issues_seen: number; issues_changed: number }> {
+  const row = await db.selectFrom('repositories').selectAll().where('id', '=', id).executeTakeFirstOrThrow();
+  const { scan_requested_at: requestedAt, scan_started_at: startedAt } = row;
+  const hasBegun = requestedAt === null || (startedAt !== null && startedAt >= requestedAt);
+  return {
+    repository: repositoryView(fromRow(row)),
+    issues_seen: hasBegun ? row.scan_issues_read : 0,
+    issues_changed: hasBegun ? row.scan_issues_changed : 0,
+  };
+}
 
-  /**
-   * Ends a scan.
-   *
-   * @param requestedAt the request that the scan has carried out. A newer one stays, and leads to another scan
-   */
-  async finishScan(
-    db: Connection,
-    id: string,
-    { requestedAt, now, isComplete }: { requestedAt: Instant | null; now: Instant; isComplete: boolean },
-  ): Promise<void> {
-    const at = new Date(now);
-    await db
-      .updateTable('repositories')
-      .set({
-        scan_started_at: null,
-        scan_requested_at: sql`nullif(scan_requested_at, ${date(requestedAt)}::timestamptz)`,
-        ...(isComplete && { last_sweep_at: at, last_sync_at: at }),
-      })
-      .where('id', '=', id)
-      .execute();
-  }
+/**
+ * Ends a scan.
+ *
+ * @param requestedAt the request that the scan has carried out. A newer one stays, and leads to another scan
+ */
+export async function finishScan(
+  db: Connection,
+  id: string,
+  { requestedAt, now, isComplete }: { requestedAt: Instant | null; now: Instant; isComplete: boolean },
+): Promise<void> {
+  const at = new Date(now);
+  await db
+    .updateTable('repositories')
+    .set({
+      scan_started_at: null,
+      scan_requested_at: sql`nullif(scan_requested_at, ${date(requestedAt)}::timestamptz)`,
+      ...(isComplete && { last_sweep_at: at, last_sync_at: at }),
+    })
+    .where('id', '=', id)
+    .execute();
 }
 
 function selectMonitored(db: Connection) {

@@ -1,10 +1,9 @@
-import { type DB } from '@whoosh/db';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
-import { type SyncLogStore, type SyncRecord } from './sync-log-store.ts';
+import { type Instant } from '@whoosh/stdx';
+import { type Service } from '../base/service.ts';
+import * as syncLogStore from './sync-log-store.ts';
 
 export interface SyncLogEntry {
-  readonly operation: SyncRecord['operation'];
+  readonly operation: syncLogStore.SyncRecord['operation'];
   /** Left out: `changed` or `unchanged`, from the number of changed issues. */
   readonly status?: 'failed';
   readonly message: string;
@@ -15,22 +14,17 @@ export interface SyncLogEntry {
 
 /** Writes what a user can read about the synchronisation of a repository. */
 export class SyncLog {
-  readonly #db: Kysely<DB>;
-  readonly #store: SyncLogStore;
-  readonly #clock: Clock;
-  readonly #newId: () => string;
+  readonly #service: Pick<Service, 'db' | 'clock' | 'newId'>;
 
-  constructor(options: { db: Kysely<DB>; logs: SyncLogStore; clock: Clock; newId: () => string }) {
-    this.#db = options.db;
-    this.#store = options.logs;
-    this.#clock = options.clock;
-    this.#newId = options.newId;
+  constructor(service: Service) {
+    this.#service = service;
   }
 
   async add(repositoryId: string, { seen = 0, changed = 0, ...entry }: SyncLogEntry): Promise<void> {
-    const at = this.#clock.now();
-    await this.#store.add(this.#db, {
-      id: this.#newId(),
+    const { db, clock, newId } = this.#service;
+    const at = clock.now();
+    await syncLogStore.add(db, {
+      id: newId(),
       repositoryId,
       operation: entry.operation,
       status: entry.status ?? (changed > 0 ? 'changed' : 'unchanged'),

@@ -13,10 +13,9 @@ import { repositoryLogs } from './calls/repository-logs.ts';
 import { syncRepository } from './calls/sync-repository.ts';
 import { updateRepository } from './calls/update-repository.ts';
 import { type Repository } from './domain/repository.ts';
-import { repositoryType } from './entity.ts';
 import { RepositoryChecker } from './repository-checker.ts';
-import { RepositoryStore } from './store.ts';
-import { SyncLogStore } from './sync-log-store.ts';
+import * as repositoryStore from './store.ts';
+import * as syncLogStore from './sync-log-store.ts';
 
 /** What repositories need of the intake. */
 export interface RepositoryIntake {
@@ -35,37 +34,26 @@ const LOGS_KEPT_MS = 30 * 24 * 3_600_000;
 const LOGS_KEPT_PER_REPOSITORY = 2_000;
 
 export function serveRepositories(service: Service, needs: Needs): void {
-  const { bus, db, writer, clock, timers, newId, log, lockFor, every, whileWork } = service;
-  const { forge, scanNow, beginTriggerEvents, endTasks, webhook, checkIntervalMs: intervalMs } = needs;
-  const repositories = new RepositoryStore();
-  const logs = new SyncLogStore();
-  const stored = { db, writer, clock, repositories, repositoryType: repositoryType(repositories) };
-  bus.serve(contract.addRepository, addRepository({ ...stored, forge, newId, scanNow, beginTriggerEvents }));
-  bus.serve(contract.listRepositories, listRepositories(db, repositories));
+  const { bus, db, clock, lockFor, every, whileWork } = service;
+  const { checkIntervalMs: intervalMs } = needs;
+  const deps = { ...service, ...needs };
+  bus.serve(contract.addRepository, addRepository(deps));
+  bus.serve(contract.listRepositories, listRepositories(db));
   bus.serve(contract.listRepositoryNames, async () => ({
-    items: (await repositories.names(db)).map(({ id, fullName }) => ({ id, full_name: fullName })),
+    items: (await repositoryStore.names(db)).map(({ id, fullName }) => ({ id, full_name: fullName })),
   }));
-  bus.serve(contract.getRepository, getRepository(db, repositories));
-  bus.serve(contract.getRepositoryImage, getRepositoryImage(db, forge, repositories));
-  bus.serve(contract.updateRepository, updateRepository({ ...stored, scanNow }));
-  bus.serve(contract.removeRepository, removeRepository(stored));
-  bus.serve(contract.syncRepository, syncRepository({ ...stored, scanNow }));
-  bus.serve(contract.ensureLabels, ensureRepositoryLabels(db, forge, repositories));
-  bus.serve(contract.repositoryLogs, repositoryLogs(db, repositories, logs));
-  bus.serve(contract.listAvailableRepositories, listAvailableRepositories({ db, forge, repositories }));
+  bus.serve(contract.getRepository, getRepository(db));
+  bus.serve(contract.getRepositoryImage, getRepositoryImage(deps));
+  bus.serve(contract.updateRepository, updateRepository(deps));
+  bus.serve(contract.removeRepository, removeRepository(deps));
+  bus.serve(contract.syncRepository, syncRepository(deps));
+  bus.serve(contract.ensureLabels, ensureRepositoryLabels(deps));
+  bus.serve(contract.repositoryLogs, repositoryLogs(db));
+  bus.serve(contract.listAvailableRepositories, listAvailableRepositories(deps));
 
   // The first scan creates the webhook too, so both jobs run in the same replica.
   const lock = lockFor('monitor-scans');
-  const checker = new RepositoryChecker({
-    ...stored,
-    forge,
-    log,
-    webhook,
-    lock,
-    timers,
-    intervalMs,
-    endTasks,
-  });
+  const checker = new RepositoryChecker({ ...deps, lock, intervalMs });
   whileWork(
     'repository checks',
     checker.hasWork,
@@ -74,6 +62,9 @@ export function serveRepositories(service: Service, needs: Needs): void {
     Math.min(SCHEDULE_INTERVAL_MS, intervalMs),
   );
   every('sync log', TRIM_INTERVAL_MS, () =>
-    logs.trim(db, { before: clock.now() - LOGS_KEPT_MS, keptPerRepository: LOGS_KEPT_PER_REPOSITORY }),
+    syncLogStore.trim(db, {
+      before: clock.now() - LOGS_KEPT_MS,
+      keptPerRepository: LOGS_KEPT_PER_REPOSITORY,
+    }),
   );
 }

@@ -8,42 +8,35 @@ import { type Task } from './domain/task.ts';
 import { type Work } from './domain/work.ts';
 import { storedTeamState } from './team-state-store.ts';
 
-/** What a task needs of its current attempt, for a query that calls the table `work`. */
-export const WORK_COLUMNS = [
-  'work.branch as work_branch',
-  'work.base_branch as work_base_branch',
-  'work.files as work_files',
-  'work.request as work_request',
-  'work.requester as work_requester',
-  'work.team_state as work_team_state',
-  'work.head as work_head',
-  'work.result as work_result',
-  'work.feedback as work_feedback',
-  'work.pull_request as work_pull_request',
-  'work.pull_request_url as work_pull_request_url',
-  'work.pull_request_state as work_pull_request_state',
-  'work.pull_request_checks as work_pull_request_checks',
-  'work.pull_request_draft_reason as work_pull_request_draft_reason',
-  'work.pull_request_draft_causes as work_pull_request_draft_causes',
+/** What a task needs of its current attempt. */
+const COLUMNS = [
+  'branch',
+  'base_branch',
+  'files',
+  'request',
+  'requester',
+  'team_state',
+  'head',
+  'result',
+  'feedback',
+  'pull_request',
+  'pull_request_url',
+  'pull_request_state',
+  'pull_request_checks',
+  'pull_request_draft_reason',
+  'pull_request_draft_causes',
 ] as const;
 
+/** For a query that calls the table `work`. */
+export const WORK_COLUMNS = COLUMNS.map(
+  (column) =>
+    `work.${column} as work_${column}` as {
+      [Column in WorkColumn]: `work.${Column} as work_${Column}`;
+    }[WorkColumn],
+);
+
 type AttemptRow = Selectable<TaskAttempts>;
-type WorkColumn =
-  | 'branch'
-  | 'base_branch'
-  | 'files'
-  | 'request'
-  | 'requester'
-  | 'team_state'
-  | 'head'
-  | 'result'
-  | 'feedback'
-  | 'pull_request'
-  | 'pull_request_url'
-  | 'pull_request_state'
-  | 'pull_request_checks'
-  | 'pull_request_draft_reason'
-  | 'pull_request_draft_causes';
+type WorkColumn = (typeof COLUMNS)[number];
 export type WorkColumns = { readonly [Column in WorkColumn as `work_${Column}`]: AttemptRow[Column] | null };
 
 export function workOf(row: WorkColumns): Work | null {

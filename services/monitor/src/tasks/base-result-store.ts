@@ -1,6 +1,6 @@
-import { type DB } from '@whoosh/db';
+/** How checks have ended on base commits. The monitor is the only writer of `base_results`. */
+import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 
 /** Per repository. The oldest ones are deleted first. */
 export const BASE_RESULTS_MAX = 200;
@@ -13,37 +13,34 @@ export interface BaseResultKey {
   readonly digest: string;
 }
 
-/** How checks have ended on base commits. The monitor is the only writer of `base_results`. */
-export class BaseResultStore {
-  async find(db: Kysely<DB>, key: BaseResultKey, now: Instant): Promise<string | undefined> {
-    const row = await db
-      .selectFrom('base_results')
-      .select('result')
-      .where('repository_id', '=', key.repositoryId)
-      .where('commit', '=', key.commit)
-      .where('digest', '=', key.digest)
-      .where('created_at', '>', new Date(now - BASE_RESULT_AGE_MAX_MS))
-      .executeTakeFirst();
-    return row?.result;
-  }
+export async function find(db: Connection, key: BaseResultKey, now: Instant): Promise<string | undefined> {
+  const row = await db
+    .selectFrom('base_results')
+    .select('result')
+    .where('repository_id', '=', key.repositoryId)
+    .where('commit', '=', key.commit)
+    .where('digest', '=', key.digest)
+    .where('created_at', '>', new Date(now - BASE_RESULT_AGE_MAX_MS))
+    .executeTakeFirst();
+  return row?.result;
+}
 
-  /** The first result stays until it expires, so that no task can replace what others rely on. */
-  async add(db: Kysely<DB>, key: BaseResultKey, result: string, now: Instant): Promise<void> {
-    const { repositoryId, commit, digest } = key;
-    const remove = db.deleteFrom('base_results').where('repository_id', '=', repositoryId);
-    await remove.where('created_at', '<=', new Date(now - BASE_RESULT_AGE_MAX_MS)).execute();
-    await db
-      .insertInto('base_results')
-      .values({ repository_id: repositoryId, commit, digest, result, created_at: new Date(now) })
-      .onConflict((conflict) => conflict.doNothing())
-      .execute();
-    const oldest = db
-      .selectFrom('base_results')
-      .select('created_at')
-      .where('repository_id', '=', repositoryId)
-      .orderBy('created_at', 'desc')
-      .offset(BASE_RESULTS_MAX)
-      .limit(1);
-    await remove.where('created_at', '<=', oldest).execute();
-  }
+/** The first result stays until it expires, so that no task can replace what others rely on. */
+export async function add(db: Connection, key: BaseResultKey, result: string, now: Instant): Promise<void> {
+  const { repositoryId, commit, digest } = key;
+  const remove = db.deleteFrom('base_results').where('repository_id', '=', repositoryId);
+  await remove.where('created_at', '<=', new Date(now - BASE_RESULT_AGE_MAX_MS)).execute();
+  await db
+    .insertInto('base_results')
+    .values({ repository_id: repositoryId, commit, digest, result, created_at: new Date(now) })
+    .onConflict((conflict) => conflict.doNothing())
+    .execute();
+  const oldest = db
+    .selectFrom('base_results')
+    .select('created_at')
+    .where('repository_id', '=', repositoryId)
+    .orderBy('created_at', 'desc')
+    .offset(BASE_RESULTS_MAX)
+    .limit(1);
+  await remove.where('created_at', '<=', oldest).execute();
 }

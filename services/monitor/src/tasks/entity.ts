@@ -6,7 +6,7 @@ import { type Transaction } from 'kysely';
 import { byType, changed, unchanged } from '../base/transitions.ts';
 import { stepTask } from './domain/step-task.ts';
 import { type Task, type TaskInput } from './domain/task.ts';
-import { taskView, type TaskStore } from './store.ts';
+import * as taskStore from './store.ts';
 
 export type TaskKey = { readonly id: string } | { readonly sourceType: string; readonly externalId: string };
 export type TaskType = EntityType<Task, TaskInput, TaskKey> &
@@ -15,7 +15,7 @@ export type TaskType = EntityType<Task, TaskInput, TaskKey> &
 /** Lets an upper floor change its own rows in the transaction that changes a task. `before` is undefined for a new task. */
 export type TaskFollower = (trx: Transaction<DB>, before: Task | undefined, task: Task) => Promise<void>;
 
-export function taskType(store: TaskStore, followers: readonly TaskFollower[]): TaskType {
+export function taskType(followers: readonly TaskFollower[]): TaskType {
   const follow: TaskFollower = async (...change) => {
     for (const follower of followers) await follower(...change);
   };
@@ -25,19 +25,19 @@ export function taskType(store: TaskStore, followers: readonly TaskFollower[]): 
       return step === undefined ? unchanged(before) : changed(step.task, step);
     },
     lock: (trx, key) =>
-      'id' in key ? store.lock(trx, key.id) : store.lockBySource(trx, key.sourceType, key.externalId),
+      'id' in key ? taskStore.lock(trx, key.id) : taskStore.lockBySource(trx, key.sourceType, key.externalId),
     async insert(trx, task) {
-      const isNew = await store.insert(trx, task);
+      const isNew = await taskStore.insert(trx, task);
       if (isNew) await follow(trx, undefined, task);
       return isNew;
     },
     async insertAll(trx, all) {
-      const ids = await store.insertAll(trx, all);
+      const ids = await taskStore.insertAll(trx, all);
       for (const task of all) if (ids.has(task.id)) await follow(trx, undefined, task);
       return ids;
     },
     async update(trx, before, after) {
-      await store.update(trx, before, after);
+      await taskStore.update(trx, before, after);
       await follow(trx, before, after);
     },
     events: byType([
@@ -48,7 +48,7 @@ export function taskType(store: TaskStore, followers: readonly TaskFollower[]): 
       tasks.taskReopened,
     ]),
     continuesTrace: true,
-    toView: taskView,
+    toView: taskStore.taskView,
     toHistory: (input, { code }) => ({ ...withoutBody(input), code }),
   };
 }

@@ -1,13 +1,12 @@
 /** The table `task_feedback`. The monitor is its only writer. */
 import { work } from '@whoosh/contracts';
 import { conflictBaseOf } from '@whoosh/contracts/sentences';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { type Connection, type DB } from '@whoosh/db';
+import { sql, type Transaction } from 'kysely';
+import { ofAttempt } from '../base/row-keys.ts';
 import { FEEDBACK_BYTES_MAX, storedText } from './domain/feedback-text.ts';
 import { type NewFeedback, type FeedbackSource } from './domain/feedback.ts';
 import { type AttemptKey } from './domain/work.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 /** Returns false when this review, comment or failure is known. */
 export async function addFeedback(
@@ -82,12 +81,11 @@ async function wholeBody(db: Connection, key: AttemptKey, number: number): Promi
   return row.whole_body ?? row.body;
 }
 
-function rowsOf(db: Connection, { taskId, attempt }: AttemptKey) {
+function rowsOf(db: Connection, key: AttemptKey) {
   return db
     .selectFrom('task_feedback')
     .select(['number', 'kind', 'author', 'body', 'path', 'line', 'attachments', 'created_at'])
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .limit(work.WORK_ITEMS_MAX);
 }
 

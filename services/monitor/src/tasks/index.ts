@@ -11,7 +11,7 @@ import { type TaskFollower, taskType, type TaskType } from './entity.ts';
 import { type RunNeeds, wireEnvironments } from './environments/wiring.ts';
 import { wireProviderWaits } from './provider-waits/wiring.ts';
 import { HAS_OUTDATED_STATE } from './state-columns.ts';
-import { TaskStore } from './store.ts';
+import * as taskStore from './store.ts';
 
 interface Needs extends RunNeeds {
   readonly installation: string;
@@ -29,14 +29,14 @@ export interface Tasks {
 
 /** Searches by state are complete only after this. It takes time only at the first start after an upgrade. */
 export async function repairStates({ db, stopping, whileWork }: Service): Promise<void> {
-  const repair = () => new TaskStore().repairStates(db);
+  const repair = () => taskStore.repairStates(db);
   await untilAvailable(repair, stopping);
   whileWork('states of tasks', () => sql`exists (select from tasks where ${HAS_OUTDATED_STATE})`, repair);
 }
 
 export function wireTasks(service: Service, needs: Needs): Tasks {
   const offered = {
-    taskType: taskType(new TaskStore(), needs.followers),
+    taskType: taskType(needs.followers),
     comments: wireComments(service, { ...needs, isEnabled: needs.isCommenting }),
   };
   wireProviderWaits(service, offered);

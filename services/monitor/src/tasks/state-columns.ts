@@ -1,7 +1,7 @@
 /** The columns of `tasks` that follow from `stateReason`. Searches and sums read them. */
 import { type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 import { isBlocked } from './domain/blockers.ts';
 import { stateReason, taskState } from './domain/task-state.ts';
 import { type Task } from './domain/task.ts';
@@ -26,12 +26,12 @@ export function stateColumns(task: Task): StateColumns {
 }
 
 /** For a locked task whose state has changed without a new revision. */
-export async function saveState(db: Kysely<DB>, task: Task): Promise<void> {
+export async function saveState(db: Connection, task: Task): Promise<void> {
   await db.updateTable('tasks').set(stateColumns(task)).where('id', '=', task.id).execute();
 }
 
 /** Leaves a row that has changed since it was read, or that is locked. Returns how many it has changed. */
-export async function saveOutdatedStates(db: Kysely<DB>, read: readonly Task[]): Promise<number> {
+export async function saveOutdatedStates(db: Connection, read: readonly Task[]): Promise<number> {
   const rows = JSON.stringify(read.map((task) => ({ id: task.id, ...stateColumns(task) })));
   const { numAffectedRows } = await sql`
     with given as (

@@ -1,16 +1,12 @@
-import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
-import { type Clock } from '@whoosh/stdx';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
+import { type Service } from '../base/service.ts';
 import { type NewFeedback } from './domain/feedback.ts';
 import { type Task } from './domain/task.ts';
 import { type TaskType } from './entity.ts';
 import { addFeedback } from './feedback-store.ts';
-import { type WorkStore } from './work-store.ts';
 
-export interface StoreFeedbackDeps {
-  readonly writer: EntityWriter;
+export interface StoreFeedbackDeps extends Pick<Service, 'writer' | 'clock'> {
   readonly taskType: TaskType;
-  readonly work: WorkStore;
-  readonly clock: Clock;
 }
 
 /** Gives feedback to the agents of an attempt. Known feedback is ignored. */

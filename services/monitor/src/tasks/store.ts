@@ -1,9 +1,10 @@
+/** The tasks. The monitor is the only writer of `tasks`. */
 import { CallError, type Page, type RequestOf, tasks as contract, type tasks } from '@whoosh/contracts';
 import { saysBlocked } from '@whoosh/contracts/sentences';
-import { type DB, isInRepositories, type Tasks } from '@whoosh/db';
+import { type Connection, type DB, isInRepositories, type Tasks } from '@whoosh/db';
 import { readPage } from '@whoosh/outbox/entities';
 import { isoTime, truncateUtf8 } from '@whoosh/stdx';
-import { type Insertable, type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { type Insertable, type Selectable, sql, type Transaction } from 'kysely';
 import {
   attemptRow,
   peopleOf,
@@ -20,8 +21,6 @@ import { isWithoutLabel, type Task } from './domain/task.ts';
 import { insertTaskRows } from './insert-rows.ts';
 import { matchesSearch, MAY_BE_UNFINISHED } from './search.ts';
 import { HAS_OUTDATED_STATE, saveOutdatedStates, stateColumns } from './state-columns.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 export type KnownTask = Pick<
   Task,
@@ -47,177 +46,181 @@ const IS_UNFINISHED = sql<boolean>`(
   or (tasks.issue_state = 'open' and (tasks.not_started is not null or tasks.stuck is not null))
 )`;
 
-/** The tasks. The monitor is the only writer of `tasks`. */
-export class TaskStore {
-  /** Locks the task until the transaction ends, so that its changes happen one after another. */
-  async lockBySource(
-    trx: Transaction<DB>,
-    sourceType: string,
-    externalId: string,
-  ): Promise<Task | undefined> {
-    const row = await lockRow(trx)
-      .where('source_type', '=', sourceType)
-      .where('external_id', '=', externalId)
-      .executeTakeFirst();
-    return row && this.get(trx, row.id);
-  }
+/** Locks the task until the transaction ends, so that its changes happen one after another. */
+export async function lockBySource(
+  trx: Transaction<DB>,
+  sourceType: string,
+  externalId: string,
+): Promise<Task | undefined> {
+  const row = await lockRow(trx)
+    .where('source_type', '=', sourceType)
+    .where('external_id', '=', externalId)
+    .executeTakeFirst();
+  return row && get(trx, row.id);
+}
 
-  async lock(trx: Transaction<DB>, id: string): Promise<Task | undefined> {
-    const row = await lockRow(trx).where('id', '=', id).executeTakeFirst();
-    return row && this.get(trx, id);
-  }
+export async function lock(trx: Transaction<DB>, id: string): Promise<Task | undefined> {
+  const row = await lockRow(trx).where('id', '=', id).executeTakeFirst();
+  return row && get(trx, id);
+}
 
-  /** The newest revision of this council or team that changed the task; 0 when none did. */
-  async ownerRevision(trx: Transaction<DB>, id: string, ownerId: string): Promise<number> {
-    const { revision } = await trx
-      .selectFrom('monitor_history')
-      .select(sql<number | null>`max((input->>'revision')::int)`.as('revision'))
-      .where('life_id', '=', id)
-      .where(sql`coalesce(input->>'councilId', input->>'teamId')`, '=', ownerId)
-      .executeTakeFirstOrThrow();
-    return revision ?? 0;
-  }
+/** The newest revision of this council or team that changed the task; 0 when none did. */
+export async function ownerRevision(trx: Transaction<DB>, id: string, ownerId: string): Promise<number> {
+  const { revision } = await trx
+    .selectFrom('monitor_history')
+    .select(sql<number | null>`max((input->>'revision')::int)`.as('revision'))
+    .where('life_id', '=', id)
+    .where(sql`coalesce(input->>'councilId', input->>'teamId')`, '=', ownerId)
+    .executeTakeFirstOrThrow();
+  return revision ?? 0;
+}
 
-  async get(db: Connection, id: string): Promise<Task> {
-    const row = await selectTasks(db).where('id', '=', id).executeTakeFirst();
-    if (row === undefined) throw noSuchTask(id);
-    return fromRow(row);
-  }
+export async function get(db: Connection, id: string): Promise<Task> {
+  const row = await selectTasks(db).where('id', '=', id).executeTakeFirst();
+  if (row === undefined) throw noSuchTask(id);
+  return fromRow(row);
+}
 
-  /** The tasks that exist, each with the text that its current attempt began with. */
-  async withBodies(db: Connection, ids: readonly string[]): Promise<tasks.TaskWithBody[]> {
-    const rows = await selectTasks(db)
-      .select(['work.title as order_title', 'work.body as order_body'])
-      // PostgreSQL keeps the plan for one id, and plans again for each array.
-      .where('id', '=', ids.length === 1 ? (ids[0] ?? '') : sql<string>`any(${ids}::uuid[])`)
-      .execute();
-    return rows.map(({ order_title: title, order_body: body, ...row }) => ({
-      ...taskView(fromRow(row)),
-      body: row.body,
-      ...(title !== null && body !== null && { order: { title, body } }),
-    }));
-  }
+/** The tasks that exist, each with the text that its current attempt began with. */
+export async function withBodies(db: Connection, ids: readonly string[]): Promise<tasks.TaskWithBody[]> {
+  const rows = await selectTasks(db)
+    .select(['work.title as order_title', 'work.body as order_body'])
+    // PostgreSQL keeps the plan for one id, and plans again for each array.
+    .where('id', '=', ids.length === 1 ? (ids[0] ?? '') : sql<string>`any(${ids}::uuid[])`)
+    .execute();
+  return rows.map(({ order_title: title, order_body: body, ...row }) => ({
+    ...taskView(fromRow(row)),
+    body: row.body,
+    ...(title !== null && body !== null && { order: { title, body } }),
+  }));
+}
 
-  async findBySource(
-    db: Connection,
-    { sourceType, externalId }: Pick<Task, 'sourceType' | 'externalId'>,
-  ): Promise<Task | undefined> {
-    const row = await selectTasks(db)
-      .where('source_type', '=', sourceType)
-      .where('external_id', '=', externalId)
-      .executeTakeFirst();
-    return row === undefined ? undefined : fromRow(row);
-  }
+export async function findBySource(
+  db: Connection,
+  { sourceType, externalId }: Pick<Task, 'sourceType' | 'externalId'>,
+): Promise<Task | undefined> {
+  const row = await selectTasks(db)
+    .where('source_type', '=', sourceType)
+    .where('external_id', '=', externalId)
+    .executeTakeFirst();
+  return row === undefined ? undefined : fromRow(row);
+}
 
-  /** Returns false when another writer has stored the task of this source. */
-  async insert(trx: Transaction<DB>, task: Task): Promise<boolean> {
-    const inserted = await trx
-      .insertInto('tasks')
-      .values(toRow(task))
-      .onConflict((conflict) => conflict.columns(['source_type', 'external_id']).doNothing())
-      .returning('id')
-      .executeTakeFirst();
-    if (inserted === undefined) return false;
-    await saveAttempt(trx, task);
-    return true;
-  }
+/** Returns false when another writer has stored the task of this source. */
+export async function insert(trx: Transaction<DB>, task: Task): Promise<boolean> {
+  const inserted = await trx
+    .insertInto('tasks')
+    .values(toRow(task))
+    .onConflict((conflict) => conflict.columns(['source_type', 'external_id']).doNothing())
+    .returning('id')
+    .executeTakeFirst();
+  if (inserted === undefined) return false;
+  await saveAttempt(trx, task);
+  return true;
+}
 
-  /** Returns the ids of the tasks that no other writer has stored. */
-  async insertAll(trx: Transaction<DB>, tasks: readonly Task[]): Promise<ReadonlySet<string>> {
-    const ids = await insertTaskRows(trx, tasks.map(toRow));
-    const attempts = tasks.flatMap((task) => (ids.has(task.id) ? (attemptRow(task) ?? []) : []));
-    if (attempts.length > 0) await trx.insertInto('task_attempts').values(attempts).execute();
-    return ids;
-  }
+/** Returns the ids of the tasks that no other writer has stored. */
+export async function insertAll(trx: Transaction<DB>, tasks: readonly Task[]): Promise<ReadonlySet<string>> {
+  const ids = await insertTaskRows(trx, tasks.map(toRow));
+  const attempts = tasks.flatMap((task) => (ids.has(task.id) ? (attemptRow(task) ?? []) : []));
+  if (attempts.length > 0) await trx.insertInto('task_attempts').values(attempts).execute();
+  return ids;
+}
 
-  async update(trx: Transaction<DB>, before: Task, task: Task): Promise<void> {
-    const { id, created_at: _created, ...rest } = toRow(task);
-    await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
-    if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
-    if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
-  }
+export async function update(trx: Transaction<DB>, before: Task, task: Task): Promise<void> {
+  const { id, created_at: _created, ...rest } = toRow(task);
+  await trx.updateTable('tasks').set(rest).where('id', '=', id).execute();
+  if (task.attempt !== before.attempt) await endEarlierAttempts(trx, task);
+  if (task.work !== before.work || task.kind === 'brief') await saveAttempt(trx, task);
+}
 
-  async list(db: Connection, filter: RequestOf<typeof contract.listTasks>): Promise<Page<Task>> {
-    let query = selectTasks(db).where(isInRepositories('tasks.repository_id', filter.repository_ids));
-    if (filter.repository_id !== undefined) query = query.where('repository_id', '=', filter.repository_id);
-    if (filter.number !== undefined) query = query.where('number', '=', filter.number);
-    if (filter.status !== undefined) query = query.where('status', '=', filter.status);
-    if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
-    if (filter.state !== undefined) query = query.where('tasks.state', '=', filter.state);
-    if (filter.q !== undefined) query = query.where(matchesSearch(filter.q));
-    if (filter.unfinished === true) query = query.where(MAY_BE_UNFINISHED);
-    if (filter.unfinished !== undefined) query = query.where(IS_UNFINISHED, '=', filter.unfinished);
-    const { items, nextCursor } = await readPage(query, filter);
-    return { items: items.map(fromRow), nextCursor };
-  }
+export async function list(
+  db: Connection,
+  filter: RequestOf<typeof contract.listTasks>,
+): Promise<Page<Task>> {
+  let query = selectTasks(db).where(isInRepositories('tasks.repository_id', filter.repository_ids));
+  if (filter.repository_id !== undefined) query = query.where('repository_id', '=', filter.repository_id);
+  if (filter.number !== undefined) query = query.where('number', '=', filter.number);
+  if (filter.status !== undefined) query = query.where('status', '=', filter.status);
+  if (filter.kind !== undefined) query = query.where('kind', '=', filter.kind);
+  if (filter.state !== undefined) query = query.where('tasks.state', '=', filter.state);
+  if (filter.q !== undefined) query = query.where(matchesSearch(filter.q));
+  if (filter.unfinished === true) query = query.where(MAY_BE_UNFINISHED);
+  if (filter.unfinished !== undefined) query = query.where(IS_UNFINISHED, '=', filter.unfinished);
+  const { items, nextCursor } = await readPage(query, filter);
+  return { items: items.map(fromRow), nextCursor };
+}
 
-  /** Stores the state of the tasks that a monitor of an earlier release has written. */
-  async repairStates(db: Kysely<DB>): Promise<void> {
-    for (;;) {
-      const rows = await selectTasks(db).where(HAS_OUTDATED_STATE).limit(REPAIRED_AT_ONCE).execute();
-      if (rows.length === 0 || (await saveOutdatedStates(db, rows.map(fromRow))) === 0) return;
-    }
+/** Stores the state of the tasks that a monitor of an earlier release has written. */
+export async function repairStates(db: Connection): Promise<void> {
+  for (;;) {
+    const rows = await selectTasks(db).where(HAS_OUTDATED_STATE).limit(REPAIRED_AT_ONCE).execute();
+    if (rows.length === 0 || (await saveOutdatedStates(db, rows.map(fromRow))) === 0) return;
   }
+}
 
-  /** The tasks of issues, by external id, as far as they tell whether a reading changes something. */
-  async known(db: Connection, externalIds: readonly string[]): Promise<Map<string, KnownTask>> {
-    if (externalIds.length === 0) return new Map();
-    const rows = await db
-      .selectFrom('tasks')
-      .select((select) =>
-        select
-          .selectFrom('task_attempts as work')
-          .select('work.request')
-          .whereRef('work.task_id', '=', 'tasks.id')
-          .whereRef('work.attempt', '=', 'tasks.attempt')
-          .as('request'),
-      )
-      .select([
-        'id',
-        'external_id',
-        'content_revision',
-        'repository',
-        'kind',
-        'issue_state',
-        'issue_updated_at',
-        'removed_at',
-        'order_entry',
-      ])
-      .where('source_type', '=', 'gitea')
-      .where('external_id', 'in', externalIds)
-      .execute();
-    return new Map(
-      rows.map((row) => [
-        row.external_id,
-        {
-          id: row.id,
-          contentRevision: row.content_revision,
-          repository: row.repository,
-          kind: row.kind as Task['kind'],
-          issueState: row.issue_state as Task['issueState'],
-          sourceUpdatedAt: row.issue_updated_at?.getTime() ?? null,
-          removedAt: row.removed_at?.getTime() ?? null,
-          triggerEntry: numberOrNull(row.order_entry),
-          needsNoLabel:
-            row.kind === 'work' && isWithoutLabel((row.request as tasks.TaskRequest | null) ?? undefined),
-        },
-      ]),
-    );
-  }
+/** The tasks of issues, by external id, as far as they tell whether a reading changes something. */
+export async function known(db: Connection, externalIds: readonly string[]): Promise<Map<string, KnownTask>> {
+  if (externalIds.length === 0) return new Map();
+  const rows = await db
+    .selectFrom('tasks')
+    .select((select) =>
+      select
+        .selectFrom('task_attempts as work')
+        .select('work.request')
+        .whereRef('work.task_id', '=', 'tasks.id')
+        .whereRef('work.attempt', '=', 'tasks.attempt')
+        .as('request'),
+    )
+    .select([
+      'id',
+      'external_id',
+      'content_revision',
+      'repository',
+      'kind',
+      'issue_state',
+      'issue_updated_at',
+      'removed_at',
+      'order_entry',
+    ])
+    .where('source_type', '=', 'gitea')
+    .where('external_id', 'in', externalIds)
+    .execute();
+  return new Map(
+    rows.map((row) => [
+      row.external_id,
+      {
+        id: row.id,
+        contentRevision: row.content_revision,
+        repository: row.repository,
+        kind: row.kind as Task['kind'],
+        issueState: row.issue_state as Task['issueState'],
+        sourceUpdatedAt: row.issue_updated_at?.getTime() ?? null,
+        removedAt: row.removed_at?.getTime() ?? null,
+        triggerEntry: numberOrNull(row.order_entry),
+        needsNoLabel:
+          row.kind === 'work' && isWithoutLabel((row.request as tasks.TaskRequest | null) ?? undefined),
+      },
+    ]),
+  );
+}
 
-  /** Numbers of the issues that were open when they were read last. A scan must find them again. */
-  async openNumbers(db: Connection, repositoryId: string, limit = OPEN_NUMBERS_MAX): Promise<number[]> {
-    const rows = await db
-      .selectFrom('tasks')
-      .select('number')
-      .where('repository_id', '=', repositoryId)
-      .where('issue_state', '=', 'open')
-      .where('number', 'is not', null)
-      .orderBy('number')
-      .limit(limit)
-      .execute();
-    return rows.flatMap(({ number }) => (number === null ? [] : [number]));
-  }
+/** Numbers of the issues that were open when they were read last. A scan must find them again. */
+export async function openNumbers(
+  db: Connection,
+  repositoryId: string,
+  limit = OPEN_NUMBERS_MAX,
+): Promise<number[]> {
+  const rows = await db
+    .selectFrom('tasks')
+    .select('number')
+    .where('repository_id', '=', repositoryId)
+    .where('issue_state', '=', 'open')
+    .where('number', 'is not', null)
+    .orderBy('number')
+    .limit(limit)
+    .execute();
+  return rows.flatMap(({ number }) => (number === null ? [] : [number]));
 }
 
 export function noSuchTask(id: string): CallError {

@@ -1,8 +1,9 @@
 /** The column `task_attempts.team_state`. Only the consumer of the teams' events writes it, while it holds the lock of the task. */
 import { type teams } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection, type DB } from '@whoosh/db';
 import { canonicalJson } from '@whoosh/stdx';
-import { type Kysely, type Transaction } from 'kysely';
+import { type Transaction } from 'kysely';
+import { ofAttempt } from '../base/row-keys.ts';
 import { type TeamState, teamStateOf } from './domain/team-state.ts';
 import { type AttemptKey } from './domain/work.ts';
 
@@ -28,23 +29,21 @@ export async function saveTeamState(trx: Transaction<DB>, team: teams.TeamView):
   const stored: Stored = { id, revision, state: { ...rest, isAtRest: isIdle } };
   await trx
     .updateTable('task_attempts')
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt({ taskId, attempt }))
     .set({ team_state: JSON.stringify(stored) })
     .execute();
   return before === undefined || canonicalJson(before.state) !== canonicalJson(stored.state);
 }
 
-export async function readTeamState(db: Kysely<DB>, key: AttemptKey): Promise<TeamState | undefined> {
+export async function readTeamState(db: Connection, key: AttemptKey): Promise<TeamState | undefined> {
   return storedTeamState(await read(db, key));
 }
 
-async function read(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Promise<Stored | undefined> {
+async function read(db: Connection, key: AttemptKey): Promise<Stored | undefined> {
   const row = await db
     .selectFrom('task_attempts')
     .select('team_state')
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .executeTakeFirst();
   return (row?.team_state as Stored | null) ?? undefined;
 }

@@ -1,13 +1,13 @@
+/** Results and feedback of attempts. The monitor is the only writer of `task_results`. */
 import { type acceptance, type proof, type tasks, work as contract } from '@whoosh/contracts';
-import { type DB, type HasWork } from '@whoosh/db';
+import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull, type Transaction, sql } from 'kysely';
+import { type NotNull, type Transaction, sql } from 'kysely';
 import { reconcileWaitMs, isRowDue, isInPresentRepository } from '../base/due-rows.ts';
+import { ofAttempt } from '../base/row-keys.ts';
 import { type IssueContext } from './domain/issue-context.ts';
 import { type AttemptKey } from './domain/work.ts';
 import { newestFeedback } from './feedback-store.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 /** What an agent submits at the end of a round. */
 export interface NewResult extends AttemptKey {
@@ -57,297 +57,304 @@ export interface DueAttempt extends AttemptKey {
   readonly beganAt: Instant;
 }
 
-/** Results and feedback of attempts. The monitor is the only writer of `task_results`. */
-export class WorkStore {
-  /** Returns false when the same result was submitted before. */
-  async addResult(trx: Transaction<DB>, result: NewResult): Promise<boolean> {
-    const added = await trx
-      .insertInto('task_results')
-      .values({
-        id: result.id,
-        task_id: result.taskId,
-        attempt: result.attempt,
-        round: result.round,
-        outcome: result.outcome,
-        head: result.head,
-        agent: result.agent,
-        title: result.title,
-        summary: result.summary,
-        description: result.description ?? null,
-        proof: result.proof === undefined ? null : JSON.stringify(result.proof),
-        trial: result.trial === undefined ? null : JSON.stringify(result.trial),
-        acceptance: result.acceptance === undefined ? null : JSON.stringify(result.acceptance),
-        screenshots: JSON.stringify(result.screenshots ?? []),
-        notices: JSON.stringify(result.notices),
-        checks: JSON.stringify(result.checks),
-        has_checks: result.hasChecks,
-        recognised: JSON.stringify(result.recognised),
-        findings: JSON.stringify(result.findings),
-        answers: JSON.stringify(result.answers),
-        replies_due: result.answers.length > 0,
-        submitted_at: new Date(result.at),
-      })
-      .onConflict((conflict) => conflict.constraint('task_results_key').doNothing())
-      .returning('id')
-      .executeTakeFirst();
-    return added !== undefined;
-  }
+/** Returns false when the same result was submitted before. */
+export async function addResult(trx: Transaction<DB>, result: NewResult): Promise<boolean> {
+  const added = await trx
+    .insertInto('task_results')
+    .values({
+      id: result.id,
+      task_id: result.taskId,
+      attempt: result.attempt,
+      round: result.round,
+      outcome: result.outcome,
+      head: result.head,
+      agent: result.agent,
+      title: result.title,
+      summary: result.summary,
+      description: result.description ?? null,
+      proof: result.proof === undefined ? null : JSON.stringify(result.proof),
+      trial: result.trial === undefined ? null : JSON.stringify(result.trial),
+      acceptance: result.acceptance === undefined ? null : JSON.stringify(result.acceptance),
+      screenshots: JSON.stringify(result.screenshots ?? []),
+      notices: JSON.stringify(result.notices),
+      checks: JSON.stringify(result.checks),
+      has_checks: result.hasChecks,
+      recognised: JSON.stringify(result.recognised),
+      findings: JSON.stringify(result.findings),
+      answers: JSON.stringify(result.answers),
+      replies_due: result.answers.length > 0,
+      submitted_at: new Date(result.at),
+    })
+    .onConflict((conflict) => conflict.constraint('task_results_key').doNothing())
+    .returning('id')
+    .executeTakeFirst();
+  return added !== undefined;
+}
 
-  async countResults(trx: Transaction<DB>, { taskId, attempt }: AttemptKey, round: number): Promise<number> {
-    const { count } = await trx
-      .selectFrom('task_results')
-      .select(({ fn }) => fn.countAll<string>().as('count'))
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .where('round', '=', round)
-      .executeTakeFirstOrThrow();
-    return Number(count);
-  }
+export async function countResults(trx: Transaction<DB>, key: AttemptKey, round: number): Promise<number> {
+  const { count } = await trx
+    .selectFrom('task_results')
+    .select(({ fn }) => fn.countAll<string>().as('count'))
+    .where(ofAttempt(key))
+    .where('round', '=', round)
+    .executeTakeFirstOrThrow();
+  return Number(count);
+}
 
-  /** The newest results, oldest first. Ids contain the time, and a clock can be set back, so the round counts first. */
-  async results(db: Connection, { taskId, attempt }: AttemptKey): Promise<StoredResult[]> {
-    const rows = await db
-      .selectFrom('task_results')
-      .selectAll()
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .orderBy('round', 'desc')
-      .orderBy('id', 'desc')
-      .limit(contract.WORK_ITEMS_MAX)
-      .execute();
-    // Only `addResult` writes these columns.
-    return rows.toReversed().map((row) => ({
-      id: row.id,
-      taskId,
-      attempt,
-      round: row.round,
-      outcome: row.outcome as NewResult['outcome'],
-      head: row.head,
-      agent: row.agent,
-      title: row.title,
-      summary: row.summary,
-      description: row.description ?? undefined,
-      proof: (row.proof as proof.Proof | null) ?? undefined,
-      acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
-      screenshots: row.screenshots as proof.Screenshot[],
-      notices: row.notices as string[],
-      checks: row.checks as contract.CheckResult[],
-      hasChecks: row.has_checks,
-      recognised: row.recognised as string[],
-      findings: row.findings as contract.Finding[],
-      answers: row.answers as contract.Answer[],
-      at: row.submitted_at.getTime(),
-      isPublished: row.published_at !== null,
-      areRepliesDue: row.replies_due,
-    }));
-  }
+/** The newest results, oldest first. Ids contain the time, and a clock can be set back, so the round counts first. */
+export async function results(db: Connection, { taskId, attempt }: AttemptKey): Promise<StoredResult[]> {
+  const rows = await db
+    .selectFrom('task_results')
+    .selectAll()
+    .where(ofAttempt({ taskId, attempt }))
+    .orderBy('round', 'desc')
+    .orderBy('id', 'desc')
+    .limit(contract.WORK_ITEMS_MAX)
+    .execute();
+  // Only `addResult` writes these columns.
+  return rows.toReversed().map((row) => ({
+    id: row.id,
+    taskId,
+    attempt,
+    round: row.round,
+    outcome: row.outcome as NewResult['outcome'],
+    head: row.head,
+    agent: row.agent,
+    title: row.title,
+    summary: row.summary,
+    description: row.description ?? undefined,
+    proof: (row.proof as proof.Proof | null) ?? undefined,
+    acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
+    screenshots: row.screenshots as proof.Screenshot[],
+    notices: row.notices as string[],
+    checks: row.checks as contract.CheckResult[],
+    hasChecks: row.has_checks,
+    recognised: row.recognised as string[],
+    findings: row.findings as contract.Finding[],
+    answers: row.answers as contract.Answer[],
+    at: row.submitted_at.getTime(),
+    isPublished: row.published_at !== null,
+    areRepliesDue: row.replies_due,
+  }));
+}
 
-  /** The newest feedback in its short form, oldest first. */
-  feedback(db: Connection, key: AttemptKey): Promise<contract.Feedback[]> {
-    return newestFeedback(db, key);
-  }
+/** The newest feedback in its short form, oldest first. */
+export function feedback(db: Connection, key: AttemptKey): Promise<contract.Feedback[]> {
+  return newestFeedback(db, key);
+}
 
-  /** The issue's text when the attempt began. Undefined when no agent may work on it. */
-  async instructions(db: Connection, { taskId, attempt }: AttemptKey): Promise<tasks.TaskOrder | undefined> {
-    return db
-      .selectFrom('task_attempts')
-      .select(['title', 'body'])
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .executeTakeFirst();
-  }
+/** The issue's text when the attempt began. Undefined when no agent may work on it. */
+export async function instructions(db: Connection, key: AttemptKey): Promise<tasks.TaskOrder | undefined> {
+  return db.selectFrom('task_attempts').select(['title', 'body']).where(ofAttempt(key)).executeTakeFirst();
+}
 
-  /** The context is null until an agent has asked for its work. */
-  async context(
-    db: Connection,
-    { taskId, attempt }: AttemptKey,
-  ): Promise<{ context: IssueContext | null; beganAt: Instant }> {
-    const row = await db
-      .selectFrom('task_attempts')
-      .select(['issue_context', 'created_at'])
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .executeTakeFirstOrThrow();
-    // Only `saveContext` writes this column.
-    return { context: row.issue_context as IssueContext | null, beganAt: row.created_at.getTime() };
-  }
+/** The context is null until an agent has asked for its work. */
+export async function context(
+  db: Connection,
+  key: AttemptKey,
+): Promise<{ context: IssueContext | null; beganAt: Instant }> {
+  const row = await db
+    .selectFrom('task_attempts')
+    .select(['issue_context', 'created_at'])
+    .where(ofAttempt(key))
+    .executeTakeFirstOrThrow();
+  // Only `saveContext` writes this column.
+  return { context: row.issue_context as IssueContext | null, beganAt: row.created_at.getTime() };
+}
 
-  async saveContext(db: Connection, key: AttemptKey, context: IssueContext): Promise<void> {
-    await this.#at(db, key)
-      .set({ issue_context: JSON.stringify(context) })
-      .execute();
-  }
+export async function saveContext(db: Connection, key: AttemptKey, context: IssueContext): Promise<void> {
+  await at(db, key)
+    .set({ issue_context: JSON.stringify(context) })
+    .execute();
+}
 
-  /** Whether the task still wants this attempt. */
-  async isWanted(db: Connection, { taskId, attempt }: AttemptKey): Promise<boolean> {
-    const row = await db
-      .selectFrom('tasks')
-      .select('id')
-      .where('id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .where('status', '<>', 'cancelled')
-      .executeTakeFirst();
-    return row !== undefined;
-  }
+/** Whether the task still wants this attempt. */
+export async function isWanted(db: Connection, { taskId, attempt }: AttemptKey): Promise<boolean> {
+  const row = await db
+    .selectFrom('tasks')
+    .select('id')
+    .where('id', '=', taskId)
+    .where('attempt', '=', attempt)
+    .where('status', '<>', 'cancelled')
+    .executeTakeFirst();
+  return row !== undefined;
+}
 
-  async resultsPublished(db: Connection, ids: readonly string[], at: Instant): Promise<void> {
-    if (ids.length === 0) return;
-    await db
-      .updateTable('task_results')
-      .set({ published_at: new Date(at) })
-      .where('id', 'in', ids)
-      .execute();
-  }
+export async function resultsPublished(db: Connection, ids: readonly string[], at: Instant): Promise<void> {
+  if (ids.length === 0) return;
+  await db
+    .updateTable('task_results')
+    .set({ published_at: new Date(at) })
+    .where('id', 'in', ids)
+    .execute();
+}
 
-  async repliesPublished(db: Connection, id: string): Promise<void> {
-    await db.updateTable('task_results').set({ replies_due: false }).where('id', '=', id).execute();
-  }
+export async function repliesPublished(db: Connection, id: string): Promise<void> {
+  await db.updateTable('task_results').set({ replies_due: false }).where('id', '=', id).execute();
+}
 
-  /** The attempts to reconcile with their pull requests now. Those that wait longest come first. */
-  async due(db: Connection, now: Instant, limit: number): Promise<DueAttempt[]> {
-    const rows = await db
-      .selectFrom('task_attempts as work')
-      .innerJoin('tasks as task', 'task.id', 'work.task_id')
-      .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
-      .select([
-        'work.task_id',
-        'work.attempt',
-        'work.failures',
-        'work.due_at',
-        'work.request',
-        'work.branch',
-        'work.base_branch',
-        'work.pull_request',
-        'work.pull_request_sha256',
-        'work.pull_request_next_sha256',
-      ])
-      .select(['work.created_at', 'task.attempt as current_attempt', 'repository.gitea_id'])
-      .where(isRowDue('work.due_at', now, reconcileWaitMs('work.failures')))
-      .where('work.branch', 'is not', null)
-      .where('repository.removed_at', 'is', null)
-      .orderBy('work.due_at')
-      .limit(limit)
-      .$narrowType<{ branch: NotNull; base_branch: NotNull; due_at: NotNull }>()
-      .execute();
-    return rows.map((row) => ({
-      taskId: row.task_id,
-      attempt: row.attempt,
-      giteaId: Number(row.gitea_id),
-      failures: row.failures,
-      dueAt: row.due_at.getTime(),
-      isCurrent: row.attempt === row.current_attempt,
-      goal: (row.request as tasks.TaskRequest | null)?.goal ?? 'change',
-      branch: row.branch,
-      baseBranch: row.base_branch,
-      pullRequest: row.pull_request,
-      earlierTexts: [row.pull_request_sha256, row.pull_request_next_sha256].filter((each) => each !== null),
-      beganAt: row.created_at.getTime(),
-    }));
-  }
+/** The attempts to reconcile with their pull requests now. Those that wait longest come first. */
+export async function due(db: Connection, now: Instant, limit: number): Promise<DueAttempt[]> {
+  const rows = await db
+    .selectFrom('task_attempts as work')
+    .innerJoin('tasks as task', 'task.id', 'work.task_id')
+    .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
+    .select([
+      'work.task_id',
+      'work.attempt',
+      'work.failures',
+      'work.due_at',
+      'work.request',
+      'work.branch',
+      'work.base_branch',
+      'work.pull_request',
+      'work.pull_request_sha256',
+      'work.pull_request_next_sha256',
+    ])
+    .select(['work.created_at', 'task.attempt as current_attempt', 'repository.gitea_id'])
+    .where(isRowDue('work.due_at', now, reconcileWaitMs('work.failures')))
+    .where('work.branch', 'is not', null)
+    .where('repository.removed_at', 'is', null)
+    .orderBy('work.due_at')
+    .limit(limit)
+    .$narrowType<{ branch: NotNull; base_branch: NotNull; due_at: NotNull }>()
+    .execute();
+  return rows.map((row) => ({
+    taskId: row.task_id,
+    attempt: row.attempt,
+    giteaId: Number(row.gitea_id),
+    failures: row.failures,
+    dueAt: row.due_at.getTime(),
+    isCurrent: row.attempt === row.current_attempt,
+    goal: (row.request as tasks.TaskRequest | null)?.goal ?? 'change',
+    branch: row.branch,
+    baseBranch: row.base_branch,
+    pullRequest: row.pull_request,
+    earlierTexts: [row.pull_request_sha256, row.pull_request_next_sha256].filter((each) => each !== null),
+    beganAt: row.created_at.getTime(),
+  }));
+}
 
-  /**
-   * Plans the next reconciliation; null waits for a hint. Keeps a time that was set since the attempt was read, also an earlier one: a result
-   * can be stored a moment after its time.
-   */
-  async reconciled(
-    db: Connection,
-    due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>,
-    nextAt: Instant | null,
-  ): Promise<void> {
-    await this.#at(db, due)
-      .where('due_at', '=', new Date(due.dueAt))
-      .set({ due_at: nextAt === null ? null : new Date(nextAt), failures: 0, last_error: null })
-      .execute();
-  }
+/**
+ * Plans the next reconciliation; null waits for a hint. Keeps a time that was set since the attempt was read, also an earlier one: a result
+ * can be stored a moment after its time.
+ */
+export async function reconciled(
+  db: Connection,
+  due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>,
+  nextAt: Instant | null,
+): Promise<void> {
+  await at(db, due)
+    .where('due_at', '=', new Date(due.dueAt))
+    .set({ due_at: nextAt === null ? null : new Date(nextAt), failures: 0, last_error: null })
+    .execute();
+}
 
-  /** The attempt stays due, but the hints so far cause no further reconciliation. The caller must read its state again. */
-  async dropHints(db: Connection, due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>): Promise<void> {
-    await this.#at(db, due)
-      .where('due_at', 'is not', null)
-      .set({ due_at: new Date(due.dueAt) })
-      .execute();
-  }
+/** The attempt stays due, but the hints so far cause no further reconciliation. The caller must read its state again. */
+export async function dropHints(
+  db: Connection,
+  due: Pick<DueAttempt, 'taskId' | 'attempt' | 'dueAt'>,
+): Promise<void> {
+  await at(db, due)
+    .where('due_at', 'is not', null)
+    .set({ due_at: new Date(due.dueAt) })
+    .execute();
+}
 
-  async reconcileFailed(db: Connection, key: AttemptKey, reason: string, retryAt: Instant): Promise<void> {
-    await this.#at(db, key)
-      .set((set) => ({
-        due_at: new Date(retryAt),
-        failures: set('failures', '+', 1),
-        last_error: reason,
-      }))
-      .execute();
-  }
+export async function reconcileFailed(
+  db: Connection,
+  key: AttemptKey,
+  reason: string,
+  retryAt: Instant,
+): Promise<void> {
+  await at(db, key)
+    .set((set) => ({
+      due_at: new Date(retryAt),
+      failures: set('failures', '+', 1),
+      last_error: reason,
+    }))
+    .execute();
+}
 
-  async dueNow(db: Connection, { taskId, attempt }: AttemptKey, now: Instant): Promise<void> {
-    await this.#at(db, { taskId, attempt })
-      .set({ due_at: new Date(now) })
-      .execute();
-  }
+export async function dueNow(db: Connection, key: AttemptKey, now: Instant): Promise<void> {
+  await at(db, key)
+    .set({ due_at: new Date(now) })
+    .execute();
+}
 
-  /** Something has changed in these issues or pull requests of a repository. Returns the tasks that it concerns. */
-  async changed(
-    db: Connection,
-    repositoryId: string,
-    numbers: readonly number[],
-    now: Instant,
-  ): Promise<readonly string[]> {
-    if (numbers.length === 0) return [];
-    const rows = await currentOf(db, repositoryId)
-      // An `or` over both tables would read all tasks of the repository.
-      .where(
-        sql<boolean>`(task_attempts.task_id, task_attempts.attempt) in (
+/** Something has changed in these issues or pull requests of a repository. Returns the tasks that it concerns. */
+export async function changed(
+  db: Connection,
+  repositoryId: string,
+  numbers: readonly number[],
+  now: Instant,
+): Promise<readonly string[]> {
+  if (numbers.length === 0) return [];
+  const rows = await currentOf(db, repositoryId)
+    // An `or` over both tables would read all tasks of the repository.
+    .where(
+      sql<boolean>`(task_attempts.task_id, task_attempts.attempt) in (
           select id, attempt from tasks where repository_id = ${repositoryId} and number = any(${[...numbers]}::int[])
           union select task_id, attempt from task_attempts where pull_request = any(${[...numbers]}::int[]))`,
-      )
-      .set({ due_at: new Date(now) })
-      .returning('task_attempts.task_id')
-      .execute();
-    return rows.map(({ task_id: id }) => id);
-  }
+    )
+    .set({ due_at: new Date(now) })
+    .returning('task_attempts.task_id')
+    .execute();
+  return rows.map(({ task_id: id }) => id);
+}
 
-  /** Makes the open pull requests into this branch due, unless they wait after a failure. */
-  async pullRequestsDue(db: Connection, repositoryId: string, base: string, now: Instant): Promise<void> {
-    await currentOf(db, repositoryId)
-      .where('task_attempts.base_branch', '=', base)
-      .where('task_attempts.pull_request_state', '=', sql.lit('open'))
-      .where('task_attempts.failures', '=', 0)
-      .set({ due_at: new Date(now) })
-      .execute();
-  }
+/** Makes the open pull requests into this branch due, unless they wait after a failure. */
+export async function pullRequestsDue(
+  db: Connection,
+  repositoryId: string,
+  base: string,
+  now: Instant,
+): Promise<void> {
+  await currentOf(db, repositoryId)
+    .where('task_attempts.base_branch', '=', base)
+    .where('task_attempts.pull_request_state', '=', sql.lit('open'))
+    .where('task_attempts.failures', '=', 0)
+    .set({ due_at: new Date(now) })
+    .execute();
+}
 
-  /** Reconciles the work of a repository that waits after a failure, and open work that waits for a hint. Returns how many attempts. */
-  async reconcileWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
-    const { numUpdatedRows } = await currentOf(db, repositoryId)
-      .where((where) =>
-        where.or([
-          where('task_attempts.failures', '>', 0),
-          where.and([
-            where('task_attempts.due_at', 'is', null),
-            where('tasks.issue_state', '=', 'open'),
-            where('tasks.status', 'not in', ['cancelled', 'completed']),
-            where('task_attempts.pull_request_state', 'is distinct from', 'merged'),
-          ]),
+/** Reconciles the work of a repository that waits after a failure, and open work that waits for a hint. Returns how many attempts. */
+export async function reconcileWaiting(db: Connection, repositoryId: string, now: Instant): Promise<number> {
+  const { numUpdatedRows } = await currentOf(db, repositoryId)
+    .where((where) =>
+      where.or([
+        where('task_attempts.failures', '>', 0),
+        where.and([
+          where('task_attempts.due_at', 'is', null),
+          where('tasks.issue_state', '=', 'open'),
+          where('tasks.status', 'not in', ['cancelled', 'completed']),
+          where('task_attempts.pull_request_state', 'is distinct from', 'merged'),
         ]),
-      )
-      .set({ due_at: new Date(now) })
-      .executeTakeFirstOrThrow();
-    return Number(numUpdatedRows);
-  }
+      ]),
+    )
+    .set({ due_at: new Date(now) })
+    .executeTakeFirstOrThrow();
+  return Number(numUpdatedRows);
+}
 
-  /** The same as `changed` for a commit that an agent has submitted, or the head of a pull request. */
-  async commitChecked(db: Connection, repositoryId: string, sha: string, now: Instant): Promise<number> {
-    const { numUpdatedRows } = await currentOf(db, repositoryId)
-      .where((where) =>
-        where.or([where('task_attempts.head', '=', sha), where('task_attempts.seen_head', '=', sha)]),
-      )
-      .set({ due_at: new Date(now) })
-      .executeTakeFirstOrThrow();
-    return Number(numUpdatedRows);
-  }
+/** The same as `changed` for a commit that an agent has submitted, or the head of a pull request. */
+export async function commitChecked(
+  db: Connection,
+  repositoryId: string,
+  sha: string,
+  now: Instant,
+): Promise<number> {
+  const { numUpdatedRows } = await currentOf(db, repositoryId)
+    .where((where) =>
+      where.or([where('task_attempts.head', '=', sha), where('task_attempts.seen_head', '=', sha)]),
+    )
+    .set({ due_at: new Date(now) })
+    .executeTakeFirstOrThrow();
+  return Number(numUpdatedRows);
+}
 
-  #at(db: Connection, { taskId, attempt }: AttemptKey) {
-    return db.updateTable('task_attempts').where('task_id', '=', taskId).where('attempt', '=', attempt);
-  }
+function at(db: Connection, key: AttemptKey) {
+  return db.updateTable('task_attempts').where(ofAttempt(key));
 }
 
 function currentOf(db: Connection, repositoryId: string) {

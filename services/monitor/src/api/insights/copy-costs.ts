@@ -2,18 +2,14 @@
  * Keeps the cost of each attempt in `attempt_costs`. The orchestrator deletes old model calls, and knows neither attempts nor their end.
  * Each page has the whole sums of its tasks on one day, so any number of replicas can copy it any number of times.
  */
-import { type Bus } from '@whoosh/bus';
 import { type ReplyOf, type RequestOf, usage } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
+import { type Service } from '../../base/service.ts';
 
 type Page = ReplyOf<typeof usage.listTaskCosts>;
 
-interface Deps {
-  readonly db: Kysely<DB>;
-  readonly bus: Bus;
-  readonly stopping: AbortSignal;
-}
+type Deps = Pick<Service, 'db' | 'bus' | 'stopping'>;
 
 /** Returns how many rows have changed. */
 export async function copyCosts({ db, bus, stopping }: Deps): Promise<number> {
@@ -44,7 +40,7 @@ export async function copyCosts({ db, bus, stopping }: Deps): Promise<number> {
 }
 
 /** The calls of an agent belong to the attempt during which it made its first one. */
-async function savePage(db: Kysely<DB>, { day, items }: Page, completeSince: Date): Promise<number> {
+async function savePage(db: Connection, { day, items }: Page, completeSince: Date): Promise<number> {
   if (items.length === 0) return 0;
   const agents = items.flatMap(({ task_id, agents: all }) => all.map((agent) => ({ task_id, ...agent })));
   const { numAffectedRows = 0n } = await sql`

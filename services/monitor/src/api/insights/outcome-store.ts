@@ -1,7 +1,7 @@
 /** The table `pull_outcomes`, and the column `task_attempts.outcome_seen`, which says whether it is up to date. */
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull, sql } from 'kysely';
+import { type NotNull, sql } from 'kysely';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 
 export interface DueOutcome extends AttemptKey {
@@ -24,7 +24,7 @@ export interface Outcome {
 /** The index `idx_task_attempts_outcome_due` has the same expression. */
 const STORED_END = sql<string | null>`nullif(nullif(pull_request_state, 'draft'), 'open')`;
 
-export async function listDueOutcomes(db: Kysely<DB>, limit: number): Promise<DueOutcome[]> {
+export async function listDueOutcomes(db: Connection, limit: number): Promise<DueOutcome[]> {
   const rows = await db
     .selectFrom('task_attempts as work')
     .innerJoin('tasks', 'tasks.id', 'work.task_id')
@@ -44,7 +44,7 @@ export async function listDueOutcomes(db: Kysely<DB>, limit: number): Promise<Du
 
 /** A task follows only the pull request of its present attempt. This makes the earlier ones due. Returns whether there are any. */
 export async function markEarlierPulls(
-  db: Kysely<DB>,
+  db: Connection,
   repositoryId: string,
   numbers: readonly number[],
 ): Promise<boolean> {
@@ -66,7 +66,7 @@ export async function markEarlierPulls(
 
 /** Without an outcome, the pull request is open. Changes nothing when another replica or a hint came first. */
 export async function saveOutcome(
-  db: Kysely<DB>,
+  db: Connection,
   due: DueOutcome,
   outcome: Outcome | undefined,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 /** The one query behind the REST API and the metrics. */
 import { insights, type RequestOf } from '@whoosh/contracts';
-import { type DB, isInRepositories, readSnapshot } from '@whoosh/db';
-import { type Kysely, type RawBuilder, sql } from 'kysely';
+import { type Connection, isInRepositories, readSnapshot } from '@whoosh/db';
+import { type RawBuilder, sql } from 'kysely';
 import { arrangeInsights, type Period, rankGroups, type SumRow } from './domain/figures.ts';
 import { DAY_MS } from './period.ts';
 
@@ -35,7 +35,7 @@ const STATE_WITHOUT_OUTCOME = sql`case
   )) then 'unfinished'
   else 'failed' end`;
 
-export function readInsights(db: Kysely<DB>, period: Period, filter: Filter): Promise<StoredInsights> {
+export function readInsights(db: Connection, period: Period, filter: Filter): Promise<StoredInsights> {
   return readSnapshot(db, async (trx) => {
     // Compiling takes longer than these queries, and a sort on disk too.
     await sql`select set_config('jit', 'off', true), set_config('work_mem', '32MB', true)`.execute(trx);
@@ -58,7 +58,7 @@ export function readInsights(db: Kysely<DB>, period: Period, filter: Filter): Pr
 }
 
 async function readSeries(
-  db: Kysely<DB>,
+  db: Connection,
   period: Period,
   { by, ...filter }: Filter & { readonly by: insights.Grouping },
   sums: readonly SumRow[],

@@ -1,28 +1,16 @@
 /** Reads from Gitea how the pull requests have ended, once for each end. */
-import { type DB } from '@whoosh/db';
-import {
-  type Forge,
-  ForgeError,
-  type ForgeRepository,
-  isUnavailableAfter,
-  type PullRequest,
-} from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { ForgeError, type ForgeRepository, isUnavailableAfter, type PullRequest } from '@whoosh/forge';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { isDone } from '../../pull-requests/domain/evidence.ts';
-import { LaterHeadStore } from '../../pull-requests/later-heads/store.ts';
+import * as laterHeadStore from '../../pull-requests/later-heads/store.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
-import { WorkStore } from '../../tasks/work-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { findForeignChange, type MergedCommits } from './domain/foreign-change.ts';
 import { type DueOutcome, listDueOutcomes, type Outcome, saveOutcome } from './outcome-store.ts';
 
-interface Deps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly clock: Clock;
-  readonly log: Log;
-}
+type Deps = Pick<Shared, 'db' | 'forge' | 'clock' | 'log'>;
 
 const ROWS_PER_ROUND = 50;
 /** Each search for conflicts takes many requests. */
@@ -47,7 +35,7 @@ async function readOutcome({ db, forge, clock, log }: Deps, due: DueOutcome): Pr
   const pull = await remote.pulls.find(due.pullRequest).catch(orUnknown);
   const state = pull === undefined ? due.state : pull.isMerged ? 'merged' : pull.state;
   if (state === null || state === 'open') return undefined;
-  const done = (await new WorkStore().results(db, due)).filter(isDone);
+  const done = (await workStore.results(db, due)).filter(isDone);
   const known = async () => ({
     submitted: done.map(({ head }) => head),
     shown: done.findLast(({ isPublished }) => isPublished)?.head,
@@ -80,20 +68,15 @@ async function wasChanged(
   return isKnown ? false : null;
 }
 
-async function readKnownMerges(db: Kysely<DB>, key: AttemptKey): Promise<Map<string, boolean>> {
+async function readKnownMerges(db: Connection, key: AttemptKey): Promise<Map<string, boolean>> {
   const known = new Map<string, boolean>();
-  const later = await new LaterHeadStore().find(db, key);
+  const later = await laterHeadStore.find(db, key);
   // Until a run has ended, `mergedInto` is a guess. A run that broke has proven nothing.
   if (later?.checks?.every(({ status }) => status !== 'could_not_run')) {
     known.set(later.commit, later.mergedInto.length > 0);
     for (const merge of later.mergedInto.slice(0, -1)) known.set(merge, true);
   }
-  const entry = await db
-    .selectFrom('merge_queue')
-    .select('commits')
-    .where('task_id', '=', key.taskId)
-    .where('attempt', '=', key.attempt)
-    .executeTakeFirst();
+  const entry = await db.selectFrom('merge_queue').select('commits').where(ofAttempt(key)).executeTakeFirst();
   // The first one is the admitted commit.
   for (const merge of ((entry?.commits ?? []) as string[]).slice(1)) known.set(merge, true);
   return known;

@@ -1,15 +1,11 @@
 /** Reads the issue again, and makes the checks that a trigger event in Gitea gets. */
 import { CallError, type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { type ForgeRepository, type Issue } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { pullNotes } from '../../intake/trigger-events/domain/trigger-event-text.ts';
 import { checkRepository, type ReaderDeps, readOnce } from '../../intake/triggers/check-repository.ts';
-import { type IssueTextStore } from '../../intake/triggers/issue-text-store.ts';
-import { type WriteAccess } from '../../repositories/access/write-access.ts';
+import * as issueTextStore from '../../intake/triggers/issue-text-store.ts';
 import { isMonitored, type Repository } from '../../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { waitingText } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type Requester } from '../../tasks/domain/requester.ts';
@@ -18,7 +14,8 @@ import { type Task } from '../../tasks/domain/task.ts';
 import { describeObstacle } from '../../tasks/domain/trigger-text.ts';
 import { type Trigger } from '../../tasks/domain/trigger.ts';
 import { type IssueReading, toReading } from '../../tasks/issue-content.ts';
-import { type WorkStore } from '../../tasks/work-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import {
   BRIEF_WITHOUT_LABEL,
   isSameOrder,
@@ -27,14 +24,7 @@ import {
   TEXT_CHANGED,
 } from './domain/retry.ts';
 
-export interface PrepareDeps extends ReaderDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-  readonly access: WriteAccess;
-  readonly repositories: RepositoryStore;
-  readonly issueTexts: IssueTextStore;
-  readonly work: WorkStore;
-}
+export type PrepareDeps = ReaderDeps & Shared;
 
 export interface PreparedRetry {
   readonly content: Content;
@@ -51,7 +41,7 @@ export async function prepareRetry(
   task: Task,
   requester: Requester,
 ): Promise<PreparedRetry> {
-  const repository = await deps.repositories.get(deps.db, task.repositoryId ?? '');
+  const repository = await repositoryStore.get(deps.db, task.repositoryId ?? '');
   if (!isMonitored(repository))
     throw refused(`WHOOSH does not monitor ${repository.fullName}. An administrator can enable it.`);
   const read = readOnce(deps, repository.giteaId);
@@ -99,15 +89,15 @@ async function isTrusted(
 
 /** Whether agents would get the text that a user with write access has accepted for the last attempt. */
 async function hasSameText(
-  { db, work, issueTexts }: PrepareDeps,
+  { db }: PrepareDeps,
   repository: Repository,
   task: Task,
   { content, text }: IssueReading,
 ): Promise<boolean> {
-  const order = await work.instructions(db, { taskId: task.id, attempt: task.attempt });
+  const order = await workStore.instructions(db, { taskId: task.id, attempt: task.attempt });
   if (order === undefined) return false;
-  const known = await issueTexts.get(db, repository.id, content.number ?? 0);
-  const isEdited = await issueTexts.isEdited(db, {
+  const known = await issueTextStore.get(db, repository.id, content.number ?? 0);
+  const isEdited = await issueTextStore.isEdited(db, {
     repositoryId: repository.id,
     number: content.number ?? 0,
   });

@@ -1,32 +1,22 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, principalName, type RequestOf, taskDetails, type tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, principalName, taskDetails } from '@whoosh/contracts';
 import { idempotentCall } from '@whoosh/outbox';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { requesterOf } from '../../tasks/domain/requester.ts';
 import { warningComment } from '../../tasks/domain/trigger-text.ts';
-import { type TaskType } from '../../tasks/entity.ts';
-import { type TaskStore, taskView } from '../../tasks/store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { retryComment, whyNoRetry } from './domain/retry.ts';
 import { type PrepareDeps, prepareRetry, refused } from './prepare-retry.ts';
 
-interface Dependencies extends PrepareDeps {
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly tasks: TaskStore;
-  readonly comments: StatusComments;
-  readonly newId: () => string;
+interface Dependencies extends PrepareDeps, Shared {
   /** Starts the job that closes the pull request of the attempt before. */
   readonly reconcileNow: () => void;
 }
 
-export function retryTask(deps: Dependencies) {
+export function retryTask(deps: Dependencies): HandlerOf<typeof taskDetails.retryTask> {
   const { db, writer, taskType, comments, clock, newId } = deps;
-  return async (
-    request: RequestOf<typeof taskDetails.retryTask>,
-    ctx: CallContext,
-  ): Promise<tasks.TaskView> => {
-    const before = await deps.tasks.get(db, request.id);
+  return async (request, ctx) => {
+    const before = await taskStore.get(db, request.id);
     const { id, attempt = before.attempt } = request;
     if (attempt > before.attempt) throw refused(`The task has no attempt ${attempt}.`);
     const requester = { ...requesterOf(ctx.principal), isRetry: true } as const;
@@ -42,7 +32,7 @@ export function retryTask(deps: Dependencies) {
       async (unit) => {
         const task = (await taskType.lock(unit.trx, { id })) ?? before;
         // Of two people who retry at once, the first starts the attempt.
-        if (task.attempt > attempt) return taskView(task);
+        if (task.attempt > attempt) return taskStore.taskView(task);
         if (prepared instanceof CallError) throw prepared;
         const { content, trigger } = prepared;
         const isOutdated = ![before, content].some((each) => each.contentRevision === task.contentRevision);
@@ -57,7 +47,7 @@ export function retryTask(deps: Dependencies) {
         for (const comment of [retryComment(requester, task), warningComment(next, trigger)])
           await comments.ensureIn(unit, { taskId: id, attempt: next.attempt }, comment);
         unit.afterCommit(deps.reconcileNow);
-        return taskView(next);
+        return taskStore.taskView(next);
       },
       { call: idempotentCall({ contract: taskDetails.retryTask, request, ctx }) },
     );

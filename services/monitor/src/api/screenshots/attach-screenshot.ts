@@ -4,19 +4,14 @@
  */
 import { type CallContext } from '@whoosh/bus';
 import { CallError, proof, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge } from '@whoosh/forge';
 import { Semaphore } from '@whoosh/lifecycle';
-import { type Kysely } from 'kysely';
 import { marker } from '../../base/domain/marker.ts';
-import { RepositoryStore } from '../../repositories/store.ts';
-import { TaskStore } from '../../tasks/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { screenshotName } from './domain/screenshot-name.ts';
 
-export interface ScreenshotDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly installation: string;
+export interface ScreenshotDeps extends Shared {
   /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
   readonly mayComment: boolean;
 }
@@ -34,10 +29,10 @@ export function attachScreenshot({ db, forge, installation, mayComment }: Screen
     if (file === undefined) throw new CallError('invalid_argument', 'It is no PNG, JPEG, GIF or WebP image.');
     if (!mayComment)
       throw new CallError('failed_precondition', 'It needs a comment, and WHOOSH_GITEA_COMMENTS is false.');
-    const { attempt, work, repositoryId, number } = await new TaskStore().get(db, request.id);
+    const { attempt, work, repositoryId, number } = await taskStore.get(db, request.id);
     if (work === null || repositoryId === null || number === null)
       throw new CallError('failed_precondition', 'No agent works on this task.');
-    const { giteaId } = await new RepositoryStore().get(db, repositoryId);
+    const { giteaId } = await repositoryStore.get(db, repositoryId);
     const { issues } = forge.within(signal).repository(giteaId);
     const mark = marker(installation, attempt, 'screenshots');
     return await oneAtATime.run(async () => {

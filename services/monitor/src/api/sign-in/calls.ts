@@ -1,11 +1,12 @@
 /** The calls that open and read the sessions of people. */
+import { type HandlerOf } from '@whoosh/bus';
 import * as z from 'zod';
 import { type Secret } from '@whoosh/lifecycle/config';
-import { CallError, type ReplyOf, type RequestOf, type signIn as contract } from '@whoosh/contracts';
+import { CallError, type signIn as contract } from '@whoosh/contracts';
 import { ForgeError } from '@whoosh/forge';
 import { type Service } from '../../base/service.ts';
 import { type SignInSettings } from '../../config.ts';
-import { RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { type RightsCache } from './rights-cache.ts';
 import { Sealer } from './sealer.ts';
 import { type SessionStore } from './session-store.ts';
@@ -31,8 +32,8 @@ const Attempt = z.object({
 });
 const attempts = (keys: readonly Secret[]) => new Sealer(keys, 'sign-in attempt', Attempt);
 
-export function startSignIn({ setup, keys, clock }: Dependencies) {
-  return async (): Promise<ReplyOf<typeof contract.startSignIn>> => {
+export function startSignIn({ setup, keys, clock }: Dependencies): HandlerOf<typeof contract.startSignIn> {
+  return async () => {
     const { signIn, application, address } = await setup.require();
     const { url, attempt } = await signIn.start(application, address).catch(explainFailure);
     const sealed = attempts(keys).seal({ ...attempt, expiresAt: clock.now() + ATTEMPT_MS });
@@ -40,10 +41,16 @@ export function startSignIn({ setup, keys, clock }: Dependencies) {
   };
 }
 
-export function finishSignIn({ setup, sessions, rights, settings, keys, clock, log }: Dependencies) {
-  return async (
-    request: RequestOf<typeof contract.finishSignIn>,
-  ): Promise<ReplyOf<typeof contract.finishSignIn>> => {
+export function finishSignIn({
+  setup,
+  sessions,
+  rights,
+  settings,
+  keys,
+  clock,
+  log,
+}: Dependencies): HandlerOf<typeof contract.finishSignIn> {
+  return async (request) => {
     const attempt = attempts(keys).open(Buffer.from(request.attempt, 'base64url'))?.value;
     if (attempt === undefined || attempt.expiresAt <= clock.now())
       throw new CallError('failed_precondition', 'This sign-in has expired. Please sign in again.');
@@ -68,14 +75,17 @@ export function finishSignIn({ setup, sessions, rights, settings, keys, clock, l
   };
 }
 
-export function resolveSession({ db, sessions, rights, settings, clock }: Dependencies) {
-  const repositories = new RepositoryStore();
-  return async (
-    request: RequestOf<typeof contract.resolveSession>,
-  ): Promise<ReplyOf<typeof contract.resolveSession>> => {
+export function resolveSession({
+  db,
+  sessions,
+  rights,
+  settings,
+  clock,
+}: Dependencies): HandlerOf<typeof contract.resolveSession> {
+  return async (request) => {
     const session = settings.isEnabled ? await sessions.find(request.token_sha256, clock.now()) : undefined;
     if (session === undefined) return { person: null };
-    const added = await repositories.names(db);
+    const added = await repositoryStore.names(db);
     const found = await rights.get(
       session.grantKey,
       added.map(({ giteaId }) => giteaId),

@@ -1,7 +1,6 @@
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
 import * as z from 'zod';
 import { type Secret } from '@whoosh/lifecycle/config';
-import { type DB } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { Sealer } from './sealer.ts';
 
@@ -27,10 +26,10 @@ export interface StoredGrant {
  * tokens. The monitor is the only writer of `sign_in_sessions`.
  */
 export class SessionStore {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #sealer: Sealer<Credentials>;
 
-  constructor(db: Kysely<DB>, keys: readonly Secret[]) {
+  constructor(db: Connection, keys: readonly Secret[]) {
     this.#db = db;
     this.#sealer = new Sealer(keys, 'sign-in session', Credentials);
   }

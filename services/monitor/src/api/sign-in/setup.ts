@@ -1,11 +1,8 @@
-import { type Kysely } from 'kysely';
 import * as z from 'zod';
 import { type Secret } from '@whoosh/lifecycle/config';
 import { CallError, type RequestOf, type signIn as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { type Application, type Connection, ForgeError, type SignIn } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Service } from '../../base/service.ts';
 import { type SignInSettings } from '../../config.ts';
 import {
   describeMissing,
@@ -21,10 +18,7 @@ export interface OpenForge {
   readonly signIn: SignIn;
 }
 
-interface Options {
-  readonly db: Kysely<DB>;
-  readonly log: Log;
-  readonly clock: Clock;
+interface Options extends Pick<Service, 'db' | 'log' | 'clock'> {
   readonly keys: readonly Secret[];
   readonly settings: SignInSettings;
   /** Undefined while WHOOSH is not connected. */

@@ -1,6 +1,5 @@
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
 import { findRequester } from '../../intake/requested-issues/store.ts';
 import { findStartedStep } from '../../projects/steps/store.ts';
 import { loginOf, type Requester } from '../../tasks/domain/requester.ts';
@@ -9,7 +8,7 @@ import { type OwnTrigger } from '../../tasks/own-trigger.ts';
 import { type Starter } from './domain/refusal.ts';
 
 export interface StarterDeps {
-  readonly db: Kysely<DB>;
+  readonly db: Connection;
   /** Whether WHOOSH has set the label because a person has requested the issue. */
   readonly isRequested: OwnTrigger;
 }

@@ -1,31 +1,22 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, type git, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type Forge, isForgeError } from '@whoosh/forge';
-import { type Clock, type Instant, isDue } from '@whoosh/stdx';
-import { type RepositoryStore } from '../../repositories/store.ts';
-import { type TaskStore } from '../../tasks/store.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, type git } from '@whoosh/contracts';
+import { isForgeError } from '@whoosh/forge';
+import { type Instant, isDue } from '@whoosh/stdx';
+import * as repositoryStore from '../../repositories/store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { findStarter, type StarterDeps } from './find-starter.ts';
 import { findSubmodule } from './find-submodule.ts';
-
-interface Dependencies extends StarterDeps {
-  readonly forge: Forge;
-  readonly clock: Clock;
-  readonly repositories: RepositoryStore;
-  readonly tasks: TaskStore;
-}
 
 /** Git LFS asks once for each file. A withdrawn right counts after this time, and a new one at once. */
 const GRANT_MS = 30_000;
 
-export function getSubmodule(deps: Dependencies) {
-  const { db, clock, repositories, tasks } = deps;
+export function getSubmodule(deps: Shared & StarterDeps): HandlerOf<typeof git.getSubmodule> {
+  const { db, clock } = deps;
   const grants = new Map<string, { readonly repository: string; readonly until: Instant }>();
-  return async (
-    request: RequestOf<typeof git.getSubmodule>,
-    { signal }: CallContext,
-  ): Promise<ReplyOf<typeof git.getSubmodule>> => {
-    const repository = await repositories.get(db, request.repository_id);
-    const task = request.task_id === null ? undefined : await tasks.get(db, request.task_id);
+  return async (request, { signal }) => {
+    const repository = await repositoryStore.get(db, request.repository_id);
+    const task = request.task_id === null ? undefined : await taskStore.get(db, request.task_id);
     const base = request.branch === 'base' ? (task?.work?.baseBranch ?? task?.baseBranch) : undefined;
     const branch = base ?? repository.defaultBranch;
     const key = JSON.stringify([repository.id, branch, task?.id, task?.attempt, request.name.toLowerCase()]);

@@ -1,14 +1,13 @@
 import { type Bus } from '@whoosh/bus';
 import { assignments, CallError, deployments, taskDetails, teams } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Clock, isoTime } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { isoTime } from '@whoosh/stdx';
 import { whyNoAgent } from '../../conversation/domain/reply.ts';
-import { LaterHeadStore } from '../../pull-requests/later-heads/store.ts';
+import * as laterHeadStore from '../../pull-requests/later-heads/store.ts';
 import { whyNoStop } from '../../tasks/domain/stop.ts';
 import { type Task } from '../../tasks/domain/task.ts';
-import { type TaskStore, taskView } from '../../tasks/store.ts';
-import { type WorkStore } from '../../tasks/work-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { whyNoRetry } from '../retries/domain/retry.ts';
 import { agentsOf, type AgentSources } from './domain/agents.ts';
 import { evidenceOf } from './domain/evidence.ts';
@@ -16,28 +15,19 @@ import { describeNow, endOfWork } from './domain/now.ts';
 import { timelineOf } from './domain/timeline.ts';
 import { readRecord } from './read-record.ts';
 
-interface Dependencies {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-  readonly tasks: TaskStore;
-  readonly work: WorkStore;
-}
-
 /** Shorter than the deadline of this call, so that it has an answer also while another service hangs. */
 const OTHERS = { timeoutMs: 2_000 };
 
 /** Makes no request to Gitea. */
-export function getDetails({ bus, db, clock, tasks, work }: Dependencies) {
-  const laterHeads = new LaterHeadStore();
+export function getDetails({ bus, db, clock }: Shared) {
   return async ({ id }: { id: string }): Promise<taskDetails.TaskDetails> => {
-    const task = await tasks.get(db, id);
+    const task = await taskStore.get(db, id);
     const key = { taskId: id, attempt: task.attempt };
     const [record, order, results, later, agents, teamWaitsFor] = await Promise.all([
       readRecord(db, id),
-      work.instructions(db, key),
-      work.results(db, key),
-      laterHeads.find(db, key),
+      workStore.instructions(db, key),
+      workStore.results(db, key),
+      laterHeadStore.find(db, key),
       listAgents(bus, id).catch(unanswered),
       readTeamWait(bus, task).catch(unanswered),
     ]);
@@ -48,7 +38,7 @@ export function getDetails({ bus, db, clock, tasks, work }: Dependencies) {
       record.attempts.findLast(({ at }) => isoTime(at) <= time)?.attempt ?? null;
     const evidence = evidenceOf(task, results, later);
     return {
-      task: { ...taskView(task), body: task.body, ...(order && { order }) },
+      task: { ...taskStore.taskView(task), body: task.body, ...(order && { order }) },
       now: describeNow(task, teamWaitsFor, evidence?.proof?.is_passed === false),
       started_at: startedAt === undefined ? null : isoTime(startedAt),
       ended_at: endedAt === undefined ? null : isoTime(endedAt),

@@ -1,33 +1,26 @@
 import { type CallContext } from '@whoosh/bus';
 import { type taskDetails } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge, type ForgeRepository, isForgeError } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { type ForgeRepository, isForgeError } from '@whoosh/forge';
 import { findStepBase } from '../../projects/branch/step-base.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { type Work } from '../../tasks/domain/work.ts';
-import { type TaskStore } from '../../tasks/store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { limitDiff } from './domain/limit-diff.ts';
 import { repositoryUrl } from './domain/timeline.ts';
 
-interface Dependencies {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly tasks: TaskStore;
-  readonly repositories: RepositoryStore;
-}
-
 const NOTHING_PUSHED = 'Nothing is pushed yet.';
 
-export function getDiff({ db, forge, tasks, repositories }: Dependencies) {
+export function getDiff({ db, forge }: Shared) {
   return async ({ id }: { id: string }, { signal }: CallContext): Promise<taskDetails.TaskDiff> => {
-    const task = await tasks.get(db, id);
+    const task = await taskStore.get(db, id);
     const { work, repositoryId } = task;
     // The task of a review or a fix has the number of a person's pull request.
     const pull = work?.pullRequest ?? task.plan ?? (work?.request?.pull && task);
     if (repositoryId === null || (!pull && work === null)) return none(NOTHING_PUSHED);
-    const remote = forge.within(signal).repository((await repositories.get(db, repositoryId)).giteaId);
+    const remote = forge.within(signal).repository((await repositoryStore.get(db, repositoryId)).giteaId);
     try {
       if (!pull) return work === null ? none(NOTHING_PUSHED) : await ofBranch(db, remote, task, work);
       const diff = await remote.diffs.getOfPull(pull.number ?? 0);
@@ -40,7 +33,7 @@ export function getDiff({ db, forge, tasks, repositories }: Dependencies) {
 }
 
 async function ofBranch(
-  db: Kysely<DB>,
+  db: Connection,
   remote: ForgeRepository,
   task: Task,
   work: Work,

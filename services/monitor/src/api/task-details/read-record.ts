@@ -1,6 +1,6 @@
 import { taskDetails, type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 import { type Requester, userOf } from '../../tasks/domain/requester.ts';
 import {
   type ChangeRecord,
@@ -23,7 +23,7 @@ const CHECK_OUTCOMES = sql<CheckOutcome[]>`(
 )`;
 
 /** Reads the newest rows of each kind. Only the monitor writes the columns that are cast here. */
-export async function readRecord(db: Kysely<DB>, id: string): Promise<TaskRecord> {
+export async function readRecord(db: Connection, id: string): Promise<TaskRecord> {
   const [attempts, results, feedback, changes] = await Promise.all([
     db
       .selectFrom('task_attempts')

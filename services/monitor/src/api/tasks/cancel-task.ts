@@ -1,23 +1,13 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
-import { CallError, councils, type RequestOf, type tasks as contract, teams } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, councils, type tasks as contract, teams } from '@whoosh/contracts';
 import { namedReason } from '../../tasks/domain/stop.ts';
-import { taskView, type TaskStore } from '../../tasks/store.ts';
-
-interface Dependencies {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly tasks: TaskStore;
-}
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
 
 /** Ends the council or the team of a task. Its event then changes the state of the task. */
-export function cancelTask({ bus, db, tasks }: Dependencies) {
-  return async (
-    { id, reason: given }: RequestOf<typeof contract.cancelTask>,
-    { principal }: CallContext,
-  ): Promise<contract.TaskView> => {
-    const task = await tasks.get(db, id);
+export function cancelTask({ bus, db }: Shared): HandlerOf<typeof contract.cancelTask> {
+  return async ({ id, reason: given }, { principal }) => {
+    const task = await taskStore.get(db, id);
     const { assignedTeamId: teamId, councilId } = task;
     const person = principal?.id ?? 'somebody';
     if (teamId !== null) {
@@ -29,6 +19,6 @@ export function cancelTask({ bus, db, tasks }: Dependencies) {
     } else {
       throw new CallError('failed_precondition', `Task ${id} has no council and no team to stop.`);
     }
-    return taskView(task);
+    return taskStore.taskView(task);
   };
 }

@@ -1,30 +1,18 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
 import { preferredProfile } from '@whoosh/agent-profiles/read';
-import { type CallContext } from '@whoosh/bus';
-import { type ReplyOf, type work } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge } from '@whoosh/forge';
+import { type HandlerOf } from '@whoosh/bus';
+import { type work } from '@whoosh/contracts';
 import { readRulesFile } from '@whoosh/repository-rules';
-import { type Kysely } from 'kysely';
 import { imageIn } from '../../repositories/calls/get-repository-image.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
-import { type TaskStore } from '../../tasks/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
 
-interface Dependencies {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly tasks: TaskStore;
-  readonly repositories: RepositoryStore;
-}
-
-export function getPreferredProfile({ db, forge, tasks, repositories }: Dependencies) {
-  return async (
-    { id }: { id: string },
-    { signal }: CallContext,
-  ): Promise<ReplyOf<typeof work.getPreferredProfile>> => {
-    const { work: current, repositoryId } = await tasks.get(db, id);
+export function getPreferredProfile({ db, forge }: Shared): HandlerOf<typeof work.getPreferredProfile> {
+  return async ({ id }, { signal }) => {
+    const { work: current, repositoryId } = await taskStore.get(db, id);
     if (current === null || repositoryId === null) return { profile_agent_id: null };
-    const { giteaId } = await repositories.get(db, repositoryId);
+    const { giteaId } = await repositoryStore.get(db, repositoryId);
     const { branches } = forge.within(signal).repository(giteaId);
     const source = await branches.findFile(RULES_FILE, current.baseBranch);
     const file = readRulesFile(source);

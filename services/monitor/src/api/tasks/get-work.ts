@@ -1,43 +1,30 @@
 import { type Bus, type CallContext } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf, work as contract } from '@whoosh/contracts';
 import { saysCut } from '@whoosh/contracts/sentences';
-import { type DB } from '@whoosh/db';
 import { ForgeError } from '@whoosh/forge';
-import { assert, type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { assert } from '@whoosh/stdx';
 import { findStepBase } from '../../projects/branch/step-base.ts';
 import { readProjectWork } from '../../projects/steps/project-work.ts';
 import { withConversation } from '../../conversation/read-conversation.ts';
 import { readGitFacts } from '../../repositories/git-facts.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { shortenEarlier } from '../../tasks/domain/earlier-rounds.ts';
 import { leftOutComment } from '../../tasks/domain/issue-context.ts';
-import { type IssueContextDeps, readIssueContext } from '../../conversation/read-issue-context.ts';
+import { readIssueContext } from '../../conversation/read-issue-context.ts';
 import { beginRound } from '../../tasks/rounds/begin-round.ts';
-import { type TaskStore } from '../../tasks/store.ts';
-import { type StoredResult, type WorkStore } from '../../tasks/work-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as taskStore from '../../tasks/store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { readBase } from './read-base.ts';
 
-interface Dependencies extends IssueContextDeps {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-  readonly repositories: RepositoryStore;
-  readonly tasks: TaskStore;
-  readonly work: WorkStore;
-  readonly comments: StatusComments;
-  readonly filesMax: number;
-}
-
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
-export function getWork(deps: Dependencies) {
-  const { bus, db, forge, access, repositories, tasks, work, comments: statusComments, filesMax } = deps;
+export function getWork(deps: Shared) {
+  const { bus, db, forge, access, comments: statusComments, filesMax } = deps;
   return async ({ id }: { id: string }, { principal, signal }: CallContext): Promise<contract.TaskWork> => {
     const seat = principal?.kind === 'agent' ? await seatOf(bus, principal) : undefined;
     if (principal?.kind === 'agent' && seat?.task_id !== id)
       throw new CallError('permission_denied', 'This agent works on another task.');
-    const task = await tasks.get(db, id);
+    const task = await taskStore.get(db, id);
     const { attempt, work: current, repository, repositoryId, number } = task;
     if (current === null || repository === null || repositoryId === null || number === null)
       throw new CallError(
@@ -46,15 +33,15 @@ export function getWork(deps: Dependencies) {
       );
     const key = { taskId: id, attempt };
     const [instructions, stored, feedback, results, project, claims] = await Promise.all([
-      work.instructions(db, key),
-      work.context(db, key),
-      work.feedback(db, key),
-      work.results(db, key),
+      workStore.instructions(db, key),
+      workStore.context(db, key),
+      workStore.feedback(db, key),
+      workStore.results(db, key),
       task.step && readProjectWork(db, task.step),
       beginRound(deps, { ...key, repositoryId, request: current.request, step: task.step }, seat),
     ]);
     assert(instructions, 'stored together with the work');
-    const home = await repositories.get(db, repositoryId);
+    const home = await repositoryStore.get(db, repositoryId);
     const readGit = () => readGitFacts(forge.within(signal), home, number);
     let { context } = stored;
     if (context === null) {
@@ -77,11 +64,11 @@ export function getWork(deps: Dependencies) {
       );
       if (notice !== undefined) await statusComments.ensure(key, notice);
       context = { ...read, comments, git };
-      await work.saveContext(db, key, context);
+      await workStore.saveContext(db, key, context);
     } else if (context.git?.author === undefined && forge.state === 'ok') {
       // Some tokens learn their user only from their first comment.
       const git = await readGit().catch(ignoreForgeError);
-      if (git !== undefined) await work.saveContext(db, key, (context = { ...context, git }));
+      if (git !== undefined) await workStore.saveContext(db, key, (context = { ...context, git }));
     }
     const planned = current.pullRequest
       ? current.baseBranch
@@ -121,7 +108,7 @@ export function getWork(deps: Dependencies) {
   };
 }
 
-function roundRecord(result: StoredResult): contract.RoundRecord {
+function roundRecord(result: workStore.StoredResult): contract.RoundRecord {
   const { round, outcome, head, title, summary, checks, proof, acceptance, findings, answers, at } = result;
   return {
     round,

@@ -1,22 +1,16 @@
-import { type CallContext } from '@whoosh/bus';
+import { type HandlerOf } from '@whoosh/bus';
 import { principalName, type RequestOf, tasks as contract } from '@whoosh/contracts';
 import { batched } from '@whoosh/db';
-import { type Actor, type EntityWriter } from '@whoosh/outbox/entities';
+import { type Actor } from '@whoosh/outbox/entities';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
 import { idempotentCall, type IdempotentCall, storeReplies } from '@whoosh/outbox';
-import { assert, type Clock, cleanText } from '@whoosh/stdx';
+import { assert, cleanText } from '@whoosh/stdx';
 import { traceHeaders } from '@whoosh/lifecycle/telemetry';
 import { normalise } from '../../tasks/domain/content.ts';
 import { type TaskInput } from '../../tasks/domain/task.ts';
-import { recordContent, type SeenInput, type TaskType } from '../../tasks/entity.ts';
+import { recordContent, type SeenInput } from '../../tasks/entity.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { taskView } from '../../tasks/store.ts';
-
-interface Dependencies {
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly clock: Clock;
-  readonly newId: () => string;
-}
 
 type Request = RequestOf<typeof contract.ingestTask>;
 
@@ -27,9 +21,9 @@ interface Ingest {
 }
 
 /** Stores a task from a source other than Gitea. The same (source_type, external_id) updates the same task. */
-export function ingestTask(deps: Dependencies) {
+export function ingestTask(deps: Shared): HandlerOf<typeof contract.ingestTask> {
   const create = batched((ingests: readonly Ingest[]) => createAll(deps, ingests));
-  return async (request: Request, ctx: CallContext): Promise<contract.TaskView> => {
+  return async (request, ctx) => {
     const by = principalName(ctx);
     const ingest = {
       input: inputOf(deps, request, by),
@@ -42,7 +36,7 @@ export function ingestTask(deps: Dependencies) {
 
 /** Stores new tasks in one transaction. The result is undefined for each call that needs a transaction of its own. */
 async function createAll(
-  { writer, taskType }: Dependencies,
+  { writer, taskType }: Shared,
   ingests: readonly Ingest[],
 ): Promise<(contract.TaskView | undefined)[]> {
   const actors = new Map<TaskInput, Actor>(ingests.map(({ input, actor }) => [input, actor]));
@@ -67,7 +61,7 @@ async function createAll(
   }
 }
 
-function recordOne({ writer, taskType }: Dependencies, { input, actor, call }: Ingest) {
+function recordOne({ writer, taskType }: Shared, { input, actor, call }: Ingest) {
   const { sourceType, externalId } = input.content;
   return writer.transaction(
     async (unit) => {
@@ -80,7 +74,7 @@ function recordOne({ writer, taskType }: Dependencies, { input, actor, call }: I
   );
 }
 
-function inputOf({ clock, newId }: Dependencies, request: Request, by: string): SeenInput {
+function inputOf({ clock, newId }: Shared, request: Request, by: string): SeenInput {
   const { source_type: sourceType, external_id: externalId, ...text } = cleanText(request);
   const content = normalise({
     sourceType,

@@ -1,13 +1,11 @@
-import { type ReplyOf, type RequestOf, type tasks as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { taskView, type TaskStore } from '../../tasks/store.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type tasks as contract } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
+import * as taskStore from '../../tasks/store.ts';
 
-export function listTasks(db: Kysely<DB>, tasks: TaskStore) {
-  return async (
-    request: RequestOf<typeof contract.listTasks>,
-  ): Promise<ReplyOf<typeof contract.listTasks>> => {
-    const page = await tasks.list(db, request);
-    return { items: page.items.map(taskView), next_cursor: page.nextCursor };
+export function listTasks(db: Connection): HandlerOf<typeof contract.listTasks> {
+  return async (request) => {
+    const page = await taskStore.list(db, request);
+    return { items: page.items.map(taskStore.taskView), next_cursor: page.nextCursor };
   };
 }

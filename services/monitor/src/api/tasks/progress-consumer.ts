@@ -1,13 +1,10 @@
 /** Events of councils and teams. Each changes the status of a task and the comment on its issue, in one transaction. */
-import { type Bus } from '@whoosh/bus';
 import { type Change, type councils, deployments, type teams } from '@whoosh/contracts';
-import { type EntityWriter, type UnitOfWork } from '@whoosh/outbox/entities';
+import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { inboxEvent, type InboxHandler, type InboxMessage } from '@whoosh/outbox';
-import { type Clock } from '@whoosh/stdx';
 import { correctSeatComment } from '../../conversation/domain/seat-comment.ts';
 import { lostRoundComment, teamComment } from '../../conversation/domain/team-comment.ts';
 import { forRequest } from '../../pull-requests/requests/domain/request-text.ts';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { opensNoPullRequest } from '../../tasks/domain/request.ts';
 import { personOf } from '../../tasks/domain/requester.ts';
 import { type PlacedComment } from '../../tasks/domain/status-comment.ts';
@@ -19,26 +16,19 @@ import {
   type TeamHappened,
 } from '../../tasks/domain/task.ts';
 import { teamStateOf } from '../../tasks/domain/team-state.ts';
-import { type TaskType } from '../../tasks/entity.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { saveState } from '../../tasks/state-columns.ts';
-import { type TaskStore } from '../../tasks/store.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { saveTeamState } from '../../tasks/team-state-store.ts';
-import { type WorkStore } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 
-export interface ProgressDeps {
-  readonly bus: Bus;
+export interface ProgressDeps extends Shared {
   /** The address of WHOOSH's page for people. Undefined: comments have no link to it. */
   readonly publicUrl: string | undefined;
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly tasks: TaskStore;
-  readonly work: WorkStore;
   /** Starts the job that creates and updates pull requests. */
   readonly reconcileNow: () => void;
-  readonly comments: StatusComments;
   /** Tells a brief what a council of its present attempt does. */
   readonly councilChanged: (unit: UnitOfWork, task: Task, council: councils.CouncilView) => Promise<void>;
-  readonly clock: Clock;
 }
 
 const COUNCIL: ReadonlySet<string> = new Set<CouncilHappened>([
@@ -138,7 +128,7 @@ async function liveViewOf(
 
 /** Whether a pull request is ready depends on the team's round. */
 async function followTeam(
-  { work, clock, reconcileNow }: ProgressDeps,
+  { clock, reconcileNow }: ProgressDeps,
   unit: UnitOfWork,
   task: Task,
   team: teams.TeamView,
@@ -147,7 +137,7 @@ async function followTeam(
   const withTeam = { ...task, team: teamStateOf(team) };
   if (hasChanged && stateReason(withTeam) !== stateReason(task)) await saveState(unit.trx, withTeam);
   if (!hasChanged || (task.work?.result == null && team.status !== 'in_review')) return;
-  await work.dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
+  await workStore.dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
   unit.afterCommit(reconcileNow);
 }
 
@@ -165,14 +155,14 @@ async function apply(
   message: InboxMessage,
   commentOn: (task: Task) => PlacedComment | undefined,
 ): Promise<void> {
-  const { writer, taskType, tasks, comments, clock } = deps;
+  const { writer, taskType, comments, clock } = deps;
   await writer.transaction(
     async (unit) => {
       const task = await taskType.lock(unit.trx, { id: taskId });
       if (task === undefined) return;
       // A replayed dead letter can be older than what the task knows already.
       const ownerId = input.type === 'council' ? input.councilId : input.teamId;
-      if (input.revision < (await tasks.ownerRevision(unit.trx, taskId, ownerId))) return;
+      if (input.revision < (await taskStore.ownerRevision(unit.trx, taskId, ownerId))) return;
       const at = clock.now();
       // When the label was removed, the comment "Work stopped" has given the reason already.
       const isKnown = input.happened === 'cancelled' && task.kind === 'other';

@@ -1,11 +1,10 @@
 /** Reads the base of an attempt from Gitea, because a person can have changed it since the last poll. */
 import { type work } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type ForgeRepository, type MergeStyle } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
 import { presentBranch } from '../../pull-requests/find-own-pull.ts';
 import { hasEnded, isOwnAdmission } from '../../pull-requests/merge-queue/domain/entry.ts';
-import { QueueStore } from '../../pull-requests/merge-queue/store.ts';
+import * as queueStore from '../../pull-requests/merge-queue/store.ts';
 import { listFormerBases } from '../../pull-requests/read-fork-point.ts';
 import { ShownRecord } from '../../pull-requests/shown-record.ts';
 import { type AttemptKey, type Work } from '../../tasks/domain/work.ts';
@@ -26,7 +25,7 @@ interface Attempt extends AttemptKey {
 }
 
 export async function readBase(
-  db: Kysely<DB>,
+  db: Connection,
   remote: ForgeRepository,
   attempt: Attempt,
 ): Promise<Pick<work.TaskWork, 'base_branch' | 'former_bases' | 'base_update' | 'is_approved'>> {
@@ -34,10 +33,7 @@ export async function readBase(
   const update = LINEAR_STYLES.has((await remote.get()).mergeStyle) ? 'rebase' : 'merge';
   const pull = pullRequest && (await remote.pulls.find(pullRequest.number));
   if (!pull) return { base_branch: await readPlanned(remote, attempt), base_update: update };
-  const [shown, entry] = await Promise.all([
-    ShownRecord.read(db, attempt),
-    new QueueStore().find(db, attempt),
-  ]);
+  const [shown, entry] = await Promise.all([ShownRecord.read(db, attempt), queueStore.find(db, attempt)]);
   return {
     base_branch: pull.baseBranch,
     former_bases: await listFormerBases(

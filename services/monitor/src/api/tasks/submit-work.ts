@@ -1,18 +1,15 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
+import { type Bus, type CallContext, type HandlerOf } from '@whoosh/bus';
 import {
   agents,
   CallError,
   principalName,
-  type RequestOf,
   seatIdOf,
   type tasks as contract,
   type work as workContract,
 } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
-import { type Clock, cleanText } from '@whoosh/stdx';
+import { cleanText } from '@whoosh/stdx';
 import { resultComment } from '../../pull-requests/domain/issue-comments.ts';
 import { requestComment, type RequestResult } from '../../pull-requests/requests/domain/request-text.ts';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { isAnswer } from '../../tasks/domain/request.ts';
 import {
   refusalOfCount,
@@ -21,44 +18,31 @@ import {
   roundResult,
   type Submission,
 } from '../../tasks/domain/submission.ts';
-import { type TaskType } from '../../tasks/entity.ts';
 import { reviewFacts } from '../../tasks/review-facts.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { taskView } from '../../tasks/store.ts';
-import { type NewResult, type WorkStore } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 
-export interface SubmitWorkDeps {
-  readonly bus: Bus;
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly work: WorkStore;
-  readonly comments: StatusComments;
-  readonly clock: Clock;
-  readonly newId: () => string;
+export interface SubmitWorkDeps extends Shared {
   /** Starts the job that creates and updates pull requests. */
   readonly reconcileNow: () => void;
 }
 
-export function submitResult(deps: SubmitWorkDeps) {
-  return async (
-    request: RequestOf<typeof workContract.submitResult>,
-    ctx: CallContext,
-  ): Promise<contract.TaskView> => {
+export function submitResult(deps: SubmitWorkDeps): HandlerOf<typeof workContract.submitResult> {
+  return async (request, ctx) => {
     const { title = null, has_checks: hasChecks, recognised = [], ...result } = cleanText(request);
     return submit(deps, ctx, 'result', { ...result, title, hasChecks, recognised, findings: [] });
   };
 }
 
-export function submitReview(deps: SubmitWorkDeps) {
-  return async (
-    request: RequestOf<typeof workContract.submitReview>,
-    ctx: CallContext,
-  ): Promise<contract.TaskView> => {
+export function submitReview(deps: SubmitWorkDeps): HandlerOf<typeof workContract.submitReview> {
+  return async (request, ctx) => {
     const nothing = { title: null, notices: [], checks: [], hasChecks: false, recognised: [], answers: [] };
     return submit(deps, ctx, 'review', { ...nothing, ...cleanText(request) });
   };
 }
 
-type Submitted = Omit<NewResult, 'taskId' | 'at'> &
+type Submitted = Omit<workStore.NewResult, 'taskId' | 'at'> &
   Pick<RequestResult, 'is_answer' | 'suggestion'> & {
     readonly feedback: number;
     readonly cause?: contract.FailureCause | undefined;
@@ -71,7 +55,7 @@ async function submit(
   kind: Submission['kind'],
   submitted: Submitted,
 ): Promise<contract.TaskView> {
-  const { bus, writer, taskType, work, comments, clock } = deps;
+  const { bus, writer, taskType, comments, clock } = deps;
   const { id: taskId, attempt, round } = submitted;
   const submission = { id: taskId, attempt, round, kind };
   const seat = await seatOf(bus, ctx);
@@ -83,17 +67,20 @@ async function submit(
     const problem = refusalOfTask(submission, seat, task);
     if (problem !== undefined) throw problem;
     const at = clock.now();
-    if (!(await work.addResult(unit.trx, { ...submitted, id: deps.newId(), taskId, at })))
+    if (!(await workStore.addResult(unit.trx, { ...submitted, id: deps.newId(), taskId, at })))
       return taskView(task);
     // The error removes the new result again.
-    const excess = refusalOfCount(submission, await work.countResults(unit.trx, { taskId, attempt }, round));
+    const excess = refusalOfCount(
+      submission,
+      await workStore.countResults(unit.trx, { taskId, attempt }, round),
+    );
     if (excess !== undefined) throw excess;
     const shown = { ...submitted, is_answer: isAnswer(submitted, task.work, task.title) };
     const by = principalName(ctx);
     const input = {
       type: 'result',
       attempt,
-      result: { ...roundResult(shown), ...(await reviewFacts(work, unit.trx, { ...submitted, taskId })) },
+      result: { ...roundResult(shown), ...(await reviewFacts(unit.trx, { ...submitted, taskId })) },
       head: submitted.head,
       by,
       at,
@@ -102,13 +89,13 @@ async function submit(
       by,
       causationId: ctx.requestId,
     });
-    const feedback = await work.feedback(unit.trx, { taskId, attempt });
+    const feedback = await workStore.feedback(unit.trx, { taskId, attempt });
     const comment =
       (task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback);
     const pullRequest = task.work?.pullRequest?.number;
     const place = pullRequest === undefined ? {} : { pullRequest };
     await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
-    await work.dueNow(unit.trx, { taskId, attempt }, at);
+    await workStore.dueNow(unit.trx, { taskId, attempt }, at);
     unit.afterCommit(deps.reconcileNow);
     return taskView(changed ?? task);
   });

@@ -1,15 +1,11 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
-import { agents, CallError, type ReplyOf, type RequestOf, seatIdOf, type work } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type HandlerOf } from '@whoosh/bus';
+import { agents, CallError, seatIdOf, type work } from '@whoosh/contracts';
+import { type Service } from '../../base/service.ts';
 import { feedbackAfter } from '../../tasks/feedback-store.ts';
 
 /** A running agent asks every few seconds, so this reads neither the text of the task nor Gitea. An agent reads only its own task. */
-export function listFeedback({ bus, db }: { readonly bus: Bus; readonly db: Kysely<DB> }) {
-  return async (
-    { id, after }: RequestOf<typeof work.listFeedback>,
-    { principal }: CallContext,
-  ): Promise<ReplyOf<typeof work.listFeedback>> => {
+export function listFeedback({ bus, db }: Service): HandlerOf<typeof work.listFeedback> {
+  return async ({ id, after }, { principal }) => {
     if (principal?.kind === 'agent') {
       const seatId = seatIdOf(principal);
       const seat = seatId === undefined ? undefined : await bus.call(agents.getSeat, { id: seatId });

@@ -1,25 +1,21 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, type ReplyOf, type RequestOf, work as contract } from '@whoosh/contracts';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, work as contract } from '@whoosh/contracts';
 import { idempotentCall } from '@whoosh/outbox';
 import { cleanText, isoTime, withoutControls } from '@whoosh/stdx';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { requesterOf } from '../../tasks/domain/requester.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { addFeedbackIn, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { replyComment, whyNoAgent } from '../domain/reply.ts';
 
-interface Dependencies extends StoreFeedbackDeps {
-  readonly comments: StatusComments;
-  readonly newId: () => string;
+interface Dependencies extends StoreFeedbackDeps, Shared {
   readonly reconcileNow: () => void;
 }
 
 /** Stores the message as feedback, together with its comment on the issue. */
-export function replyToTask(deps: Dependencies) {
-  const { writer, taskType, work, comments, clock, newId, reconcileNow } = deps;
-  return async (
-    request: RequestOf<typeof contract.replyToTask>,
-    ctx: CallContext,
-  ): Promise<ReplyOf<typeof contract.replyToTask>> => {
+export function replyToTask(deps: Dependencies): HandlerOf<typeof contract.replyToTask> {
+  const { writer, taskType, comments, clock, newId, reconcileNow } = deps;
+  return async (request, ctx) => {
     const { id: taskId } = request;
     const body = withoutControls(cleanText(request.body));
     const sender = requesterOf(ctx.principal);
@@ -38,7 +34,7 @@ export function replyToTask(deps: Dependencies) {
         ]);
         await comments.ensureIn(unit, key, replyComment(id, sender, body));
         // A pull request that is ready becomes a draft again.
-        await work.dueNow(unit.trx, key, at);
+        await workStore.dueNow(unit.trx, key, at);
         unit.afterCommit(reconcileNow);
         return { attempt: task.attempt, feedback };
       },

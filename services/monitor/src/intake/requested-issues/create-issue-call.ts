@@ -1,30 +1,24 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, repositories as contract, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, repositories as contract } from '@whoosh/contracts';
 import { cleanText } from '@whoosh/stdx';
 import { idempotentCall } from '@whoosh/outbox';
+import { type Service } from '../../base/service.ts';
 import { isMonitored } from '../../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { requesterOf } from '../../tasks/domain/requester.ts';
 import { createIssue, type CreateIssueDeps } from './create-issue.ts';
+import * as requestedIssueStore from './store.ts';
 
-interface Dependencies extends CreateIssueDeps {
-  readonly writer: EntityWriter;
-  readonly repositories: RepositoryStore;
-  readonly newId: () => string;
-}
+type Dependencies = CreateIssueDeps & Pick<Service, 'writer' | 'newId'>;
 
 /** The job continues a request that has not ended after this time. It is longer than the deadline of a call. */
 const INTERRUPTED_AFTER_MS = 30_000;
 
 /** Stores the request of a person, and carries it out in Gitea. The caller gets the reason when Gitea rejects it. */
-export function createRequestedIssue(deps: Dependencies) {
-  const { db, forge, writer, repositories, requestedIssues, clock, newId } = deps;
-  return async (
-    request: RequestOf<typeof contract.createIssue>,
-    ctx: CallContext,
-  ): Promise<ReplyOf<typeof contract.createIssue>> => {
-    const repository = await repositories.get(db, request.id);
+export function createRequestedIssue(deps: Dependencies): HandlerOf<typeof contract.createIssue> {
+  const { db, forge, writer, clock, newId } = deps;
+  return async (request, ctx) => {
+    const repository = await repositoryStore.get(db, request.id);
     if (!isMonitored(repository)) {
       throw new CallError(
         'failed_precondition',
@@ -38,24 +32,24 @@ export function createRequestedIssue(deps: Dependencies) {
     const { id } = await writer.transaction(
       async ({ trx }) => {
         const issue = { ...newRequest, requester: requesterOf(ctx.principal) };
-        await requestedIssues.add(trx, issue, { at, dueAt });
+        await requestedIssueStore.add(trx, issue, { at, dueAt });
         return { id: newRequest.id };
       },
       { call: idempotentCall({ contract: contract.createIssue, request, ctx }) },
     );
     const isFirst = id === newRequest.id;
-    const present = await requestedIssues.get(db, id);
+    const present = await requestedIssueStore.get(db, id);
     // Two calls at once would create two issues, and two teams would work.
-    if (!isFirst && !present.isLabelled && !(await requestedIssues.resume(db, id, { at, dueAt })))
+    if (!isFirst && !present.isLabelled && !(await requestedIssueStore.resume(db, id, { at, dueAt })))
       throw new CallError('unavailable', 'WHOOSH still creates this issue. Try again in a few seconds.', {
         details: { is_in_progress: true },
       });
     const limited = { ...deps, forge: forge.within(ctx.signal) };
     try {
-      return await createIssue(limited, repository, await requestedIssues.get(db, id), isFirst);
+      return await createIssue(limited, repository, await requestedIssueStore.get(db, id), isFirst);
     } catch (error) {
       // Without a waiting caller, the job continues.
-      if (!ctx.signal.aborted) await requestedIssues.failed(db, id);
+      if (!ctx.signal.aborted) await requestedIssueStore.failed(db, id);
       throw error;
     }
   };

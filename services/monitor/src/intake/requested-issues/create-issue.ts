@@ -1,20 +1,13 @@
-import { type DB } from '@whoosh/db';
 import { type Forge } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { ensureLabels } from '../../repositories/ensure-labels.ts';
 import { findOwnIssues } from '../../repositories/issues/find-own-issues.ts';
 import { setChorusLabel } from '../../repositories/issues/set-chorus-label.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { issueMarker, issueText, labelOf } from './domain/requested-issue.ts';
-import { type RequestedIssueStore, type StoredRequest } from './store.ts';
+import * as requestedIssueStore from './store.ts';
 
-export interface CreateIssueDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly requestedIssues: RequestedIssueStore;
-  readonly clock: Clock;
-}
+export type CreateIssueDeps = Pick<Shared, 'db' | 'forge' | 'clock'>;
 
 export interface CreatedIssue {
   readonly number: number;
@@ -28,31 +21,35 @@ export interface CreatedIssue {
  * @param isFirst nobody has tried before, so the issue cannot exist yet
  */
 export async function createIssue(
-  { db, forge, requestedIssues, clock }: CreateIssueDeps,
+  { db, forge, clock }: CreateIssueDeps,
   repository: Repository,
-  request: StoredRequest,
+  request: requestedIssueStore.StoredRequest,
   isFirst: boolean,
 ): Promise<CreatedIssue> {
   const { id, kind } = request;
   const known = isFirst ? undefined : await createdBefore(forge, repository.giteaId, request);
   const issue = known ?? (await createNew(forge, repository.giteaId, request));
-  if (request.number === null) await requestedIssues.created(db, id, issue);
+  if (request.number === null) await requestedIssueStore.created(db, id, issue);
   if (!request.isLabelled) {
     await ensureLabels(forge, repository);
     await setChorusLabel(forge, { giteaId: repository.giteaId, issue: issue.number, label: labelOf(kind) });
-    await requestedIssues.labelled(db, id, clock.now());
+    await requestedIssueStore.labelled(db, id, clock.now());
   }
   return issue;
 }
 
-function createNew(forge: Forge, giteaId: number, request: StoredRequest): Promise<CreatedIssue> {
+function createNew(
+  forge: Forge,
+  giteaId: number,
+  request: requestedIssueStore.StoredRequest,
+): Promise<CreatedIssue> {
   return forge.repository(giteaId).issues.create({ ...issueText(request), ref: '' });
 }
 
 async function createdBefore(
   forge: Forge,
   giteaId: number,
-  { id, createdAt, number, url }: StoredRequest,
+  { id, createdAt, number, url }: requestedIssueStore.StoredRequest,
 ): Promise<CreatedIssue | undefined> {
   if (number !== null) return { number, url: url ?? '' };
   const marker = issueMarker(id);

@@ -1,6 +1,7 @@
-import { type DB, type HasWork } from '@whoosh/db';
+/** The issues that people request in WHOOSH. The monitor is the only writer of `requested_issues`. */
+import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { type Backoff, type Instant } from '@whoosh/stdx';
-import { type Kysely, type Selectable, sql, type Transaction } from 'kysely';
+import { type Selectable, sql, type Transaction } from 'kysely';
 import { isRowDue, retryWaitMs, timeAfter } from '../../base/due-rows.ts';
 import { type Requester } from '../../tasks/domain/requester.ts';
 import { type RequestedIssue, type RequestedKind } from './domain/requested-issue.ts';
@@ -17,118 +18,115 @@ export interface StoredRequest extends RequestedIssue {
   readonly isLabelled: boolean;
 }
 
-/** The issues that people request in WHOOSH. The monitor is the only writer of `requested_issues`. */
-export class RequestedIssueStore {
-  /** @param dueAt when the job continues, unless the caller has finished before */
-  async add(
-    trx: Transaction<DB>,
-    issue: RequestedIssue & { readonly repositoryId: string },
-    { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
-  ): Promise<void> {
-    await trx
-      .insertInto('requested_issues')
-      .values({
-        id: issue.id,
-        repository_id: issue.repositoryId,
-        kind: issue.kind,
-        title: issue.title,
-        body: issue.body,
-        requested_by: `user:${issue.requester.name}`,
-        requester: JSON.stringify(issue.requester),
-        due_at: new Date(dueAt),
-        created_at: new Date(at),
-      })
-      .execute();
-  }
+/** @param dueAt when the job continues, unless the caller has finished before */
+export async function add(
+  trx: Transaction<DB>,
+  issue: RequestedIssue & { readonly repositoryId: string },
+  { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
+): Promise<void> {
+  await trx
+    .insertInto('requested_issues')
+    .values({
+      id: issue.id,
+      repository_id: issue.repositoryId,
+      kind: issue.kind,
+      title: issue.title,
+      body: issue.body,
+      requested_by: `user:${issue.requester.name}`,
+      requester: JSON.stringify(issue.requester),
+      due_at: new Date(dueAt),
+      created_at: new Date(at),
+    })
+    .execute();
+}
 
-  async get(db: Kysely<DB>, id: string): Promise<StoredRequest> {
-    const row = await db
-      .selectFrom('requested_issues')
-      .selectAll()
-      .where('id', '=', id)
-      .executeTakeFirstOrThrow();
-    return toRequest(row);
-  }
+export async function get(db: Connection, id: string): Promise<StoredRequest> {
+  const row = await db
+    .selectFrom('requested_issues')
+    .selectAll()
+    .where('id', '=', id)
+    .executeTakeFirstOrThrow();
+  return toRequest(row);
+}
 
-  /** Lets a repeated call continue. False while another call or the job works on the request. */
-  async resume(
-    db: Kysely<DB>,
-    id: string,
-    { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
-  ): Promise<boolean> {
-    const row = await db
-      .updateTable('requested_issues')
-      .where('id', '=', id)
-      .where('labelled_at', 'is', null)
-      .where((where) => where.or([where('due_at', 'is', null), isDue(at)]))
-      .set({ due_at: new Date(dueAt) })
-      .returning('id')
-      .executeTakeFirst();
-    return row !== undefined;
-  }
+/** Lets a repeated call continue. False while another call or the job works on the request. */
+export async function resume(
+  db: Connection,
+  id: string,
+  { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
+): Promise<boolean> {
+  const row = await db
+    .updateTable('requested_issues')
+    .where('id', '=', id)
+    .where('labelled_at', 'is', null)
+    .where((where) => where.or([where('due_at', 'is', null), isDue(at)]))
+    .set({ due_at: new Date(dueAt) })
+    .returning('id')
+    .executeTakeFirst();
+  return row !== undefined;
+}
 
-  async created(
-    db: Kysely<DB>,
-    id: string,
-    { number, url }: { readonly number: number; readonly url: string },
-  ): Promise<void> {
-    await db.updateTable('requested_issues').where('id', '=', id).set({ number, url, body: '' }).execute();
-  }
+export async function created(
+  db: Connection,
+  id: string,
+  { number, url }: { readonly number: number; readonly url: string },
+): Promise<void> {
+  await db.updateTable('requested_issues').where('id', '=', id).set({ number, url, body: '' }).execute();
+}
 
-  async labelled(db: Kysely<DB>, id: string, at: Instant): Promise<void> {
-    await db
-      .updateTable('requested_issues')
-      .where('id', '=', id)
-      .set({ labelled_at: new Date(at), due_at: null })
-      .execute();
-  }
+export async function labelled(db: Connection, id: string, at: Instant): Promise<void> {
+  await db
+    .updateTable('requested_issues')
+    .where('id', '=', id)
+    .set({ labelled_at: new Date(at), due_at: null })
+    .execute();
+}
 
-  /** The caller knows the error, and decides whether to repeat the call. So the job leaves the request alone. */
-  async failed(db: Kysely<DB>, id: string): Promise<void> {
-    await db.updateTable('requested_issues').where('id', '=', id).set({ due_at: null }).execute();
-  }
+/** The caller knows the error, and decides whether to repeat the call. So the job leaves the request alone. */
+export async function failed(db: Connection, id: string): Promise<void> {
+  await db.updateTable('requested_issues').where('id', '=', id).set({ due_at: null }).execute();
+}
 
-  /** The request behind an issue. Undefined for an issue that somebody has created in Gitea. */
-  async ofIssue(
-    db: Kysely<DB>,
-    repositoryId: string,
-    number: number,
-  ): Promise<{ readonly id: string; readonly kind: RequestedKind } | undefined> {
-    const row = await db
-      .selectFrom('requested_issues')
-      .select(['id', 'kind'])
-      .where('repository_id', '=', repositoryId)
-      .where('number', '=', number)
-      .executeTakeFirst();
-    return row && { id: row.id, kind: row.kind as RequestedKind };
-  }
+/** The request behind an issue. Undefined for an issue that somebody has created in Gitea. */
+export async function ofIssue(
+  db: Connection,
+  repositoryId: string,
+  number: number,
+): Promise<{ readonly id: string; readonly kind: RequestedKind } | undefined> {
+  const row = await db
+    .selectFrom('requested_issues')
+    .select(['id', 'kind'])
+    .where('repository_id', '=', repositoryId)
+    .where('number', '=', number)
+    .executeTakeFirst();
+  return row && { id: row.id, kind: row.kind as RequestedKind };
+}
 
-  /** Takes an interrupted request, so that nobody else continues it too. After a failure, it is due again. */
-  async takeDue(db: Kysely<DB>, now: Instant): Promise<StoredRequest[]> {
-    const due = db
-      .selectFrom('requested_issues')
-      .select('id')
-      .where(isDue(now))
-      .orderBy('due_at')
-      .limit(1)
-      .forUpdate()
-      .skipLocked();
-    const rows = await db
-      .updateTable('requested_issues')
-      .where('id', '=', due)
-      .set({
-        failures: sql`failures + 1`,
-        due_at: timeAfter(now, retryWaitMs(RETRY, sql`failures + 1`)),
-      })
-      .returningAll()
-      .execute();
-    return rows.map(toRequest);
-  }
+/** Takes an interrupted request, so that nobody else continues it too. After a failure, it is due again. */
+export async function takeDue(db: Connection, now: Instant): Promise<StoredRequest[]> {
+  const due = db
+    .selectFrom('requested_issues')
+    .select('id')
+    .where(isDue(now))
+    .orderBy('due_at')
+    .limit(1)
+    .forUpdate()
+    .skipLocked();
+  const rows = await db
+    .updateTable('requested_issues')
+    .where('id', '=', due)
+    .set({
+      failures: sql`failures + 1`,
+      due_at: timeAfter(now, retryWaitMs(RETRY, sql`failures + 1`)),
+    })
+    .returningAll()
+    .execute();
+  return rows.map(toRequest);
 }
 
 /** Undefined for an issue that somebody has created in Gitea. */
 export async function findRequester(
-  db: Kysely<DB>,
+  db: Connection,
   repositoryId: string,
   number: number,
 ): Promise<Requester | undefined> {

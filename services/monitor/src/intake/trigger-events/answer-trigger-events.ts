@@ -1,15 +1,13 @@
 /** Tells people what became of their trigger events. Each step can be repeated after a crash without a second effect. */
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
 import { marker } from '../../base/domain/marker.ts';
 import { ownChecksWarning } from '../../repositories/domain/warnings.ts';
 import { type Sentence } from './domain/trigger-event-text.ts';
 import { type Discussion } from './read-discussion.ts';
-import { type TriggerEventStore } from './store.ts';
+import * as triggerEventStore from './store.ts';
 
 export interface AnswerDeps {
-  readonly db: Kysely<DB>;
-  readonly triggerEvents: TriggerEventStore;
+  readonly db: Connection;
   /** The id of this installation. */
   readonly installation: string;
   /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
@@ -25,12 +23,12 @@ export async function answerTriggerEvents(
   discussion: Discussion,
   refused: readonly Refused[],
 ): Promise<void> {
-  const { db, triggerEvents, installation, isCommenting } = deps;
+  const { db, installation, isCommenting } = deps;
   const { key, remote, timeline, own } = discussion;
-  for (const { entry, reaction } of await triggerEvents.list(db, key)) {
+  for (const { entry, reaction } of await triggerEventStore.list(db, key)) {
     if (reaction === undefined) continue;
     await remote.issues.react(reaction, 'eyes');
-    await triggerEvents.reacted(db, key, entry);
+    await triggerEventStore.reacted(db, key, entry);
   }
   // Everybody can write a marker, so the author must match too.
   const written = timeline.activity.flatMap((each) =>
@@ -45,7 +43,7 @@ export async function answerTriggerEvents(
   };
   for (const { entry, topic, body } of refused) {
     await sayOnce(topic, () => body);
-    await triggerEvents.save(db, key, { entry, state: 'done' });
+    await triggerEventStore.save(db, key, { entry, state: 'done' });
   }
   await sayOnce('required_statuses', () => findStatusHint(discussion));
 }

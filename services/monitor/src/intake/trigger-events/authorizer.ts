@@ -1,14 +1,12 @@
 /** Checks who has made a trigger event and where, and finds its goal. */
-import { type DB } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
 import { type UserComment } from '../../conversation/domain/user-comment.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
-import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { isFromBefore } from '../../tasks/domain/issue-text.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { toContent, toReading } from '../../tasks/issue-content.ts';
-import { type IssueTextStore } from '../triggers/issue-text-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as issueTextStore from '../triggers/issue-text-store.ts';
 import { type TriggerEventRefusal } from './domain/trigger-event-text.ts';
 import { type TriggerEvent, TEXT_ENTRY } from './domain/trigger-event.ts';
 import { headAt } from './domain/head.ts';
@@ -22,14 +20,9 @@ import {
   type Command,
 } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
-import { type TriggerEventStore, type JudgedTriggerEvent } from './store.ts';
+import * as triggerEventStore from './store.ts';
 
-export interface AuthorizerDeps {
-  readonly db: Kysely<DB>;
-  readonly access: WriteAccess;
-  readonly issueTexts: IssueTextStore;
-  readonly triggerEvents: TriggerEventStore;
-}
+export type AuthorizerDeps = Pick<Shared, 'db' | 'access'>;
 
 export interface AuthorizedCommand extends Command {
   readonly mention: UserComment | undefined;
@@ -59,14 +52,13 @@ export class Authorizer {
   /** @param known the trigger event as it was stored when it began to wait */
   async authorize(
     triggerEvent: TriggerEvent,
-    known: JudgedTriggerEvent | undefined,
+    known: triggerEventStore.JudgedTriggerEvent | undefined,
     { task, attempt }: { readonly task: Task | undefined; readonly attempt: Attempt | undefined },
   ): Promise<Authorized> {
     const { issue, names, ownPull, repository, key } = this.#discussion;
     const isMention = triggerEvent.kind === 'mention';
     const isPlanned =
-      task?.kind === 'brief' &&
-      (await this.#deps.triggerEvents.findPartOfBrief(this.#deps.db, key)) === 'issue';
+      task?.kind === 'brief' && (await triggerEventStore.findPartOfBrief(this.#deps.db, key)) === 'issue';
     if (isMention && known !== undefined && (await this.#isRead(triggerEvent, 'brief'))) return 'ignored';
     // While WHOOSH follows its pull request, the mentions there are not stored as trigger events.
     if (isMention && ownPull === 'left' && (await this.#isRead(triggerEvent, 'attempt'))) return 'ignored';
@@ -113,41 +105,36 @@ export class Authorizer {
    * `unknown`: the monitor has seen no edit, but has not read the text before the trigger event.
    */
   async checkText(triggerEvent: TriggerEvent): Promise<'safe' | 'unknown' | 'edited'> {
-    const { db, issueTexts } = this.#deps;
+    const { db } = this.#deps;
     const { issue, repository, key } = this.#discussion;
     if (issue.author === null || (await this.isTrusted(issue.author))) return 'safe';
-    const known = await issueTexts.get(db, repository.id, issue.number);
+    const known = await issueTextStore.get(db, repository.id, issue.number);
     if (isFromBefore(toReading(issue, repository).text, known && { ...known, entry: 0 }, triggerEvent))
       return 'safe';
-    return (await issueTexts.isEdited(db, key)) ? 'edited' : 'unknown';
+    return (await issueTextStore.isEdited(db, key)) ? 'edited' : 'unknown';
   }
 
   /** A brief can end before it reads a mention. So the mention stays open until then, and is authorized again. */
   async #waitsForBrief(triggerEvent: TriggerEvent): Promise<boolean> {
-    const { db, triggerEvents } = this.#deps;
+    const { db } = this.#deps;
     const { key, own } = this.#discussion;
     if (triggerEvent.entry === TEXT_ENTRY || triggerEvent.user === own?.login) return false;
-    if ((await triggerEvents.findPartOfBrief(db, key)) === undefined) return false;
+    if ((await triggerEventStore.findPartOfBrief(db, key)) === undefined) return false;
     return !(await this.#isRead(triggerEvent, 'brief'));
   }
 
   #isRead({ userComments }: TriggerEvent, by: 'brief' | 'attempt'): Promise<boolean> {
-    return this.#deps.triggerEvents.isRead(
-      this.#deps.db,
-      this.#discussion.key.repositoryId,
-      userComments,
-      by,
-    );
+    return triggerEventStore.isRead(this.#deps.db, this.#discussion.key.repositoryId, userComments, by);
   }
 
   /** Gitea has no time for an edit of the issue's text, so only two different readings show one. */
   async #isEdited(
     { entry, userComments }: TriggerEvent,
-    known: JudgedTriggerEvent | undefined,
+    known: triggerEventStore.JudgedTriggerEvent | undefined,
   ): Promise<boolean> {
     if (entry !== TEXT_ENTRY) return userComments.some(({ createdAt, updatedAt }) => updatedAt > createdAt);
-    const { db, issueTexts } = this.#deps;
-    return known === undefined && issueTexts.isEdited(db, this.#discussion.key);
+    const { db } = this.#deps;
+    return known === undefined && issueTextStore.isEdited(db, this.#discussion.key);
   }
 
   async #readPull(): Promise<AuthorizedCommand['pull']> {

@@ -1,30 +1,20 @@
 /** Changes the task of an issue or pull request because of a trigger event. */
 import { type tasks } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
-import { type Clock } from '@whoosh/stdx';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { waitingComment } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type TriggerEventAction, type Task } from '../../tasks/domain/task.ts';
 import { warningComment } from '../../tasks/domain/trigger-text.ts';
 import { type Trigger } from '../../tasks/domain/trigger.ts';
-import { type TaskType } from '../../tasks/entity.ts';
 import { toReading } from '../../tasks/issue-content.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { checkRepository, type ReaderDeps, readOnce } from '../triggers/check-repository.ts';
 import { pullNotes, stoppedText, WITHOUT_TEXT } from './domain/trigger-event-text.ts';
 import { requestComment } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import { type Authorizer, type AuthorizedCommand } from './authorizer.ts';
-import { type TriggerEventStore, type JudgedTriggerEvent } from './store.ts';
+import * as triggerEventStore from './store.ts';
 
-export interface ChangeTaskDeps extends ReaderDeps {
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly triggerEvents: TriggerEventStore;
-  readonly comments: StatusComments;
-  readonly clock: Clock;
-  readonly newId: () => string;
-}
+export type ChangeTaskDeps = ReaderDeps & Shared;
 
 /** Somebody else has changed the task since it was read, so the trigger events must be judged again. */
 export class TaskChanged extends Error {
@@ -35,12 +25,12 @@ interface Change {
   readonly content: Content;
   readonly action: TriggerEventAction;
   /** Is stored in the same transaction, so that it never starts a second attempt. */
-  readonly triggerEvent?: JudgedTriggerEvent;
+  readonly triggerEvent?: triggerEventStore.JudgedTriggerEvent;
 }
 
 /** @param before the task on which the decision rests */
 export async function changeTask(
-  { writer, taskType, triggerEvents, comments, clock, newId }: ChangeTaskDeps,
+  { writer, taskType, comments, clock, newId }: ChangeTaskDeps,
   { key }: Discussion,
   before: Task | undefined,
   { content, action, triggerEvent }: Change,
@@ -57,7 +47,7 @@ export async function changeTask(
         ? await unit.create(taskType, input, { by })
         : await unit.change(taskType, { id: before.id }, decide, { by });
     if (task === undefined) throw new TaskChanged('the task exists');
-    if (triggerEvent !== undefined) await triggerEvents.save(unit.trx, key, triggerEvent);
+    if (triggerEvent !== undefined) await triggerEventStore.save(unit.trx, key, triggerEvent);
     const attempt = { taskId: task.id, attempt: task.attempt };
     await comments.ensureIn(unit, attempt, waitingComment(before, task));
     if (action.action === 'start')

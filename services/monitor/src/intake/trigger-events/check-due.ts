@@ -4,17 +4,15 @@ import { type WakeSignal } from '@whoosh/lifecycle';
 import { type Log } from '@whoosh/lifecycle/telemetry';
 import { runDue } from '../../base/run-due.ts';
 import { isMonitored } from '../../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { type IssueProblems } from '../issue-problems.ts';
 import { TaskChanged } from './change-task.ts';
-import { type DueCheck, type TriggerEventCheckStore, type NextCheck } from './check-store.ts';
+import * as eventCheckStore from './check-store.ts';
 import { TriggerEventCheck, type TriggerEventCheckDeps } from './trigger-event-check.ts';
 import { type DiscussionDeps, readDiscussion } from './read-discussion.ts';
 
 export interface CheckDueDeps extends TriggerEventCheckDeps, DiscussionDeps {
   readonly lock: AdvisoryLock;
-  readonly checks: TriggerEventCheckStore;
-  readonly repositories: RepositoryStore;
   readonly problems: IssueProblems;
   readonly log: Log;
   readonly wake: WakeSignal;
@@ -25,18 +23,18 @@ const CONCURRENT_MAX = 2;
 
 /** One round over the checks that are due. One replica does this at a time, so no sentence is written twice. */
 export async function checkDue(deps: CheckDueDeps): Promise<void> {
-  const { db, forge, checks, problems } = deps;
+  const { db, forge, problems } = deps;
   if (forge.state !== 'ok') return;
-  const shown = ({ repositoryId, number }: DueCheck) =>
+  const shown = ({ repositoryId, number }: eventCheckStore.DueCheck) =>
     problems.list().find((each) => each.repositoryId === repositoryId && each.issue === `#${number}`);
-  await runDue<DueCheck>(deps, {
+  await runDue<eventCheckStore.DueCheck>(deps, {
     failure: 'trigger events not checked',
     concurrentMax: CONCURRENT_MAX,
     keyOf: ({ repositoryId, number }) => `${repositoryId}#${number}`,
-    due: (now, limit) => checks.due(db, now, limit),
+    due: (now, limit) => eventCheckStore.due(db, now, limit),
     async run(due) {
       try {
-        await checks.checked(db, due, await check(deps, due));
+        await eventCheckStore.checked(db, due, await check(deps, due));
       } catch (error) {
         if (error instanceof TaskChanged) return deps.wake.wake();
         throw error;
@@ -44,7 +42,7 @@ export async function checkDue(deps: CheckDueDeps): Promise<void> {
       if (shown(due)?.isOfTriggerEvents) await problems.update(due.repositoryId, [], [due.number]);
     },
     async failed(due, error, retryAt) {
-      await checks.failed(db, due, retryAt(due.failures));
+      await eventCheckStore.failed(db, due, retryAt(due.failures));
       const problem = `cannot read its assignments and mentions: ${storedError(error)}`;
       // The check of a label names its own problem.
       if (due.failures > 0 && shown(due) === undefined)
@@ -53,8 +51,11 @@ export async function checkDue(deps: CheckDueDeps): Promise<void> {
   });
 }
 
-async function check(deps: CheckDueDeps, { repositoryId, number }: DueCheck): Promise<NextCheck | undefined> {
-  const repository = await deps.repositories.get(deps.db, repositoryId);
+async function check(
+  deps: CheckDueDeps,
+  { repositoryId, number }: eventCheckStore.DueCheck,
+): Promise<eventCheckStore.NextCheck | undefined> {
+  const repository = await repositoryStore.get(deps.db, repositoryId);
   if (!isMonitored(repository)) return undefined;
   const discussion = await readDiscussion(deps, repository, number);
   if (discussion === 'gone') await deps.recorder.recordNumber(repository, number, 'poll');

@@ -1,10 +1,10 @@
-import { type DB, type HasWork } from '@whoosh/db';
+/** The issues and pull requests that must be read for trigger events. The monitor is the only writer of `gesture_checks`. */
+import { type Connection, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql } from 'kysely';
 import { isRowDue, reconcileWaitMs } from '../../base/due-rows.ts';
+import { ofIssue } from '../../base/row-keys.ts';
 import { type IssueKey } from './store.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 export interface DueCheck extends IssueKey {
   readonly hints: number;
@@ -19,76 +19,74 @@ export interface NextCheck {
 
 const dueAt = (now: Instant) => ({ due_at: new Date(now), hints: sql<number>`gesture_checks.hints + 1` });
 
-/** The issues and pull requests that must be read for trigger events. The monitor is the only writer of `gesture_checks`. */
-export class TriggerEventCheckStore {
-  async add(db: Connection, repositoryId: string, numbers: readonly number[], now: Instant): Promise<void> {
-    // One statement can change a row only once. In order, so that two replicas never wait for each other.
-    const rows = [...new Set(numbers)]
-      .toSorted((a, b) => a - b)
-      .map((number) => ({ repository_id: repositoryId, number, due_at: new Date(now) }));
-    if (rows.length === 0) return;
-    await db
-      .insertInto('gesture_checks')
-      .values(rows)
-      .onConflict((conflict) => conflict.columns(['repository_id', 'number']).doUpdateSet(dueAt(now)))
-      .execute();
-  }
+export async function add(
+  db: Connection,
+  repositoryId: string,
+  numbers: readonly number[],
+  now: Instant,
+): Promise<void> {
+  // One statement can change a row only once. In order, so that two replicas never wait for each other.
+  const rows = [...new Set(numbers)]
+    .toSorted((a, b) => a - b)
+    .map((number) => ({ repository_id: repositoryId, number, due_at: new Date(now) }));
+  if (rows.length === 0) return;
+  await db
+    .insertInto('gesture_checks')
+    .values(rows)
+    .onConflict((conflict) => conflict.columns(['repository_id', 'number']).doUpdateSet(dueAt(now)))
+    .execute();
+}
 
-  /** Makes a planned check due. An issue has one while a trigger event waits. */
-  async wake(db: Connection, key: IssueKey, now: Instant): Promise<void> {
-    await this.#at(db, key).set(dueAt(now)).execute();
-  }
+/** Makes a planned check due. An issue has one while a trigger event waits. */
+export async function wake(db: Connection, key: IssueKey, now: Instant): Promise<void> {
+  await at(db, key).set(dueAt(now)).execute();
+}
 
-  /** Makes the checks of the issues due that wait for one of these. Returns whether there was one. */
-  async wakeBlocked(db: Connection, externalIds: readonly string[], now: Instant): Promise<boolean> {
-    const { numUpdatedRows } = await db
-      .updateTable('gesture_checks')
-      .set(dueAt(now))
-      .where(sql<boolean>`blockers && ${[...externalIds]}::text[]`)
-      .executeTakeFirstOrThrow();
-    return numUpdatedRows > 0n;
-  }
+/** Makes the checks of the issues due that wait for one of these. Returns whether there was one. */
+export async function wakeBlocked(
+  db: Connection,
+  externalIds: readonly string[],
+  now: Instant,
+): Promise<boolean> {
+  const { numUpdatedRows } = await db
+    .updateTable('gesture_checks')
+    .set(dueAt(now))
+    .where(sql<boolean>`blockers && ${[...externalIds]}::text[]`)
+    .executeTakeFirstOrThrow();
+  return numUpdatedRows > 0n;
+}
 
-  async due(db: Connection, now: Instant, limit: number): Promise<DueCheck[]> {
-    return db
-      .selectFrom('gesture_checks')
-      .select(['repository_id as repositoryId', 'number', 'hints', 'failures'])
-      .where(isRowDue('due_at', now, reconcileWaitMs('failures')))
-      .orderBy('due_at')
-      .orderBy('number')
-      .limit(limit)
-      .execute();
-  }
+export async function due(db: Connection, now: Instant, limit: number): Promise<DueCheck[]> {
+  return db
+    .selectFrom('gesture_checks')
+    .select(['repository_id as repositoryId', 'number', 'hints', 'failures'])
+    .where(isRowDue('due_at', now, reconcileWaitMs('failures')))
+    .orderBy('due_at')
+    .orderBy('number')
+    .limit(limit)
+    .execute();
+}
 
-  /** A check that has got another hint meanwhile stays due. */
-  async checked(db: Connection, due: DueCheck, next: NextCheck | undefined): Promise<void> {
-    if (next !== undefined) {
-      await this.#at(db, due)
-        .where('hints', '=', due.hints)
-        .set({ due_at: new Date(next.at), blockers: [...next.blockers], failures: 0 })
-        .execute();
-      return;
-    }
-    await db
-      .deleteFrom('gesture_checks')
-      .where('repository_id', '=', due.repositoryId)
-      .where('number', '=', due.number)
+/** A check that has got another hint meanwhile stays due. */
+export async function checked(db: Connection, due: DueCheck, next: NextCheck | undefined): Promise<void> {
+  if (next !== undefined) {
+    await at(db, due)
       .where('hints', '=', due.hints)
+      .set({ due_at: new Date(next.at), blockers: [...next.blockers], failures: 0 })
       .execute();
+    return;
   }
+  await db.deleteFrom('gesture_checks').where(ofIssue(due)).where('hints', '=', due.hints).execute();
+}
 
-  async failed(db: Connection, due: DueCheck, retryAt: Instant): Promise<void> {
-    await this.#at(db, due)
-      .set({ due_at: new Date(retryAt), failures: due.failures + 1 })
-      .execute();
-  }
+export async function failed(db: Connection, due: DueCheck, retryAt: Instant): Promise<void> {
+  await at(db, due)
+    .set({ due_at: new Date(retryAt), failures: due.failures + 1 })
+    .execute();
+}
 
-  #at(db: Connection, { repositoryId, number }: IssueKey) {
-    return db
-      .updateTable('gesture_checks')
-      .where('repository_id', '=', repositoryId)
-      .where('number', '=', number);
-  }
+function at(db: Connection, key: IssueKey) {
+  return db.updateTable('gesture_checks').where(ofIssue(key));
 }
 
 export const hasDueTriggerEventChecks: HasWork = (now) =>

@@ -1,26 +1,17 @@
-import { type DB } from '@whoosh/db';
-import { type Forge, type ForgeRepository, isForgeError, type User } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
+import { type ForgeRepository, isForgeError, type User } from '@whoosh/forge';
 import { readTimelineComments } from '../../conversation/read-comments.ts';
 import { PROPOSAL_MARKER } from '../../pull-requests/proposals/domain/proposal.ts';
-import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { isChorusLabel } from '../../repositories/domain/labels.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { type TriggerEventFacts } from './domain/trigger-event.ts';
-import { type TriggerEventStore, type IssueKey } from './store.ts';
+import * as triggerEventStore from './store.ts';
 
-export interface DiscussionDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  /** The second user, who writes the reviews of agents. */
-  readonly reviewer: Forge | undefined;
-  readonly access: WriteAccess;
-  readonly triggerEvents: TriggerEventStore;
-}
+export type DiscussionDeps = Pick<Shared, 'db' | 'forge' | 'reviewer' | 'access'>;
 
 /** One reading of an issue or pull request with all that people have done there. */
 export interface Discussion extends TriggerEventFacts {
-  readonly key: IssueKey;
+  readonly key: triggerEventStore.IssueKey;
   readonly repository: Repository;
   readonly remote: ForgeRepository;
   /** The user of the token, who can be a person. */
@@ -35,10 +26,10 @@ export async function readDiscussion(
   repository: Repository,
   number: number,
 ): Promise<Discussion | 'gone' | 'quiet'> {
-  const { db, forge, access, triggerEvents } = deps;
+  const { db, forge, access } = deps;
   const key = { repositoryId: repository.id, number };
   const remote = forge.repository(repository.giteaId);
-  const stored = await triggerEvents.findOwnPull(db, key);
+  const stored = await triggerEventStore.findOwnPull(db, key);
   if (stored === 'followed' && deps.reviewer === undefined) {
     const { assignees = [], labels = [], state } = (await remote.issues.find(number)) ?? {};
     if (state !== 'closed' && assignees.length === 0 && !labels.some(isChorusLabel)) return 'quiet';
@@ -63,7 +54,7 @@ export async function readDiscussion(
     issue.author?.id === own.id
   ) {
     const branch = (await remote.pulls.find(number))?.headBranch;
-    if (branch) ownPull = await triggerEvents.findOwnPull(db, key, branch);
+    if (branch) ownPull = await triggerEventStore.findOwnPull(db, key, branch);
     if (bot !== undefined || issue.body.includes(PROPOSAL_MARKER)) ownPull ??= 'left';
   }
   const comments = await readTimelineComments(remote, number, timeline, {

@@ -1,10 +1,10 @@
-import { type DB } from '@whoosh/db';
+/** The trigger events that the monitor has judged. The monitor is the only writer of `gestures`. */
+import { type Connection } from '@whoosh/db';
 import { type ReactionTarget } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql } from 'kysely';
+import { ofAttempt, ofIssue } from '../../base/row-keys.ts';
 import { isFinal } from '../../tasks/domain/task.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 export interface IssueKey {
   readonly repositoryId: string;
@@ -23,167 +23,160 @@ export interface JudgedTriggerEvent {
   readonly reaction?: ReactionTarget | undefined;
 }
 
-/** The trigger events that the monitor has judged. The monitor is the only writer of `gestures`. */
-export class TriggerEventStore {
-  async list(db: Connection, { repositoryId, number }: IssueKey): Promise<JudgedTriggerEvent[]> {
-    const rows = await db
-      .selectFrom('gestures')
-      .selectAll()
-      .where('repository_id', '=', repositoryId)
-      .where('number', '=', number)
-      .execute();
-    return rows.map((row) => ({
-      entry: Number(row.entry),
-      // The table's CHECK constraint guarantees the type, and only `save` writes a reaction.
-      state: row.state as JudgedTriggerEvent['state'],
-      behindAttempt: row.behind_attempt ?? undefined,
-      head: row.head ?? undefined,
-      reaction: (row.reaction as ReactionTarget | null) ?? undefined,
-    }));
-  }
+export async function list(db: Connection, key: IssueKey): Promise<JudgedTriggerEvent[]> {
+  const rows = await db.selectFrom('gestures').selectAll().where(ofIssue(key)).execute();
+  return rows.map((row) => ({
+    entry: Number(row.entry),
+    // The table's CHECK constraint guarantees the type, and only `save` writes a reaction.
+    state: row.state as JudgedTriggerEvent['state'],
+    behindAttempt: row.behind_attempt ?? undefined,
+    head: row.head ?? undefined,
+    reaction: (row.reaction as ReactionTarget | null) ?? undefined,
+  }));
+}
 
-  /** A known trigger event changes only its state, so it gets no second reaction. */
-  async save(
-    db: Connection,
-    { repositoryId, number }: IssueKey,
-    triggerEvent: JudgedTriggerEvent,
-  ): Promise<void> {
-    const { entry, state, behindAttempt = null, head = null, reaction } = triggerEvent;
-    await db
-      .insertInto('gestures')
-      .values({
-        repository_id: repositoryId,
-        number,
-        entry,
-        state,
-        head,
-        behind_attempt: behindAttempt,
-        reaction: reaction === undefined ? null : JSON.stringify(reaction),
-      })
-      .onConflict((conflict) => conflict.columns(['repository_id', 'number', 'entry']).doUpdateSet({ state }))
-      .execute();
-  }
+/** A known trigger event changes only its state, so it gets no second reaction. */
+export async function save(
+  db: Connection,
+  { repositoryId, number }: IssueKey,
+  triggerEvent: JudgedTriggerEvent,
+): Promise<void> {
+  const { entry, state, behindAttempt = null, head = null, reaction } = triggerEvent;
+  await db
+    .insertInto('gestures')
+    .values({
+      repository_id: repositoryId,
+      number,
+      entry,
+      state,
+      head,
+      behind_attempt: behindAttempt,
+      reaction: reaction === undefined ? null : JSON.stringify(reaction),
+    })
+    .onConflict((conflict) => conflict.columns(['repository_id', 'number', 'entry']).doUpdateSet({ state }))
+    .execute();
+}
 
-  async reacted(db: Connection, { repositoryId, number }: IssueKey, entry: number): Promise<void> {
-    await db
-      .updateTable('gestures')
-      .set({ reaction: null })
-      .where('repository_id', '=', repositoryId)
-      .where('number', '=', number)
-      .where('entry', '=', String(entry))
-      .execute();
-  }
+export async function reacted(db: Connection, key: IssueKey, entry: number): Promise<void> {
+  await db
+    .updateTable('gestures')
+    .set({ reaction: null })
+    .where(ofIssue(key))
+    .where('entry', '=', String(entry))
+    .execute();
+}
 
-  /**
-   * Stores from when the trigger events of a repository count. Changes nothing when another replica was faster.
-   *
-   * @param old the newest entry of each issue that has changed since that time
-   */
-  async begin(
-    db: Kysely<DB>,
-    repository: { readonly id: string; readonly triggerEventsSince?: Instant | undefined },
-    since: Instant,
-    old: ReadonlyMap<number, number>,
-  ): Promise<void> {
-    const { id: repositoryId, triggerEventsSince: former } = repository;
-    await db.transaction().execute(async (trx) => {
-      const { numUpdatedRows } = await trx
-        .updateTable('repositories')
-        .set({ gestures_since: new Date(since) })
-        .where('id', '=', repositoryId)
-        .where('gestures_since', 'is not distinct from', former === undefined ? null : new Date(former))
-        .executeTakeFirstOrThrow();
-      if (numUpdatedRows === 0n) return;
-      if (former === undefined)
-        await trx
-          .updateTable('gestures')
-          .set({ state: 'done' })
-          .where('repository_id', '=', repositoryId)
-          .execute();
-      for (const [number, entry] of old)
-        await this.save(trx, { repositoryId, number }, { entry, state: 'old' });
-    });
-  }
+/**
+ * Stores from when the trigger events of a repository count. Changes nothing when another replica was faster.
+ *
+ * @param old the newest entry of each issue that has changed since that time
+ */
+export async function begin(
+  db: Connection,
+  repository: { readonly id: string; readonly triggerEventsSince?: Instant | undefined },
+  since: Instant,
+  old: ReadonlyMap<number, number>,
+): Promise<void> {
+  const { id: repositoryId, triggerEventsSince: former } = repository;
+  await db.transaction().execute(async (trx) => {
+    const { numUpdatedRows } = await trx
+      .updateTable('repositories')
+      .set({ gestures_since: new Date(since) })
+      .where('id', '=', repositoryId)
+      .where('gestures_since', 'is not distinct from', former === undefined ? null : new Date(former))
+      .executeTakeFirstOrThrow();
+    if (numUpdatedRows === 0n) return;
+    if (former === undefined)
+      await trx
+        .updateTable('gestures')
+        .set({ state: 'done' })
+        .where('repository_id', '=', repositoryId)
+        .execute();
+    for (const [number, entry] of old) await save(trx, { repositoryId, number }, { entry, state: 'old' });
+  });
+}
 
-  /**
-   * Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt or of a brief reads its comments.
-   *
-   * @param branch finds a new pull request, whose number its attempt does not have yet
-   */
-  async findOwnPull(
-    db: Connection,
-    { repositoryId, number }: IssueKey,
-    branch?: string,
-  ): Promise<'followed' | 'left' | undefined> {
-    if (branch === undefined && (await this.findPartOfBrief(db, { repositoryId, number })) === 'pull')
-      return 'followed';
-    const row = await db
-      .selectFrom('task_attempts as work')
-      .innerJoin('tasks as task', 'task.id', 'work.task_id')
-      .select(['work.attempt', 'task.attempt as current', 'task.kind', 'task.status'])
-      .where('task.repository_id', '=', repositoryId)
-      .where('task.number', '<>', number)
-      .where((where) =>
-        branch === undefined
-          ? where('work.pull_request', '=', number)
-          : where.and([where('work.branch', '=', branch), sql<boolean>`work.request -> 'pull' is null`]),
-      )
-      .executeTakeFirst();
-    if (row === undefined) return undefined;
-    return row.kind === 'work' && row.attempt === row.current && !isFinal(row.status) ? 'followed' : 'left';
-  }
+/**
+ * Whether WHOOSH has opened this pull request. `followed`: the reconciliation of an attempt or of a brief reads its comments.
+ *
+ * @param branch finds a new pull request, whose number its attempt does not have yet
+ */
+export async function findOwnPull(
+  db: Connection,
+  { repositoryId, number }: IssueKey,
+  branch?: string,
+): Promise<'followed' | 'left' | undefined> {
+  if (branch === undefined && (await findPartOfBrief(db, { repositoryId, number })) === 'pull')
+    return 'followed';
+  const row = await db
+    .selectFrom('task_attempts as work')
+    .innerJoin('tasks as task', 'task.id', 'work.task_id')
+    .select(['work.attempt', 'task.attempt as current', 'task.kind', 'task.status'])
+    .where('task.repository_id', '=', repositoryId)
+    .where('task.number', '<>', number)
+    .where((where) =>
+      branch === undefined
+        ? where('work.pull_request', '=', number)
+        : where.and([where('work.branch', '=', branch), sql<boolean>`work.request -> 'pull' is null`]),
+    )
+    .executeTakeFirst();
+  if (row === undefined) return undefined;
+  return row.kind === 'work' && row.attempt === row.current && !isFinal(row.status) ? 'followed' : 'left';
+}
 
-  /** Whether this is the issue of a brief whose project goes on, or a pull request with its plan or an amendment. */
-  async findPartOfBrief(
-    db: Connection,
-    { repositoryId, number }: IssueKey,
-  ): Promise<'issue' | 'pull' | undefined> {
-    const row = await db
-      .selectFrom('briefs as brief')
-      .innerJoin('tasks as task', (join) =>
-        join.onRef('task.id', '=', 'brief.task_id').onRef('task.attempt', '=', 'brief.attempt'),
-      )
-      .select('task.number')
-      .where('task.repository_id', '=', repositoryId)
-      .where('task.kind', '=', 'brief')
-      .where('task.issue_state', '=', 'open')
-      .where('brief.ended_at', 'is', null)
-      .where(sql<boolean>`(task.number = ${number} or ${number} = any(brief.pulls))`)
-      .executeTakeFirst();
-    return row && (row.number === number ? 'issue' : 'pull');
-  }
+/** Whether this is the issue of a brief whose project goes on, or a pull request with its plan or an amendment. */
+export async function findPartOfBrief(
+  db: Connection,
+  { repositoryId, number }: IssueKey,
+): Promise<'issue' | 'pull' | undefined> {
+  const row = await db
+    .selectFrom('briefs as brief')
+    .innerJoin('tasks as task', (join) =>
+      join.onRef('task.id', '=', 'brief.task_id').onRef('task.attempt', '=', 'brief.attempt'),
+    )
+    .select('task.number')
+    .where('task.repository_id', '=', repositoryId)
+    .where('task.kind', '=', 'brief')
+    .where('task.issue_state', '=', 'open')
+    .where('brief.ended_at', 'is', null)
+    .where(sql<boolean>`(task.number = ${number} or ${number} = any(brief.pulls))`)
+    .executeTakeFirst();
+  return row && (row.number === number ? 'issue' : 'pull');
+}
 
-  /** Whether a reconciliation has judged one of these comments: that of a brief, or that of any attempt. */
-  async isRead(
-    db: Connection,
-    repositoryId: string,
-    userComments: readonly { readonly kind: string; readonly id: number }[],
-    by: 'brief' | 'attempt',
-  ): Promise<boolean> {
-    const names = userComments.map(({ kind, id }) => `${kind}:${id}`);
-    const row = await db
-      .selectFrom('task_remarks as judged')
-      .$if(by === 'brief', (query) =>
-        query.innerJoin('briefs as brief', (join) =>
-          join.onRef('brief.task_id', '=', 'judged.task_id').onRef('brief.attempt', '=', 'judged.attempt'),
-        ),
-      )
-      .innerJoin('tasks as task', 'task.id', 'judged.task_id')
-      .select('task.id')
-      .where('task.repository_id', '=', repositoryId)
-      .where(sql<boolean>`judged.kind || ':' || judged.gitea_id = any(${names}::text[])`)
-      .executeTakeFirst();
-    return row !== undefined;
-  }
+/** Whether a reconciliation has judged one of these comments: that of a brief, or that of any attempt. */
+export async function isRead(
+  db: Connection,
+  repositoryId: string,
+  userComments: readonly { readonly kind: string; readonly id: number }[],
+  by: 'brief' | 'attempt',
+): Promise<boolean> {
+  const names = userComments.map(({ kind, id }) => `${kind}:${id}`);
+  const row = await db
+    .selectFrom('task_remarks as judged')
+    .$if(by === 'brief', (query) =>
+      query.innerJoin('briefs as brief', (join) =>
+        join.onRef('brief.task_id', '=', 'judged.task_id').onRef('brief.attempt', '=', 'judged.attempt'),
+      ),
+    )
+    .innerJoin('tasks as task', 'task.id', 'judged.task_id')
+    .select('task.id')
+    .where('task.repository_id', '=', repositoryId)
+    .where(sql<boolean>`judged.kind || ':' || judged.gitea_id = any(${names}::text[])`)
+    .executeTakeFirst();
+  return row !== undefined;
+}
 
-  /** The comments and reviews that the agents of an attempt have got, as `kind:id`. */
-  async listFeedback(db: Connection, taskId: string, attempt: number): Promise<ReadonlySet<string>> {
-    const rows = await db
-      .selectFrom('task_feedback')
-      .select(['kind', 'source_id'])
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .execute();
-    return new Set(rows.map(({ kind, source_id: id }) => `${kind}:${Number.parseInt(id)}`));
-  }
+/** The comments and reviews that the agents of an attempt have got, as `kind:id`. */
+export async function listFeedback(
+  db: Connection,
+  taskId: string,
+  attempt: number,
+): Promise<ReadonlySet<string>> {
+  const rows = await db
+    .selectFrom('task_feedback')
+    .select(['kind', 'source_id'])
+    .where(ofAttempt({ taskId, attempt }))
+    .execute();
+  return new Set(rows.map(({ kind, source_id: id }) => `${kind}:${Number.parseInt(id)}`));
 }

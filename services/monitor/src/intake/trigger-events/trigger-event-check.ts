@@ -8,9 +8,10 @@ import { isBlocked, waitingText } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type TriggerEventAction, isFinal, needsNoLabel, type Task } from '../../tasks/domain/task.ts';
 import { toContent, toReadTexts } from '../../tasks/issue-content.ts';
-import { type TaskStore } from '../../tasks/store.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { SETTLED_MS } from '../domain/settling.ts';
 import { type IssueRecorder } from '../issue-recorder.ts';
+import * as issueTextStore from '../triggers/issue-text-store.ts';
 import { type AnswerDeps, answerTriggerEvents, type Refused } from './answer-trigger-events.ts';
 import { changeTask, type ChangeTaskDeps, prepareStart } from './change-task.ts';
 import { type NextCheck } from './check-store.ts';
@@ -26,11 +27,10 @@ import { type Attempt, inOrder, phaseOf, placeCommand, type Relation } from './d
 import { reactionTarget } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import { Authorizer, type AuthorizerDeps, type AuthorizedCommand } from './authorizer.ts';
-import { type JudgedTriggerEvent } from './store.ts';
+import * as triggerEventStore from './store.ts';
 
 export interface TriggerEventCheckDeps extends AuthorizerDeps, ChangeTaskDeps, AnswerDeps {
   readonly bus: Bus;
-  readonly tasks: TaskStore;
   readonly recorder: IssueRecorder;
 }
 
@@ -43,7 +43,7 @@ export class TriggerEventCheck {
   readonly #refused: Refused[] = [];
   /** The first trigger event that was refused for each reason. */
   readonly #reasons = new Map<string, Refused>();
-  #known: readonly JudgedTriggerEvent[] = [];
+  #known: readonly triggerEventStore.JudgedTriggerEvent[] = [];
   #task: Task | undefined;
   #blockers: readonly Blocker[] = [];
   readonly #waitsFor = new Set<'blockers' | 'attempt' | 'push' | 'brief'>();
@@ -58,11 +58,11 @@ export class TriggerEventCheck {
 
   /** Returns when to check again. Undefined waits for a hint. */
   async run(): Promise<NextCheck | undefined> {
-    const { db, triggerEvents, tasks, issueTexts } = this.#deps;
+    const { db } = this.#deps;
     const { key, issue, timeline, remote } = this.#discussion;
-    await issueTexts.save(db, key.repositoryId, toReadTexts([issue]));
-    this.#known = await triggerEvents.list(db, key);
-    this.#task = await tasks.findBySource(db, this.#content);
+    await issueTextStore.save(db, key.repositoryId, toReadTexts([issue]));
+    this.#known = await triggerEventStore.list(db, key);
+    this.#task = await taskStore.findBySource(db, this.#content);
     const open = this.#all.filter((triggerEvent) => this.#isOpen(triggerEvent));
     // Before the label is checked, so that the end of a blocker is never missed by both.
     if (open.length > 0 && timeline.hasDependencies && issue.pullRequest === null)
@@ -86,7 +86,7 @@ export class TriggerEventCheck {
     return at >= since && !this.#known.some((old) => old.state === 'old' && entry <= old.entry);
   }
 
-  #find(entry: number): JudgedTriggerEvent | undefined {
+  #find(entry: number): triggerEventStore.JudgedTriggerEvent | undefined {
     return this.#known.find((each) => each.entry === entry);
   }
 
@@ -104,7 +104,7 @@ export class TriggerEventCheck {
 
   /** Brings the task up to date with the issue, its labels and its blockers. */
   async #record(open: readonly TriggerEvent[]): Promise<void> {
-    const { db, tasks, recorder } = this.#deps;
+    const { db, recorder } = this.#deps;
     const { repository, key } = this.#discussion;
     const isOutdated =
       this.#task !== undefined && this.#task.contentRevision !== this.#content.contentRevision;
@@ -114,7 +114,7 @@ export class TriggerEventCheck {
     )
       return;
     await recorder.recordNumber(repository, key.number, 'poll');
-    this.#task = await tasks.findBySource(db, this.#content);
+    this.#task = await taskStore.findBySource(db, this.#content);
   }
 
   /** The recorder has written the comment for a label that starts nothing. */
@@ -126,7 +126,7 @@ export class TriggerEventCheck {
       (isWaiting || this.#follows(label)) &&
       (label.user !== own?.login || (this.#task?.work?.request?.by !== null && !this.#task?.requester?.role));
     const reaction = isAccepted ? { issue: key.number } : undefined;
-    await this.#deps.triggerEvents.save(this.#deps.db, key, {
+    await triggerEventStore.save(this.#deps.db, key, {
       entry: label.entry,
       state: isWaiting ? 'waiting' : 'done',
       reaction,
@@ -148,7 +148,7 @@ export class TriggerEventCheck {
 
   async #judge(triggerEvents: readonly TriggerEvent[]): Promise<void> {
     if (triggerEvents.length === 0) return;
-    const { db, triggerEvents: store } = this.#deps;
+    const { db } = this.#deps;
     const { key } = this.#discussion;
     let attempt = await this.#readAttempt();
     const commands: AuthorizedCommand[] = [];
@@ -161,10 +161,10 @@ export class TriggerEventCheck {
       if (authorized === 'pending') this.#waitsFor.add('push');
       else if (authorized === 'for_brief') {
         this.#waitsFor.add('brief');
-        await store.save(db, key, { entry, state: 'waiting' });
-      } else if (authorized === 'ignored') await store.save(db, key, { entry, state: 'done' });
+        await triggerEventStore.save(db, key, { entry, state: 'waiting' });
+      } else if (authorized === 'ignored') await triggerEventStore.save(db, key, { entry, state: 'done' });
       else if (authorized === 'thanks')
-        await store.save(db, key, { entry, state: 'done', reaction: { comment: entry } });
+        await triggerEventStore.save(db, key, { entry, state: 'done', reaction: { comment: entry } });
       else if (typeof authorized === 'string') this.#refuse(authorized, triggerEvent);
       else commands.push(authorized);
     }
@@ -177,7 +177,7 @@ export class TriggerEventCheck {
       }
       if (placement === 'wait') this.#waitsFor.add('attempt');
       const judged = this.#judged(command, placement === 'wait' ? 'waiting' : 'done');
-      await store.save(db, key, { ...judged, behindAttempt: this.#task?.attempt });
+      await triggerEventStore.save(db, key, { ...judged, behindAttempt: this.#task?.attempt });
     }
   }
 
@@ -204,11 +204,11 @@ export class TriggerEventCheck {
     { kind, entry, userComments }: AuthorizedCommand,
     attempt: Attempt | undefined,
   ): Promise<Relation> {
-    const { db, triggerEvents } = this.#deps;
+    const { db } = this.#deps;
     const [task, discussion, began] = [this.#task, this.#discussion, attempt?.entry ?? 0];
     const feedback =
       task && userComments.length > 0
-        ? await triggerEvents.listFeedback(db, task.id, task.attempt)
+        ? await triggerEventStore.listFeedback(db, task.id, task.attempt)
         : new Set();
     const stoppedAt = task?.kind === 'other' && attempt ? lastWithdrawal(discussion, attempt.gesture) : 0;
     const pushes = { activity: discussion.timeline.activity, openedAt: discussion.issue.createdAt };
@@ -228,11 +228,7 @@ export class TriggerEventCheck {
     if (text !== 'safe' && !withoutText) return this.#refuse('text_changed', command);
     if (command.goal === 'change' && this.#blockers.length > 0) {
       this.#waitsFor.add('blockers');
-      return this.#deps.triggerEvents.save(
-        this.#deps.db,
-        this.#discussion.key,
-        this.#judged(command, 'waiting'),
-      );
+      return triggerEventStore.save(this.#deps.db, this.#discussion.key, this.#judged(command, 'waiting'));
     }
     const { content, trigger } = await prepareStart(this.#deps, this.#discussion, this.#authorizer, command, {
       withoutText,
@@ -251,8 +247,8 @@ export class TriggerEventCheck {
 
   #judged(
     { entry, head, mention }: AuthorizedCommand,
-    state: JudgedTriggerEvent['state'],
-  ): JudgedTriggerEvent {
+    state: triggerEventStore.JudgedTriggerEvent['state'],
+  ): triggerEventStore.JudgedTriggerEvent {
     return { entry, state, head, reaction: reactionTarget(mention, this.#discussion.key.number) };
   }
 

@@ -1,18 +1,16 @@
-import { type DB } from '@whoosh/db';
-import { type Forge, ForgeError, type Issue, isUnavailableAfter } from '@whoosh/forge';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { ForgeError, type Issue, isUnavailableAfter } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
 import { type Repository } from '../../repositories/domain/repository.ts';
-import { type RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { toReadTexts } from '../../tasks/issue-content.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { isAheadOfClock, sinceOf } from '../domain/cursor.ts';
 import { type ScanOperation } from '../domain/scan-schedule.ts';
 import { awaitsWebhook, isSettled } from '../domain/settling.ts';
-import { type IssueTextStore } from '../triggers/issue-text-store.ts';
-import { type TriggerEventCheckStore } from './check-store.ts';
+import * as issueTextStore from '../triggers/issue-text-store.ts';
+import * as eventCheckStore from './check-store.ts';
 import { mayHaveTriggerEvents } from './domain/trigger-event.ts';
-import { type TriggerEventStore } from './store.ts';
+import * as triggerEventStore from './store.ts';
 
 const REMEMBERED_MAX = 10_000;
 /** A repository that the poll has read within this time has no changes that only a scan would see. */
@@ -20,15 +18,7 @@ const POLLED_MS = 60_000;
 /** The call that adds a repository waits this long for Gitea. */
 const ADDED_WAIT_MS = 3_000;
 
-export interface TriggerEventHintsDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly repositories: RepositoryStore;
-  readonly triggerEvents: TriggerEventStore;
-  readonly checks: TriggerEventCheckStore;
-  readonly issueTexts: IssueTextStore;
+export interface TriggerEventHintsDeps extends Pick<Shared, 'db' | 'forge' | 'clock' | 'log'> {
   readonly checkNow: () => void;
 }
 
@@ -94,19 +84,19 @@ export class TriggerEventHints {
 
   /** A webhook has named this issue or pull request. */
   async delivered({ id, giteaId }: Repository, number: number): Promise<void> {
-    const { db, checks, clock, checkNow } = this.#deps;
-    await checks.add(db, id, [number], clock.now());
-    await checks.wakeBlocked(db, [`${giteaId}#${number}`], clock.now());
+    const { db, clock, checkNow } = this.#deps;
+    await eventCheckStore.add(db, id, [number], clock.now());
+    await eventCheckStore.wakeBlocked(db, [`${giteaId}#${number}`], clock.now());
     checkNow();
   }
 
   /** Closing an issue does not change those that it blocks. It can be in any repository. */
   async searched(changes: readonly Issue[]): Promise<void> {
-    const { db, checks, clock, checkNow } = this.#deps;
+    const { db, clock, checkNow } = this.#deps;
     const closed = changes
       .filter(({ state }) => state === 'closed')
       .map(({ repository, number }) => `${repository.id}#${number}`);
-    if (closed.length > 0 && (await checks.wakeBlocked(db, closed, clock.now()))) checkNow();
+    if (closed.length > 0 && (await eventCheckStore.wakeBlocked(db, closed, clock.now()))) checkNow();
   }
 
   async #plan(
@@ -114,7 +104,7 @@ export class TriggerEventHints {
     changes: readonly Issue[],
     serverTime: Instant | undefined,
   ): Promise<void> {
-    const { db, checks, issueTexts, clock, checkNow } = this.#deps;
+    const { db, clock, checkNow } = this.#deps;
     const isFinal = (updatedAt: Instant | null) => updatedAt === null || isSettled(updatedAt, serverTime);
     const isPlanned = ({ number, updatedAt }: Issue): boolean => {
       const planned = this.#planned.get(`${id}#${number}`);
@@ -130,9 +120,9 @@ export class TriggerEventHints {
       .filter((issue) => !isPlanned(issue));
     if (news.length === 0) return;
     const pulls = news.filter(({ pullRequest }) => pullRequest !== null);
-    await issueTexts.save(db, id, toReadTexts(pulls), { isReadAgain: true });
+    await issueTextStore.save(db, id, toReadTexts(pulls), { isReadAgain: true });
     const numbers = news.map(({ number }) => number);
-    await checks.add(db, id, numbers, clock.now());
+    await eventCheckStore.add(db, id, numbers, clock.now());
     if (this.#planned.size >= REMEMBERED_MAX) this.#planned.clear();
     for (const { number, updatedAt } of news)
       this.#planned.set(`${id}#${number}`, { updatedAt, isFinal: isFinal(updatedAt) });
@@ -141,10 +131,10 @@ export class TriggerEventHints {
 
   /** One repository must not stop the poll of the others. */
   async #scanInstead({ id, fullName }: Repository, error: unknown): Promise<void> {
-    const { db, forge, repositories, clock, log } = this.#deps;
+    const { db, forge, clock, log } = this.#deps;
     if (!(error instanceof ForgeError) || (await isUnavailableAfter(forge, error))) throw error;
     log.warn({ err: error, repository: fullName }, 'trigger events not begun, scanning the repository');
-    await repositories.requestScan(db, id, clock.now());
+    await repositoryStore.requestScan(db, id, clock.now());
   }
 
   #begin(repository: Repository): Promise<void> {
@@ -159,18 +149,18 @@ export class TriggerEventHints {
 
 /** Agents get a text of an author without write access only when the monitor has read it before the trigger event. */
 async function readPullTexts(
-  { db, forge, issueTexts }: TriggerEventHintsDeps,
+  { db, forge }: TriggerEventHintsDeps,
   { id, giteaId }: Repository,
 ): Promise<void> {
   const remote = forge.repository(giteaId);
   if (!(await remote.get()).hasPullRequests) return;
   for await (const { pulls } of remote.issues.list({ onlyOpen: true, withPulls: 'only' }))
-    await issueTexts.save(db, id, toReadTexts(pulls));
+    await issueTextStore.save(db, id, toReadTexts(pulls));
 }
 
 /** From now on, the trigger events in this repository count. Gitea's times have whole seconds, so within this second the entries decide. */
 async function beginTriggerEvents(
-  { db, forge, clock, triggerEvents }: TriggerEventHintsDeps,
+  { db, forge, clock }: TriggerEventHintsDeps,
   repository: Repository,
 ): Promise<void> {
   const { issues } = forge.repository(repository.giteaId);
@@ -186,5 +176,5 @@ async function beginTriggerEvents(
       old.set(number, timeline?.newestEntry ?? 0);
     }
   }
-  await triggerEvents.begin(db, repository, since, old);
+  await triggerEventStore.begin(db, repository, since, old);
 }

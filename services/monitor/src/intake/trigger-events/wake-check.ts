@@ -1,6 +1,6 @@
 import { type Task } from '../../tasks/domain/task.ts';
 import { type TaskFollower } from '../../tasks/entity.ts';
-import { TriggerEventCheckStore } from './check-store.ts';
+import * as eventCheckStore from './check-store.ts';
 
 const WORKING: ReadonlySet<Task['status']> = new Set(['open', 'forming', 'assigned', 'in_progress']);
 
@@ -11,5 +11,5 @@ export const wakeCheck: TaskFollower = async (trx, before, task) => {
   const { stage } = task.brief ?? {};
   const hasBriefEnded = stage !== before.brief?.stage && (stage === 'done' || stage === 'cancelled');
   if ((status !== before.status && !WORKING.has(status)) || hasBriefEnded)
-    await new TriggerEventCheckStore().wake(trx, { repositoryId, number }, updatedAt);
+    await eventCheckStore.wake(trx, { repositoryId, number }, updatedAt);
 };

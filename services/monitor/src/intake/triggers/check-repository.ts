@@ -1,7 +1,6 @@
 /** Finds what would keep the result of a team, or the plan of a council, from becoming a pull request, before the work has its cost. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
-import { type Bus } from '@whoosh/bus';
-import { type Forge, type ForgeRepository, isForgeError, type Issue, type User } from '@whoosh/forge';
+import { type ForgeRepository, isForgeError, type Issue, type User } from '@whoosh/forge';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { Blocked } from '../../base/domain/blocked.ts';
 import { branchName } from '../../base/domain/branch-name.ts';
@@ -15,13 +14,12 @@ import { closingPullRequest } from '../../repositories/issues/domain/closing-pul
 import { listOpenAsIssues, readClosing } from '../../repositories/issues/open-pulls.ts';
 import { type Content } from '../../tasks/domain/content.ts';
 import { type Trigger } from '../../tasks/domain/trigger.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { checkSigningKey } from './check-signing-key.ts';
 
 const PROBLEM_CHARACTERS_MAX = 1_000;
 
-export interface ReaderDeps {
-  readonly bus: Bus;
-  readonly forge: Forge;
+export interface ReaderDeps extends Pick<Shared, 'bus' | 'forge'> {
   /** The operator's setting. */
   readonly branchPrefix: string;
 }

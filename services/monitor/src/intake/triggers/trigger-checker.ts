@@ -1,12 +1,9 @@
-import { type DB } from '@whoosh/db';
 import { classifyFailure } from '@whoosh/contracts/failures';
 import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { type Instant } from '@whoosh/stdx';
 import { isTrialIssue } from '../../projects/finish/trial/store.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
-import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { waitingText } from '../../tasks/domain/blockers.ts';
 import { type Content } from '../../tasks/domain/content.ts';
@@ -15,6 +12,7 @@ import { loginOf } from '../../tasks/domain/requester.ts';
 import { type Trigger } from '../../tasks/domain/trigger.ts';
 import { type IssueReading } from '../../tasks/issue-content.ts';
 import { type OwnTrigger } from '../../tasks/own-trigger.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueProblem } from '../issue-problems.ts';
@@ -34,19 +32,14 @@ import {
   needsTriggerCheck,
   triggeringUsers,
 } from './domain/check-trigger.ts';
-import { type IssueTextStore } from './issue-text-store.ts';
-import { type TriggerCheckStore } from './trigger-check-store.ts';
+import * as issueTextStore from './issue-text-store.ts';
+import * as triggerCheckStore from './trigger-check-store.ts';
 
 /** Results are remembered for this many issues. Older ones are checked again with their next reading. */
 const REMEMBERED_MAX = 10_000;
 
-export interface TriggerCheckerDeps extends ReaderDeps {
-  readonly db: Kysely<DB>;
-  readonly access: WriteAccess;
-  readonly triggerChecks: TriggerCheckStore;
-  readonly issueTexts: IssueTextStore;
+export interface TriggerCheckerDeps extends ReaderDeps, Pick<Shared, 'db' | 'access' | 'clock'> {
   readonly ownTriggers: readonly OwnTrigger[];
-  readonly clock: Clock;
 }
 
 interface Check {
@@ -93,8 +86,8 @@ export class TriggerChecker {
     );
     const triggers = new Map<string, Trigger>();
     if (asking.length === 0) return { triggers, problems: [] };
-    const { db, triggerChecks, clock } = this.#deps;
-    const waiting = await triggerChecks.waiting(db, repository.id);
+    const { db, clock } = this.#deps;
+    const waiting = await triggerCheckStore.waiting(db, repository.id);
     const failed: FailedCheck[] = [];
     const read = readOnce(this.#deps, repository.giteaId);
     const check = async (reading: IssueReading): Promise<void> => {
@@ -111,7 +104,7 @@ export class TriggerChecker {
     };
     // The client limits the number of concurrent requests.
     await Promise.all(asking.map(check));
-    await triggerChecks.add(db, repository.id, failed, clock.now());
+    await triggerCheckStore.add(db, repository.id, failed, clock.now());
     for (const { number } of asking.map(({ content }) => content)) {
       const error = waiting.get(number ?? 0);
       if (error !== undefined) failed.push({ number: number ?? 0, error });
@@ -130,7 +123,7 @@ export class TriggerChecker {
     known: KnownTask | undefined,
     remote: ForgeRepository,
   ): Promise<Trigger | undefined> {
-    const { db, triggerChecks, clock } = this.#deps;
+    const { db, clock } = this.#deps;
     const { content } = reading;
     const number = content.number ?? 0;
     try {
@@ -138,10 +131,10 @@ export class TriggerChecker {
       const trigger = isAsking
         ? await this.#check(repository, reading, known, readOnce(this.#deps, repository.giteaId, remote))
         : undefined;
-      await triggerChecks.remove(db, repository.id, number);
+      await triggerCheckStore.remove(db, repository.id, number);
       return trigger;
     } catch (error) {
-      await triggerChecks.add(db, repository.id, [{ number, error: storedError(error) }], clock.now());
+      await triggerCheckStore.add(db, repository.id, [{ number, error: storedError(error) }], clock.now());
       throw error;
     }
   }
@@ -248,12 +241,12 @@ export class TriggerChecker {
     { content, text }: IssueReading,
     trigger: Trigger,
   ): Promise<Trigger> {
-    const { db, access, issueTexts } = this.#deps;
+    const { db, access } = this.#deps;
     const { author, externalId, number } = content;
     if (trigger.given === undefined) return trigger;
     const refusal = author === null ? undefined : await access.refusalOf(giteaId, author);
     if (author === null || refusal === undefined || refusal === 'own_user') return { ...trigger, text };
-    const read = await issueTexts.get(db, id, number ?? 0);
+    const read = await issueTextStore.get(db, id, number ?? 0);
     const last = this.#checked.get(externalId);
     const entry = last?.sha256 === read?.sha256 ? (last?.newestEntry ?? 0) : 0;
     const known: KnownText | undefined = read && { ...read, entry };

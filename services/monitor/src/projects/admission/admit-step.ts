@@ -1,20 +1,15 @@
 /** The rule of a project branch: WHOOSH has judged a step ready, and a user with write access has asked for these merges by a label. */
 import { tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { type Service } from '../../base/service.ts';
 import { type ApprovalDeps, readVotes } from '../../pull-requests/merge-queue/admission/admit-approved.ts';
 import { type Candidate, type StepRule } from '../../pull-requests/merge-queue/admission/rule.ts';
-import { TaskStore } from '../../tasks/store.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { readLabel } from '../branch/label.ts';
 import { briefOf, readBranch } from '../branch/store.ts';
 import { judgeStep, NO_LABEL, type Push } from './domain/step-admission.ts';
 
-export interface StepDeps extends ApprovalDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-}
+export type StepDeps = ApprovalDeps & Pick<Service, 'db' | 'clock'>;
 
 export function admitStep(deps: StepDeps): StepRule {
   return async (candidate, given) => {
@@ -26,7 +21,7 @@ export function admitStep(deps: StepDeps): StepRule {
     if (stored?.state !== 'granted')
       return isQueued && pull.baseBranch === branch.name ? { refusal: NO_LABEL } : undefined;
     if (given !== undefined) return given;
-    const brief = await new TaskStore().get(deps.db, task.step.brief_id);
+    const brief = await taskStore.get(deps.db, task.step.brief_id);
     const [isSameBranch, votes, { approvals: required }, pushes, feedback] = await Promise.all([
       isSame(candidate, branch),
       readVotes(deps, due.giteaId, candidate.reviews),

@@ -1,14 +1,13 @@
 /** Finds the branch that gets the steps, and moves the project branch through its states. */
 import { briefs, tasks } from '@whoosh/contracts';
-import { type DB, transaction } from '@whoosh/db';
+import { transaction } from '@whoosh/db';
 import { ForgeError, isForgeError, type PullRequest } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { Blocked } from '../../base/domain/blocked.ts';
 import { code } from '../../base/domain/markdown.ts';
+import { type Service } from '../../base/service.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
 import { presentBranch } from '../../pull-requests/find-own-pull.ts';
-import { WorkStore } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { type MergedPlan, type Target } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
 import { findEnd } from '../status/domain/judge.ts';
@@ -17,10 +16,7 @@ import { missingNeed, notCreatedNeed } from './domain/branch-text.ts';
 import { type ProjectBranch, projectBranchName } from './domain/project-branch.ts';
 import { readBranch, saveBranch } from './store.ts';
 
-export interface TargetDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-}
+export type TargetDeps = Pick<Service, 'db' | 'clock'>;
 
 export function isActive({ due, task }: BriefContext): boolean {
   return findEnd(task, due.attempt) === undefined;
@@ -154,7 +150,7 @@ export async function changeState(
   await transaction(db, async (trx) => {
     // A change of a step locks its attempt before its brief.
     const former = branch.state === 'open' ? branch.baseBranch : branch.name;
-    await new WorkStore().pullRequestsDue(trx, due.repositoryId, former, clock.now());
+    await workStore.pullRequestsDue(trx, due.repositoryId, former, clock.now());
     await saveBranch(trx, due, branch);
     await makeDue(trx, due, clock.now());
   });

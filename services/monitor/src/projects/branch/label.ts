@@ -1,27 +1,19 @@
 /** The label that asks for a project branch. It counts only when a user with write access has set it. */
 import { briefs, tasks } from '@whoosh/contracts';
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, transaction } from '@whoosh/db';
 import { ForgeError, type ForgeRepository, type Issue } from '@whoosh/forge';
-import { canonicalJson, type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { canonicalJson } from '@whoosh/stdx';
 import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { missingLabels } from '../../repositories/domain/labels.ts';
 import { labelEvents } from '../../repositories/issues/domain/label-events.ts';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
-import { WorkStore } from '../../tasks/work-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { type BriefContext } from '../parts.ts';
 import { labelSentence, refusalComment } from './domain/branch-text.ts';
 import { type ProjectLabel } from './domain/project-branch.ts';
 import { readBranch, saveLabel } from './store.ts';
 
-export interface LabelDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly access: WriteAccess;
-  readonly comments: StatusComments;
-}
+export type LabelDeps = Pick<Shared, 'db' | 'clock' | 'log' | 'access' | 'comments'>;
 
 /** Asks Gitea. Also returns the issue of the brief as it is now. */
 export async function readLabel(
@@ -57,8 +49,7 @@ export async function followLabel(deps: LabelDeps, { due, task, remote }: BriefC
   if (label.state === 'refused') await comments.ensure(due, refusalComment(label));
   await transaction(db, async (trx) => {
     // A change of a step locks its attempt before its brief.
-    if (branch !== null)
-      await new WorkStore().pullRequestsDue(trx, due.repositoryId, branch.name, clock.now());
+    if (branch !== null) await workStore.pullRequestsDue(trx, due.repositoryId, branch.name, clock.now());
     await saveLabel(trx, due, label);
   });
 }
@@ -77,7 +68,7 @@ async function offerLabel({ log }: LabelDeps, { labels }: ForgeRepository): Prom
 }
 
 /** Says who merges the steps. Undefined for a brief that never had the label. */
-export async function describeLabel(db: Kysely<DB>, { due }: BriefContext): Promise<string | undefined> {
+export async function describeLabel(db: Connection, { due }: BriefContext): Promise<string | undefined> {
   const { label, branch } = await readBranch(db, due);
   return label === null ? undefined : labelSentence(label, branch);
 }

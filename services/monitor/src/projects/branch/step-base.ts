@@ -1,14 +1,13 @@
 /** A step can be under way when the project branch begins or ends. Its work then follows to the present target. */
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type ForgeRepository, isForgeError, type PullRequest } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
 import { type Task } from '../../tasks/domain/task.ts';
 import { presentBase } from './domain/project-branch.ts';
 import { briefOf, readBranch } from './store.ts';
 
 /** For any other task, it is `planned`. */
 export async function findStepBase(
-  db: Kysely<DB>,
+  db: Connection,
   { step }: Pick<Task, 'step'>,
   planned: string,
 ): Promise<string> {
@@ -17,7 +16,7 @@ export async function findStepBase(
 
 /** Returns the pull request as it is afterwards. A base that a person has chosen stays. */
 export async function followStepBase(
-  db: Kysely<DB>,
+  db: Connection,
   { task, remote }: { readonly task: Pick<Task, 'step'>; readonly remote: ForgeRepository },
   pull: PullRequest,
 ): Promise<PullRequest> {

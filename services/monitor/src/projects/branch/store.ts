@@ -1,8 +1,8 @@
 /** The columns `project_label` and `project_branch` of `briefs`. Only the reconciliation of a brief writes them. */
 import { type project } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
-import { type BriefKey } from '../store.ts';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
+import { type BriefKey, selectBrief, updateBrief } from '../store.ts';
 import { type ProjectBranch, type ProjectLabel } from './domain/project-branch.ts';
 
 export interface StoredBranch {
@@ -10,13 +10,8 @@ export interface StoredBranch {
   readonly branch: ProjectBranch | null;
 }
 
-export async function readBranch(db: Kysely<DB>, { taskId, attempt }: BriefKey): Promise<StoredBranch> {
-  const row = await db
-    .selectFrom('briefs')
-    .select(['project_label', 'project_branch'])
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
-    .executeTakeFirst();
+export async function readBranch(db: Connection, key: BriefKey): Promise<StoredBranch> {
+  const row = await selectBrief(db, key).select(['project_label', 'project_branch']).executeTakeFirst();
   return {
     label: (row?.project_label ?? null) as ProjectLabel | null,
     branch: (row?.project_branch ?? null) as ProjectBranch | null,
@@ -24,7 +19,7 @@ export async function readBranch(db: Kysely<DB>, { taskId, attempt }: BriefKey):
 }
 
 /** The name of the project branch while it gets the steps and the amendments of this brief. */
-export async function findProjectBranch(db: Kysely<DB>, key: BriefKey): Promise<string | undefined> {
+export async function findProjectBranch(db: Connection, key: BriefKey): Promise<string | undefined> {
   const { branch } = await readBranch(db, key);
   return branch?.state === 'open' ? branch.name : undefined;
 }
@@ -34,7 +29,7 @@ export function briefOf(step: project.StepLink): BriefKey {
 }
 
 /** Whether any brief of the repository collects its steps in this branch. */
-export async function isProjectBranch(db: Kysely<DB>, repositoryId: string, name: string): Promise<boolean> {
+export async function isProjectBranch(db: Connection, repositoryId: string, name: string): Promise<boolean> {
   const row = await db
     .selectFrom('briefs')
     .innerJoin('tasks', 'tasks.id', 'briefs.task_id')
@@ -45,18 +40,14 @@ export async function isProjectBranch(db: Kysely<DB>, repositoryId: string, name
   return row !== undefined;
 }
 
-export async function saveLabel(db: Kysely<DB>, key: BriefKey, label: ProjectLabel): Promise<void> {
-  await update(db, key)
+export async function saveLabel(db: Connection, key: BriefKey, label: ProjectLabel): Promise<void> {
+  await updateBrief(db, key)
     .set({ project_label: JSON.stringify(label) })
     .execute();
 }
 
-export async function saveBranch(db: Kysely<DB>, key: BriefKey, branch: ProjectBranch): Promise<void> {
-  await update(db, key)
+export async function saveBranch(db: Connection, key: BriefKey, branch: ProjectBranch): Promise<void> {
+  await updateBrief(db, key)
     .set({ project_branch: JSON.stringify(branch) })
     .execute();
-}
-
-function update(db: Kysely<DB>, { taskId, attempt }: BriefKey) {
-  return db.updateTable('briefs').where('task_id', '=', taskId).where('attempt', '=', attempt);
 }

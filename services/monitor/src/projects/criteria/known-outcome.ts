@@ -1,8 +1,8 @@
 /** Finds an outcome of the acceptance tests for a commit on which they have not run. */
 import { type acceptance } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
-import { type Kysely, type NotNull } from 'kysely';
+import { type NotNull } from 'kysely';
 import { Memo } from '../../pull-requests/ci/memo.ts';
 import { type Project, type StepsFacts } from '../domain/facts.ts';
 import { isComplete } from './domain/tested.ts';
@@ -12,10 +12,10 @@ const HEADS_MAX = 8;
 const DIGESTS_KEPT_MAX = 500;
 
 export class KnownOutcomes {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #digests = new Memo<string | undefined>(DIGESTS_KEPT_MAX);
 
-  constructor(db: Kysely<DB>) {
+  constructor(db: Connection) {
     this.#db = db;
   }
 

@@ -1,6 +1,5 @@
 import { type acceptance, type project } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
 import { type Demands } from '../../pull-requests/domain/step-criteria.ts';
 import { readSteps } from '../progress/read-steps.ts';
 import { criteriaOf, requiredCriteria, type StepState } from './domain/required.ts';
@@ -13,19 +12,19 @@ import { findTestedPlan } from './store.ts';
  * @param steps all steps of the brief
  */
 export async function orderForStep(
-  db: Kysely<DB>,
+  db: Connection,
   link: project.StepLink,
   steps: readonly StepState[],
 ): Promise<acceptance.AcceptanceOrder | undefined> {
   return (await findDemands(db, link, steps))?.order;
 }
 
-export async function readDemands(db: Kysely<DB>, link: project.StepLink): Promise<Demands | undefined> {
+export async function readDemands(db: Connection, link: project.StepLink): Promise<Demands | undefined> {
   return findDemands(db, link, await readSteps(db, { taskId: link.brief_id, attempt: link.brief_attempt }));
 }
 
 async function findDemands(
-  db: Kysely<DB>,
+  db: Connection,
   { brief_id: taskId, brief_attempt: attempt, step, kind }: project.StepLink,
   steps: readonly StepState[],
 ): Promise<Demands | undefined> {

@@ -1,13 +1,12 @@
 /** Keeps an outcome of the acceptance tests for the tip of the branch that gets the steps. */
 import { type acceptance } from '@whoosh/contracts';
-import { type DB, transaction } from '@whoosh/db';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { transaction } from '@whoosh/db';
 import { codeSpan, sanitizeLine } from '../../base/domain/sanitize.ts';
+import { type Service } from '../../base/service.ts';
 import { shortCommit } from '../../pull-requests/domain/inline-text.ts';
 import { newHeadRun } from '../../tasks/environments/new-head-run.ts';
-import { RunStore } from '../../tasks/environments/run-store.ts';
-import { WorkStore } from '../../tasks/work-store.ts';
+import * as runStore from '../../tasks/environments/run-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { type CriteriaFacts, type Need, type Project, type StepsFacts } from '../domain/facts.ts';
 import { type BriefContext } from '../parts.ts';
 import { findEnd } from '../status/domain/judge.ts';
@@ -16,9 +15,7 @@ import { criterionViews, withOutcome } from './domain/tested.ts';
 import { type KnownOutcomes } from './known-outcome.ts';
 import { findTestState, saveTestState, type TestState } from './store.ts';
 
-export interface TestCriteriaDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
+export interface TestCriteriaDeps extends Pick<Service, 'db' | 'clock'> {
   readonly known: KnownOutcomes;
 }
 
@@ -31,7 +28,6 @@ interface Context {
 /** The end of a run makes the brief due. This interval covers a crash between the two. */
 const RUNNING_INTERVAL_MS = 15_000;
 const REASON_CHARACTERS_MAX = 1_000;
-const [runs, work] = [new RunStore(), new WorkStore()];
 
 export async function testCriteria(deps: TestCriteriaDeps, testing: Context): Promise<CriteriaFacts> {
   const { context, project } = testing;
@@ -55,7 +51,7 @@ export async function testCriteria(deps: TestCriteriaDeps, testing: Context): Pr
 async function takeEndedRun(deps: TestCriteriaDeps, testing: Context, state: TestState): Promise<TestState> {
   const { tested, run } = state;
   if (run?.runId == null) return state;
-  const found = await runs.find(deps.db, run.runId);
+  const found = await runStore.find(deps.db, run.runId);
   if (found?.endedAt === null) return state;
   const hasProduct = testing.steps.steps.some(({ status }) => status === 'merged');
   const outcome = outcomeOfRun(run, found, hasProduct);
@@ -75,7 +71,7 @@ async function testTip(deps: TestCriteriaDeps, testing: Context, state: TestStat
   if (same !== undefined && (same.runId !== null || clock.now() < nextRunAt(same))) return state;
   const results = await known.find(context.remote, project, steps);
   if (results !== undefined) return saveOutcome(deps, testing, state, { commit, results });
-  const open = state.run?.runId == null ? undefined : await runs.find(db, state.run.runId);
+  const open = state.run?.runId == null ? undefined : await runStore.find(db, state.run.runId);
   if (open?.startedAt != null || !isWanted(testing, state.run)) return state;
   const order = { folder: project.merged.folder, tests: [...project.plan.tests], required: [] };
   const head = { commit, branch, base_branch: branch, acceptance: order };
@@ -86,7 +82,7 @@ async function testTip(deps: TestCriteriaDeps, testing: Context, state: TestStat
   };
   await transaction(db, async (trx) => {
     await endRun({ db: trx, clock }, state);
-    await runs.insert(trx, run);
+    await runStore.insert(trx, run);
     await saveTestState(trx, context.due, started);
   });
   return started;
@@ -104,13 +100,13 @@ async function saveOutcome(
     await endRun({ db: trx, clock }, before);
     await saveTestState(trx, due, state);
   });
-  await work.pullRequestsDue(db, due.repositoryId, target.branch, clock.now());
+  await workStore.pullRequestsDue(db, due.repositoryId, target.branch, clock.now());
   return state;
 }
 
 async function endRun({ db, clock }: Omit<TestCriteriaDeps, 'known'>, { run }: TestState): Promise<void> {
   const outdated = { status: 'outdated', reason: 'The branch has a newer commit.', report: null } as const;
-  if (run?.runId != null) await runs.end(db, run.runId, outdated, clock.now());
+  if (run?.runId != null) await runStore.end(db, run.runId, outdated, clock.now());
 }
 
 /** A closed brief can still get its verdict, for example after the merge of its result. But nobody looks after runs that keep failing. */

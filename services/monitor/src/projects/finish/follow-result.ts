@@ -1,9 +1,7 @@
 /** Opens the pull request of the project branch, and keeps its text true. Only a person merges it. */
-import { type Bus } from '@whoosh/bus';
 import { type tasks } from '@whoosh/contracts';
 import { ForgeError, isForgeError, type PullRequest } from '@whoosh/forge';
 import { canonicalJson, sha256Hex } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
 import { code } from '../../base/domain/markdown.ts';
 import { sanitizeLine } from '../../base/domain/sanitize.ts';
 import { type ConflictReader } from '../../pull-requests/ci/conflict-reader.ts';
@@ -11,7 +9,7 @@ import { confirmed, isOwn } from '../../pull-requests/domain/own-text.ts';
 import { pullRequestView } from '../../pull-requests/domain/pull-request-state.ts';
 import { type OwnParts, ensurePullRequest } from '../../pull-requests/ensure-pull-request.ts';
 import { findObstacle } from '../../repositories/domain/obstacle.ts';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { type ProjectBranch } from '../branch/domain/project-branch.ts';
 import { changeState, findBase, isActive, type TargetDeps } from '../branch/find-target.ts';
 import { saveBranch } from '../branch/store.ts';
@@ -37,11 +35,8 @@ const REASON_CHARACTERS_MAX = 300;
 const KEPT =
   '**The present state of the project.** A person may have edited the text of this pull request, so WHOOSH leaves it as it is.';
 
-export interface ResultDeps extends TargetDeps {
-  readonly bus: Bus;
-  readonly log: Log;
+export interface ResultDeps extends TargetDeps, Pick<Shared, 'bus' | 'log' | 'comments'> {
   readonly conflicts: ConflictReader;
-  readonly comments: StatusComments;
 }
 
 export interface Outcome {

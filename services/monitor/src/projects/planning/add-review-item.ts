@@ -1,9 +1,9 @@
 import { type briefs } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql } from 'kysely';
 import { type BriefKey, makeDue } from '../store.ts';
 import { reviewItemBody } from './domain/review-item.ts';
-import { type Connection } from './store.ts';
 
 export interface NewReviewItem extends Partial<Pick<briefs.Point, 'author' | 'path' | 'line'>> {
   /** The same key again adds nothing. */

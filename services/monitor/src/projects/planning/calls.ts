@@ -1,22 +1,14 @@
 /** What the members of a council read before each turn, and their one question. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type CallContext } from '@whoosh/bus';
-import {
-  agents,
-  type briefs,
-  CallError,
-  councils,
-  type Principal,
-  type RequestOf,
-  seatIdOf,
-} from '@whoosh/contracts';
+import { type CallContext, type HandlerOf } from '@whoosh/bus';
+import { agents, type briefs, CallError, councils, type Principal, seatIdOf } from '@whoosh/contracts';
 import { transaction } from '@whoosh/db';
 import { assert, isoTime, maskSecrets } from '@whoosh/stdx';
 import { readComments } from '../../conversation/read-comments.ts';
-import { RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { type Task } from '../../tasks/domain/task.ts';
 import { holdsSeat } from '../../tasks/provider-waits/domain/wait.ts';
-import { TaskStore } from '../../tasks/store.ts';
+import * as taskStore from '../../tasks/store.ts';
 import { readBriefText } from '../brief-text.ts';
 import { type BriefKey, makeDue } from '../store.ts';
 import { planFolder } from './domain/plan-files.ts';
@@ -93,12 +85,9 @@ export function getPlanningInput(deps: CallDeps) {
   };
 }
 
-export function askQuestion(deps: CallDeps) {
+export function askQuestion(deps: CallDeps): HandlerOf<typeof briefs.askQuestion> {
   const { clock, db, isCommenting, questionWaitMs, reconcileNow, tokens } = deps;
-  return async (
-    { id, text, proposal }: RequestOf<typeof briefs.askQuestion>,
-    { principal }: CallContext,
-  ): Promise<briefs.Question> => {
+  return async ({ id, text, proposal }, { principal }) => {
     const { task, key, stored } = await readBrief(deps, id, principal);
     if (stored.question !== null) return questionView(stored.question);
     if (!isCommenting)
@@ -135,7 +124,7 @@ export function askQuestion(deps: CallDeps) {
 
 /** Gitea's times have whole seconds, so only the order of comments tells exactly which ones follow the question. */
 async function findNewestComment({ db, forge }: CallDeps, task: Brief['task']): Promise<number | null> {
-  const { giteaId } = await new RepositoryStore().get(db, task.repositoryId);
+  const { giteaId } = await repositoryStore.get(db, task.repositoryId);
   const remote = forge.within(AbortSignal.timeout(COMMENTS_WAIT_MS)).repository(giteaId);
   const comments = await readComments(remote, task.number, []).catch(() => undefined);
   return comments === undefined ? null : Math.max(0, ...comments.map(({ id }) => id));
@@ -145,7 +134,7 @@ async function readBrief(deps: CallDeps, id: string, principal: Principal | unde
   const { clock, db } = deps;
   if (principal?.kind === 'agent' && !(await isMember(deps, principal, id)))
     throw new CallError('permission_denied', 'This agent is no member of a council of this task.');
-  const task = await new TaskStore().get(db, id);
+  const task = await taskStore.get(db, id);
   const { kind, repositoryId, number, baseBranch, attempt } = task;
   if (kind !== 'brief' || repositoryId === null || number === null || baseBranch === null)
     throw new CallError('failed_precondition', `Task ${id} is no Design Brief in a repository.`);

@@ -1,9 +1,8 @@
 /** The table `kickoffs`: the first council of an attempt after it has completed, and its pull request. */
-import { type Kickoffs } from '@whoosh/db';
+import { type Connection, type Kickoffs } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { sql, type Updateable } from 'kysely';
 import { type BriefKey } from '../store.ts';
-import { type Connection } from './store.ts';
 
 export interface Kickoff {
   readonly councilId: string;

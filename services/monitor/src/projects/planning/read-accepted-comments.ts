@@ -1,8 +1,10 @@
 /** What people have added to a brief while it was planned. */
 import { type project } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { type BriefKey } from '../store.ts';
 import { adoptedReviewItems, newestComments } from './domain/accepted-comments.ts';
-import { type Connection, findPlanning } from './store.ts';
+import { findPlanning } from './store.ts';
 
 /** @param plan `merged`: what the steps build. `proposed`: also what waits for its review */
 export async function readAcceptedComments(
@@ -20,8 +22,7 @@ export async function readAcceptedComments(
   const comments = await db
     .selectFrom('brief_points')
     .select(['author', 'body', 'path'])
-    .where('task_id', '=', key.taskId)
-    .where('attempt', '=', key.attempt)
+    .where(ofAttempt(key))
     .where('point', 'in', points)
     .where('author', 'is not', null)
     .where('kind', 'in', ['comment', 'review', 'line_comment'])

@@ -1,7 +1,7 @@
 import { type briefs } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
 import { readSteps } from '../progress/read-steps.ts';
 import { type BriefKey } from '../store.ts';
-import { type Connection } from './store.ts';
 
 /** How far the work is. A trial is no step that a council could plan. */
 export async function readProgress(db: Connection, key: BriefKey): Promise<briefs.PlanningInput['steps']> {

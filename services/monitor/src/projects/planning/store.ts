@@ -1,13 +1,12 @@
 /** The planning of a brief: its columns in `briefs`, its row in `kickoffs`, and `brief_points`. */
 import { type briefs, type tasks } from '@whoosh/contracts';
-import { type DB, transaction } from '@whoosh/db';
-import { canonicalJson, type Instant } from '@whoosh/stdx';
-import { type Kysely, sql, type Transaction } from 'kysely';
-import { type BriefKey } from '../store.ts';
+import { type Connection, type DB, transaction } from '@whoosh/db';
+import { canonicalJson, cleanText, type Instant } from '@whoosh/stdx';
+import { sql, type Transaction } from 'kysely';
+import { ofAttempt } from '../../base/row-keys.ts';
+import { type BriefKey, selectBrief, updateBrief } from '../store.ts';
 import { NO_PLANNING, type Planning, type PlanPull, type StoredQuestion } from './domain/planning.ts';
 import { type OpenReviewItem } from './domain/review-item.ts';
-
-export type Connection = Kysely<DB> | Transaction<DB>;
 
 export interface StoredPlanning {
   readonly state: Planning;
@@ -18,15 +17,9 @@ export interface StoredPlanning {
   readonly reviewItemsSince: Instant | null;
 }
 
-export async function findPlanning(
-  db: Connection,
-  { taskId, attempt }: BriefKey,
-): Promise<StoredPlanning | undefined> {
-  const row = await db
-    .selectFrom('briefs')
+export async function findPlanning(db: Connection, key: BriefKey): Promise<StoredPlanning | undefined> {
+  const row = await selectBrief(db, key)
     .select(['planning', 'folder', 'question', 'unread', 'points_since'])
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
     .executeTakeFirst();
   // Only this file writes the JSON columns.
   return (
@@ -42,11 +35,11 @@ export async function findPlanning(
 
 /** The state during one reconciliation, which is its only writer. */
 export class PlanningRecord {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #key: BriefKey;
   #state: Planning;
 
-  constructor(db: Kysely<DB>, key: BriefKey, state: Planning) {
+  constructor(db: Connection, key: BriefKey, state: Planning) {
     this.#db = db;
     this.#key = key;
     this.#state = state;
@@ -73,7 +66,7 @@ export class PlanningRecord {
     if (also === undefined && canonicalJson(state) === canonicalJson(this.#state)) return;
     await transaction(this.#db, async (trx) => {
       const pulls = state.pulls.map(({ view }) => view.number);
-      await update(trx, this.#key)
+      await updateBrief(trx, this.#key)
         .set({ planning: toJson(state), pulls })
         .execute();
       await also?.(trx);
@@ -97,7 +90,7 @@ export async function ensureBrief(
 
 /** Returns the stored folder, which is an earlier one if there is one. */
 export async function ensureFolder(db: Connection, key: BriefKey, folder: string): Promise<string> {
-  const row = await update(db, key)
+  const row = await updateBrief(db, key)
     .set({ folder: sql`coalesce(folder, ${folder})` })
     .returning('folder')
     .executeTakeFirstOrThrow();
@@ -105,18 +98,18 @@ export async function ensureFolder(db: Connection, key: BriefKey, folder: string
 }
 
 export async function saveFolder(db: Connection, key: BriefKey, folder: string): Promise<void> {
-  await update(db, key).set({ folder }).execute();
+  await updateBrief(db, key).set({ folder }).execute();
 }
 
 export async function saveEditedText(db: Connection, key: BriefKey, text: tasks.TaskOrder): Promise<void> {
-  await update(db, key)
+  await updateBrief(db, key)
     .set({ edited_text: toJson(text) })
     .execute();
 }
 
 /** Stores the first question, or the end of an open one. Changes nothing otherwise. */
 export async function saveQuestion(db: Connection, key: BriefKey, question: StoredQuestion): Promise<void> {
-  await update(db, key)
+  await updateBrief(db, key)
     .where(
       question.state === 'open'
         ? sql<boolean>`question is null`
@@ -160,22 +153,18 @@ export async function markRead(
   unread: StoredPlanning['unread'],
 ): Promise<void> {
   if (Object.keys(unread).length === 0) return;
-  await update(db, key)
+  await updateBrief(db, key)
     .where(sql<boolean>`unread = ${toJson(unread)}::jsonb`)
     .set({ unread: '{}' })
     .execute();
 }
 
 /** Oldest first. */
-export async function listOpenReviewItems(
-  db: Connection,
-  { taskId, attempt }: BriefKey,
-): Promise<OpenReviewItem[]> {
+export async function listOpenReviewItems(db: Connection, key: BriefKey): Promise<OpenReviewItem[]> {
   return db
     .selectFrom('brief_points')
     .select(['point', 'kind', 'author', 'body', 'path', 'line', 'number'])
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .where('settled_at', 'is', null)
     .orderBy('point')
     .$narrowType<{ kind: briefs.Point['kind'] }>()
@@ -184,15 +173,14 @@ export async function listOpenReviewItems(
 
 export async function settleReviewItems(
   db: Connection,
-  { taskId, attempt }: BriefKey,
+  key: BriefKey,
   points: readonly OpenReviewItem[],
   now: Instant,
 ): Promise<void> {
   if (points.length === 0) return;
   await db
     .updateTable('brief_points')
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .where(
       'point',
       'in',
@@ -204,11 +192,5 @@ export async function settleReviewItems(
 
 /** PostgreSQL rejects NUL and half of a surrogate pair. */
 function toJson(value: object): string {
-  return JSON.stringify(value, (_key, each: unknown) =>
-    typeof each === 'string' ? each.replaceAll('\0', '').toWellFormed() : each,
-  );
-}
-
-function update(db: Connection, { taskId, attempt }: BriefKey) {
-  return db.updateTable('briefs').where('task_id', '=', taskId).where('attempt', '=', attempt);
+  return JSON.stringify(cleanText(value));
 }

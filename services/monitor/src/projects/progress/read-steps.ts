@@ -1,14 +1,13 @@
 /** Reads the steps of a brief with their status, from the database alone. */
 import { type briefs, type project, type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 import { WORK_COLUMNS, workOf } from '../../tasks/attempt-store.ts';
 import { storedTeamState } from '../../tasks/team-state-store.ts';
 import { type BriefKey } from '../store.ts';
 import { type JudgedStep, judgeSteps, stepViews } from './domain/progress.ts';
 import { type Marks, type StepTask, type StepWork, type StoredStep } from './domain/step.ts';
 
-type Connection = Kysely<DB> | Transaction<DB>;
 type Row = Awaited<ReturnType<typeof readRows>>[number];
 
 const HAS_LATER_HEAD = sql<boolean>`exists (

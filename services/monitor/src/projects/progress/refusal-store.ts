@@ -1,14 +1,14 @@
 /** The column `task_attempts.merge_refusal`: why WHOOSH does not merge the ready pull request of a step. */
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type BriefKey, makeDue } from '../store.ts';
 
 /** A change makes the brief due, which then asks a person. */
 export async function saveRefusal(
-  db: Kysely<DB>,
-  { taskId, attempt }: AttemptKey,
+  db: Connection,
+  key: AttemptKey,
   {
     brief,
     refusal,
@@ -19,8 +19,7 @@ export async function saveRefusal(
     const { numUpdatedRows } = await trx
       .updateTable('task_attempts')
       .set({ merge_refusal: refusal })
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
+      .where(ofAttempt(key))
       .where('merge_refusal', 'is distinct from', refusal)
       .executeTakeFirstOrThrow();
     if (numUpdatedRows > 0) await makeDue(trx, brief, now);
@@ -28,7 +27,7 @@ export async function saveRefusal(
 }
 
 /** By the id of the task, for its present attempt. */
-export async function listRefusals(db: Kysely<DB>, taskIds: readonly string[]): Promise<Map<string, string>> {
+export async function listRefusals(db: Connection, taskIds: readonly string[]): Promise<Map<string, string>> {
   if (taskIds.length === 0) return new Map();
   const rows = await db
     .selectFrom('task_attempts as work')

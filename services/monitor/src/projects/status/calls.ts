@@ -1,17 +1,17 @@
-import { type briefs, CallError, PAYLOAD_BYTES_MAX, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { TaskStore } from '../../tasks/store.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type briefs, CallError, PAYLOAD_BYTES_MAX } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
+import * as taskStore from '../../tasks/store.ts';
 import { shortenView } from './domain/shorten.ts';
 import { findView, listViews } from './store.ts';
 
 const PAGE_BYTES_MAX = (PAYLOAD_BYTES_MAX * 3) / 4;
 
-export function getBrief(db: Kysely<DB>) {
-  return async ({ id }: RequestOf<typeof briefs.getBrief>): Promise<briefs.BriefView> => {
+export function getBrief(db: Connection): HandlerOf<typeof briefs.getBrief> {
+  return async ({ id }) => {
     const view = await findView(db, id);
     if (view !== undefined) return shortenView(view, PAGE_BYTES_MAX);
-    const { kind } = await new TaskStore().get(db, id);
+    const { kind } = await taskStore.get(db, id);
     const row = await db
       .selectFrom('briefs')
       .select(['ended_at', 'due_at'])
@@ -35,8 +35,8 @@ export function getBrief(db: Kysely<DB>) {
   };
 }
 
-export function listBriefs(db: Kysely<DB>) {
-  return async (request: RequestOf<typeof briefs.listBriefs>): Promise<ReplyOf<typeof briefs.listBriefs>> => {
+export function listBriefs(db: Connection): HandlerOf<typeof briefs.listBriefs> {
+  return async (request) => {
     const { items, nextCursor } = await listViews(db, request);
     return {
       items: items.map((view) => shortenView(view, PAGE_BYTES_MAX / items.length)),

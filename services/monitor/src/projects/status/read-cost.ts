@@ -1,11 +1,10 @@
-import { type Bus } from '@whoosh/bus';
 import { usage } from '@whoosh/contracts';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Service } from '../../base/service.ts';
 import { type Cost, UNKNOWN_COST } from './domain/brief.ts';
 
 /** What the councils and all steps of a brief have spent. A stage without its cost is better than none, so this does not throw. */
 export async function readProjectCost(
-  { bus, log }: { readonly bus: Bus; readonly log: Log },
+  { bus, log }: Pick<Service, 'bus' | 'log'>,
   briefId: string,
 ): Promise<Cost> {
   try {

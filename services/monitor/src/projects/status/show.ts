@@ -32,7 +32,7 @@ export type ShowDeps = Pick<Service, 'bus' | 'db' | 'writer' | 'clock' | 'log'> 
 const COST_INTERVAL_MS = 60_000;
 const BY = { by: 'monitor' };
 
-/** Returns whether anything is left to watch. */
+/** Stores the stage, and writes the comments. Returns whether anything is left to watch. */
 export async function show(deps: ShowDeps, context: BriefContext, facts: BriefFacts): Promise<boolean> {
   const { db, writer, clock, taskType } = deps;
   const { due, task } = context;

@@ -1,15 +1,12 @@
 /** The views of briefs. The monitor is the only writer of `brief_views`. */
 import { briefs, EVENT_BYTES_MAX, type Page, type project } from '@whoosh/contracts';
-import { type DB, isInRepositories } from '@whoosh/db';
+import { type Connection, isInRepositories } from '@whoosh/db';
 import { type EntityType, type PageOptions, readPage } from '@whoosh/outbox/entities';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type Transaction } from 'kysely';
 import { byType, changed, unchanged } from '../../base/transitions.ts';
-import { type BriefKey } from '../store.ts';
+import { type BriefKey, updateBrief } from '../store.ts';
 import { type BriefInput, stepBrief } from './domain/brief.ts';
 import { shortenView } from './domain/shorten.ts';
-
-type Connection = Kysely<DB> | Transaction<DB>;
 
 /** The rest of an event is for its envelope and the reason of the change. */
 const EVENT_VIEW_BYTES_MAX = EVENT_BYTES_MAX - 12 * 1024;
@@ -67,11 +64,8 @@ export async function countByStage(db: Connection): Promise<Map<string, number>>
 }
 
 /** After this, nothing makes the brief due. */
-export async function endBrief(db: Connection, { taskId, attempt }: BriefKey, at: Instant): Promise<void> {
-  await db
-    .updateTable('briefs')
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+export async function endBrief(db: Connection, key: BriefKey, at: Instant): Promise<void> {
+  await updateBrief(db, key)
     .set({ ended_at: new Date(at), due_at: null })
     .execute();
 }

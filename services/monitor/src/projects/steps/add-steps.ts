@@ -1,5 +1,4 @@
-import { type DB } from '@whoosh/db';
-import { type Kysely, type Transaction } from 'kysely';
+import { type Connection } from '@whoosh/db';
 import { type StepDefinition } from '../progress/domain/step.ts';
 import { definitionColumns } from './store.ts';
 
@@ -12,7 +11,7 @@ export type NewStep = Omit<StepDefinition, 'dependsOn'> & Partial<Pick<StepDefin
  * @param councilId as in `MergedPlan`
  */
 export async function addSteps(
-  db: Kysely<DB> | Transaction<DB>,
+  db: Connection,
   councilId: string,
   steps: readonly NewStep[],
 ): Promise<number> {

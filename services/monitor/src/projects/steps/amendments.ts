@@ -1,5 +1,6 @@
 /** Reports failed steps to the council, and decides which steps wait for an amendment. */
 import { FILE_NAMES, readPlan, type Step } from '@whoosh/repository-rules/plans';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { type PlanningFacts } from '../domain/facts.ts';
 import { addReviewItem } from '../planning/add-review-item.ts';
 import { failureReviewItem } from './domain/needs.ts';
@@ -71,8 +72,7 @@ async function hasNewComments({ deps: { db }, context: { due } }: StepRun): Prom
   const point = await db
     .selectFrom('brief_points')
     .select('point')
-    .where('task_id', '=', due.taskId)
-    .where('attempt', '=', due.attempt)
+    .where(ofAttempt(due))
     .where('kind', '<>', 'failed_step')
     .where('settled_at', 'is', null)
     .executeTakeFirst();

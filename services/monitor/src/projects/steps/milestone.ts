@@ -1,6 +1,7 @@
 /** The milestone with the issues of a brief's steps. */
 import { type Milestone } from '@whoosh/forge';
 import { sanitizeLine } from '../../base/domain/sanitize.ts';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { readBriefText } from '../brief-text.ts';
 import { findMilestone } from '../progress/milestone.ts';
 import { type StepRun } from './step-run.ts';
@@ -27,8 +28,7 @@ export async function ensureMilestone({
   await db
     .updateTable('briefs')
     .set({ milestone: JSON.stringify(milestone) })
-    .where('task_id', '=', due.taskId)
-    .where('attempt', '=', due.attempt)
+    .where(ofAttempt(due))
     .execute();
   return milestone;
 }

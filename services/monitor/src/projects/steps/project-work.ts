@@ -1,7 +1,6 @@
 /** What the agents of a step learn about their project. It needs only the database. */
 import { type project } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
 import { readBriefText } from '../brief-text.ts';
 import { orderForStep } from '../criteria/order-for-step.ts';
 import { readAcceptedComments } from '../planning/read-accepted-comments.ts';
@@ -16,7 +15,7 @@ const SUMMARY_CHARACTERS_MAX = 1_200;
 const DESCRIPTION_CHARACTERS_MAX = 600;
 const NOTES_CHARACTERS_MAX = 8_000;
 
-export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): Promise<project.ProjectWork> {
+export async function readProjectWork(db: Connection, link: project.StepLink): Promise<project.ProjectWork> {
   const key = { taskId: link.brief_id, attempt: link.brief_attempt };
   const [{ plan }, steps, { folder, number }, { title, body }, { question, comments }] = await Promise.all([
     findPlan(db, key),
@@ -58,7 +57,7 @@ export async function readProjectWork(db: Kysely<DB>, link: project.StepLink): P
   };
 }
 
-function readBrief(db: Kysely<DB>, { taskId, attempt }: BriefKey) {
+function readBrief(db: Connection, { taskId, attempt }: BriefKey) {
   return db
     .selectFrom('briefs as brief')
     .innerJoin('tasks as task', 'task.id', 'brief.task_id')
@@ -69,7 +68,7 @@ function readBrief(db: Kysely<DB>, { taskId, attempt }: BriefKey) {
 }
 
 /** By task. The summary of a later round only tells what that round has changed, so a description of the whole change has priority. */
-async function readSummaries(db: Kysely<DB>, steps: readonly JudgedStep[]): Promise<Map<string, string>> {
+async function readSummaries(db: Connection, steps: readonly JudgedStep[]): Promise<Map<string, string>> {
   const attempts = steps.flatMap(({ task, work, merged, status }) => {
     const attempt = (status === 'merged' ? merged : work)?.attempt;
     const isTold = status !== 'skipped' && status !== 'dropped';

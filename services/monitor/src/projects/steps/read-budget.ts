@@ -1,10 +1,9 @@
-import { type Bus } from '@whoosh/bus';
 import { usage } from '@whoosh/contracts';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Service } from '../../base/service.ts';
 
 /** Undefined when the orchestrator does not tell. It enforces the budget at each model call anyway. */
 export async function readBudget(
-  { bus, log }: { readonly bus: Bus; readonly log: Log },
+  { bus, log }: Pick<Service, 'bus' | 'log'>,
   briefId: string,
 ): Promise<usage.ProjectBudget | undefined> {
   try {

@@ -5,7 +5,7 @@ import { WORK_LABEL } from '../../repositories/domain/labels.ts';
 import { setChorusLabel } from '../../repositories/issues/set-chorus-label.ts';
 import { toReading } from '../../tasks/issue-content.ts';
 import { addFeedbackIn } from '../../tasks/store-feedback.ts';
-import { WorkStore } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { readBudget } from './read-budget.ts';
 import { type StepRun, type TrackedStep } from './step-run.ts';
 import { saveTime } from './store.ts';
@@ -85,6 +85,6 @@ export async function tellAgents(
     const feedback = { kind: 'comment', sourceId: key, author: null, body, path: null, line: null } as const;
     await addFeedbackIn(unit, deps, task, [{ ...feedback, createdAt: isoTime(clock.now()) }]);
     // A pull request that is ready becomes a draft again.
-    await new WorkStore().dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
+    await workStore.dueNow(unit.trx, { taskId: task.id, attempt: task.attempt }, clock.now());
   });
 }

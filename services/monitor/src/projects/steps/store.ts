@@ -1,10 +1,9 @@
 /** Writes `kickoff_steps`. The monitor is its only writer, and only the reconciliation of a brief changes its steps. */
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { cleanText, type Instant } from '@whoosh/stdx';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql } from 'kysely';
 import { type Marks, type StepDefinition, type StoredStep } from '../progress/domain/step.ts';
 
-type Connection = Kysely<DB> | Transaction<DB>;
 type StepKey = Pick<StoredStep, 'councilId' | 'step'>;
 
 export function definitionColumns(definition: StepDefinition) {

@@ -1,18 +1,13 @@
-import { type AdvisoryLock, type DB } from '@whoosh/db';
-import { type Forge, ForgeError, isUnavailableAfter } from '@whoosh/forge';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { type AdvisoryLock } from '@whoosh/db';
+import { ForgeError, isUnavailableAfter } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
+import { type Shared } from '../../tasks/shared.ts';
 import { baseMoved, listWatchedBases, type WatchedBase } from './seen-commits.ts';
 
 /** Gitea's times have whole seconds, and a pull request can be stored a moment after a push that it has missed. */
 const OVERLAP_MS = 5_000;
 
-interface BaseWatcherDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly clock: Clock;
-  readonly log: Log;
+interface BaseWatcherDeps extends Pick<Shared, 'db' | 'forge' | 'clock' | 'log'> {
   readonly lock: AdvisoryLock;
   readonly reconcileNow: () => void;
 }

@@ -1,6 +1,5 @@
 import {
   type Check,
-  type Forge,
   ForgeError,
   type ForgeRepository,
   isForgeError,
@@ -8,7 +7,7 @@ import {
   type PullRequest,
 } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { type Shared } from '../../tasks/shared.ts';
 import { JobLog } from './domain/job-log.ts';
 import { type BaseVerdict, type CiLimits, type Expected, findOnBase } from './domain/judge-ci.ts';
 import { Memo } from './memo.ts';
@@ -19,10 +18,7 @@ const LOGS_KEPT = 200;
 /** With more failed checks that the base has too, the names of the others decide. */
 const COMPARISONS_MAX = 20;
 
-export interface CiReaderDeps {
-  readonly forge: Forge;
-  readonly log: Log;
-  readonly tokens: () => readonly string[];
+export interface CiReaderDeps extends Pick<Shared, 'forge' | 'log' | 'tokens'> {
   readonly ciLimits: CiLimits;
 }
 

@@ -1,22 +1,12 @@
-import {
-  type Forge,
-  ForgeError,
-  type ForgeRepository,
-  isUnavailableAfter,
-  type PullRequest,
-} from '@whoosh/forge';
-import { type Clock, type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
+import { ForgeError, type ForgeRepository, isUnavailableAfter, type PullRequest } from '@whoosh/forge';
+import { type Instant } from '@whoosh/stdx';
+import { type Shared } from '../../tasks/shared.ts';
 import { judgeMerge, type MergeState } from './domain/conflicts.ts';
 import { Memo } from './memo.ts';
 
 const PULL_REQUESTS_KEPT = 10_000;
 
-interface ConflictReaderDeps {
-  readonly forge: Forge;
-  readonly clock: Clock;
-  readonly log: Log;
-}
+type ConflictReaderDeps = Pick<Shared, 'forge' | 'clock' | 'log'>;
 
 /** Tells whether a pull request can be merged. It asks the forge once per head and base. After a restart, the times begin again. */
 export class ConflictReader {

@@ -1,16 +1,12 @@
-import { type DB } from '@whoosh/db';
 import { type ForgeRepository, type PullRequest } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { type Service } from '../../base/service.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type CiState } from '../domain/pull-request-state.ts';
 import { type CiReader } from './ci-reader.ts';
 import { FIRST_REPORT_MS, judgeCi } from './domain/judge-ci.ts';
 import { seeCommits } from './seen-commits.ts';
 
-export interface ReadCiDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
+export interface ReadCiDeps extends Pick<Service, 'db' | 'clock'> {
   readonly ci: CiReader;
 }
 

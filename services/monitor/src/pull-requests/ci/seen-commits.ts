@@ -1,8 +1,9 @@
 /** The columns of `task_attempts` with the commits that a pull request had when the monitor read it last. */
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type NotNull, sql } from 'kysely';
+import { type NotNull, sql } from 'kysely';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 
 /** The condition of the index `idx_task_attempts_open`. */
@@ -16,16 +17,15 @@ export interface WatchedBase {
 
 /** Returns when the present head was first seen, and the head before it. */
 export async function seeCommits(
-  db: Kysely<DB>,
-  { taskId, attempt }: AttemptKey,
+  db: Connection,
+  key: AttemptKey,
   { headCommit, baseCommit }: PullRequest,
   now: Instant,
 ): Promise<{ at: Instant; earlierHead: string | null }> {
   const row = await db
     .selectFrom('task_attempts')
     .select(['seen_head', 'seen_head_at', 'earlier_head', 'seen_base'])
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
+    .where(ofAttempt(key))
     .executeTakeFirstOrThrow();
   const isNew = row.seen_head !== headCommit;
   // A clock can be set back.
@@ -40,14 +40,13 @@ export async function seeCommits(
         earlier_head: earlierHead,
         seen_base: baseCommit,
       })
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
+      .where(ofAttempt(key))
       .execute();
   return { at, earlierHead };
 }
 
 /** The branches into which open pull requests want to be merged. */
-export async function listWatchedBases(db: Kysely<DB>): Promise<WatchedBase[]> {
+export async function listWatchedBases(db: Connection): Promise<WatchedBase[]> {
   const rows = await db
     .selectFrom('task_attempts as work')
     .innerJoin('tasks as task', (join) =>
@@ -71,7 +70,7 @@ export async function listWatchedBases(db: Kysely<DB>): Promise<WatchedBase[]> {
 
 /** Makes the open pull requests due that were read with another tip of this base. Returns how many. */
 export async function baseMoved(
-  db: Kysely<DB>,
+  db: Connection,
   { repositoryId, branch }: Omit<WatchedBase, 'giteaId'>,
   tip: string,
   now: Instant,

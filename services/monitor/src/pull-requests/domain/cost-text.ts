@@ -9,11 +9,6 @@ export type TaskCost =
       readonly unknown_prices?: readonly { readonly model: string }[] | undefined;
     };
 
-/** Empty when nothing was spent. */
-export function costLine(cost: TaskCost): string {
-  return cost !== 'unknown' && cost.cost_usd <= 0 ? '' : `Cost: ${costText(cost)}`;
-}
-
 export function costText(cost: TaskCost): string {
   if (cost === 'unknown')
     return 'unknown, because WHOOSH could not read it. The page of WHOOSH shows it in the tab *tasks*.';

@@ -1,13 +1,12 @@
 /** Runs the checks of the repository and the acceptance tests of a step, without a model, on a head that no agent has submitted. */
 import { type acceptance } from '@whoosh/contracts';
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, transaction } from '@whoosh/db';
 import { type PullRequest } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
+import { type Service } from '../../base/service.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { newHeadRun } from '../../tasks/environments/new-head-run.ts';
-import { RunStore } from '../../tasks/environments/run-store.ts';
+import * as runStore from '../../tasks/environments/run-store.ts';
 import { isDone } from '../domain/evidence.ts';
 import {
   guessMergedInto,
@@ -18,11 +17,9 @@ import {
   type StoredHead,
   listEarlierHeads,
 } from '../domain/later-head.ts';
-import { LaterHeadStore } from './store.ts';
+import * as laterHeadStore from './store.ts';
 
-export interface LaterHeadDeps {
-  readonly db: Kysely<DB>;
-  readonly clock: Clock;
+export interface LaterHeadDeps extends Pick<Service, 'db' | 'clock'> {
   /** Starts the job that gives a new run its agent host. */
   readonly deployRuns: () => void;
   readonly mergeQueue: { findUpdated(attempt: AttemptKey): Promise<string | undefined> };
@@ -35,7 +32,6 @@ interface HeadContext extends AttemptContext {
   readonly branch: string;
 }
 
-const [heads, runs] = [new LaterHeadStore(), new RunStore()];
 const AT_WORK: ReadonlySet<string> = new Set(['assigned', 'in_progress']);
 
 /**
@@ -57,7 +53,7 @@ export async function readLaterHead(
     done.every(({ head }) => head === pull.headCommit)
   )
     return undefined;
-  const stored = await heads.find(deps.db, due);
+  const stored = await laterHeadStore.find(deps.db, due);
   // Only an update of the branch has approvals to carry over.
   if (isSubmitted && (stored?.mergedInto.length ?? 0) === 0) return undefined;
   let head: StoredHead;
@@ -83,10 +79,10 @@ export async function readLaterHead(
 }
 
 /** Lets the next reconciliation run the checks again, if this commit is a later head. */
-export async function repeatChecks(db: Kysely<DB>, attempt: AttemptKey, commit: string): Promise<void> {
-  const head = await heads.find(db, attempt);
+export async function repeatChecks(db: Connection, attempt: AttemptKey, commit: string): Promise<void> {
+  const head = await laterHeadStore.find(db, attempt);
   if (head?.commit === commit)
-    await heads.save(db, attempt, {
+    await laterHeadStore.save(db, attempt, {
       ...head,
       checks: undefined,
       acceptance: undefined,
@@ -109,7 +105,7 @@ async function addHead(
   const { headCommit: commit, baseBranch } = pull;
   if (before?.runId != null) {
     const reason = 'The pull request has a newer commit.';
-    await runs.end(db, before.runId, { status: 'outdated', reason, report: null }, clock.now());
+    await runStore.end(db, before.runId, { status: 'outdated', reason, report: null }, clock.now());
   }
   const pushed = await context.remote.merging.listCommits(commit, submitted, PUSHED_COMMITS_MAX);
   const tip = pushed.find(({ id }) => id === commit);
@@ -119,7 +115,7 @@ async function addHead(
   if (hasChecks || !isPlainPush(pushed, submitted))
     return startRun(deps, context, head, listEarlierHeads(head, submitted, before));
   const unchecked = { ...head, checks: [] };
-  await heads.save(db, context.due, unchecked);
+  await laterHeadStore.save(db, context.due, unchecked);
   return unchecked;
 }
 
@@ -130,12 +126,12 @@ async function followRun(
   submitted: string,
 ): Promise<StoredHead> {
   if (head.checks !== undefined) return head;
-  const run = head.runId === null ? undefined : await runs.find(deps.db, head.runId);
+  const run = head.runId === null ? undefined : await runStore.find(deps.db, head.runId);
   if (run?.endedAt === null) return head;
   const result = judgeRun(head, run);
   if (result === undefined) return startRun(deps, context, head, listEarlierHeads(head, submitted));
   const ended = { ...head, ...result };
-  await heads.save(deps.db, context.due, ended);
+  await laterHeadStore.save(deps.db, context.due, ended);
   return ended;
 }
 
@@ -149,8 +145,8 @@ async function startRun(
   const run = await newHeadRun(remote, task, { ...place, ...(order && { acceptance: order }) }, clock.now());
   const started = { ...head, runId: run.id, runs: head.runs + 1 };
   await transaction(db, async (trx) => {
-    await runs.insert(trx, run);
-    await heads.save(trx, due, started);
+    await runStore.insert(trx, run);
+    await laterHeadStore.save(trx, due, started);
   });
   deployRuns();
   return started;

@@ -1,47 +1,40 @@
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+/** The table `later_heads`, with one row per attempt. Only the reconciliation of that attempt writes it. */
+import { type Connection } from '@whoosh/db';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
 import { type StoredHead } from '../domain/later-head.ts';
 
-/** The table `later_heads`, with one row per attempt. Only the reconciliation of that attempt writes it. */
-export class LaterHeadStore {
-  async find(db: Kysely<DB>, { taskId, attempt }: AttemptKey): Promise<StoredHead | undefined> {
-    const row = await db
-      .selectFrom('later_heads')
-      .selectAll()
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .executeTakeFirst();
-    // Only `save` writes the JSON columns.
-    return (
-      row && {
-        commit: row.commit,
-        baseBranch: row.base_branch,
-        mergedInto: row.merged_into as string[],
-        checks: (row.checks as StoredHead['checks'] | null) ?? undefined,
-        acceptance: (row.acceptance as StoredHead['acceptance'] | null) ?? undefined,
-        runId: row.run_id,
-        runs: row.runs,
-        at: row.seen_at.getTime(),
-      }
-    );
-  }
+export async function find(db: Connection, key: AttemptKey): Promise<StoredHead | undefined> {
+  const row = await db.selectFrom('later_heads').selectAll().where(ofAttempt(key)).executeTakeFirst();
+  // Only `save` writes the JSON columns.
+  return (
+    row && {
+      commit: row.commit,
+      baseBranch: row.base_branch,
+      mergedInto: row.merged_into as string[],
+      checks: (row.checks as StoredHead['checks'] | null) ?? undefined,
+      acceptance: (row.acceptance as StoredHead['acceptance'] | null) ?? undefined,
+      runId: row.run_id,
+      runs: row.runs,
+      at: row.seen_at.getTime(),
+    }
+  );
+}
 
-  async save(db: Kysely<DB>, { taskId, attempt }: AttemptKey, head: StoredHead): Promise<void> {
-    const values = {
-      commit: head.commit,
-      base_branch: head.baseBranch,
-      merged_into: JSON.stringify(head.mergedInto),
-      checks: head.checks === undefined ? null : JSON.stringify(head.checks),
-      acceptance: head.acceptance === undefined ? null : JSON.stringify(head.acceptance),
-      run_id: head.runId,
-      runs: head.runs,
-      seen_at: new Date(head.at),
-    };
-    await db
-      .insertInto('later_heads')
-      .values({ task_id: taskId, attempt, ...values })
-      .onConflict((conflict) => conflict.columns(['task_id', 'attempt']).doUpdateSet(values))
-      .execute();
-  }
+export async function save(db: Connection, { taskId, attempt }: AttemptKey, head: StoredHead): Promise<void> {
+  const values = {
+    commit: head.commit,
+    base_branch: head.baseBranch,
+    merged_into: JSON.stringify(head.mergedInto),
+    checks: head.checks === undefined ? null : JSON.stringify(head.checks),
+    acceptance: head.acceptance === undefined ? null : JSON.stringify(head.acceptance),
+    run_id: head.runId,
+    runs: head.runs,
+    seen_at: new Date(head.at),
+  };
+  await db
+    .insertInto('later_heads')
+    .values({ task_id: taskId, attempt, ...values })
+    .onConflict((conflict) => conflict.columns(['task_id', 'attempt']).doUpdateSet(values))
+    .execute();
 }

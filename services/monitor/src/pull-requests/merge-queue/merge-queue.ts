@@ -1,15 +1,13 @@
 /** Moves the pull request of an attempt through the merge queue. The reconciliation of the attempt calls it, after it has read the feedback. */
-import { type DB } from '@whoosh/db';
-import { type PullRequest, type Review, type Forge } from '@whoosh/forge';
+import { type PullRequest, type Review } from '@whoosh/forge';
 import { settleAll } from '@whoosh/lifecycle';
 import { assert, canonicalJson, type Instant } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { type MonitorMetrics } from '../../base/metrics.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
-import { type StatusComments } from '../../tasks/comments/status-comments.ts';
 import { type AttemptKey } from '../../tasks/domain/work.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { storeFeedback, type StoreFeedbackDeps } from '../../tasks/store-feedback.ts';
-import { type DueAttempt } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { repeatChecks } from '../later-heads/read-later-head.ts';
 import { requireWanted, requireUnchanged } from '../require-wanted.ts';
 import { type AdmissionRule, type Candidate, type StepAdmission } from './admission/rule.ts';
@@ -30,15 +28,12 @@ import { type Judged, type Look, lookOf } from './domain/look.ts';
 import { queueComment, feedbackOfRepair } from './domain/queue-text.ts';
 import { enter, type Facts, removed, type Step, stepAfter, stepEntry } from './domain/step-entry.ts';
 import { readAdmittedCi, readBase, readLastFacts } from './read-facts.ts';
-import { QueueStore } from './store.ts';
+import * as queueStore from './store.ts';
 
-export interface MergeQueueDeps extends StoreFeedbackDeps {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
+export interface MergeQueueDeps extends StoreFeedbackDeps, Pick<Shared, 'db' | 'forge' | 'comments'> {
   readonly admit: AdmissionRule;
   readonly steps: StepAdmission;
   readonly ciStartMs: number;
-  readonly comments: StatusComments;
   readonly metrics: Pick<MonitorMetrics, 'mergeQueue'>;
   readonly reconcileNow: () => void;
 }
@@ -50,7 +45,6 @@ const BUSY_PAUSE = { msMin: 200, share: 0.25 };
 
 export class MergeQueue {
   readonly #deps: MergeQueueDeps;
-  readonly #store = new QueueStore();
 
   constructor(deps: MergeQueueDeps) {
     this.#deps = deps;
@@ -65,7 +59,7 @@ export class MergeQueue {
     const { db, steps } = this.#deps;
     const { task, due } = context;
     if (task.step === undefined) return undefined;
-    const stored = await this.#store.find(db, due);
+    const stored = await queueStore.find(db, due);
     const candidate = this.#candidate(context, judged, reviews, stored);
     const { isQueued } = candidate;
     const own = await steps.admit(
@@ -91,7 +85,7 @@ export class MergeQueue {
     const { db, ciStartMs, clock, reconcileNow } = this.#deps;
     const look = lookOf(judged);
     const { pull } = look;
-    const stored = await this.#store.find(db, context.due);
+    const stored = await queueStore.find(db, context.due);
     let entry = stored === undefined || hasEnded(stored) ? undefined : stored;
     const candidate = this.#candidate(context, judged, reviews, stored);
     const admission = await this.#admit(candidate, judged.own);
@@ -106,8 +100,8 @@ export class MergeQueue {
     while (entry !== undefined) {
       // This comes before the line: the earlier entry can move into it between the two readings.
       const hasEarlierAdmission =
-        entry.state === 'waiting' && (await this.#store.hasEarlierAdmission(db, entry));
-      const line = await this.#store.line(db, entry);
+        entry.state === 'waiting' && (await queueStore.hasEarlierAdmission(db, entry));
+      const line = await queueStore.line(db, entry);
       const base = hasTurn(entry) ? await readBase(context.remote, pull) : undefined;
       const admittedCi = await readAdmittedCi(context.remote, entry);
       const read = { admission, feedback, line, hasEarlierAdmission, base, admittedCi, ciStartMs };
@@ -132,12 +126,12 @@ export class MergeQueue {
 
   /** The head that Gitea was asked to update. */
   async findUpdated(attempt: AttemptKey): Promise<string | undefined> {
-    const entry = await this.#store.find(this.#deps.db, attempt);
+    const entry = await queueStore.find(this.#deps.db, attempt);
     return entry?.state === 'updating' ? headOf(entry) : undefined;
   }
 
   /** Nothing follows the pull request any more. The reason can follow the word "because". */
-  async remove(due: DueAttempt, reason: string, advice: string = APPROVE_AGAIN): Promise<void> {
+  async remove(due: workStore.DueAttempt, reason: string, advice: string = APPROVE_AGAIN): Promise<void> {
     const entry = await this.#find(due);
     if (entry === undefined || hasEnded(entry)) return;
     // The queue has found no fault in a step, so its admission is not used up: it counts again after a reopening or an outage.
@@ -148,7 +142,7 @@ export class MergeQueue {
   }
 
   /** The pull request or its task has ended. */
-  async end(due: DueAttempt, { isMerged, state }: PullRequest): Promise<void> {
+  async end(due: workStore.DueAttempt, { isMerged, state }: PullRequest): Promise<void> {
     if (!isMerged)
       return state === 'closed'
         ? this.remove(due, 'it was closed', REOPEN)
@@ -164,7 +158,7 @@ export class MergeQueue {
     reviews: readonly Review[],
     stored: Entry | undefined,
   ): Candidate {
-    const { db, work } = this.#deps;
+    const { db } = this.#deps;
     const { pull, notReady, checks, mergedInto } = lookOf(judged);
     const isQueued = stored !== undefined && !hasEnded(stored);
     return {
@@ -180,7 +174,7 @@ export class MergeQueue {
       isReady: notReady === undefined,
       evidence: judged.evidence,
       laterHeadAt: judged.later?.at,
-      readFeedback: () => work.feedback(db, context.due),
+      readFeedback: () => workStore.feedback(db, context.due),
     };
   }
 
@@ -219,8 +213,8 @@ export class MergeQueue {
     return 'refusal' in approved ? (own ?? approved) : approved;
   }
 
-  async #find(due: DueAttempt): Promise<Entry | undefined> {
-    return due.pullRequest === null ? undefined : this.#store.find(this.#deps.db, due);
+  async #find(due: workStore.DueAttempt): Promise<Entry | undefined> {
+    return due.pullRequest === null ? undefined : queueStore.find(this.#deps.db, due);
   }
 
   /**
@@ -233,14 +227,14 @@ export class MergeQueue {
     admission: Admission,
     before: Entry | undefined,
   ): Promise<Entry | undefined> {
-    const { db, work, clock } = this.#deps;
+    const { db, clock } = this.#deps;
     assert(repositoryId, 'a task with a pull request has a repository');
     const { baseBranch, headCommit } = pull;
     // A test can fail at random, and the cause of a broken run can be gone.
     if (checks.some(({ status }) => status === 'failed' || status === 'could_not_run'))
       await repeatChecks(db, due, headCommit);
-    if (!isOwnAdmission(admission) && (await this.#store.line(db, { repositoryId, baseBranch })).length === 0)
-      await work.pullRequestsDue(db, repositoryId, baseBranch, clock.now());
+    if (!isOwnAdmission(admission) && (await queueStore.line(db, { repositoryId, baseBranch })).length === 0)
+      await workStore.pullRequestsDue(db, repositoryId, baseBranch, clock.now());
     const entry: Entry = {
       taskId: due.taskId,
       attempt: due.attempt,
@@ -253,7 +247,7 @@ export class MergeQueue {
       spent: spentBy(before),
       commits: [headCommit],
       baseCommit: null,
-      feedback: (await work.feedback(db, due)).at(-1)?.number ?? 0,
+      feedback: (await workStore.feedback(db, due)).at(-1)?.number ?? 0,
       tries: 0,
       revision: before?.revision ?? 0,
       changedAt: clock.now(),
@@ -303,20 +297,18 @@ export class MergeQueue {
 
   /** Also stores the comments of the whole line, and makes its first entry due. Returns undefined when another monitor was faster. */
   async #save(changed: Entry, before: Entry | undefined): Promise<Entry | undefined> {
-    const { writer, comments, work, metrics, clock, reconcileNow } = this.#deps;
+    const { writer, comments, metrics, clock, reconcileNow } = this.#deps;
     const entry = { ...changed, revision: changed.revision + 1 };
     return writer.transaction(async (unit) => {
-      await this.#store.lock(unit.trx, entry);
-      const others = (await this.#store.line(unit.trx, entry)).filter(
-        ({ taskId }) => taskId !== entry.taskId,
-      );
+      await queueStore.lock(unit.trx, entry);
+      const others = (await queueStore.line(unit.trx, entry)).filter(({ taskId }) => taskId !== entry.taskId);
       if (hasTurn(entry) && others.some(hasTurn)) return undefined;
-      if (!(await this.#store.save(unit.trx, entry))) return undefined;
-      const line = await this.#store.line(unit.trx, entry);
+      if (!(await queueStore.save(unit.trx, entry))) return undefined;
+      const line = await queueStore.line(unit.trx, entry);
       for (const each of [entry, ...others]) await comments.ensureIn(unit, each, queueComment(each, line));
       const [first] = line;
       if (first?.state === 'waiting' && first.taskId !== entry.taskId) {
-        await work.dueNow(unit.trx, first, clock.now());
+        await workStore.dueNow(unit.trx, first, clock.now());
         unit.afterCommit(reconcileNow);
       }
       if (entry.state !== before?.state)

@@ -1,17 +1,17 @@
 import { CallError, environments } from '@whoosh/contracts';
 import { sql } from 'kysely';
-import { type Service } from '../../base/service.ts';
-import { RepositoryStore } from '../../repositories/store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { runView } from '../../tasks/environments/domain/run.ts';
-import { RunStore } from '../../tasks/environments/run-store.ts';
-import { type ProposalNeeds, proposeFile } from './propose-file.ts';
+import * as runStore from '../../tasks/environments/run-store.ts';
+import { type Shared } from '../../tasks/shared.ts';
+import { proposeFile } from './propose-file.ts';
 
-export function wireProposals({ bus, db }: Service, needs: ProposalNeeds): void {
-  const [runs, repositories] = [new RunStore(), new RepositoryStore()];
+export function wireProposals(needs: Shared): void {
+  const { bus, db } = needs;
   bus.serve(environments.proposeFile, async ({ id }, { signal }) => {
-    const run = await runs.find(db, id);
+    const run = await runStore.find(db, id);
     if (run?.kind !== 'setup') throw new CallError('not_found', `There is no setup run ${id}.`);
-    const { giteaId, fullName, removedAt } = await repositories.get(db, run.repositoryId);
+    const { giteaId, fullName, removedAt } = await repositoryStore.get(db, run.repositoryId);
     if (removedAt !== null) throw new CallError('not_found', `WHOOSH no longer watches ${fullName}.`);
     // Gitea can open two pull requests for one branch when both requests arrive at once. `signal` limits how long the lock is held.
     return db.transaction().execute(async (trx) => {

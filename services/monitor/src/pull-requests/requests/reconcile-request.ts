@@ -1,35 +1,30 @@
 /** Reconciles an attempt that opens no pull request. It never edits, closes or merges the pull request of a person. */
-import { type EntityWriter } from '@whoosh/outbox/entities';
 import { type FeedbackReader } from '../../conversation/feedback-reader.ts';
-import { type WriteAccess } from '../../repositories/access/write-access.ts';
 import { REVIEW_STATUS } from '../../repositories/domain/warnings.ts';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
 import { endOfRequest, goalOf } from '../../tasks/domain/request.ts';
 import { hasEnded, type Task } from '../../tasks/domain/task.ts';
 import { presentTeamState } from '../../tasks/domain/team-state.ts';
-import { type TaskType } from '../../tasks/entity.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { readTeamState } from '../../tasks/team-state-store.ts';
-import { type DueAttempt } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { type PublishDeps } from '../pull-context.ts';
 import { publishReviews } from '../reviews/publish-reviews.ts';
 
-export interface RequestAttemptDeps extends PublishDeps {
-  readonly writer: EntityWriter;
-  readonly taskType: TaskType;
-  readonly access: WriteAccess;
+export interface RequestAttemptDeps extends PublishDeps, Pick<Shared, 'writer' | 'taskType' | 'access'> {
   readonly feedbackReader: FeedbackReader;
 }
 
 /** Publishes reviews, reads comments, and ends the task when nothing is left to do. Only a hint starts it again. */
 export async function reconcileRequest(
   deps: RequestAttemptDeps,
-  due: DueAttempt,
+  due: workStore.DueAttempt,
   task: AttemptContext['task'],
 ): Promise<null> {
-  const { db, forge, work, writer, taskType, clock } = deps;
+  const { db, forge, writer, taskType, clock } = deps;
   if (hasEnded(task) || task.status === 'completed') return null;
   const stored = await readTeamState(db, due);
-  const results = await work.results(db, due);
+  const results = await workStore.results(db, due);
   const context: AttemptContext = { due, task, results, remote: forge.repository(due.giteaId) };
   if (task.work.request?.pull !== undefined) {
     await writeReviewStatus(context);

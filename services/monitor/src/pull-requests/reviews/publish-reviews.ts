@@ -1,6 +1,6 @@
 import { type PullRequest } from '@whoosh/forge';
 import { type AttemptContext } from '../../tasks/attempt-context.ts';
-import { type StoredResult } from '../../tasks/work-store.ts';
+import * as workStore from '../../tasks/work-store.ts';
 import { answeredReviewItems } from '../domain/review-replies.ts';
 import { type PublishDeps } from '../pull-context.ts';
 import { requireWanted } from '../require-wanted.ts';
@@ -13,25 +13,25 @@ export async function publishReviews(
   { number }: Pick<PullRequest, 'number'>,
   options: ReviewOptions = {},
 ): Promise<void> {
-  const { db, work, clock } = deps;
+  const { db, clock } = deps;
   const target = { giteaId: due.giteaId, number, attempt: task.attempt };
-  let review: StoredResult | undefined;
+  let review: workStore.StoredResult | undefined;
   for (const result of results) {
     if (result.outcome === 'approved' || result.outcome === 'changes_requested') {
       review = result;
       if (result.isPublished) continue;
       await requireWanted(deps, task);
       await writeReview(deps, target, result, options);
-      await work.resultsPublished(db, [result.id], clock.now());
+      await workStore.resultsPublished(db, [result.id], clock.now());
     } else if (result.areRepliesDue === true) {
       const answered = answeredReviewItems(
         result.answers,
         review?.findings ?? [],
-        await work.feedback(db, due),
+        await workStore.feedback(db, due),
       );
       await requireWanted(deps, task);
       if (answered.length > 0) await writeReplies(deps, target, result, answered);
-      await work.repliesPublished(db, result.id);
+      await workStore.repliesPublished(db, result.id);
     }
   }
 }

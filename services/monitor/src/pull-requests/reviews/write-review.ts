@@ -1,17 +1,13 @@
 /** Writes reviews and replies of agents to a pull request. Each has a marker, so a repetition writes nothing twice. */
 import { type Forge, type ForgeRepository, isForgeError, type NewReview, type Review } from '@whoosh/forge';
 import { marker } from '../../base/domain/marker.ts';
+import { type Shared } from '../../tasks/shared.ts';
 import { type StoredResult } from '../../tasks/work-store.ts';
 import { placeOf } from '../domain/review-place.ts';
 import { type AnsweredReviewItem, replyTexts } from '../domain/review-replies.ts';
 import { reviewTexts } from './domain/review-text.ts';
 
-export interface WriteReviewDeps {
-  readonly forge: Forge;
-  /** A second user, who can approve and request changes. Undefined: reviews are comments. */
-  readonly reviewer: Forge | undefined;
-  readonly installation: string;
-}
+export type WriteReviewDeps = Pick<Shared, 'forge' | 'reviewer' | 'installation'>;
 
 export interface ReviewTarget {
   /** The id of the repository. */

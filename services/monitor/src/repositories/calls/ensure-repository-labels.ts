@@ -1,12 +1,9 @@
-import { type CallContext } from '@whoosh/bus';
-import { type repositories as contract, type ReplyOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
+import { type HandlerOf } from '@whoosh/bus';
+import { type repositories as contract } from '@whoosh/contracts';
 import { ensureLabels } from '../ensure-labels.ts';
-import { type RepositoryStore } from '../store.ts';
+import * as repositoryStore from '../store.ts';
+import { type CallDeps } from './deps.ts';
 
-export function ensureRepositoryLabels(db: Kysely<DB>, forge: Forge, repositories: RepositoryStore) {
-  return async ({ id }: { id: string }, ctx: CallContext): Promise<ReplyOf<typeof contract.ensureLabels>> =>
-    ensureLabels(forge.within(ctx.signal), await repositories.get(db, id));
+export function ensureRepositoryLabels({ db, forge }: CallDeps): HandlerOf<typeof contract.ensureLabels> {
+  return async ({ id }, ctx) => ensureLabels(forge.within(ctx.signal), await repositoryStore.get(db, id));
 }

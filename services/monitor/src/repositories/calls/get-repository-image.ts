@@ -1,18 +1,13 @@
 import { RULES_FILE } from '@whoosh/agent-profiles';
-import { type CallContext } from '@whoosh/bus';
-import { type ReplyOf, type repositories as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge } from '@whoosh/forge';
+import { type HandlerOf } from '@whoosh/bus';
+import { type repositories as contract } from '@whoosh/contracts';
 import { readRulesFile } from '@whoosh/repository-rules';
-import { type Kysely } from 'kysely';
-import { type RepositoryStore } from '../store.ts';
+import * as repositoryStore from '../store.ts';
+import { type CallDeps } from './deps.ts';
 
-export function getRepositoryImage(db: Kysely<DB>, forge: Forge, repositories: RepositoryStore) {
-  return async (
-    { id }: { id: string },
-    { signal }: CallContext,
-  ): Promise<ReplyOf<typeof contract.getRepositoryImage>> => {
-    const { giteaId, defaultBranch } = await repositories.get(db, id);
+export function getRepositoryImage({ db, forge }: CallDeps): HandlerOf<typeof contract.getRepositoryImage> {
+  return async ({ id }, { signal }) => {
+    const { giteaId, defaultBranch } = await repositoryStore.get(db, id);
     const { branches } = forge.within(signal).repository(giteaId);
     return imageIn(await branches.findFile(RULES_FILE, defaultBranch));
   };

@@ -1,9 +1,8 @@
 import { type repositories as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { repositoryView, type RepositoryStore } from '../store.ts';
+import { type Connection } from '@whoosh/db';
+import * as repositoryStore from '../store.ts';
 
-export function getRepository(db: Kysely<DB>, repositories: RepositoryStore) {
+export function getRepository(db: Connection) {
   return async ({ id }: { id: string }): Promise<contract.RepositoryView> =>
-    repositoryView(await repositories.get(db, id));
+    repositoryStore.repositoryView(await repositoryStore.get(db, id));
 }

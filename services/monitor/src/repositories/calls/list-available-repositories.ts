@@ -1,25 +1,15 @@
-import { type CallContext } from '@whoosh/bus';
-import { LIST_ITEMS_MAX, type ReplyOf, type repositories as contract } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Forge } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
-import { type RepositoryStore } from '../store.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { LIST_ITEMS_MAX, type repositories as contract } from '@whoosh/contracts';
+import * as repositoryStore from '../store.ts';
+import { type CallDeps } from './deps.ts';
 
 export function listAvailableRepositories({
   db,
   forge,
-  repositories,
-}: {
-  readonly db: Kysely<DB>;
-  readonly forge: Forge;
-  readonly repositories: RepositoryStore;
-}) {
-  return async (
-    _request: unknown,
-    ctx: CallContext,
-  ): Promise<ReplyOf<typeof contract.listAvailableRepositories>> => {
+}: CallDeps): HandlerOf<typeof contract.listAvailableRepositories> {
+  return async (_request, ctx) => {
     const found = await forge.within(ctx.signal).listRepositories(LIST_ITEMS_MAX);
-    const added = new Set(await repositories.presentGiteaIds(db));
+    const added = new Set(await repositoryStore.presentGiteaIds(db));
     const items = found.map(({ id, fullName: name, description, canPush, canAdminister }) => ({
       full_name: name,
       description,

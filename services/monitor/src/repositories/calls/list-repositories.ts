@@ -1,13 +1,11 @@
-import { type repositories as contract, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { repositoryView, type RepositoryStore } from '../store.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type repositories as contract } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
+import * as repositoryStore from '../store.ts';
 
-export function listRepositories(db: Kysely<DB>, repositories: RepositoryStore) {
-  return async (
-    request: RequestOf<typeof contract.listRepositories>,
-  ): Promise<ReplyOf<typeof contract.listRepositories>> => {
-    const page = await repositories.list(db, request);
-    return { items: page.items.map(repositoryView), next_cursor: page.nextCursor };
+export function listRepositories(db: Connection): HandlerOf<typeof contract.listRepositories> {
+  return async (request) => {
+    const page = await repositoryStore.list(db, request);
+    return { items: page.items.map(repositoryStore.repositoryView), next_cursor: page.nextCursor };
   };
 }

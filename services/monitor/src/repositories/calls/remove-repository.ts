@@ -1,18 +1,11 @@
 import { type CallContext } from '@whoosh/bus';
 import { CallError, principalName, type repositories as contract } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
-import { type Clock } from '@whoosh/stdx';
-import { type RepositoryType } from '../entity.ts';
+import { repositoryType } from '../entity.ts';
 import { repositoryView } from '../store.ts';
-
-interface Dependencies {
-  readonly writer: EntityWriter;
-  readonly repositoryType: RepositoryType;
-  readonly clock: Clock;
-}
+import { type CallDeps } from './deps.ts';
 
 /** Stops monitoring. The row and its tasks stay. `RepositoryChecker` ends the tasks and deletes the webhook. */
-export function removeRepository({ writer, repositoryType, clock }: Dependencies) {
+export function removeRepository({ writer, clock }: CallDeps) {
   return async ({ id }: { id: string }, ctx: CallContext): Promise<contract.RepositoryView> => {
     const by = principalName(ctx);
     const input = { type: 'removed', by, at: clock.now() } as const;

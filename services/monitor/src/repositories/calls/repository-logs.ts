@@ -1,15 +1,13 @@
-import { type repositories as contract, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
-import { type RepositoryStore } from '../store.ts';
-import { type SyncLogStore } from '../sync-log-store.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { type repositories as contract } from '@whoosh/contracts';
+import { type Connection } from '@whoosh/db';
+import * as repositoryStore from '../store.ts';
+import * as syncLogStore from '../sync-log-store.ts';
 
-export function repositoryLogs(db: Kysely<DB>, repositories: RepositoryStore, logs: SyncLogStore) {
-  return async (
-    request: RequestOf<typeof contract.repositoryLogs>,
-  ): Promise<ReplyOf<typeof contract.repositoryLogs>> => {
-    await repositories.get(db, request.id);
-    const page = await logs.list(db, request);
+export function repositoryLogs(db: Connection): HandlerOf<typeof contract.repositoryLogs> {
+  return async (request) => {
+    await repositoryStore.get(db, request.id);
+    const page = await syncLogStore.list(db, request);
     return { items: page.items, next_cursor: page.nextCursor };
   };
 }

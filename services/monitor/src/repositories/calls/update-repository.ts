@@ -1,22 +1,12 @@
-import { type CallContext } from '@whoosh/bus';
-import { CallError, principalName, type repositories as contract, type RequestOf } from '@whoosh/contracts';
-import { type EntityWriter } from '@whoosh/outbox/entities';
-import { type Clock } from '@whoosh/stdx';
-import { type RepositoryType } from '../entity.ts';
+import { type HandlerOf } from '@whoosh/bus';
+import { CallError, principalName, type repositories as contract } from '@whoosh/contracts';
+import { repositoryType } from '../entity.ts';
 import { repositoryView } from '../store.ts';
+import { type CallDeps } from './deps.ts';
 
-interface Dependencies {
-  readonly writer: EntityWriter;
-  readonly repositoryType: RepositoryType;
-  readonly clock: Clock;
-  readonly scanNow: () => void;
-}
-
-export function updateRepository({ writer, repositoryType, clock, scanNow }: Dependencies) {
-  return async (
-    request: RequestOf<typeof contract.updateRepository>,
-    ctx: CallContext,
-  ): Promise<contract.RepositoryView> => {
+export function updateRepository(deps: CallDeps): HandlerOf<typeof contract.updateRepository> {
+  const { writer, clock, scanNow } = deps;
+  return async (request, ctx) => {
     const by = principalName(ctx);
     const input = {
       type: 'settings',

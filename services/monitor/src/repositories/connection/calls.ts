@@ -1,29 +1,16 @@
 /** The calls about the connection to Gitea. */
-import { type CallContext } from '@whoosh/bus';
+import { type CallContext, type HandlerOf } from '@whoosh/bus';
 import { Secret } from '@whoosh/lifecycle/config';
-import {
-  CallError,
-  type gitea as contract,
-  principalName,
-  type ReplyOf,
-  type RequestOf,
-} from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { CallError, type gitea as contract, principalName } from '@whoosh/contracts';
 import { type Connection, type Forge, ForgeError, isForgeError } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { type Service } from '../../base/service.ts';
 import { type MonitorSettings } from '../../config.ts';
 import { readAccount } from '../access/own-account.ts';
-import { type RepositoryStore } from '../store.ts';
+import * as repositoryStore from '../store.ts';
 import { type GiteaConnection } from './gitea-connection.ts';
 
-interface Dependencies {
-  readonly db: Kysely<DB>;
-  readonly log: Log;
-  readonly clock: Clock;
+interface Dependencies extends Pick<Service, 'db' | 'log' | 'clock'> {
   readonly connection: GiteaConnection;
-  readonly repositories: RepositoryStore;
   readonly webhook: MonitorSettings['webhook'];
   readonly triggers: MonitorSettings['triggers'];
   readonly open: (connection: Connection) => Forge;
@@ -42,12 +29,9 @@ export function getConnection(deps: Dependencies) {
 }
 
 /** Stores the connection only when Gitea accepts the token. Missing rights are in the reply. */
-export function setConnection(deps: Dependencies) {
+export function setConnection(deps: Dependencies): HandlerOf<typeof contract.setConnection> {
   const { connection, clock, log } = deps;
-  return async (
-    { base_url: baseUrl, token }: RequestOf<typeof contract.setConnection>,
-    ctx: CallContext,
-  ): Promise<contract.GiteaConnectionView> => {
+  return async ({ base_url: baseUrl, token }, ctx) => {
     if (connection.changeProblem !== undefined) {
       throw new CallError('failed_precondition', connection.changeProblem);
     }
@@ -67,8 +51,11 @@ export function setConnection(deps: Dependencies) {
   };
 }
 
-export function readCredentials({ connection, rootAddress }: Dependencies) {
-  return async (): Promise<ReplyOf<typeof contract.readCredentials>> => {
+export function readCredentials({
+  connection,
+  rootAddress,
+}: Dependencies): HandlerOf<typeof contract.readCredentials> {
+  return async () => {
     await connection.reload();
     const { current } = connection;
     if (current === undefined) {
@@ -82,8 +69,8 @@ export function readCredentials({ connection, rootAddress }: Dependencies) {
 }
 
 /** Repositories of another server have the same ids, so their tasks would get mixed up. */
-async function checkServer({ db, repositories }: Dependencies, forge: Forge, baseUrl: string): Promise<void> {
-  const [known] = await repositories.monitored(db);
+async function checkServer({ db }: Dependencies, forge: Forge, baseUrl: string): Promise<void> {
+  const [known] = await repositoryStore.monitored(db);
   if (known === undefined) {
     await forge.getOwnUser();
     return;

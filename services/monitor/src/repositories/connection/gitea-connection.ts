@@ -1,15 +1,11 @@
 import { Secret } from '@whoosh/lifecycle/config';
-import { type DB } from '@whoosh/db';
 import { type Connection } from '@whoosh/forge';
 import { type Instant } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
 import { seal, unsealWithAny } from '../../base/seal.ts';
 import * as z from 'zod';
+import { type Service } from '../../base/service.ts';
 
-interface Options {
-  readonly db: Kysely<DB>;
-  readonly log: Log;
+interface Options extends Pick<Service, 'db' | 'log'> {
   /** Has priority over the stored connection. */
   readonly fromEnvironment: Connection | undefined;
   /** The first one encrypts. A connection that another one has encrypted is encrypted again. Empty: nothing can be stored. */

@@ -5,7 +5,6 @@ import { type Connection, type Forge } from '@whoosh/forge';
 import { giteaAddress, openGitea } from '@whoosh/forge/gitea';
 import { type Service } from '../../base/service.ts';
 import { type MonitorSettings } from '../../config.ts';
-import { RepositoryStore } from '../store.ts';
 import { getConnection, readCredentials, setConnection } from './calls.ts';
 import { GiteaConnection } from './gitea-connection.ts';
 
@@ -40,18 +39,7 @@ export async function wireConnection(
   // Trying a connection must not change the health or the metrics of the one in use.
   const open = (current: Connection): Forge =>
     given ?? openGitea({ ...limits, log, connection: { current } });
-  const repositories = new RepositoryStore();
-  const calls = {
-    db,
-    log,
-    clock,
-    connection,
-    repositories,
-    webhook,
-    triggers,
-    open,
-    rootAddress: giteaAddress,
-  };
+  const calls = { db, log, clock, connection, webhook, triggers, open, rootAddress: giteaAddress };
   bus.serve(contract.getConnection, getConnection(calls));
   bus.serve(contract.setConnection, setConnection(calls));
   bus.serve(contract.readCredentials, readCredentials(calls));

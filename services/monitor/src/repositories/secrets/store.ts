@@ -1,8 +1,8 @@
 import { Secret } from '@whoosh/lifecycle/config';
 import { CallError, secrets as contract } from '@whoosh/contracts';
-import { type DB, type RepositorySecrets, transaction } from '@whoosh/db';
+import { type Connection, type DB, type RepositorySecrets, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, type Selectable, type Transaction } from 'kysely';
+import { type Selectable, type Transaction } from 'kysely';
 import { seal, unsealWithAny } from '../../base/seal.ts';
 
 type Row = Selectable<RepositorySecrets>;
@@ -20,11 +20,11 @@ const NO_KEY =
 
 /** The monitor is the only writer of `repository_secrets`. */
 export class SecretStore {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #keys: readonly Secret[];
 
   /** @param keys the first one encrypts, and the others only decrypt. Without a key, nothing can be stored */
-  constructor(db: Kysely<DB>, keys: readonly Secret[]) {
+  constructor(db: Connection, keys: readonly Secret[]) {
     this.#db = db;
     this.#keys = keys;
   }
@@ -149,7 +149,7 @@ function contextOf({ repository_id: id, name }: Pick<Row, 'repository_id' | 'nam
   return `repository secret ${id.toLowerCase()} ${name}`;
 }
 
-function present(db: Kysely<DB>, id: string) {
+function present(db: Connection, id: string) {
   const repositories = db.selectFrom('repositories').select('secrets_changed_at');
   return repositories.where('id', '=', id).where('removed_at', 'is', null);
 }

@@ -3,43 +3,41 @@
  * the comment's id. Each comment contains a marker. If the monitor stops in between, or a response is lost, it finds its own comment by
  * this marker and does not post it twice.
  */
-import { type DB } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
 import { inTraceOf, storedError } from '@whoosh/outbox';
-import { type Kysely } from 'kysely';
 import { marker } from '../../base/domain/marker.ts';
-import { type MonitorMetrics } from '../../base/metrics.ts';
 import { runDue, type RunDueDeps } from '../../base/run-due.ts';
+import { type Service } from '../../base/service.ts';
 import { isSettled } from '../domain/status-comment.ts';
-import { type CommentStore, type UnpostedComment } from './store.ts';
+import * as commentStore from './store.ts';
 
-export interface PostCommentsDeps extends RunDueDeps {
-  readonly db: Kysely<DB>;
-  readonly comments: CommentStore;
-  readonly metrics: MonitorMetrics;
+export interface PostCommentsDeps extends RunDueDeps, Pick<Service, 'db' | 'metrics'> {
   /** The id of this installation. */
   readonly installation: string;
 }
 
 /** One round over the comments that are not posted yet. Those of a task keep their order. */
 export function postComments(deps: PostCommentsDeps): Promise<void> {
-  const { db, forge, comments, metrics } = deps;
+  const { db, forge, metrics } = deps;
   const remotes = new Map<number, ForgeRepository>();
-  return runDue<UnpostedComment>(deps, {
+  return runDue<commentStore.UnpostedComment>(deps, {
     failure: 'comment not posted',
     keyOf: ({ taskId }) => taskId,
-    due: (now, limit) => comments.unposted(db, now, limit),
+    due: (now, limit) => commentStore.unposted(db, now, limit),
     async run(comment) {
       const task = { db, service: 'monitor', entityId: comment.taskId } as const;
       const remote = remotes.getOrInsertComputed(comment.giteaId, (giteaId) => forge.repository(giteaId));
       const id = await inTraceOf(task, 'post comment', () => post(deps, remote, comment));
-      await comments.posted(db, comment, id);
+      await commentStore.posted(db, comment, id);
       if (id !== null)
         metrics.comments.inc({ result: comment.giteaCommentId === null ? 'posted' : 'edited' });
     },
     async failed(comment, error, retryAt) {
       metrics.comments.inc({ result: 'refused' });
-      await comments.failed(db, comment, { reason: storedError(error), retryAt: retryAt(comment.failures) });
+      await commentStore.failed(db, comment, {
+        reason: storedError(error),
+        retryAt: retryAt(comment.failures),
+      });
     },
   });
 }
@@ -48,7 +46,7 @@ export function postComments(deps: PostCommentsDeps): Promise<void> {
 async function post(
   { forge, installation }: PostCommentsDeps,
   { issues }: ForgeRepository,
-  comment: UnpostedComment,
+  comment: commentStore.UnpostedComment,
 ): Promise<number | null> {
   const { number, giteaCommentId } = comment;
   const mark = marker(installation, comment.attempt, comment.topic);

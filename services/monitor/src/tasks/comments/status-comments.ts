@@ -1,21 +1,16 @@
-import { type DB } from '@whoosh/db';
 import { type UnitOfWork } from '@whoosh/outbox/entities';
 import { ForgeError } from '@whoosh/forge';
-import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { Blocked, isLasting } from '../../base/domain/blocked.ts';
 import { escape } from '../../base/domain/markdown.ts';
+import { type Service } from '../../base/service.ts';
 import { type StatusComment, type PlacedComment, type CommentText } from '../domain/status-comment.ts';
 import { type AttemptKey } from '../domain/work.ts';
-import { type CommentStore } from './store.ts';
+import * as commentStore from './store.ts';
 
 /** Most agents start within this time. Then one request posts the later text, and none edits it. */
 const PASSING_WAIT_MS = 1_000;
 
-interface Options {
-  readonly db: Kysely<DB>;
-  readonly store: CommentStore;
-  readonly clock: Clock;
+interface Options extends Pick<Service, 'db' | 'clock'> {
   /** Off by `WHOOSH_GITEA_COMMENTS=false`. */
   readonly isEnabled: boolean;
   readonly postNow: () => void;
@@ -35,11 +30,11 @@ export class StatusComments {
     { taskId, attempt }: AttemptKey,
     comment: PlacedComment | undefined,
   ): Promise<void> {
-    const { store, clock, isEnabled, postNow } = this.#options;
+    const { clock, isEnabled, postNow } = this.#options;
     if (!isEnabled || comment === undefined) return;
     const at = clock.now();
     const wait = comment.isPassing && { notBefore: at + PASSING_WAIT_MS };
-    if (!(await store.want(unit.trx, { taskId, attempt, ...comment, ...wait, at }))) return;
+    if (!(await commentStore.want(unit.trx, { taskId, attempt, ...comment, ...wait, at }))) return;
     unit.afterCommit(postNow);
     // A timer can fire a millisecond early.
     if (wait) unit.afterCommit(() => void setTimeout(postNow, PASSING_WAIT_MS + 2).unref());
@@ -47,15 +42,15 @@ export class StatusComments {
 
   /** The stored comments of an attempt, by topic. */
   listIn(unit: UnitOfWork, key: AttemptKey): Promise<ReadonlyMap<string, CommentText>> {
-    return this.#options.store.list(unit.trx, key);
+    return commentStore.list(unit.trx, key);
   }
 
   async ensure({ taskId, attempt }: AttemptKey, comment: PlacedComment): Promise<void> {
-    const { db, store, clock, isEnabled, postNow } = this.#options;
+    const { db, clock, isEnabled, postNow } = this.#options;
     if (!isEnabled) return;
     await db
       .transaction()
-      .execute((trx) => store.want(trx, { taskId, attempt, ...comment, at: clock.now() }));
+      .execute((trx) => commentStore.want(trx, { taskId, attempt, ...comment, at: clock.now() }));
     postNow();
   }
 }

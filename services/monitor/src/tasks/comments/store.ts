@@ -1,8 +1,10 @@
+/** The comments that the monitor wants on issues: one per task, attempt and topic, which the column `milestone` holds. The monitor is the only writer of `issue_comments`. */
 import { noticeOf, UNQUEUED_COMMENT } from '@whoosh/contracts/sentences';
-import { sql, type Kysely, type Transaction } from 'kysely';
-import { type DB, type HasWork } from '@whoosh/db';
+import { sql, type Transaction } from 'kysely';
+import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { sha256Hex, type Instant } from '@whoosh/stdx';
 import { reconcileWaitMs, isRowDue } from '../../base/due-rows.ts';
+import { ofAttempt } from '../../base/row-keys.ts';
 import { type CommentText, type Notice } from '../domain/status-comment.ts';
 
 /** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" is still corrected. */
@@ -21,168 +23,164 @@ export interface UnpostedComment extends CommentText {
   readonly number: number;
 }
 
-/** The comments that the monitor wants on issues: one per task, attempt and topic, which the column `milestone` holds. The monitor is the only writer of `issue_comments`. */
-export class CommentStore {
-  /** The comments of an attempt, by topic. */
-  async list(
-    trx: Transaction<DB>,
-    { taskId, attempt }: { readonly taskId: string; readonly attempt: number },
-  ): Promise<Map<string, CommentText>> {
-    const rows = await trx
-      .selectFrom('issue_comments')
-      .select(['milestone', 'body', 'body_sha256', 'notice'])
-      .where('task_id', '=', taskId)
-      .where('attempt', '=', attempt)
-      .execute();
-    return new Map(rows.map((row) => [row.milestone, textOf(row)]));
-  }
+/** The comments of an attempt, by topic. */
+export async function list(
+  trx: Transaction<DB>,
+  key: { readonly taskId: string; readonly attempt: number },
+): Promise<Map<string, CommentText>> {
+  const rows = await trx
+    .selectFrom('issue_comments')
+    .select(['milestone', 'body', 'body_sha256', 'notice'])
+    .where(ofAttempt(key))
+    .execute();
+  return new Map(rows.map((row) => [row.milestone, textOf(row)]));
+}
 
-  /** Stores the text that the comment should have. Returns whether it changed. */
-  async want(
-    trx: Transaction<DB>,
-    comment: CommentText & {
-      readonly taskId: string;
-      readonly attempt: number;
-      readonly topic: string;
-      readonly at: Instant;
-      /** Gets the comment instead of the task's issue. */
-      readonly pullRequest?: number;
-      /** A new comment is not posted before this time, unless its text changes. */
-      readonly notBefore?: Instant;
-    },
-  ): Promise<boolean> {
-    const digest = sha256Hex(comment.body);
-    const at = new Date(comment.at);
-    const notice = JSON.stringify({ ...comment.notice, sha256: digest });
-    const written = await trx
-      .insertInto('issue_comments')
-      .values({
-        task_id: comment.taskId,
-        attempt: comment.attempt,
-        milestone: comment.topic,
-        body: comment.body,
-        body_sha256: digest,
-        notice,
-        pull_request: comment.pullRequest ?? null,
-        retry_at: comment.notBefore === undefined ? null : new Date(comment.notBefore),
-        created_at: at,
-        updated_at: at,
-      })
-      .onConflict((conflict) =>
-        conflict
-          .columns(['task_id', 'attempt', 'milestone'])
-          .doUpdateSet({
-            body: comment.body,
-            body_sha256: digest,
-            notice,
-            failures: 0,
-            last_error: null,
-            retry_at: null,
-            updated_at: at,
-          })
-          .where('issue_comments.body_sha256', '<>', digest),
+/** Stores the text that the comment should have. Returns whether it changed. */
+export async function want(
+  trx: Transaction<DB>,
+  comment: CommentText & {
+    readonly taskId: string;
+    readonly attempt: number;
+    readonly topic: string;
+    readonly at: Instant;
+    /** Gets the comment instead of the task's issue. */
+    readonly pullRequest?: number;
+    /** A new comment is not posted before this time, unless its text changes. */
+    readonly notBefore?: Instant;
+  },
+): Promise<boolean> {
+  const digest = sha256Hex(comment.body);
+  const at = new Date(comment.at);
+  const notice = JSON.stringify({ ...comment.notice, sha256: digest });
+  const written = await trx
+    .insertInto('issue_comments')
+    .values({
+      task_id: comment.taskId,
+      attempt: comment.attempt,
+      milestone: comment.topic,
+      body: comment.body,
+      body_sha256: digest,
+      notice,
+      pull_request: comment.pullRequest ?? null,
+      retry_at: comment.notBefore === undefined ? null : new Date(comment.notBefore),
+      created_at: at,
+      updated_at: at,
+    })
+    .onConflict((conflict) =>
+      conflict
+        .columns(['task_id', 'attempt', 'milestone'])
+        .doUpdateSet({
+          body: comment.body,
+          body_sha256: digest,
+          notice,
+          failures: 0,
+          last_error: null,
+          retry_at: null,
+          updated_at: at,
+        })
+        .where('issue_comments.body_sha256', '<>', digest),
+    )
+    .returning('task_id')
+    .executeTakeFirst();
+  return written !== undefined;
+}
+
+/** Comments to post or to edit now, oldest first. */
+export async function unposted(db: Connection, now: Instant, limit: number): Promise<UnpostedComment[]> {
+  const rows = await unpostedQuery(db, now, limit).execute();
+  return rows.map((row) => ({
+    taskId: row.task_id,
+    attempt: row.attempt,
+    topic: row.milestone,
+    ...textOf(row),
+    bodySha256: row.body_sha256,
+    giteaCommentId: row.gitea_comment_id === null ? null : Number(row.gitea_comment_id),
+    failures: row.failures,
+    giteaId: Number(row.gitea_id),
+    number: row.pull_request ?? row.number ?? 0,
+  }));
+}
+
+export function unpostedQuery(db: Connection, now: Instant, limit: number) {
+  return (
+    db
+      .selectFrom('issue_comments as comment')
+      .innerJoin('tasks as task', 'task.id', 'comment.task_id')
+      .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
+      .select([
+        'comment.task_id',
+        'comment.attempt',
+        'comment.milestone',
+        'comment.body',
+        'comment.body_sha256',
+        'comment.notice',
+        'comment.gitea_comment_id',
+        'comment.failures',
+        'comment.pull_request',
+      ])
+      .select(['repository.gitea_id', 'task.number'])
+      // The same condition as that of the index.
+      .where(sql<boolean>`comment.posted_sha256 is distinct from comment.body_sha256`)
+      .where((where) =>
+        where.or([
+          where('comment.retry_at', 'is', null),
+          isRowDue('comment.retry_at', now, reconcileWaitMs('comment.failures')),
+        ]),
       )
-      .returning('task_id')
-      .executeTakeFirst();
-    return written !== undefined;
-  }
-
-  /** Comments to post or to edit now, oldest first. */
-  async unposted(db: Kysely<DB>, now: Instant, limit: number): Promise<UnpostedComment[]> {
-    const rows = await this.unpostedQuery(db, now, limit).execute();
-    return rows.map((row) => ({
-      taskId: row.task_id,
-      attempt: row.attempt,
-      topic: row.milestone,
-      ...textOf(row),
-      bodySha256: row.body_sha256,
-      giteaCommentId: row.gitea_comment_id === null ? null : Number(row.gitea_comment_id),
-      failures: row.failures,
-      giteaId: Number(row.gitea_id),
-      number: row.pull_request ?? row.number ?? 0,
-    }));
-  }
-
-  unpostedQuery(db: Kysely<DB>, now: Instant, limit: number) {
-    return (
-      db
-        .selectFrom('issue_comments as comment')
-        .innerJoin('tasks as task', 'task.id', 'comment.task_id')
-        .innerJoin('repositories as repository', 'repository.id', 'task.repository_id')
-        .select([
-          'comment.task_id',
-          'comment.attempt',
-          'comment.milestone',
-          'comment.body',
-          'comment.body_sha256',
-          'comment.notice',
-          'comment.gitea_comment_id',
-          'comment.failures',
-          'comment.pull_request',
-        ])
-        .select(['repository.gitea_id', 'task.number'])
-        // The same condition as that of the index.
-        .where(sql<boolean>`comment.posted_sha256 is distinct from comment.body_sha256`)
-        .where((where) =>
-          where.or([
-            where('comment.retry_at', 'is', null),
-            isRowDue('comment.retry_at', now, reconcileWaitMs('comment.failures')),
-          ]),
-        )
-        .where(
-          sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
+      .where(
+        sql<boolean>`(not (comment.milestone ~ ${WORK_TOPICS} and (task.status = 'cancelled' or comment.attempt < task.attempt))
             or ((comment.notice ->> 'code' = 'unqueued' or comment.body = ${UNQUEUED_COMMENT}) and comment.gitea_comment_id is not null))`,
-        )
-        .where('task.number', 'is not', null)
-        .where('task.removed_at', 'is', null)
-        .orderBy('comment.created_at')
-        .orderBy('comment.milestone')
-        .limit(limit)
-    );
-  }
+      )
+      .where('task.number', 'is not', null)
+      .where('task.removed_at', 'is', null)
+      .orderBy('comment.created_at')
+      .orderBy('comment.milestone')
+      .limit(limit)
+  );
+}
 
-  async posted(db: Kysely<DB>, comment: UnpostedComment, giteaCommentId: number | null): Promise<void> {
-    await this.#at(db, comment)
-      .set({
-        posted_sha256: comment.bodySha256,
-        gitea_comment_id: giteaCommentId,
-        failures: 0,
-        last_error: null,
-        retry_at: null,
-      })
-      .execute();
-  }
+export async function posted(
+  db: Connection,
+  comment: UnpostedComment,
+  giteaCommentId: number | null,
+): Promise<void> {
+  await at(db, comment)
+    .set({
+      posted_sha256: comment.bodySha256,
+      gitea_comment_id: giteaCommentId,
+      failures: 0,
+      last_error: null,
+      retry_at: null,
+    })
+    .execute();
+}
 
-  /** All unposted comments of the same issue wait until `retryAt`. */
-  async failed(
-    db: Kysely<DB>,
-    comment: UnpostedComment,
-    { reason, retryAt }: { reason: string; retryAt: Instant },
-  ): Promise<void> {
-    await db
-      .updateTable('issue_comments')
-      .where('task_id', '=', comment.taskId)
-      .where(sql<boolean>`posted_sha256 is distinct from body_sha256`)
-      .set({
-        failures: comment.failures + 1,
-        last_error: reason,
-        retry_at: new Date(retryAt),
-      })
-      .execute();
-  }
+/** All unposted comments of the same issue wait until `retryAt`. */
+export async function failed(
+  db: Connection,
+  comment: UnpostedComment,
+  { reason, retryAt }: { reason: string; retryAt: Instant },
+): Promise<void> {
+  await db
+    .updateTable('issue_comments')
+    .where('task_id', '=', comment.taskId)
+    .where(sql<boolean>`posted_sha256 is distinct from body_sha256`)
+    .set({
+      failures: comment.failures + 1,
+      last_error: reason,
+      retry_at: new Date(retryAt),
+    })
+    .execute();
+}
 
-  /** Forgets comments that have not changed since `before`. They stay in Gitea, and their marker finds them again. */
-  async deleteOlder(db: Kysely<DB>, before: Instant): Promise<void> {
-    await db.deleteFrom('issue_comments').where('updated_at', '<', new Date(before)).execute();
-  }
+/** Forgets comments that have not changed since `before`. They stay in Gitea, and their marker finds them again. */
+export async function deleteOlder(db: Connection, before: Instant): Promise<void> {
+  await db.deleteFrom('issue_comments').where('updated_at', '<', new Date(before)).execute();
+}
 
-  #at(db: Kysely<DB>, comment: UnpostedComment) {
-    return db
-      .updateTable('issue_comments')
-      .where('task_id', '=', comment.taskId)
-      .where('attempt', '=', comment.attempt)
-      .where('milestone', '=', comment.topic);
-  }
+function at(db: Connection, comment: UnpostedComment) {
+  return db.updateTable('issue_comments').where(ofAttempt(comment)).where('milestone', '=', comment.topic);
 }
 
 /** A monitor of an earlier release changes the body, and not the notice. */

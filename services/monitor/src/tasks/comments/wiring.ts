@@ -3,7 +3,7 @@ import { WakeSignal } from '@whoosh/lifecycle';
 import { type Service, TRIM_INTERVAL_MS } from '../../base/service.ts';
 import { postComments } from './post-comments.ts';
 import { StatusComments } from './status-comments.ts';
-import { CommentStore, hasUnpostedComments } from './store.ts';
+import * as commentStore from './store.ts';
 
 interface Needs {
   readonly forge: Forge;
@@ -17,13 +17,18 @@ const KEPT_MS = 90 * 24 * 3_600_000;
 
 export function wireComments(service: Service, { forge, installation, isEnabled }: Needs): StatusComments {
   const { db, clock, log, metrics, lockFor, every, whileWork } = service;
-  const store = new CommentStore();
   const wake = new WakeSignal();
   if (isEnabled) {
     const lock = lockFor('monitor-comments');
-    const posting = { db, clock, log, metrics, lock, forge, installation, comments: store };
-    whileWork('comments', hasUnpostedComments, () => postComments(posting), wake, POST_INTERVAL_MS);
-    every('old comments', TRIM_INTERVAL_MS, () => store.deleteOlder(db, clock.now() - KEPT_MS));
+    const posting = { db, clock, log, metrics, lock, forge, installation };
+    whileWork(
+      'comments',
+      commentStore.hasUnpostedComments,
+      () => postComments(posting),
+      wake,
+      POST_INTERVAL_MS,
+    );
+    every('old comments', TRIM_INTERVAL_MS, () => commentStore.deleteOlder(db, clock.now() - KEPT_MS));
   }
-  return new StatusComments({ db, store, clock, isEnabled, postNow: () => wake.wake() });
+  return new StatusComments({ db, clock, isEnabled, postNow: () => wake.wake() });
 }

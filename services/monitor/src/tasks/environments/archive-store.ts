@@ -1,7 +1,7 @@
 import { CallError, environments, type ReplyOf, type RequestOf } from '@whoosh/contracts';
-import { type DB, transaction } from '@whoosh/db';
+import { type Connection, type DB, transaction } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
-import { type Kysely, sql, type Transaction } from 'kysely';
+import { sql, type Transaction } from 'kysely';
 import { type RunWithoutReport } from './domain/run.ts';
 
 const { ARCHIVE_PART_BYTES } = environments;
@@ -17,10 +17,10 @@ type Archive = ReplyOf<typeof environments.openArchive>;
 
 /** The tables `install_archives` and `install_archive_parts`. An upload reserves its whole size with its first part. */
 export class ArchiveStore {
-  readonly #db: Kysely<DB>;
+  readonly #db: Connection;
   readonly #limits: ArchiveLimits;
 
-  constructor(db: Kysely<DB>, limits: ArchiveLimits) {
+  constructor(db: Connection, limits: ArchiveLimits) {
     this.#db = db;
     this.#limits = limits;
   }

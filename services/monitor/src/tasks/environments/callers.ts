@@ -1,18 +1,15 @@
 /** Who calls. A token stays valid for an hour, so each call compares it with the present seat. */
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError, type Principal, seatIdOf } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely } from 'kysely';
+import { type Connection } from '@whoosh/db';
 import { holdsSeat, isWorkedOn } from '../provider-waits/domain/wait.ts';
-import { type TaskStore } from '../store.ts';
+import * as taskStore from '../store.ts';
 import { type Run } from './domain/run.ts';
-import { type RunStore } from './run-store.ts';
+import * as runStore from './run-store.ts';
 
 export interface CallerDeps {
   readonly bus: Pick<Bus, 'call'>;
-  readonly db: Kysely<DB>;
-  readonly runs: RunStore;
-  readonly tasks: TaskStore;
+  readonly db: Connection;
 }
 
 /** An agent that may use the installs of a repository. */
@@ -38,7 +35,7 @@ export async function readRequester(deps: CallerDeps, principal: Principal | und
     if (kind !== 'setup') throw denied('An install cannot use another install.');
     return { repositoryId, taskId: null, seatId };
   }
-  const task = seat.task_id === null ? undefined : await deps.tasks.get(deps.db, seat.task_id);
+  const task = seat.task_id === null ? undefined : await taskStore.get(deps.db, seat.task_id);
   if (task?.repositoryId == null || !isWorkedOn(task, seat))
     throw denied('This agent works in no repository.');
   if (task.work?.request?.pull?.is_trusted === false)
@@ -58,8 +55,8 @@ async function readSeat(
   return { seat, seatId };
 }
 
-async function readOpenRun({ db, runs }: CallerDeps, id: string): Promise<Run> {
-  const run = await runs.find(db, id);
+async function readOpenRun({ db }: CallerDeps, id: string): Promise<Run> {
+  const run = await runStore.find(db, id);
   if (run === undefined || run.endedAt !== null) throw denied('This run has ended.');
   return run;
 }

@@ -1,25 +1,17 @@
 import { type Bus } from '@whoosh/bus';
 import { type deployments, environments } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { settleAll } from '@whoosh/lifecycle';
-import { type Clock } from '@whoosh/stdx';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
-import { type RepositoryStore } from '../../repositories/store.ts';
+import { type Service } from '../../base/service.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { type ArchiveStore } from './archive-store.ts';
 import { judgeHost, lateReason, type RunWithoutReport } from './domain/run.ts';
-import { type RunStore } from './run-store.ts';
+import * as runStore from './run-store.ts';
 
-export interface ReconcileRunsDeps {
+export interface ReconcileRunsDeps extends Pick<Service, 'db' | 'clock' | 'log'> {
   readonly bus: Pick<Bus, 'call'>;
-  readonly db: Kysely<DB>;
-  readonly runs: RunStore;
   readonly archives: ArchiveStore;
-  readonly repositories: RepositoryStore;
   readonly installMsMax: number;
   readonly onEnded: (run: RunWithoutReport) => Promise<void>;
-  readonly clock: Clock;
-  readonly log: Log;
 }
 
 const RUNS_PER_ROUND = 100;
@@ -27,13 +19,13 @@ const NO_ORCHESTRATOR = 'The orchestrator does not answer, or its version is too
 
 /** Keeps an agent host for each open run, ends the runs that can give no result, and removes the hosts of ended runs. */
 export async function reconcileRuns(deps: ReconcileRunsDeps): Promise<void> {
-  const unreleased = await deps.runs.unreleased(deps.db, RUNS_PER_ROUND);
+  const unreleased = await runStore.unreleased(deps.db, RUNS_PER_ROUND);
   await settleAll(unreleased.map((run) => reconcileRun(deps, run)));
 }
 
 async function reconcileRun(deps: ReconcileRunsDeps, run: RunWithoutReport): Promise<void> {
-  const { db, runs, clock, log } = deps;
-  const { fullName, removedAt } = await deps.repositories.get(db, run.repositoryId);
+  const { db, clock, log } = deps;
+  const { fullName, removedAt } = await repositoryStore.get(db, run.repositoryId);
   if (run.endedAt === null) {
     let failure =
       removedAt === null ? lateReason(run, deps.installMsMax, clock.now()) : 'The repository was removed.';
@@ -41,18 +33,18 @@ async function reconcileRun(deps: ReconcileRunsDeps, run: RunWithoutReport): Pro
       const host = await deploy(deps, run, fullName, true);
       const { hasFailed, reason } = host ? judgeHost(host) : { hasFailed: false, reason: NO_ORCHESTRATOR };
       if (!hasFailed) {
-        if (reason !== run.reason) await runs.explain(db, run.id, reason);
+        if (reason !== run.reason) await runStore.explain(db, run.id, reason);
         return;
       }
       failure = reason ?? '';
     }
     log.warn({ run: run.id, repository: fullName, reason: failure }, 'run ended without a result');
-    await runs.end(db, run.id, { status: 'failed', reason: failure, report: null }, clock.now());
+    await runStore.end(db, run.id, { status: 'failed', reason: failure, report: null }, clock.now());
     await deps.onEnded(run);
   }
   if ((await deploy(deps, run, fullName, false)) === undefined) return;
   await deps.archives.deleteIncomplete(run.id);
-  await runs.release(db, run, clock.now());
+  await runStore.release(db, run, clock.now());
 }
 
 /** Undefined when the orchestrator does not answer. */

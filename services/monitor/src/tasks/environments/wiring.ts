@@ -4,15 +4,14 @@ import { WakeSignal } from '@whoosh/lifecycle';
 import { type Service } from '../../base/service.ts';
 import { type InstallSettings } from '../../config.ts';
 import { type SecretStore } from '../../repositories/secrets/store.ts';
-import { RepositoryStore } from '../../repositories/store.ts';
-import { TaskStore } from '../store.ts';
+import * as repositoryStore from '../../repositories/store.ts';
 import { ArchiveStore } from './archive-store.ts';
 import { readRequester } from './callers.ts';
 import { runSummary, runView, type RunWithoutReport } from './domain/run.ts';
 import { getRunWork, revealSecrets, submitRun, writeArchivePart } from './host-calls.ts';
 import { reconcileRuns } from './reconcile-runs.ts';
 import { requestInstall, startSetup } from './request-calls.ts';
-import { RunStore, hasUnreleasedRuns } from './run-store.ts';
+import * as runStore from './run-store.ts';
 
 export interface RunNeeds {
   readonly forge: Forge;
@@ -28,26 +27,21 @@ export interface RunNeeds {
 export function wireEnvironments(service: Service, needs: RunNeeds): () => void {
   const { forge, secrets, installs, onChecked, onTested } = needs;
   const { bus, db, clock, whileWork } = service;
-  const [runs, repositories, archives] = [
-    new RunStore(),
-    new RepositoryStore(),
-    new ArchiveStore(db, installs),
-  ];
+  const archives = new ArchiveStore(db, installs);
   const wake = new WakeSignal();
-  const stores = { runs, repositories, archives, tasks: new TaskStore() };
   const onEnded = async ({ repositoryId, head }: RunWithoutReport): Promise<void> =>
     head &&
     (head.branch === head.base_branch ? onTested(repositoryId) : onChecked(repositoryId, head.commit));
-  const deps = { ...service, ...stores, forge, secrets, onEnded, onChanged: () => wake.wake() };
+  const deps = { ...service, archives, forge, secrets, onEnded, onChanged: () => wake.wake() };
 
   bus.serve(environments.startSetup, startSetup(deps));
   bus.serve(environments.requestInstall, requestInstall(deps));
   bus.serve(environments.listRuns, async ({ repository_id: id, ...filter }) => {
-    await repositories.get(db, id);
-    return { items: (await runs.list(db, id, filter)).map(runSummary) };
+    await repositoryStore.get(db, id);
+    return { items: (await runStore.list(db, id, filter)).map(runSummary) };
   });
   bus.serve(environments.getRun, async ({ id }) => {
-    const run = await runs.find(db, id);
+    const run = await runStore.find(db, id);
     if (run === undefined) throw new CallError('not_found', `There is no run ${id}.`, { details: { id } });
     return runView(run);
   });
@@ -70,6 +64,11 @@ export function wireEnvironments(service: Service, needs: RunNeeds): () => void 
   });
 
   // All replicas do this without a lock, because each step changes nothing a second time.
-  whileWork('runs', hasUnreleasedRuns, () => reconcileRuns({ ...deps, installMsMax: installs.msMax }), wake);
+  whileWork(
+    'runs',
+    runStore.hasUnreleasedRuns,
+    () => reconcileRuns({ ...deps, installMsMax: installs.msMax }),
+    wake,
+  );
   return () => wake.wake();
 }

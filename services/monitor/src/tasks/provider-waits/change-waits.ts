@@ -1,23 +1,20 @@
-import { type EntityWriter } from '@whoosh/outbox/entities';
-import { canonicalJson, type Clock } from '@whoosh/stdx';
+import { canonicalJson } from '@whoosh/stdx';
+import { type Service } from '../../base/service.ts';
 import { type StatusComments } from '../comments/status-comments.ts';
 import { hasNoAgents, type Task } from '../domain/task.ts';
 import { endedWaitComment, waitComment } from '../domain/wait-text.ts';
 import { type TaskType } from '../entity.ts';
 import { summarize, type Wait } from './domain/wait.ts';
-import { type WaitStore } from './store.ts';
+import * as waitStore from './store.ts';
 
-export interface ChangeWaitsDeps {
-  readonly writer: EntityWriter;
+export interface ChangeWaitsDeps extends Pick<Service, 'writer' | 'clock'> {
   readonly taskType: TaskType;
-  readonly waits: WaitStore;
   readonly comments: StatusComments;
-  readonly clock: Clock;
 }
 
 /** Stores the waits that `change` returns, with the task and the comments that show them. Drops those of work that has ended. */
 export async function changeWaits(
-  { writer, taskType, waits, comments, clock }: ChangeWaitsDeps,
+  { writer, taskType, comments, clock }: ChangeWaitsDeps,
   taskId: string,
   change: (before: readonly Wait[], task: Task) => readonly Wait[],
 ): Promise<void> {
@@ -25,11 +22,11 @@ export async function changeWaits(
     const task = await taskType.lock(unit.trx, { id: taskId });
     if (task === undefined) return;
     const at = clock.now();
-    const before = await waits.ofTask(unit.trx, taskId);
+    const before = await waitStore.ofTask(unit.trx, taskId);
     const after = change(before, task).filter(
       ({ attempt }) => attempt === task.attempt && !hasNoAgents(task),
     );
-    await waits.replace(unit.trx, taskId, after);
+    await waitStore.replace(unit.trx, taskId, after);
     const input = { type: 'provider_wait', attempt: task.attempt, wait: summarize(after), at } as const;
     await unit.change(taskType, { id: taskId }, () => input, { by: 'monitor' });
     // The status comment of a brief shows the wait.

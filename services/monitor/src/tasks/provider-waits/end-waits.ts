@@ -1,24 +1,19 @@
 import { type Bus } from '@whoosh/bus';
 import { agents, CallError } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
 import { isDependencyUnavailable } from '@whoosh/contracts/failures';
-import { type Log } from '@whoosh/lifecycle/telemetry';
-import { type Kysely } from 'kysely';
+import { type Service } from '../../base/service.ts';
 import { changeWaits, type ChangeWaitsDeps } from './change-waits.ts';
 import { hasExpired, holdsSeat, type Wait } from './domain/wait.ts';
+import * as waitStore from './store.ts';
 
-interface Dependencies extends ChangeWaitsDeps {
-  readonly bus: Bus;
-  readonly db: Kysely<DB>;
-  readonly log: Log;
-}
+type Dependencies = ChangeWaitsDeps & Pick<Service, 'bus' | 'db' | 'log'>;
 
 const WAITS_PER_ROUND = 200;
 
 /** Ends the waits whose agents cannot report the end: they have crashed, were replaced, or their work has ended. */
 export async function endWaits(deps: Dependencies): Promise<void> {
-  const { bus, db, waits, clock, log } = deps;
-  for (const wait of await waits.oldest(db, WAITS_PER_ROUND)) {
+  const { bus, db, clock, log } = deps;
+  for (const wait of await waitStore.oldest(db, WAITS_PER_ROUND)) {
     if (!hasExpired(wait, clock.now()) && !(await hasLostSeat(bus, wait))) continue;
     // A newer report may have arrived meanwhile.
     const isKept = ({ seatId, reportedAt }: Wait) => seatId !== wait.seatId || reportedAt !== wait.reportedAt;

@@ -1,15 +1,14 @@
-import { type Bus, type CallContext } from '@whoosh/bus';
-import { agents, CallError, type ReplyOf, type RequestOf, seatIdOf, type tasks } from '@whoosh/contracts';
+import { type Bus, type HandlerOf } from '@whoosh/bus';
+import { agents, CallError, seatIdOf, type tasks } from '@whoosh/contracts';
 import { changeWaits, type ChangeWaitsDeps } from './change-waits.ts';
 import { cleanReason, holdsSeat, isWorkedOn } from './domain/wait.ts';
 
 const REFUSED = 'Only an agent that holds a seat in a council or team reports its own wait.';
 
-export function reportWait(deps: ChangeWaitsDeps & { readonly bus: Bus }) {
-  return async (
-    { agent_id: agentId, wait }: RequestOf<typeof tasks.reportWait>,
-    { principal }: CallContext,
-  ): Promise<ReplyOf<typeof tasks.reportWait>> => {
+export function reportWait(
+  deps: ChangeWaitsDeps & { readonly bus: Bus },
+): HandlerOf<typeof tasks.reportWait> {
+  return async ({ agent_id: agentId, wait }, { principal }) => {
     const seatId = seatIdOf(principal ?? {});
     if (principal?.kind !== 'agent' || principal.id !== agentId || seatId === undefined)
       throw new CallError('permission_denied', REFUSED);

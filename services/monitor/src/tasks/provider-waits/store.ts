@@ -1,29 +1,27 @@
-import { type DB, type ProviderWaits, type HasWork } from '@whoosh/db';
-import { type Kysely, type Selectable, type Transaction, sql } from 'kysely';
+/** One row per agent that waits. The monitor is the only writer of `provider_waits`, and changes rows only while it locks their task. */
+import { type Connection, type DB, type ProviderWaits, type HasWork } from '@whoosh/db';
+import { type Selectable, type Transaction, sql } from 'kysely';
 import { type Wait } from './domain/wait.ts';
 
-/** One row per agent that waits. The monitor is the only writer of `provider_waits`, and changes rows only while it locks their task. */
-export class WaitStore {
-  /** The oldest reports first, because they expire first. */
-  async oldest(db: Kysely<DB>, limit: number): Promise<Wait[]> {
-    const rows = await db
-      .selectFrom('provider_waits')
-      .selectAll()
-      .orderBy('reported_at')
-      .limit(limit)
-      .execute();
-    return rows.map(fromRow);
-  }
+/** The oldest reports first, because they expire first. */
+export async function oldest(db: Connection, limit: number): Promise<Wait[]> {
+  const rows = await db
+    .selectFrom('provider_waits')
+    .selectAll()
+    .orderBy('reported_at')
+    .limit(limit)
+    .execute();
+  return rows.map(fromRow);
+}
 
-  async ofTask(trx: Transaction<DB>, taskId: string): Promise<Wait[]> {
-    const rows = await trx.selectFrom('provider_waits').selectAll().where('task_id', '=', taskId).execute();
-    return rows.map(fromRow);
-  }
+export async function ofTask(trx: Transaction<DB>, taskId: string): Promise<Wait[]> {
+  const rows = await trx.selectFrom('provider_waits').selectAll().where('task_id', '=', taskId).execute();
+  return rows.map(fromRow);
+}
 
-  async replace(trx: Transaction<DB>, taskId: string, waits: readonly Wait[]): Promise<void> {
-    await trx.deleteFrom('provider_waits').where('task_id', '=', taskId).execute();
-    if (waits.length > 0) await trx.insertInto('provider_waits').values(waits.map(toRow)).execute();
-  }
+export async function replace(trx: Transaction<DB>, taskId: string, waits: readonly Wait[]): Promise<void> {
+  await trx.deleteFrom('provider_waits').where('task_id', '=', taskId).execute();
+  if (waits.length > 0) await trx.insertInto('provider_waits').values(waits.map(toRow)).execute();
 }
 
 function toRow({ seatId, taskId, since, until, reportedAt, ...same }: Wait): Selectable<ProviderWaits> {

@@ -4,7 +4,7 @@ import { type StatusComments } from '../comments/status-comments.ts';
 import { type TaskType } from '../entity.ts';
 import { endWaits } from './end-waits.ts';
 import { reportWait } from './report-wait.ts';
-import { hasWaits, WaitStore } from './store.ts';
+import { hasWaits } from './store.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
 
@@ -13,7 +13,7 @@ export function wireProviderWaits(
   needs: { readonly taskType: TaskType; readonly comments: StatusComments },
 ): void {
   const { bus, db, writer, clock, log, whileWork } = service;
-  const deps = { bus, db, writer, clock, log, ...needs, waits: new WaitStore() };
+  const deps = { bus, db, writer, clock, log, ...needs };
   bus.serve(tasks.reportWait, reportWait(deps));
   // All replicas do this without a lock, because a wait that has ended changes nothing a second time.
   whileWork('provider waits', hasWaits, () => endWaits(deps), undefined, CHECK_INTERVAL_MS);

@@ -1,10 +1,9 @@
 import { type agents, type claimedWork, type tasks } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { type Clock } from '@whoosh/stdx';
-import { type Kysely } from 'kysely';
 import { estimateSeconds, roundKind } from './domain/estimate.ts';
 import { sharesFiles } from './domain/overlaps.ts';
-import { RoundStore } from './store.ts';
+import * as roundStore from './store.ts';
 
 interface BegunTask {
   readonly taskId: string;
@@ -19,23 +18,22 @@ interface BegunTask {
  * again keeps its promise. Undefined for a seat without a running round.
  */
 export async function beginRound(
-  { db, clock }: { readonly db: Kysely<DB>; readonly clock: Clock },
+  { db, clock }: { readonly db: Connection; readonly clock: Clock },
   { request, step, ...task }: BegunTask,
   seat: agents.AgentSeat | undefined,
 ): Promise<claimedWork.ClaimBasis | undefined> {
   if (seat?.owner_kind !== 'team' || seat.has_ended) return undefined;
-  const store = new RoundStore(db);
   const kind = roundKind(seat.role, request?.goal, step?.kind);
   const round = { ...task, kind, round: seat.round, agentId: seat.agent_id };
   const [known, repository] = await Promise.all([
-    store.find(round),
-    kind === 'change' && sharesFiles(request) ? store.claimKey(task.repositoryId) : undefined,
+    roundStore.find(db, round),
+    kind === 'change' && sharesFiles(request) ? roundStore.claimKey(db, task.repositoryId) : undefined,
   ]);
   const { beganAt, estimateSeconds: seconds } =
     known ??
-    (await store.begin(round, {
+    (await roundStore.begin(db, round, {
       beganAt: clock.now(),
-      estimateSeconds: estimateSeconds(await store.ended(round)),
+      estimateSeconds: estimateSeconds(await roundStore.ended(db, round)),
     }));
   const passedSeconds = Math.floor(Math.max(0, clock.now() - beganAt) / 1_000);
   return {

@@ -1,15 +1,14 @@
 /** Finds the newest trial of a brief with its outcome, and closes its issue when it has ended. */
 import { type briefs } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
+import { type Connection } from '@whoosh/db';
 import { isForgeError } from '@whoosh/forge';
-import { type Kysely } from 'kysely';
 import { type BriefContext } from '../../parts.ts';
 import { type EndFacts } from './domain/decide.ts';
 import { findRepeated, outcomeOf } from './domain/trial.ts';
 import { findTrial, listAttempts, saveTrial } from './store.ts';
 
 export async function followTrial(
-  db: Kysely<DB>,
+  db: Connection,
   { due, remote }: BriefContext,
   allSteps: readonly briefs.StepView[],
   basis: string,

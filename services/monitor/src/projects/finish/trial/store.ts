@@ -1,32 +1,24 @@
 /** The column `briefs.trial`, and what the tasks of trials have reported. */
 import { type acceptance } from '@whoosh/contracts';
-import { type DB } from '@whoosh/db';
-import { type Kysely, sql } from 'kysely';
+import { type Connection } from '@whoosh/db';
+import { sql } from 'kysely';
 import { isFinal } from '../../../tasks/domain/task.ts';
-import { type BriefKey } from '../../store.ts';
+import { type BriefKey, selectBrief, updateBrief } from '../../store.ts';
 import { type Trial, type TrialAttempt } from './domain/trial.ts';
 
-export async function findTrial(db: Kysely<DB>, { taskId, attempt }: BriefKey): Promise<Trial | null> {
-  const row = await db
-    .selectFrom('briefs')
-    .select('trial')
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
-    .executeTakeFirst();
+export async function findTrial(db: Connection, key: BriefKey): Promise<Trial | null> {
+  const row = await selectBrief(db, key).select('trial').executeTakeFirst();
   // Only `saveTrial` writes this column.
   return (row?.trial ?? null) as Trial | null;
 }
 
-export async function saveTrial(db: Kysely<DB>, { taskId, attempt }: BriefKey, trial: Trial): Promise<void> {
-  await db
-    .updateTable('briefs')
+export async function saveTrial(db: Connection, key: BriefKey, trial: Trial): Promise<void> {
+  await updateBrief(db, key)
     .set({ trial: JSON.stringify(trial) })
-    .where('task_id', '=', taskId)
-    .where('attempt', '=', attempt)
     .execute();
 }
 
-export async function isTrialIssue(db: Kysely<DB>, repositoryId: string, issue: number): Promise<boolean> {
+export async function isTrialIssue(db: Connection, repositoryId: string, issue: number): Promise<boolean> {
   const row = await db
     .selectFrom('kickoff_steps as step')
     .innerJoin('kickoffs as kickoff', 'kickoff.council_id', 'step.council_id')
@@ -40,7 +32,7 @@ export async function isTrialIssue(db: Kysely<DB>, repositoryId: string, issue: 
 }
 
 /** The newest trial of each task. An attempt that a mention has started answers a question, and is none. */
-export async function listAttempts(db: Kysely<DB>, taskIds: readonly string[]): Promise<TrialAttempt[]> {
+export async function listAttempts(db: Connection, taskIds: readonly string[]): Promise<TrialAttempt[]> {
   if (taskIds.length === 0) return [];
   const rows = await db
     .selectFrom('task_attempts as work')
@@ -63,7 +55,7 @@ export async function listAttempts(db: Kysely<DB>, taskIds: readonly string[]): 
     attempt: row.attempt,
     beganAt: row.created_at.getTime(),
     isRunning: row.attempt === row.present && !isFinal(row.status),
-    // Only `WorkStore.addResult` writes this column.
+    // Only `workStore.addResult` writes this column.
     report: row.trial as acceptance.TrialReport | null,
   }));
 }

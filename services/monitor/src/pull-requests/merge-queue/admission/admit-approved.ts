@@ -1,20 +1,13 @@
 /** The rule of `merge: approved`: a maintainer has approved the head. */
 import { RULES_FILE } from '@whoosh/agent-profiles';
-import { type Forge, type Review } from '@whoosh/forge';
+import { type Review } from '@whoosh/forge';
 import { readRulesFile } from '@whoosh/repository-rules';
 import { hasMarker } from '../../../base/domain/marker.ts';
-import { type WriteAccess } from '../../../repositories/access/write-access.ts';
-import { type StatusComments } from '../../../tasks/comments/status-comments.ts';
+import { type Shared } from '../../../tasks/shared.ts';
 import { approvalId, judgeApprovals, type Vote } from './domain/approvals.ts';
 import { type AdmissionRule } from './rule.ts';
 
-export interface ApprovalDeps {
-  readonly forge: Forge;
-  /** The second user, who writes the reviews of agents. */
-  readonly reviewer: Forge | undefined;
-  readonly access: WriteAccess;
-  readonly comments: StatusComments;
-}
+export type ApprovalDeps = Pick<Shared, 'forge' | 'reviewer' | 'access' | 'comments'>;
 
 export function admitApproved(deps: ApprovalDeps): AdmissionRule {
   return async (candidate) => {
