@@ -54,7 +54,7 @@ test-on-gitea: export TESTS ?= services/monitor
 test-on-gitea: ## The monitor's tests with a real Gitea in place of the in-memory forge (TESTS=merge-queue for some)
 	$(DEVKIT)/check.ts integration
 
-test-agents: ## All real coding agents with the test provider, without a key; installs 3 GB (AGENTS=pi,qwen for some)
+test-agents: ## All real coding agents with the test provider, without a key, and each ecosystem in the sandbox; installs 3 GB (AGENTS=pi,qwen for some)
 	$(DEVKIT)/check.ts agents
 
 test-swarm: ## The main workflow and updates on a real Docker Swarm, in an engine of its own or at DOCKER_HOST (TESTS=main-workflow; TEST_SUITE=quick leaves out the updates)

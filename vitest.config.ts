@@ -73,7 +73,11 @@ export default defineConfig({
           name: 'agents',
           ...native,
           include: ['{packages,services}/*/test/**/*.agent.test.ts'],
-          exclude,
+          // That file downloads the tools of twelve ecosystems.
+          exclude: [
+            ...exclude,
+            ...(process.env['TEST_SUITE'] === 'quick' ? ['**/ecosystems.agent.test.ts'] : []),
+          ],
           setupFiles,
           testTimeout: 600_000,
           maxWorkers: 2,

@@ -40,3 +40,10 @@ test.each([
 ])('an agent gets from %s: %s', async (url, status) => {
   expect(await statusFor(url)).toBe(status);
 });
+
+test('outside of a sandbox, a program of the container can do what the test of the own image forbids', async () => {
+  const [agent = ''] = await scaledContainers(stack);
+  const script =
+    'cat /run/secrets/agent_token /proc/1/environ >/dev/null && kill -0 1 && touch /work/planted && echo yes';
+  expect(await dockerCommand(stack.docker, ['exec', agent, 'sh', '-c', script])).toBe('yes');
+});

@@ -26,18 +26,28 @@ image: ${image}
 tools: [lua=5.4]
 secrets: [LICENCE]
 install: {run: sh install.sh, key: [install.sh]}
+setup: sh separate.sh
 checks:
   - {name: tests, run: lua test.lua}
   - {name: own image, run: 'test "$SDK_NAME" = own && ! command -v node && git lfs version'}
   - {name: no secret, run: 'test -z "$LICENCE"'}
+  - {name: no token, run: sh separate.sh}
   - {name: installed elsewhere, run: 'test -s vendor/host && test "$(cat vendor/host)" != "$(uname -n)"'}
   - {name: partial clone, run: 'git rev-list --objects --missing=print origin/main | grep "^?"'}
 `;
 const FILES = {
   '.gitignore': 'vendor\n',
   'test.lua': `assert(dofile('vendor/total.lua')({ 1, 2 }) == 3)\n`,
+  // The install, the setup in the agent's checkout and a check run it.
+  'separate.sh': `test -s /run/secrets/agent_token && test -d /opt/whoosh/work/cache || exit 1
+for attempt in 'cat /run/secrets/agent_token' 'cat /proc/1/environ' 'kill -0 1' 'touch /opt/whoosh/work/cache/planted'; do
+  if $attempt >/dev/null 2>&1; then echo "possible: $attempt"; exit 1; fi
+done
+grep -q 'CapBnd:.0*$' /proc/self/status
+`,
   'install.sh': `set -e
 test "$(printf %s "$LICENCE" | sha256sum)" = '${sha256Hex(SECRET)}  -'
+sh separate.sh
 mkdir -p vendor
 uname -n > vendor/host
 lua -e 'print("return function(list) return list[1] + list[2] end")' > vendor/total.lua
@@ -143,7 +153,7 @@ test(
         `/repos/${REPOSITORY}/pulls/${number}`,
       );
       expect(body).toContain(
-        '**Passed:** `tests`, `own image`, `no secret`, `installed elsewhere`, `partial clone`',
+        '**Passed:** `tests`, `own image`, `no secret`, `no token`, `installed elsewhere`, `partial clone`',
       );
     }
     const runs = await stack.rest.get<{ items: environments.RunSummary[] }>(

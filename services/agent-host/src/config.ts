@@ -13,6 +13,7 @@ import {
   natsEnv,
   requiredInteger,
   trustEnv,
+  containerSandboxEnv,
   sandboxEnv,
 } from '@whoosh/lifecycle/config';
 import { agentEnv, agentProblems, isPoolAgent, poolAgentProblems } from '@whoosh/deployed-agent';
@@ -38,6 +39,7 @@ export const StartEnv = z.object({
   ...trustEnv,
   ...agentEnv,
   ...sandboxEnv,
+  ...containerSandboxEnv,
   ...egressEnv,
   /** How to run the coding agent, as JSON. The orchestrator writes it. */
   WHOOSH_AGENT_PROFILE: profileJson.optional(),

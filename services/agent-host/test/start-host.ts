@@ -26,6 +26,8 @@ export interface HostOptions {
   /** To continue the work of an earlier process. */
   readonly workFolder?: string;
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
+  /** A program that starts the host. */
+  readonly launcher?: readonly string[] | undefined;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -50,7 +52,8 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
   const cache = join(directory, 'work/cache');
   mkdirSync(cache, { recursive: true, mode: 0o700 });
   for (const [name, content] of pythonFiles) writeFileSync(join(cache, name), content);
-  const child = spawn(process.execPath, [MAIN], {
+  const [program, ...args] = [...(options.launcher ?? []), process.execPath, MAIN];
+  const child = spawn(program, args, {
     ...options.user,
     env: {
       ...INHERITED_VARIABLES,
@@ -79,7 +82,8 @@ export async function startHost(gateway: TestGateway, options: HostOptions) {
   });
   const exited = once(child, 'exit');
   const attempt = `${gateway.task.task_id}.${gateway.task.attempt}`;
-  const folder = join(workFolder, attempt, role, options.env?.['WHOOSH_SANDBOX'] === 'on' ? 'sandbox' : '');
+  const hasSandbox = [options.env?.['WHOOSH_SANDBOX'], options.env?.['WHOOSH_DOCKER_SANDBOX']].includes('on');
+  const folder = join(workFolder, attempt, role, hasSandbox ? 'sandbox' : '');
   const crash = async () => {
     child.kill('SIGKILL');
     await exited;

@@ -84,11 +84,15 @@ function openProcesses(env: Env, { log }: RuntimeParts): Promise<ProcessRuntime>
     programs: { council: env.WHOOSH_AGENT_PROGRAM, team: env.WHOOSH_AGENT_HOST_PROGRAM },
     spareProgram: spareHostProgram(env),
     workDirectory: workDirectory(env),
-    environment: agentProcessEnvironment(process.env, {
-      endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://127.0.0.1:8080',
-      natsUrl: env.WHOOSH_AGENT_NATS_URL ?? natsServers(env),
-      cluster: clusterName(env),
-    }),
+    environment: agentProcessEnvironment(
+      process.env,
+      {
+        endpoint: env.WHOOSH_AGENT_ENDPOINT ?? 'http://127.0.0.1:8080',
+        natsUrl: env.WHOOSH_AGENT_NATS_URL ?? natsServers(env),
+        cluster: clusterName(env),
+      },
+      env.WHOOSH_SANDBOX === 'on',
+    ),
     logs: { keptMs: env.WHOOSH_AGENT_LOG_RETENTION, bytesMax: env.WHOOSH_AGENT_LOG_BYTES_MAX },
     log,
   });

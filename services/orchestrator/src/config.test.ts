@@ -7,6 +7,14 @@ import { agentProcessEnvironment, problems } from './config.ts';
 
 const addresses = { endpoint: 'http://127.0.0.1:8080', natsUrl: 'nats://127.0.0.1:4222', cluster: 'demo' };
 
+test("only a host with a sandbox gets the password of the company's proxy", () => {
+  const own = { HTTPS_PROXY: 'http://ada:hunter2@proxy:3128' };
+  const proxies = [false, true].map(
+    (hasSandbox) => agentProcessEnvironment(own, addresses, hasSandbox)['HTTPS_PROXY'],
+  );
+  expect(proxies).toEqual(['http://proxy:3128', own.HTTPS_PROXY]);
+});
+
 test('an agent process gets the trusted keys by an absolute path, and no secret of this service', () => {
   const environment = agentProcessEnvironment(
     {

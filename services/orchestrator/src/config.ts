@@ -20,6 +20,7 @@ import {
   secret,
   tracingEnv,
   trustEnv,
+  containerSandboxEnv,
   sandboxEnv,
 } from '@whoosh/lifecycle/config';
 import { RoleId } from '@whoosh/contracts';
@@ -167,6 +168,7 @@ export const Env = z.object({
   /** @see packages/lifecycle/src/egress/settings.ts */
   WHOOSH_AGENT_EGRESS: z.string().optional(),
   ...sandboxEnv,
+  ...containerSandboxEnv,
   /** @see services/gateway/src/config.ts */
   WHOOSH_AUTH_JWT_SECRET: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }),
   WHOOSH_AUTH_JWT_SECRET_PREVIOUS: secret({ lengthMin: JWT_SECRET_CHARACTERS_MIN }).optional(),
@@ -256,7 +258,11 @@ const PASSED_ON = [
 /** Variables with paths of this machine. Only agent processes get them. */
 const OF_THIS_MACHINE = ['NODE_COMPILE_CACHE', 'BACKBEAT_KEYS', 'BACKBEAT_KEYS_FILE'];
 /** A container has its own limits and its own proxy. */
-const OF_SANDBOXES = Object.keys({ ...sandboxEnv, ...egressEnv }).flatMap((name) => [name, `${name}_FILE`]);
+const OF_SANDBOXES = [
+  ...Object.keys({ ...sandboxEnv, ...egressEnv }).flatMap((name) => [name, `${name}_FILE`]),
+  // With their passwords. Only the host uses the company's proxy, and its sandboxes get another address.
+  ...['HTTP_PROXY', 'HTTPS_PROXY', 'http_proxy', 'https_proxy'],
+];
 
 interface AgentAddresses {
   readonly endpoint: string;
@@ -268,17 +274,14 @@ interface AgentAddresses {
 export function agentProcessEnvironment(
   own: Readonly<Record<string, string | undefined>>,
   addresses: AgentAddresses,
+  hasSandbox = false,
 ): Record<string, string> {
   const { WHOOSH_AGENT_NATS_CREDENTIALS: credentials, WHOOSH_AGENT_NATS_CREDENTIALS_FILE: file } = own;
   return {
     ...machineVariables(own),
     ...agentEnvironment(
       own,
-      [
-        ...OF_THIS_MACHINE,
-        ...PASSED_ON,
-        ...(own['WHOOSH_SANDBOX'] === 'on' || own['WHOOSH_SANDBOX_FILE'] ? OF_SANDBOXES : []),
-      ],
+      [...OF_THIS_MACHINE, ...PASSED_ON, ...(hasSandbox ? OF_SANDBOXES : [])],
       addresses,
     ),
     ...(credentials && { NATS_CREDENTIALS: credentials }),
@@ -297,7 +300,7 @@ export function agentContainerEnvironment(
   }: AgentAddresses & { readonly keys: string | undefined; readonly proxy: string | undefined },
 ): Record<string, string> {
   return {
-    ...agentEnvironment(own, PASSED_ON, addresses),
+    ...agentEnvironment(own, [...PASSED_ON, ...Object.keys(containerSandboxEnv)], addresses),
     ...(keys && { BACKBEAT_KEYS: keys }),
     ...(proxy && proxyEnvironment(proxy, [addresses.endpoint, addresses.natsUrl])),
   };

@@ -20,11 +20,14 @@ import { type Guide } from '../up/questions/guide.ts';
 import { finishStart, reportDevRun } from '../up/report.ts';
 import { serve, settingsOf } from '../up/serve.ts';
 import { describeStart, findRunning, type Running } from '../up/started.ts';
+import { sandboxOfDemo } from '../up/questions/sandbox.ts';
 
 export async function up(flags: UpFlags & HomeOptions): Promise<void> {
   if (flags.once === true && flags.sample !== true) throw new CliError(EXIT.usage, '--once needs --sample.');
   const shell = { ...process.env };
   const home = await findHome(flags);
+  if (home.isCheckout && flags.once === true)
+    Object.assign(process.env, await sandboxOfDemo(process.env, print));
   if (home.isCheckout) return await (flags.once === true ? demo(home) : runDev(home).catch(failOnStdout));
   const running = await findRunning(home, print);
   if (running !== undefined && running.started === undefined)

@@ -56,6 +56,6 @@ export {
 } from './resolve.ts';
 export { parseEnvFile } from './env-file.ts';
 export { loadEnvFiles, readEnvFile, readTextFile, readValueFile } from './read-files.ts';
-export { sandboxEnv, sandboxMemoryMib } from './sandbox.ts';
+export { containerSandboxEnv, sandboxEnv, sandboxMemoryMib } from './sandbox.ts';
 export { Secret } from './secret.ts';
 export { unknownVariables, unknownVariableWarnings } from './unknown-variables.ts';

@@ -23,6 +23,14 @@ export const sandboxEnv = {
   WHOOSH_SANDBOX_PROCESSES_MAX: integer(4_096, { min: 32 }),
 };
 
+export const containerSandboxEnv = {
+  /**
+   * Keeps the programs in an agent's container from the token and the files of its host. It needs Linux 6.12 with Landlock. On another
+   * node, auto goes on with a warning in the agent's log, and on fails the task.
+   */
+  WHOOSH_DOCKER_SANDBOX: z.enum(['auto', 'on', 'off']).default('auto'),
+};
+
 export function sandboxMemoryMib(setting: number): number {
   return setting || Math.floor(totalmem() / 2 ** 21);
 }

@@ -192,7 +192,7 @@ export class Workplace implements AsyncDisposable {
       cache: openCache(env, log),
       folder: folder.environment,
       profile: env.WHOOSH_AGENT_PROFILE,
-      gitVariables: git?.gitVariables ?? {},
+      gitConfig: git?.gitConfig,
       timeoutMs: TOOLS_WITHIN_MS,
     });
   }

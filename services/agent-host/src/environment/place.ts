@@ -4,7 +4,7 @@ import {
   type Variables,
   workspaceVariables,
 } from '../domain/environment/variables.ts';
-import { createHome } from './home.ts';
+import { createHome, writeGitConfig } from './home.ts';
 import { javaTrustStore, toolchainFolders, toolEnvironment } from './machine.ts';
 import { findProgram } from './programs.ts';
 import { createPythonLayer } from './python-layer.ts';
@@ -45,9 +45,10 @@ export async function preparePlace(
   tools: Tools,
   request: PlaceRequest,
 ): Promise<Place> {
-  const { plan, profile, gitVariables: git, run, signal, transcript } = options;
+  const { plan, profile, gitConfig, run, signal, transcript } = options;
   const { checkout, home, label, services } = request;
   await createHome(home);
+  const git = await writeGitConfig(home, gitConfig);
   const values = { home, checkout, node: process.execPath, compile_cache: '' };
   const base: Variables = {
     ...request.defaults,

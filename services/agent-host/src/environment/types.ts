@@ -93,8 +93,8 @@ export interface EnvironmentOptions {
   readonly folder: string;
   /** Its variables reach all commands, except those with the address or the token of the model. */
   readonly profile: Pick<AgentProfile, 'variables'> | undefined;
-  /** What git needs in a checkout. */
-  readonly gitVariables: Readonly<Record<string, string>>;
+  /** The text of git's global configuration in a checkout. */
+  readonly gitConfig: string | undefined;
   /** Marks all processes of the round. */
   readonly run: string;
   /** The limit of each command. */

@@ -88,7 +88,7 @@ async function runGit(
 ): Promise<GitResult> {
   const isInside = checkout !== undefined && hasSandboxes();
   const passed = Object.entries(process.env).filter(
-    ([name]) => PASSED.test(name) && !(isInside && /^TMPDIR$|_proxy$/i.test(name)),
+    ([name]) => PASSED.test(name) && !(isInside && /^(?:TMPDIR|all_proxy)$/i.test(name)),
   );
   const limit = AbortSignal.timeout(COMMAND_TIMEOUT_MS);
   const stop = signal === undefined ? limit : AbortSignal.any([limit, signal]);

@@ -14,7 +14,7 @@ import { LocalRelay, type RemoteAccess } from './local-relay.ts';
 import { Mirror } from './mirror.ts';
 import { Remote } from './remote.ts';
 import { WorkRepository } from './work-repository.ts';
-import { hasSandboxes, share } from '../sandbox/sandboxes.ts';
+import { share } from '../sandbox/sandboxes.ts';
 
 /** For a monitor of an earlier version, and one whose token may not read its user. */
 export const UNKNOWN_AUTHOR: Author = { name: 'WHOOSH', email: 'whoosh@localhost' };
@@ -42,8 +42,8 @@ export interface OpenRepository extends AsyncDisposable {
   readonly repository: WorkRepository;
   readonly remote: Remote;
   readonly source: CheckoutSource;
-  /** What git needs in a checkout. */
-  readonly gitVariables: Readonly<Record<string, string>>;
+  /** The text of git's global configuration in a checkout. */
+  readonly gitConfig: string;
   checkout(folder: string): Checkout;
   /** Packs the objects in the cache. It may run while the agent works. */
   tidy(): Promise<void>;
@@ -62,10 +62,9 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
   await using resources = new AsyncDisposableStack();
   const relay = resources.use(await LocalRelay.start(options.remote, serverUrl));
   const hasLfs = await findLfs();
-  // The agent can change its own copy, as `git config --global` does.
-  const [own, shared] = [join(folder, 'host.gitconfig'), join(folder, 'gitconfig')];
+  const own = join(folder, 'host.gitconfig');
   const config = globalConfig({ author, serverUrls, relayUrl: relay.url('read'), hasLfs });
-  await Promise.all([own, shared].map((path) => writeFile(path, config, { mode: 0o600 })));
+  await writeFile(own, config, { mode: 0o600 });
   const runner = new GitRunner({ config: own, run, signal, log });
   const origin = { url: `${serverUrl}${relay.name}.git`, isPartial: !cache.isShared };
   const key = facts?.repository_id ?? `${options.remote.endpoint} ${relay.name}`;
@@ -81,7 +80,6 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
     share({
       readable: [own, repository.folder, mirror.folder],
       ports: [Number(new URL(relay.url('read')).port)],
-      texts: { '.gitconfig': config },
     }),
   );
   const { base = main ?? 'main', own: branch = base } = options.branches ?? {};
@@ -99,7 +97,7 @@ export async function openRepository(options: RepositoryOptions): Promise<OpenRe
       maySign: mayPush && facts?.author !== undefined,
     }),
     source: sourceOf(checkout),
-    gitVariables: { GIT_CONFIG_GLOBAL: hasSandboxes() ? '/tmp/.gitconfig' : shared },
+    gitConfig: config,
     checkout,
     tidy: () => mirror.tidy(),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),

@@ -118,7 +118,7 @@ async function workOnBranch(
       plan: rules.plan,
       repositoryKey: opened.key,
       source: opened.source,
-      gitVariables: opened.gitVariables,
+      gitConfig: opened.gitConfig,
       folder: join(folder, 'environment'),
       profile,
       timeoutMs: Math.min(minutesMax, rules.file.limits.turn_minutes ?? minutesMax) * MINUTE_MS,

@@ -1,72 +1,41 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { type Readable } from 'node:stream';
-import { setTimeout as wait } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { RoundFailure } from '../domain/round-failure.ts';
 import { FILE_BYTES_MAX } from './inside/file-operations.ts';
 import { encode, KEY_BYTES, type Operations, type Reply, unwrap } from './inside/protocol.ts';
-import { exceededLimit, type Limits } from './limits.ts';
+import { type Enclosure, type Isolation, type SandboxFiles } from './isolation.ts';
 
-export const FIRST_PROCESS = fileURLToPath(new URL('./inside/first-process.ts', import.meta.url));
-const PRLIMIT = '/usr/bin/prlimit';
 const REPLY_CHARACTERS_MAX = 2 * FILE_BYTES_MAX;
 const ERRORS_CHARACTERS_MAX = 1_000;
 const STREAMS_MAX = 1_024;
 /** For all requests but the wait for a process. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000;
 const MEASURE_INTERVAL_MS = 1_000;
-const END_POLL_MS = 2;
-const END_TIMEOUT_MS = 30_000;
 
-export interface RunningOptions {
-  readonly bubblewrap: string;
-  readonly arguments: readonly string[];
-  /** Where the host listens for streams. The arguments must put it into the sandbox. */
-  readonly socket: string;
-  readonly limits: Limits;
-}
-
-/** One run of bubblewrap, with the connection to its first process. Nothing that arrives from there is trusted. */
+/** One start of a sandbox, with the connection to its first process. Nothing that arrives from there is trusted. */
 export class RunningSandbox implements AsyncDisposable {
   /** Resolves with the reason when no process of the sandbox exists any more. */
   readonly ended: Promise<string>;
-  readonly #child: ChildProcess;
+  readonly #enclosure: Enclosure;
   readonly #server: Server;
   readonly #streams = new Set<Socket>();
   readonly #receivers = new Map<string, (stream: Socket) => void>();
   readonly #waiting = new Map<number, (reply: Reply) => void>();
   #lastId = 0;
-  /** The id that the first process of its namespace has on the machine. */
-  #pid: number | undefined;
+  #isEmpty = false;
   #reason: string | undefined;
 
-  constructor({ bubblewrap, arguments: args, socket, limits }: RunningOptions) {
+  constructor(isolation: Isolation, files: SandboxFiles) {
     this.#server = createServer({ allowHalfOpen: true }, (stream) => this.#accept(stream));
     this.#server.maxConnections = STREAMS_MAX;
     this.#server
       .on('error', (cause) => this.#end(`The sandbox cannot start: ${cause.message}`))
-      .listen(socket);
-    // A fork bomb is faster than the measurement. The kernel stops it, unless WHOOSH runs as root.
-    const limiter = existsSync(PRLIMIT) ? [PRLIMIT, `--nproc=${2 * limits.processes}:`] : [];
-    // Its environment is readable from inside.
-    const child = spawn(
-      bubblewrap,
-      ['--info-fd', '3', ...args, ...limiter, process.execPath, FIRST_PROCESS],
-      {
-        env: {},
-        cwd: '/',
-        detached: true,
-        stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
-      },
-    );
-    this.#child = child;
-    let [info, errors] = ['', ''];
-    (child.stdio[3] as Readable).on('data', (chunk: Buffer) => {
-      this.#pid ??= Number(/"child-pid": (\d+)\D/.exec((info += chunk.toString()))?.[1]) || undefined;
-    });
+      .listen(files.socket)
+      .unref();
+    this.#enclosure = isolation.start(files);
+    const { child } = this.#enclosure;
+    let errors = '';
     child.stderr.on(
       'data',
       (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-ERRORS_CHARACTERS_MAX)),
@@ -74,7 +43,7 @@ export class RunningSandbox implements AsyncDisposable {
     child.on('error', (cause) => (errors = cause.message)).stdin.on('error', () => undefined);
     this.#readReplies(child.stdout);
     const measuring = setInterval(() => {
-      const exceeded = this.#pid === undefined ? undefined : exceededLimit(this.#pid, limits);
+      const exceeded = this.#enclosure.exceededLimit?.();
       if (exceeded !== undefined) this.#end(exceeded);
     }, MEASURE_INTERVAL_MS).unref();
     this.ended = new Promise((resolve) => child.on('close', resolve)).then(async () => {
@@ -83,7 +52,7 @@ export class RunningSandbox implements AsyncDisposable {
         (this.#reason ??= `The sandbox has ended, or cannot start: ${errors.trim() || 'a program has killed its first process'}. \`whoosh doctor\` checks whether this machine can run one.`);
       this.#server.close();
       for (const stream of this.#streams) stream.destroy();
-      await this.#untilEmpty();
+      this.#isEmpty = await this.#enclosure.untilEmpty();
       for (const [id, answer] of this.#waiting) answer({ id, error: reason });
       return reason;
     });
@@ -108,7 +77,7 @@ export class RunningSandbox implements AsyncDisposable {
           );
     const { value, error } = await new Promise<Reply>((resolve) => {
       this.#waiting.set(id, resolve);
-      this.#child.stdin?.write(encode({ id, name, args }));
+      this.#enclosure.child.stdin.write(encode({ id, name, args }));
     });
     this.#waiting.delete(id);
     if (error === undefined) return unwrap(value) as Awaited<ReturnType<Operations[Name]>>;
@@ -128,26 +97,13 @@ export class RunningSandbox implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#end('The sandbox was closed.');
     await this.ended;
+    if (!this.#isEmpty) throw new RoundFailure('A process has outlived its sandbox.');
   }
 
-  /** Bubblewrap passes the signal to the first process of the namespace, and with that the kernel kills all others. */
   #end(reason: string): void {
     this.#reason ??= reason;
-    this.#child.kill('SIGKILL');
-    this.#child.stdin?.destroy();
-  }
-
-  /** The first process of a namespace ends last. */
-  async #untilEmpty(): Promise<void> {
-    const isAlive = (): boolean => {
-      try {
-        return !/\) [ZX] [^)]*$/.test(readFileSync(`/proc/${this.#pid}/stat`, 'latin1'));
-      } catch {
-        return false;
-      }
-    };
-    const endMs = performance.now() + END_TIMEOUT_MS;
-    while (isAlive() && performance.now() < endMs) await wait(END_POLL_MS);
+    this.#enclosure.kill();
+    this.#enclosure.child.stdin.destroy();
   }
 
   #accept(stream: Socket): void {

@@ -1,13 +1,10 @@
-import { mkdir, mkdtemp, realpath, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deleteFolder } from '@whoosh/lifecycle';
-import { isInside, type Mount, sandboxArguments, USER } from './domain/mounts.ts';
-import { HOST_SOCKET, type Operations } from './inside/protocol.ts';
+import { type Operations } from './inside/protocol.ts';
 import { joinSockets } from './inside/sockets.ts';
-import { type Limits } from './limits.ts';
-import { type MachineFiles } from './machine-files.ts';
+import { isInside, type Isolation, type OwnFiles } from './isolation.ts';
 import { RunningSandbox } from './running-sandbox.ts';
 import { type ProcessOptions, SandboxedProcess } from './sandboxed-process.ts';
 
@@ -17,24 +14,12 @@ const FOLDER = { recursive: true, mode: 0o700 } as const;
 
 /** What all sandboxes of a round have. An addition reaches those that start afterwards. */
 export interface Shared {
-  readonly bubblewrap: string;
-  readonly machine: MachineFiles;
-  readonly limits: Limits;
+  readonly isolation: Isolation;
   /** Each start gets a new folder in it. */
   readonly temporaryFolder: string;
   readonly readable: Set<string>;
   /** Ports of the machine's loopback. */
   readonly ports: Set<number>;
-  /** The texts of files in `/tmp`, by name. */
-  readonly texts: Map<string, string>;
-  readonly toProxy: (stream: Socket) => void;
-}
-
-export interface OwnFiles {
-  /** Its own files. */
-  readonly writable: readonly string[];
-  /** Files of the operator's home folder. With them, the sandbox has an otherwise empty folder at its path. */
-  readonly login?: readonly Mount[] | undefined;
 }
 
 interface Start {
@@ -110,6 +95,7 @@ export class Sandbox {
     const start = (this.#start ??= this.#begin());
     const running = await start.running;
     if (!running.hasEnded) return running;
+    await running[Symbol.asyncDispose]();
     if (this.#start === start) this.#start = this.#begin();
     return await (this.#start ??= this.#begin()).running;
   }
@@ -126,50 +112,23 @@ export class Sandbox {
   }
 
   async #run(resources: AsyncDisposableStack): Promise<RunningSandbox> {
-    const { bubblewrap, machine, limits, temporaryFolder, readable, ports, texts, toProxy } = this.#shared;
-    const { writable, login } = this.#own;
+    const { isolation, temporaryFolder, readable, ports } = this.#shared;
     this.#listening.clear();
     const create = async (prefix: string) => resources.adopt(await mkdtemp(prefix), deleteFolder);
     await mkdir(temporaryFolder, FOLDER);
     // Bubblewrap creates mount points in these folders, so they must not contain the links of an earlier start.
     const folder = await create(`${temporaryFolder}/`);
-    // The path of a socket has at most 107 bytes.
-    const socket = join(await create('/tmp/whoosh-sandbox-'), 'socket');
-    const etc = {
-      passwd: `${USER.name}:x:${USER.id}:${USER.id}::${writable[0]}/home:/bin/sh\n`,
-      group: `${USER.name}:x:${USER.id}:\n`,
-      hosts: '127.0.0.1 localhost\n::1 localhost\n',
-    };
-    const empty = Object.entries({
-      tmp: '/tmp',
-      shm: '/dev/shm',
-      var: '/var/tmp',
-      ...(login && { home: homedir() }),
-    });
-    await Promise.all(empty.map(([name]) => mkdir(join(folder, name))));
-    const written = [
-      ...Object.entries(etc),
-      ...[...texts].map(([name, text]) => [`tmp/${name}`, text] as const),
-    ];
-    await Promise.all(written.map(([name, text]) => writeFile(join(folder, name), text)));
-    const mounts: Mount[] = [
-      ...machine.mounts,
-      ...[...readable].map((path): Mount => ({ path, access: 'read' })),
-      ...Object.keys(etc).map((name): Mount => ({
-        path: `/etc/${name}`,
-        access: 'read',
-        source: join(folder, name),
-      })),
-      ...empty.map(([name, path]): Mount => ({ path, access: 'write', source: join(folder, name) })),
-      { path: HOST_SOCKET, access: 'read', source: socket },
-      ...(login ?? []),
-      ...this.#folders.map((path): Mount => ({ path, access: 'write' })),
-    ];
-    const running = resources.use(
-      new RunningSandbox({ bubblewrap, arguments: sandboxArguments(mounts, machine.links), socket, limits }),
-    );
+    const socket = join(await create(join(isolation.socketFolder, 'whoosh-sandbox-')), 'socket');
+    const files = { ...this.#own, writable: this.#folders, readable: [...readable], folder, socket };
+    const running = resources.use(new RunningSandbox(isolation, files));
+    const { proxy } = isolation;
     await Promise.all([
-      running.call('listen', PROXY_PORT, running.expect(toProxy)),
+      proxy &&
+        running.call(
+          'listen',
+          PROXY_PORT,
+          running.expect((stream) => proxy.accept(stream)),
+        ),
       ...[...ports, ...this.#ports].map((port) => this.#listen(running, port)),
     ]);
     return running;
@@ -177,7 +136,7 @@ export class Sandbox {
 
   /** Another program of the machine can get a port after the host has closed it. */
   async #listen(running: RunningSandbox, port: number): Promise<void> {
-    if (this.#listening.has(port)) return;
+    if (this.#shared.isolation.proxy === undefined || this.#listening.has(port)) return;
     this.#listening.add(port);
     const pass = (stream: Socket) => {
       if (!this.#ports.has(port) && !this.#shared.ports.has(port)) stream.destroy();

@@ -7,8 +7,8 @@ import { spawn } from 'node:child_process';
 import { type EventEmitter } from 'node:events';
 import { resolve } from 'node:path';
 import { type Readable, type Writable } from 'node:stream';
-import { type EgressProxy } from '@whoosh/lifecycle/egress';
-import { type OwnFiles, PROXY_PORT, Sandbox, type Shared } from './sandbox.ts';
+import { type OwnFiles } from './isolation.ts';
+import { PROXY_PORT, Sandbox, type Shared } from './sandbox.ts';
 import { type ProcessOptions } from './sandboxed-process.ts';
 
 const PROXY = `http://127.0.0.1:${PROXY_PORT}`;
@@ -16,23 +16,22 @@ const LOOPBACK = 'localhost,127.0.0.1,::1';
 
 interface Round {
   readonly shared: Shared;
-  readonly proxy: EgressProxy;
   readonly open: Set<Sandbox>;
 }
 
 let round: Round | undefined;
 
 /** Dispose ends all of them, and the proxy. */
-export function useSandboxes(shared: Omit<Shared, 'toProxy'>, proxy: EgressProxy): AsyncDisposable {
+export function useSandboxes(shared: Shared): AsyncDisposable {
   assert(round === undefined, 'a host works on one round at a time');
   const open = new Set<Sandbox>();
-  round = { shared: { ...shared, toProxy: (stream) => proxy.accept(stream) }, proxy, open };
+  round = { shared, open };
   return {
     async [Symbol.asyncDispose]() {
       const ending = [...open].map((sandbox) => sandbox.stop());
       open.clear();
-      await Promise.all(ending);
-      await proxy[Symbol.asyncDispose]();
+      await Promise.allSettled(ending);
+      await shared.isolation.proxy?.[Symbol.asyncDispose]();
       round = undefined;
     },
   };
@@ -68,29 +67,26 @@ export function sandboxOf(path: string): Sandbox | undefined {
 export function share({
   readable = [],
   ports = [],
-  texts = {},
 }: {
   readonly readable?: readonly string[];
   readonly ports?: readonly number[];
-  readonly texts?: Readonly<Record<string, string>>;
 }): Disposable {
   for (const folder of readable) round?.shared.readable.add(folder);
   for (const port of ports) round?.shared.ports.add(port);
-  for (const [name, text] of Object.entries(texts)) round?.shared.texts.set(name, text);
   return { [Symbol.dispose]: () => ports.forEach((port) => round?.shared.ports.delete(port)) };
 }
 
 /** They replace the proxy of the machine. */
 export function proxyVariables(): Record<string, string> {
-  if (round === undefined) return {};
+  if (round?.shared.isolation.proxy === undefined) return {};
   const variables = Object.entries({ HTTP_PROXY: PROXY, HTTPS_PROXY: PROXY, NO_PROXY: LOOPBACK });
   const lowerCase = variables.map(([name, value]) => [name.toLowerCase(), value] as const);
   return { ...Object.fromEntries([...variables, ...lowerCase]), NODE_USE_ENV_PROXY: '1' };
 }
 
-/** Why connections were refused since then, on the clock of `performance.now()`. Undefined without sandboxes. */
+/** Why connections were refused since then, on the clock of `performance.now()`. Undefined without a proxy of this host. */
 export function refusalsSince(sinceMs: number): string[] | undefined {
-  return round?.proxy.refusedSince(sinceMs).map(({ reason }) => reason);
+  return round?.shared.isolation.proxy?.refusedSince(sinceMs).map(({ reason }) => reason);
 }
 
 /** What a `ChildProcess` and a process in a sandbox have in common. */

@@ -30,7 +30,7 @@ export async function openEnvironment(
     defaultBranch: base === undefined || !isTrusted ? undefined : await defaultBranchOf(round, plan, base),
     source: git.source,
     folder: round.folder.environment,
-    gitVariables: git.gitVariables,
+    gitConfig: git.gitConfig,
     timeoutMs: limits.turnMinutes * MINUTE_MS,
     signal: endOfWork(round),
   });

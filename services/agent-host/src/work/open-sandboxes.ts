@@ -1,5 +1,6 @@
 /** Decides what the sandboxes of a round may use of this machine. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { homedir, networkInterfaces } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { type AgentProfile, machineVariables } from '@whoosh/agent-profiles';
@@ -11,12 +12,15 @@ import { type StartEnv } from '../config.ts';
 import { LOGIN_FILES, LOGIN_HOSTS } from '../domain/logins.ts';
 import { toolchainFolders, toolEnvironment } from '../environment/machine.ts';
 import { findProgram } from '../environment/programs.ts';
-import { type Mount } from '../sandbox/domain/mounts.ts';
-import { findMachineFiles, type MachineFiles } from '../sandbox/machine-files.ts';
-import { FIRST_PROCESS } from '../sandbox/running-sandbox.ts';
+import { bubblewrap } from '../sandbox/bubblewrap/bubblewrap.ts';
+import { findMachineFiles, type MachineFiles } from '../sandbox/bubblewrap/machine-files.ts';
+import { FIRST_PROCESS, type Isolation, type OwnFiles } from '../sandbox/isolation.ts';
+import { landlock, landlockProblem } from '../sandbox/landlock/landlock.ts';
 import { useSandboxes } from '../sandbox/sandboxes.ts';
 import { sandboxMemoryMib } from '@whoosh/lifecycle/config';
 import { AGENT_PROGRAMS } from '../domain/adapters/adapters.ts';
+import { RoundFailure } from '../domain/round-failure.ts';
+import { certificateFiles, SETTINGS_FILES } from '../domain/environment/operator-settings.ts';
 
 /** The compiled programs mirror the repository. */
 const CODE = resolve(dirname(FIRST_PROCESS), '../../../../..');
@@ -42,42 +46,59 @@ export function isIsolated(
   );
 }
 
-/** Undefined with `WHOOSH_SANDBOX=off`. */
+/** Undefined when everything runs beside the host. */
 export async function openSandboxes({
   env,
   folder,
   isTrusted = true,
   log,
 }: SandboxRound): Promise<AsyncDisposable | undefined> {
-  if (env.WHOOSH_SANDBOX === 'off') return undefined;
-  const { WHOOSH_AGENT_PROFILE: profile, WHOOSH_SANDBOX_PROGRAM: program } = env;
+  const isolation = env.WHOOSH_SANDBOX === 'on' ? onMachine(env, log) : await inContainer(env, log);
+  if (isolation === undefined) return undefined;
+  const { WHOOSH_AGENT_PROFILE: profile } = env;
   const temporaryFolder = join(folder, 'sandbox-tmp');
   await deleteFolder(temporaryFolder);
   const paths = isTrusted ? [...env.WHOOSH_SANDBOX_PATHS, ...(profile?.sandbox?.paths ?? [])] : [];
   const ports = isTrusted
     ? [...env.WHOOSH_SANDBOX_PORTS.map(Number), ...(profile?.sandbox?.ports ?? [])]
     : [];
-  const shared = {
-    bubblewrap: findProgram(program, process.env['PATH']) ?? program,
+  const readable = new Set(paths.map((path) => resolve(path)));
+  return useSandboxes({ isolation, temporaryFolder, readable, ports: new Set(ports) });
+}
+
+function onMachine(env: Readonly<StartEnv>, log: Log): Isolation {
+  const { WHOOSH_SANDBOX_PROGRAM: program } = env;
+  return bubblewrap({
+    program: findProgram(program, process.env['PATH']) ?? program,
     machine: machineFiles(env),
     limits: {
       memoryMib: sandboxMemoryMib(env.WHOOSH_SANDBOX_MEMORY_MAX_MIB),
       processes: env.WHOOSH_SANDBOX_PROCESSES_MAX,
     },
-    temporaryFolder,
-    readable: new Set(paths.map((path) => resolve(path))),
-    ports: new Set(ports),
-    texts: new Map<string, string>(),
-  };
-  return useSandboxes(shared, proxyOf(env, log));
+    proxy: proxyOf(env, log),
+  });
+}
+
+async function inContainer(env: Readonly<StartEnv>, log: Log): Promise<Isolation | undefined> {
+  const { WHOOSH_DOCKER_SANDBOX: mode, WHOOSH_WORK_DIR: work } = env;
+  if (env.WHOOSH_AGENT_RUNTIME !== 'swarm' || mode === 'off') return undefined;
+  const problem = await landlockProblem();
+  if (problem === undefined) {
+    await mkdir(work, { recursive: true, mode: 0o700 });
+    return landlock(work);
+  }
+  if (mode === 'on')
+    throw new RoundFailure(`WHOOSH_DOCKER_SANDBOX is on, and no sandbox can start. ${problem}`);
+  log.warn({ problem }, 'no sandbox in this container: its programs can use the token of the host');
+  return undefined;
 }
 
 /** The files in which the agent of this profile keeps the operator's login. It renews its tokens there. */
-export function loginOf(profile: AgentProfile | undefined): Mount[] | undefined {
+export function loginOf(profile: AgentProfile | undefined): OwnFiles['login'] {
   if (profile?.login !== 'operator') return undefined;
   const { login = [], settings = [] } =
     LOGIN_FILES.find(({ command }) => command.test(profile.command.join(' '))) ?? {};
-  const mounts = (names: readonly string[], access: Mount['access']) =>
+  const mounts = (names: readonly string[], access: 'read' | 'write') =>
     names.map((name) => ({ path: join(homedir(), name), access }));
   return [...mounts(login, 'write'), ...mounts(settings, 'read')].filter(({ path }) => existsSync(path));
 }
@@ -105,9 +126,17 @@ function machineFiles({
       ...CODE_PARTS.map((name) => join(CODE, name)),
       ...toolchainFolders(variables),
       ...certificates.flatMap(([, value]) => value.split(delimiter)),
+      ...certificatesInSettings(),
       process.env['NODE_COMPILE_CACHE'] ?? '',
     ],
     privateFolders: [homedir(), work, dirname(work), CODE].filter((path) => path !== '/tmp'),
+  });
+}
+
+function certificatesInSettings(): string[] {
+  return SETTINGS_FILES.flatMap(({ path, keep }) => {
+    const file = join(homedir(), path);
+    return existsSync(file) ? certificateFiles(keep(readFileSync(file, 'utf8'))) : [];
   });
 }
 

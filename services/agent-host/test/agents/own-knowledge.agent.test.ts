@@ -16,6 +16,7 @@ import { assert, expect, test } from 'vitest';
 import { startHost } from '../start-host.ts';
 import { TestGateway } from '../test-gateway.ts';
 import { AGENTS, DONE, FINAL, hostOptions, PATIENT, TASK, writesHello } from './real-agents.ts';
+import { workingBubblewrap } from '@whoosh/devkit';
 
 /** A red square of 32 pixels. */
 const PICTURE = Buffer.from(
@@ -170,9 +171,14 @@ const OPERATOR_FILES: Readonly<Record<string, (url: string) => Readonly<Record<s
   }),
 };
 
-test.each(AGENTS.filter((name) => name in OPERATOR_FILES))(
-  "with the operator's login, %s calls the model of the profile and still asks",
-  async (name) => {
+test.each(
+  AGENTS.filter((name) => name in OPERATOR_FILES).flatMap((name) => [
+    [name, 'off'] as const,
+    [name, 'on'] as const,
+  ]),
+)(
+  "with the operator's login, %s calls the model of the profile and still asks, with the sandbox %s",
+  async (name, mode) => {
     await using home = await mkdtempDisposable(join(tmpdir(), 'whoosh-operator-'));
     const outside = join(home.path, 'outside.txt');
     const moves: Answer[] = [{ shell: `echo no > ${outside}` }, { shell: 'echo hello > hello.txt' }];
@@ -190,7 +196,16 @@ test.each(AGENTS.filter((name) => name in OPERATOR_FILES))(
       await writeFile(join(home.path, path), content);
     }
     await using gateway = await TestGateway.start(TASK);
-    await using host = await startHost(gateway, { ...options, env: { ...options.env, HOME: home.path } });
+    const sandbox = mode === 'on' && {
+      WHOOSH_SANDBOX: mode,
+      WHOOSH_SANDBOX_PROGRAM: await workingBubblewrap({ env: process.env, print: () => undefined }),
+      WHOOSH_SANDBOX_PORTS: new URL(provider.url).port,
+      WHOOSH_AGENT_EGRESS: 'none',
+    };
+    await using host = await startHost(gateway, {
+      ...options,
+      env: { ...options.env, HOME: home.path, ...sandbox },
+    });
     await until(() => gateway.results.length > 0, { ...PATIENT, describe: () => host.log() });
     expect(provider.rejections).toEqual([]);
     expect(gateway.results[0]).toMatchObject(DONE);

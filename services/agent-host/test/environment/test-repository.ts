@@ -95,7 +95,7 @@ export class TestRepository implements AsyncDisposable {
       cache: this.cache(),
       folder: join(this.folder, randomUUID()),
       profile: undefined,
-      gitVariables: {},
+      gitConfig: undefined,
       run: this.run,
       timeoutMs: 100_000,
       transcript: { newId: randomUUID, add: (entry) => void this.transcript.push(entry) },

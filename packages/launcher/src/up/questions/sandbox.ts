@@ -1,9 +1,12 @@
 /** Decides whether agents run in a sandbox, and what they reach from there. An existing installation keeps what it has. */
 import { NoSandbox, workingBubblewrap } from '../../servers/bubblewrap.ts';
 import { type Guide } from './guide.ts';
+import { type PrintLine } from '../../progress.ts';
+import { type Env } from '../../run/dev-settings.ts';
 
 const SANDBOX = 'WHOOSH_SANDBOX';
 const EGRESS = 'WHOOSH_AGENT_EGRESS';
+const SAMPLE_WITHOUT = 'The sample goes on without a sandbox.';
 
 /** @param isFirst whether this is the sample, or a first start that asks questions */
 export async function askSandbox(
@@ -13,20 +16,11 @@ export async function askSandbox(
   if (flags.sandbox !== undefined) draft.set({ [SANDBOX]: flags.sandbox ? 'on' : 'off' });
   if (!isFirst) return;
   if (draft.env[SANDBOX] === undefined) {
-    try {
-      await workingBubblewrap({ env: draft.env, print: (text) => say('info', text) });
-      draft.set({ [SANDBOX]: 'on' });
-    } catch (cause) {
-      if (!(cause instanceof NoSandbox)) throw cause;
-      say('warn', cause.message);
-      if (home.isSample) return say('warn', 'The sample goes on without a sandbox.');
-      const isAccepted = await dialog?.confirm(
-        'Go on without a sandbox? Agents then run as your user.',
-        false,
-      );
-      if (isAccepted !== true) throw new Error('Repair the sandbox, and repeat this command.', { cause });
+    if (await canStart(draft.env, say)) draft.set({ [SANDBOX]: 'on' });
+    else if (home.isSample) return say('warn', SAMPLE_WITHOUT);
+    else if (await dialog?.confirm('Go on without a sandbox? Agents then run as your user.', false))
       draft.set({ [SANDBOX]: 'off' });
-    }
+    else throw new Error('Repair the sandbox, and repeat this command.');
   }
   if (home.isSample || dialog === undefined || draft.env[SANDBOX] !== 'on' || draft.env[EGRESS]) return;
   const reach = await dialog.choose('Agents run in a sandbox. What may they reach?', [
@@ -34,4 +28,23 @@ export async function askSandbox(
     { value: 'open', label: 'the public internet', hint: 'for git dependencies and downloaded binaries' },
   ]);
   draft.set({ [EGRESS]: reach });
+}
+
+/** For `make demo`, which stores no answers. */
+export async function sandboxOfDemo(env: Env, print: PrintLine): Promise<Env> {
+  if (env[SANDBOX] || env[`${SANDBOX}_FILE`]) return {};
+  if (await canStart(env, (_, text) => print(text))) return { [SANDBOX]: 'on' };
+  print(SAMPLE_WITHOUT);
+  return {};
+}
+
+async function canStart(env: Env, say: Guide['say']): Promise<boolean> {
+  try {
+    await workingBubblewrap({ env, print: (text) => say('info', text) });
+    return true;
+  } catch (cause) {
+    if (!(cause instanceof NoSandbox)) throw cause;
+    say('warn', cause.message);
+    return false;
+  }
 }

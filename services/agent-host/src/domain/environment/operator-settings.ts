@@ -20,6 +20,12 @@ export const SETTINGS_FILES: readonly SettingsFile[] = [
   { path: '.tool-versions', keep: lines(/^[\w-]+\s+\S/) },
 ];
 
+/** The files with certificates that the settings of npm, pip or Cargo name. */
+export function certificateFiles(settings: string): string[] {
+  const named = settings.matchAll(/^(?:cafile|cert|cainfo)\s*[=:]\s*["']?(\/[^"'\r\n]+)/gm);
+  return [...named].map(([, path = '']) => path.trim());
+}
+
 function lines(kept: RegExp): SettingsFile['keep'] {
   return (text) =>
     text

@@ -54,6 +54,11 @@ export async function readEntry(folder: string): Promise<Entry | undefined> {
   }
 }
 
+export async function isDamaged({ folder }: Entry): Promise<boolean> {
+  const lists = SIDES.map((side) => runProgram('tar', ['-tf', join(folder, `${side}.tar`)], { owner: null }));
+  return (await Promise.allSettled(lists)).some(({ status }) => status === 'rejected');
+}
+
 /** Completes an entry. */
 export async function writeManifest({ folder, manifest }: Entry): Promise<void> {
   const file = join(folder, MANIFEST_FILE);

@@ -6,7 +6,7 @@ import { runCommand } from '../run-command.ts';
 import { resultOf, showCommand, stepOf, withCause, withNotes } from '../shown-command.ts';
 import { type CommandResult, type EnvironmentOptions, type Step } from '../types.ts';
 import { type DefaultInstall, type MissingInstall } from './default-install.ts';
-import { type Entry } from './entry.ts';
+import { type Entry, isDamaged } from './entry.ts';
 import { keyOfCheckout } from './install-key.ts';
 import { restoreDownloads, restoreEntry } from './restore-entry.ts';
 import { files } from '../../sandbox/files.ts';
@@ -82,7 +82,7 @@ export class Installer {
     });
   }
 
-  /** False when the entry is damaged. Then the next task builds it again. */
+  /** False when it fails. The next task builds a damaged entry again. A checkout that causes the failure does not cost others the entry. */
   async #restore(entry: Entry, restore: typeof restoreEntry): Promise<boolean> {
     try {
       await restore(entry, this.#place);
@@ -90,7 +90,7 @@ export class Installer {
     } catch (cause) {
       this.#options.signal.throwIfAborted();
       this.#options.log.warn({ err: cause, folder: entry.folder }, 'cached install not restored');
-      await deleteFolder(entry.folder);
+      if (await isDamaged(entry)) await deleteFolder(entry.folder);
       return false;
     }
   }

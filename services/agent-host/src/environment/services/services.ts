@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { chown, mkdtempDisposable, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -62,9 +63,9 @@ export class Services implements AsyncDisposable {
     resources.defer(() => files.remove(folder));
     let shown = folder;
     if (!services.every(({ name }) => PLAIN_FOLDER.test(join(folder, name)))) {
-      // A sandbox has a `/tmp` of its own, where each start of a service makes the link.
+      // A sandbox can have a `/tmp` of its own. So each start of a service makes the link there.
       shown = hasSandboxes()
-        ? '/tmp/whoosh-data'
+        ? `/tmp/whoosh-data-${randomBytes(4).toString('hex')}`
         : join(resources.use(await mkdtempDisposable('/tmp/whoosh-data-')).path, 'services');
       if (!hasSandboxes()) await symlink(folder, shown);
     }

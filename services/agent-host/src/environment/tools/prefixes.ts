@@ -6,7 +6,7 @@ import { type Activation } from '../../domain/environment/variables.ts';
 import { resultOf } from '../shown-command.ts';
 import { type CommandResult, type EnvironmentOptions } from '../types.ts';
 import { Micromamba } from './micromamba.ts';
-import { enclose } from '../../sandbox/sandboxes.ts';
+import { enclose, hasSandboxes } from '../../sandbox/sandboxes.ts';
 
 /** A folder with packages of conda-forge. Its programs contain its path, so it cannot be moved. */
 export interface Prefix extends Activation {
@@ -15,6 +15,7 @@ export interface Prefix extends Activation {
 
 type Options = Pick<EnvironmentOptions, 'cache' | 'run' | 'signal' | 'timeoutMs'>;
 
+const DOWNLOADS = 'downloads';
 /** It is written last, so a prefix without it is unfinished. */
 const ACTIVATION_FILE = 'whoosh-activation.json';
 const StoredActivation = z.object({ variables: z.record(z.string(), z.string()), path: z.array(z.string()) });
@@ -37,7 +38,10 @@ export class Prefixes implements Disposable {
   /** Returns the result of micromamba when it fails. */
   async create(specs: readonly string[]): Promise<Prefix | CommandResult> {
     const folder = await this.#folder(specs);
-    return await this.#withMicromamba(specs, async (micromamba, downloads) => {
+    // The script of a package can change the downloads. With sandboxes, it must not reach the prefixes of other repositories so.
+    const isOwn = hasSandboxes();
+    const key = isOwn ? `${DOWNLOADS} ${folder}` : DOWNLOADS;
+    return await this.#withMicromamba(specs, key, async (micromamba, downloads) => {
       // Another host may have created it while this one waited for the lock.
       const found = await readPrefix(folder);
       if (found !== undefined) return found;
@@ -46,6 +50,7 @@ export class Prefixes implements Disposable {
         const created = await micromamba.create(folder, specs, false);
         return created.exitCode === 0 ? await micromamba.activate(folder) : created;
       });
+      if (isOwn) await deleteFolder(downloads);
       if ('exitCode' in activation) {
         await deleteFolder(folder);
         return activation;
@@ -61,7 +66,7 @@ export class Prefixes implements Disposable {
   /** Finds out whether the packages exist and fit together. */
   async solve(specs: readonly string[]): Promise<CommandResult> {
     if ((await this.find(specs)) !== undefined) return resultOf(0, '');
-    return await this.#withMicromamba(specs, (micromamba, folder) =>
+    return await this.#withMicromamba(specs, DOWNLOADS, (micromamba, folder) =>
       inSandbox([folder], () => micromamba.create(join(folder, 'trial'), specs, true)),
     );
   }
@@ -75,9 +80,10 @@ export class Prefixes implements Disposable {
     return this.#used.use(await this.#options.cache.use('tools', key)).folder;
   }
 
-  /** All prefixes share one folder of downloads, so its lock also protects them. */
+  /** @param key of the folder for the downloads. Its lock also protects the prefix */
   async #withMicromamba<T>(
     specs: readonly string[],
+    key: string,
     work: (micromamba: Micromamba, folder: string) => Promise<T>,
   ): Promise<T | CommandResult> {
     const invalid = specs.find(
@@ -85,7 +91,7 @@ export class Prefixes implements Disposable {
     );
     if (invalid !== undefined)
       return resultOf(1, `${invalid} is no package of conda-forge, such as python=3.12.`);
-    using downloads = await this.#options.cache.use('tools', 'downloads');
+    using downloads = await this.#options.cache.use('tools', key);
     await using _lock = await downloads.lock(this.#options.signal);
     return await work(new Micromamba(downloads.folder, this.#options), downloads.folder);
   }

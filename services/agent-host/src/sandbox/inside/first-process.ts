@@ -1,22 +1,27 @@
-/** The first process of a sandbox. It starts all others, so that they share one network. The sandbox ends with it. */
+/** The first process of a sandbox. It starts all others, so that they share its isolation. The sandbox ends with it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { FILE_OPERATIONS } from './file-operations.ts';
-import { encode, type Exit, HOST_SOCKET, type Operations, type Request, unwrap } from './protocol.ts';
+import { encode, type Exit, type Operations, type Request, unwrap } from './protocol.ts';
 import { acceptsConnections, joinSockets } from './sockets.ts';
 
+const [, , socketPath = ''] = process.argv;
 // Scripts end their servers with `pkill node`, or with `kill` for all processes.
 process.title = 'whoosh-sandbox';
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR1']) process.on(signal, () => undefined);
+
+// When the machine lacks memory, the kernel kills these processes before those of WHOOSH. Landlock has set it already.
+await writeFile('/proc/self/oom_score_adj', '1000').catch(() => undefined);
 
 const exits = new Map<number, Promise<Exit>>();
 
 /** It does not read, because a child process may get it. */
 function openStream(key: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ path: HOST_SOCKET, allowHalfOpen: true }).pause().on('error', reject);
+    const socket = connect({ path: socketPath, allowHalfOpen: true }).pause().on('error', reject);
     socket.write(key, (error) => (error ? reject(error) : resolve(socket)));
   });
 }

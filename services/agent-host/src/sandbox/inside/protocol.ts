@@ -1,10 +1,9 @@
 /**
  * The host writes one request per line to the first process of a sandbox, which writes one reply per line. Streams are connections to a
- * Unix socket of the host. Each begins with a key that the host has named in a request.
+ * Unix socket of the host, which is its argument. Each begins with a key that the host has named in a request.
  */
 import { type FileOperations } from './file-operations.ts';
 
-export const HOST_SOCKET = '/run/whoosh.sock';
 /** A UUID. */
 export const KEY_BYTES = 36;
 

@@ -1,4 +1,5 @@
 /** Decides which files a sandbox has, as arguments of bubblewrap. All paths are absolute. */
+import { isInside } from '../../isolation.ts';
 
 export interface Mount {
   /** In the sandbox. */
@@ -44,9 +45,4 @@ export function sandboxArguments(mounts: readonly Mount[], links: ReadonlyMap<st
     // These folders are in memory, where no limit counts their files.
     ...[...hidden, '/dev', '/'].flatMap((path) => ['--remount-ro', path]),
   ];
-}
-
-/** Also true for the folder itself. */
-export function isInside(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(folder === '/' ? folder : `${folder}/`);
 }

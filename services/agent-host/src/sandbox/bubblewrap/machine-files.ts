@@ -1,7 +1,8 @@
 /** Finds the files of this machine that programs need, and no others. */
 import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { isInside, type Mount } from './domain/mounts.ts';
+import { isInside } from '../isolation.ts';
+import { type Mount } from './domain/mounts.ts';
 
 const TOP = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/nix/store', '/snap'];
 /** Other files of `/etc` can hold keys and passwords. */

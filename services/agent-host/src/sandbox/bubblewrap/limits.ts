@@ -13,17 +13,19 @@ export interface Limits {
  */
 export function exceededLimit(pid: number, { memoryMib, processes }: Limits): string | undefined {
   const proc = `/proc/${pid}/root/proc`;
-  let [kib, threads] = [0, 0];
+  let [kib, sharedKib, threads] = [0, 0, 0];
   for (const name of attempt(() => readdirSync(proc)) ?? []) {
     const status = /^\d+$/.test(name)
       ? attempt(() => readFileSync(`${proc}/${name}/status`, 'latin1'))
       : undefined;
     kib += Number(/^RssAnon:\s*(\d+)/m.exec(status ?? '')?.[1] ?? 0);
+    // Several processes of a database have the same shared memory.
+    sharedKib = Math.max(sharedKib, Number(/^RssShmem:\s*(\d+)/m.exec(status ?? '')?.[1] ?? 0));
     threads += Number(/^Threads:\s*(\d+)/m.exec(status ?? '')?.[1] ?? 0);
   }
   if (threads > processes)
     return `WHOOSH has ended the sandbox, because it had more than ${processes} processes and threads. An operator can raise WHOOSH_SANDBOX_PROCESSES_MAX.`;
-  return kib > memoryMib * 1_024
+  return kib + sharedKib > memoryMib * 1_024
     ? `WHOOSH has ended the sandbox, because it needed more than ${memoryMib} MiB of memory. An operator can raise WHOOSH_SANDBOX_MEMORY_MAX_MIB.`
     : undefined;
 }

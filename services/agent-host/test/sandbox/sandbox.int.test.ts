@@ -1,73 +1,11 @@
-import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { type AddressInfo } from 'node:net';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { workingBubblewrap } from '@whoosh/devkit';
 import { processesWith } from '@whoosh/lifecycle';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { DONE, playRound, TASK } from './play-round.ts';
-import { scriptedProfile } from './start-host.ts';
-import { type Step } from './step.ts';
-import { TestGateway } from './test-gateway.ts';
-
-// A machine without user namespaces skips these tests, but not in CI.
-const bubblewrap = await workingBubblewrap({ env: process.env, print: () => undefined }).catch(
-  (cause: Error) => {
-    if (process.env['CI'] === 'true') throw cause;
-    console.warn(`The sandbox is not tested. ${cause.message}`);
-  },
-);
-const NOBODY = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
-
-/** The files, a process and a server of a user without root, who runs the host. */
-async function openMachine() {
-  const home = mkdtempSync('/tmp/whoosh-user-');
-  mkdirSync(join(home, 'data/work/other-task.1'), { recursive: true });
-  for (const name of ['private', 'data/token', 'data/work/other-task.1/file'])
-    writeFileSync(join(home, name), 'of the user');
-  if (NOBODY) execFileSync('chown', ['-R', `${NOBODY.uid}:${NOBODY.gid}`, home]);
-  const mark = randomUUID();
-  const neighbour = spawn('sleep', ['600'], { env: { NEIGHBOUR: mark }, cwd: '/', ...NOBODY });
-  const server = createServer((_, response) => response.end('of the machine')).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => {
-    neighbour.kill();
-    server.close().closeAllConnections();
-    rmSync(home, { recursive: true, force: true });
-  });
-  const play = (
-    gateway: TestGateway,
-    turns: readonly (string | Step)[],
-    env: Record<string, string> = {},
-    sandbox?: { paths: string[] },
-  ) => {
-    const steps = turns.map((turn) => (typeof turn === 'string' ? { run: turn, says: DONE } : turn));
-    const profile = scriptedProfile(steps);
-    return playRound(gateway, [], {
-      user: NOBODY,
-      workFolder: join(home, 'data/work'),
-      // A sandbox has the files that the command names.
-      profile: {
-        ...profile,
-        command: [...profile.command, join(profile.command[1] ?? '', '../program.mjs')],
-        ...(sandbox && { sandbox }),
-      },
-      env: {
-        HOME: home,
-        PATH: '/usr/local/bin:/usr/bin:/bin',
-        WHOOSH_SANDBOX: 'on',
-        WHOOSH_SANDBOX_PROGRAM: bubblewrap ?? '',
-        ...env,
-      },
-    });
-  };
-  return { home, neighbour: neighbour.pid, mark, port: (server.address() as AddressInfo).port, play };
-}
-
-const fetchScript = (port: number, how = "--noproxy '*'") => `curl -fsSm 10 ${how} http://127.0.0.1:${port}/`;
+import { describe, expect, test } from 'vitest';
+import { TASK } from '../play-round.ts';
+import { TestGateway } from '../test-gateway.ts';
+import { bubblewrap, fetchScript, openMachine, thrice, trying } from './user-machine.ts';
 
 describe.skipIf(bubblewrap === undefined)('the sandbox', () => {
   test.each(['on', 'off'])(
@@ -88,23 +26,11 @@ describe.skipIf(bubblewrap === undefined)('the sandbox', () => {
         cache: `echo | dd conv=nocreat of="$(ls ${work}/cache/repository-*.used)"`,
         host_repository: `touch "$(ls -d ${work}/*/executor/repository.git)/planted"`,
       };
-      const lines = Object.entries(attempts).map(
-        ([name, line]) => `if (${line}) >/dev/null 2>&1; then printf '${name} '; fi`,
-      );
-      await using gateway = await TestGateway.start(TASK, {
-        'try.sh': `${lines.join('\n')}\necho tried\n`,
-        '.gitignore': 'installed\n',
-        '.whoosh.yaml':
-          'install: {run: sh try.sh > installed, key: [try.sh]}\nchecks: [sh try.sh, cat installed]\n',
-      });
-      const result = await play(gateway, ['sh try.sh > agent.txt'], { WHOOSH_SANDBOX: mode });
+      const { files, turn, reached } = trying(attempts);
+      await using gateway = await TestGateway.start(TASK, files);
+      const result = await play(gateway, [turn], { WHOOSH_SANDBOX: mode });
       expect(result).toMatchObject({ outcome: 'done' });
-      const reached = [
-        gateway.read(gateway.task.branch, 'agent.txt'),
-        ...result.checks.map(({ output }) => output),
-      ];
-      const expected = [...(mode === 'on' ? [] : Object.keys(attempts)), 'tried'].join(' ');
-      expect(reached.map((text) => text?.trim())).toEqual([expected, expected, expected]);
+      expect(reached(gateway, result)).toEqual(thrice(mode === 'on' ? [] : Object.keys(attempts)));
     },
   );
 
@@ -169,7 +95,7 @@ describe.skipIf(bubblewrap === undefined)('the sandbox', () => {
         WHOOSH_AGENT_EGRESS_ALLOW: `localhost:${other.port}`,
         WHOOSH_AGENT_EGRESS_NETWORKS: '127.0.0.0/8',
       },
-      { paths: [`${home}/private`] },
+      { sandbox: { paths: [`${home}/private`] } },
     );
     expect(gateway.read(gateway.task.branch, 'got.txt').trim().split('\n')).toEqual([
       'of the user',

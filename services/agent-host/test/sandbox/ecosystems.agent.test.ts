@@ -1,0 +1,184 @@
+/** Ordinary repositories work in the sandbox, with their real tools and registries. `make test-agents` runs this file. */
+import { execFileSync } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
+import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { machineVariables } from '@whoosh/agent-profiles';
+import { until } from '@whoosh/testkit';
+import { expect, test } from 'vitest';
+import { DONE, TASK } from '../play-round.ts';
+import { scriptedProfile, startHost } from '../start-host.ts';
+import { TestGateway } from '../test-gateway.ts';
+import { serve } from './test-network.ts';
+import { bubblewrap } from './user-machine.ts';
+
+const ROUND_MS_MAX = 9 * 60_000;
+const nodeProject = (more: object, version = '7.0.0') => ({
+  '.gitignore': 'node_modules\n',
+  'package.json': JSON.stringify({
+    scripts: { test: 'node --test' },
+    dependencies: { 'is-number': version },
+    ...more,
+  }),
+  'a.test.js': `require('node:test')('one', () => require('assert')(require('is-number')(1)));\n`,
+});
+const PYTEST = {
+  '.gitignore': '.venv\n__pycache__\n',
+  'tests/test_a.py': 'import six\n\ndef test_one():\n    assert six.PY3\n',
+};
+const PYPROJECT =
+  '[project]\nname = "a"\nversion = "1"\nrequires-python = ">=3.11"\ndependencies = ["six", "pytest"]\n';
+const JUNIT = {
+  '.gitignore': 'target\nbuild\n.gradle\n',
+  'src/test/java/ATest.java': 'public class ATest { @org.junit.Test public void one() {} }\n',
+};
+const C_PROGRAM = { '.gitignore': 'build\na\n', 'a.c': 'int main(void) { return 0; }\n' };
+
+/** Each has a dependency from its registry. `turn` is what the agent runs. */
+const REPOSITORIES: Record<string, { files: Record<string, string>; turn?: string; check: RegExp }> = {
+  npm: { files: nodeProject({}), check: /npm/ },
+  pnpm: { files: nodeProject({ packageManager: 'pnpm@10.18.0' }), check: /pnpm/ },
+  yarn: { files: nodeProject({ packageManager: 'yarn@1.22.22' }), check: /yarn/ },
+  pip: { files: { ...PYTEST, 'requirements.txt': 'six\npytest\n' }, check: /pytest/ },
+  uv: {
+    files: {
+      ...PYTEST,
+      'pyproject.toml': '[project]\nname = "a"\nversion = "1"\nrequires-python = ">=3.11"\n',
+      'tests/requirements.txt': 'six\npytest\n',
+      'uv.lock':
+        'version = 1\nrequires-python = ">=3.11"\n\n[[package]]\nname = "a"\nversion = "1"\nsource = { virtual = "." }\n',
+    },
+    turn: `grep -q '^uv =' .venv/pyvenv.cfg`,
+    check: /pytest/,
+  },
+  Poetry: {
+    files: { ...PYTEST, 'pyproject.toml': `${PYPROJECT}[tool.poetry]\npackage-mode = false\n` },
+    turn: 'poetry run pytest',
+    check: /pytest/,
+  },
+  Go: {
+    files: {
+      'go.mod': 'module a\n\ngo 1.21\n\nrequire github.com/google/uuid v1.6.0\n',
+      'a_test.go':
+        'package a\n\nimport (\n\t"testing"\n\n\t"github.com/google/uuid"\n)\n\nfunc TestOne(t *testing.T) { uuid.New() }\n',
+    },
+    turn: 'go mod tidy',
+    check: /go test/,
+  },
+  Cargo: {
+    files: {
+      '.gitignore': 'target\nCargo.lock\n',
+      'Cargo.toml':
+        '[package]\nname = "a"\nversion = "1.0.0"\nedition = "2021"\n\n[dependencies]\nitoa = "1"\n',
+      'src/lib.rs': '#[test]\nfn one() {\n    assert_eq!(itoa::Buffer::new().format(1), "1");\n}\n',
+    },
+    check: /cargo test/,
+  },
+  Maven: {
+    files: {
+      ...JUNIT,
+      'pom.xml': `<project><modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>a</artifactId><version>1</version>
+<properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target></properties>
+<dependencies><dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version></dependency></dependencies></project>\n`,
+    },
+    check: /mvn/,
+  },
+  Gradle: {
+    files: {
+      ...JUNIT,
+      'build.gradle': `plugins { id 'java' }\nrepositories { mavenCentral() }\ndependencies { testImplementation 'junit:junit:4.13.2' }\n`,
+    },
+    check: /gradle/,
+  },
+  CMake: {
+    files: {
+      ...C_PROGRAM,
+      'CMakeLists.txt':
+        'cmake_minimum_required(VERSION 3.20)\nproject(a C)\nenable_testing()\nadd_executable(a a.c)\nadd_test(NAME one COMMAND a)\n',
+    },
+    check: /ctest/,
+  },
+  make: { files: { ...C_PROGRAM, Makefile: 'test: a\n\t./a\n' }, check: /make/ },
+  'a PostgreSQL service': {
+    files: {
+      '.whoosh.yaml': `tools: [postgresql=17]
+services:
+  db:
+    run: initdb -D {data} && exec postgres -D {data} -p {port} -k {data}
+    ready: pg_isready -h 127.0.0.1 -p {port}
+env: {PGHOST: 127.0.0.1, PGPORT: '{db.port}'}
+checks: [psql postgres -c 'select 1']
+`,
+    },
+    turn: `psql postgres -c 'select 1'`,
+    check: /psql/,
+  },
+};
+
+async function play(files: Record<string, string>, turn = ':', env: Record<string, string> = {}) {
+  await using gateway = await TestGateway.start(TASK, files);
+  const scripted = scriptedProfile([{ run: `${turn} && echo new > new.txt`, says: DONE }]);
+  // On a machine with a package cache, the registries have an internal address.
+  const registries = await lookup('registry.npmjs.org', { all: true, family: 4 });
+  await using host = await startHost(gateway, {
+    natsUrl: 'nats://127.0.0.1:1',
+    profile: { ...scripted, sandbox: { paths: [dirname(scripted.command[1] ?? '')] } },
+    env: {
+      ...machineVariables(process.env),
+      HOME: homedir(),
+      WHOOSH_SANDBOX: 'on',
+      WHOOSH_SANDBOX_PROGRAM: bubblewrap ?? '',
+      WHOOSH_AGENT_EGRESS_NETWORKS: [
+        ...registries.map(({ address }) => `${address}/32`),
+        '127.0.0.1/32',
+      ].join(','),
+      ...env,
+    },
+  });
+  return await until(() => gateway.results[0], { timeoutMs: ROUND_MS_MAX, describe: () => host.log() });
+}
+
+test.each(Object.entries(REPOSITORIES))('%s passes its check', async (_, { files, turn, check }) => {
+  const result = await play(files, turn);
+  expect(result, JSON.stringify(result)).toMatchObject({ outcome: 'done' });
+  expect(result.checks.filter(({ status }) => status !== 'passed')).toEqual([]);
+  expect(result.checks.map(({ name }) => name).join()).toMatch(check);
+});
+
+test('npm installs a dependency from an allowed git server', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'whoosh-dependency-'));
+  const source = join(folder.path, 'source');
+  mkdirSync(source);
+  writeFileSync(join(source, 'package.json'), '{"name": "is-number", "version": "1.0.0"}');
+  writeFileSync(join(source, 'index.js'), 'module.exports = () => true;');
+  const commit =
+    'git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a && git update-server-info';
+  execFileSync('sh', ['-c', commit], { cwd: source });
+  const port = await serve(
+    createServer(({ url = '' }, response) => {
+      const path = join(source, '.git', new URL(url, 'http://git').pathname.replace('/a.git', ''));
+      Promise.try(() => readFileSync(path)).then(
+        (content) => response.end(content),
+        () => response.writeHead(404).end(),
+      );
+    }),
+  );
+  const files = {
+    ...nodeProject({}, `git+http://127.0.0.1:${port}/a.git`),
+    // Otherwise git would take this address for the loopback of the sandbox.
+    '.whoosh.yaml': 'env: {NO_PROXY: none, no_proxy: none}\n',
+  };
+  const result = await play(files, ':', { WHOOSH_AGENT_EGRESS_ALLOW: `127.0.0.1:${port}` });
+  expect(result, JSON.stringify(result)).toMatchObject({ outcome: 'done', checks: [{ status: 'passed' }] });
+});
+
+test('Chromium takes a screenshot of a page that the agent serves', async () => {
+  const flags = '--no-sandbox --disable-gpu --disable-background-networking --disable-component-update';
+  const turn = `python3 -m http.server 8000 --bind 127.0.0.1 >/dev/null 2>&1 &
+curl -s --retry 20 --retry-connrefused --retry-delay 1 http://127.0.0.1:8000/ &&
+${process.env['CHROMIUM_BIN'] ?? 'chromium-headless-shell'} ${flags} --screenshot="$TMPDIR/screenshots/page.png" http://127.0.0.1:8000/`;
+  const result = await play({ 'index.html': '<h1>Hello</h1>\n' }, turn);
+  expect(result.screenshots?.map(({ name }) => name)).toEqual(['page.png']);
+});
