@@ -30,8 +30,7 @@ setup: sh separate.sh
 checks:
   - {name: tests, run: lua test.lua}
   - {name: own image, run: 'test "$SDK_NAME" = own && ! command -v node && git lfs version'}
-  - {name: no secret, run: 'test -z "$LICENCE"'}
-  - {name: no token, run: sh separate.sh}
+  - {name: no secret, run: 'test -z "$LICENCE" && sh separate.sh'}
   - {name: installed elsewhere, run: 'test -s vendor/host && test "$(cat vendor/host)" != "$(uname -n)"'}
   - {name: partial clone, run: 'git rev-list --objects --missing=print origin/main | grep "^?"'}
 `;
@@ -153,7 +152,7 @@ test(
         `/repos/${REPOSITORY}/pulls/${number}`,
       );
       expect(body).toContain(
-        '**Passed:** `tests`, `own image`, `no secret`, `no token`, `installed elsewhere`, `partial clone`',
+        '**Passed:** `tests`, `own image`, `no secret`, `installed elsewhere`, `partial clone`',
       );
     }
     const runs = await stack.rest.get<{ items: environments.RunSummary[] }>(

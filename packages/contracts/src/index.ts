@@ -34,6 +34,8 @@ export * as taskDetails from './task-details.ts';
 export * as work from './work.ts';
 export * as claimedWork from './claimed-work.ts';
 export * as proof from './proof.ts';
+export * as reproduction from './reproduction.ts';
+export * as taskPlans from './task-plans.ts';
 export * as environments from './environments.ts';
 export * as mergeQueue from './merge-queue.ts';
 export * as acceptance from './acceptance.ts';

@@ -11,6 +11,7 @@ import {
 } from './common.ts';
 import { call, entityEvents, plainEvent, keyedCall } from './define.ts';
 import { text } from './text.ts';
+import { CommandName, Since } from './tasks.ts';
 
 export const REPOSITORY_STATUSES = ['pending', 'initial_scan', 'active', 'error', 'disabled'] as const;
 
@@ -240,8 +241,24 @@ export const createIssue = keyedCall('monitor', 'issue.create', {
     kind: z.enum(['brief', 'work']).describe('`brief` starts a council, `work` a team'),
     title: text(ISSUE_TITLE_CHARACTERS_MAX).regex(/\S/, 'must not be empty'),
     body: text(ISSUE_BODY_CHARACTERS_MAX).default(''),
+    command: z
+      .literal('plan')
+      .optional()
+      .describe('With `work`: the agent only plans, until a person says `go`'),
   }),
   reply: z.object({ number: z.int().min(1), url: z.string() }),
   errors: ['not_found', 'permission_denied', 'failed_precondition'],
   description: 'Creates an issue in Gitea with the label that starts agents, as an order of the caller',
+});
+
+export const runCommand = keyedCall('monitor', 'issue.run_command', {
+  request: z.strictObject({
+    id: Id.describe('The repository'),
+    number: z.int32().min(1),
+    command: CommandName,
+    since: Since.optional().describe('With `reproduce`: a tag, a branch or a commit without the bug'),
+  }),
+  reply: z.object({ task_id: Id.nullable().describe('Null while a new brief has no task yet') }),
+  errors: ['not_found', 'permission_denied', 'failed_precondition'],
+  description: 'Does what a comment with `@whoosh plan`, `go`, `reproduce` or `brief` does on an issue',
 });

@@ -125,7 +125,7 @@ export const TaskDetails = z.object({
     'About the current attempt. Each part names its commit, which can be older than `head`',
   ),
   refusals: z
-    .object({ stop: Refusal, retry: Refusal, reply: Refusal })
+    .object({ stop: Refusal, retry: Refusal, reply: Refusal, command: Refusal.optional() })
     .describe('Why the state of the task does not allow an action. Null when it does'),
 });
 export type TaskDetails = z.infer<typeof TaskDetails>;

@@ -13,6 +13,7 @@ import {
 import { call, entityEvents, keyedCall } from './define.ts';
 import { BriefSummary, PlanRequest, StepLink } from './project.ts';
 import { text } from './text.ts';
+import { Reproduction } from './reproduction.ts';
 
 export const TASK_STATUSES = [
   'open',
@@ -58,6 +59,7 @@ export const STATE_OF_REASON = {
   not_started: 'needs_you',
   stuck: 'needs_you',
   question: 'needs_you',
+  task_plan: 'needs_you',
   held_draft: 'needs_you',
   no_change: 'needs_you',
   project_held: 'needs_you',
@@ -179,6 +181,11 @@ export const RoundResult = z.object({
     .describe(`Of a failure, for programs. ${describeCodes(FAILURE_CAUSES)}`),
   feedback: z.int().min(0).describe('The number of the newest feedback that the agent has read'),
   is_answer: z.boolean().optional().describe('With `no_change`: the agent has answered a question'),
+  has_plan: z
+    .boolean()
+    .optional()
+    .describe('With `is_answer`: the answer is a plan, which waits for a person'),
+  reproduction: Reproduction.shape.verdict.optional(),
   head: z.string().optional().describe('The pushed or reviewed commit'),
   declines_finding: z
     .boolean()
@@ -194,9 +201,23 @@ export const TaskGoal = z
   );
 export type TaskGoal = z.infer<typeof TaskGoal>;
 
+const AsksFor = z
+  .enum(['plan', 'reproduction'])
+  .describe('With the goal `answer`: what the comment contains');
+/** The name of a tag, a branch or a commit. */
+export const Since = text(200).regex(/^\S+$/, 'must be a tag, a branch or a commit');
+export const CommandName = z.enum(['plan', 'go', 'reproduce', 'brief']);
+export type CommandName = z.infer<typeof CommandName>;
+
 /** The trigger event that has started an attempt. Later edits and pushes do not change it. */
 export const TaskRequest = z.object({
   goal: TaskGoal,
+  asks_for: AsksFor.optional(),
+  since: Since.optional().describe('For a reproduction: where the search for the first bad commit begins'),
+  follows: z
+    .object({ plan: Id.optional(), reproduction: Id.optional() })
+    .optional()
+    .describe('The results of earlier attempts that the work begins with'),
   gesture: z.enum(['label', 'assignment', 'mention', 'review_request']),
   by: z.string().nullable().describe('The login of the person. Null when WHOOSH itself has set the label'),
   comment: z.object({ id: z.int(), body: z.string() }).optional().describe('The comment with the mention'),
@@ -313,6 +334,7 @@ export const TaskView = z.object({
   plan_request: PlanRequest.optional().describe('The newest request of a brief for a further council'),
   step: StepLink.optional().describe('Set when its issue is a step of a brief'),
   goal: TaskGoal.optional(),
+  asks_for: AsksFor.optional(),
   branch: z.string().nullable().optional().describe('Where the agents of this attempt push their commits'),
   pull_request: PullRequestView.nullable()
     .optional()

@@ -8,6 +8,8 @@ import { ProjectWork } from './project.ts';
 import { Proof, Screenshot, SCREENSHOTS_MAX } from './proof.ts';
 import { FAILURE_CAUSES, PullRequestView, ROUND_OUTCOMES, TaskRequest, TaskView } from './tasks.ts';
 import { text } from './text.ts';
+import { Reproduction } from './reproduction.ts';
+import { PlanDifferences, TaskPlan } from './task-plans.ts';
 
 const GitObjectId = z.string().regex(/^(?:[0-9a-f]{40}|[0-9a-f]{64})$/);
 const ATTEMPT = z.int32().min(1).describe('Of the task. A result of an earlier attempt is rejected');
@@ -173,6 +175,9 @@ export const TaskWork = z.object({
     .boolean()
     .optional()
     .describe('Whether a result may have a `cause`. Earlier releases reject it'),
+  takes_reproduction: z.boolean().optional().describe('The same for a `reproduction`'),
+  plan: TaskPlan.optional().describe('The accepted plan, or the one to revise'),
+  reproduction: Reproduction.optional().describe('An earlier attempt has reproduced the bug with this test'),
   request: TaskRequest.optional().describe('Missing: a label has asked for a pull request'),
   project: ProjectWork.optional().describe('Set for a step of a brief'),
   comments: z
@@ -326,6 +331,9 @@ export const submitResult = call('monitor', 'task.submit_result', {
       .describe('In a later round: the whole change as it is now, for the text of the pull request'),
     is_answer: z.boolean().optional().describe('With `no_change`: the summary answers a question'),
     suggestion: Suggestion.optional(),
+    plan: TaskPlan.optional().describe('With `is_answer`, when the request asks for a plan'),
+    plan_differences: PlanDifferences.optional().describe('For work with a `plan`: about `head`'),
+    reproduction: Reproduction.optional().describe('With `no_change`'),
     proof: Proof.optional().describe('About `head`, or the suggestion'),
     acceptance: CriterionResults.optional().describe('For a step of a brief: the outcomes on `head`'),
     trial: TrialReport.optional().describe('For a step of the kind `trial`'),

@@ -844,6 +844,7 @@ export interface RepositorySyncLogs {
 
 export interface RequestedIssues {
   body: string;
+  command: string | null;
   created_at: Timestamp;
   due_at: Timestamp | null;
   failures: Generated<number>;
@@ -998,10 +999,13 @@ export interface TaskResults {
   id: string;
   notices: Generated<Json>;
   outcome: string;
+  plan: Json | null;
+  plan_differences: Json | null;
   proof: Json | null;
   published_at: Timestamp | null;
   recognised: Generated<Json>;
   replies_due: Generated<boolean>;
+  reproduction: Json | null;
   round: number;
   screenshots: Generated<Json>;
   submitted_at: Timestamp;

@@ -8,6 +8,12 @@ type Losses = Readonly<Record<number, readonly string[]>>;
 export const LOST_WHEN_APPLIED: Losses = {};
 
 export const LOST_WHEN_UNDONE: Losses = {
+  75: [
+    'requested_issues.command',
+    'task_results.plan',
+    'task_results.plan_differences',
+    'task_results.reproduction',
+  ],
   74: ['council_votes.is_missing', 'issue_comments.notice'],
   73: [
     'assignments.repository_id',

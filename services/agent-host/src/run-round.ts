@@ -35,6 +35,8 @@ import { workingTimeOf } from './work/working-time-of.ts';
 import { withRetry } from './with-retry.ts';
 import { openSandboxes } from './work/open-sandboxes.ts';
 import { refusalsSince } from './sandbox/sandboxes.ts';
+import { planRound } from './work/planner.ts';
+import { reproduceRound } from './work/reproducer.ts';
 
 /** After the stop signal, unfinished work is still pushed. The orchestrator kills the process after 6 s. */
 const SAVE_WITHIN_MS = 4_000;
@@ -177,7 +179,10 @@ async function workOf(
 
 function chooseWork(task: work.TaskWork): (round: Round) => Promise<ExecutorResult> {
   if (isTrial(task)) return trialRound;
-  return task.request?.goal === 'answer' ? answerRound : executeRound;
+  const { goal, asks_for: asked = 'answer' } = task.request ?? {};
+  return goal === 'answer'
+    ? { plan: planRound, reproduction: reproduceRound, answer: answerRound }[asked]
+    : executeRound;
 }
 
 function rejected(reason: string): FailedRound {

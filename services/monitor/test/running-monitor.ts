@@ -189,3 +189,8 @@ async function addRepository(bus: Bus, fullName: string): Promise<string> {
   await until(isActive, { describe: `${fullName} is active` });
   return id;
 }
+
+/** A status comment counts as one comment for each of its texts, oldest first. */
+export function textsOf(comments: readonly { readonly body: string }[]): string[] {
+  return comments.flatMap(({ body }) => body.split(/(?<=\n<!-- whoosh:\S+ -->)\n\n/).toReversed());
+}

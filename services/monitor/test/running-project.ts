@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type acceptance, briefs, type RequestOf, tasks, usage, work } from '@whoosh/contracts';
 import { type GiteaPull, until } from '@whoosh/testkit';
-import { type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
+import { type IntakeEnvironment, REPO, textsOf, untilInForge } from './running-monitor.ts';
 import { PASSED, type QueuedPull, RunningQueue } from './running-queue.ts';
 import { playTeam } from './running-team.ts';
 
@@ -187,7 +187,7 @@ export class RunningProject extends RunningQueue {
   untilComment(number: number, text: string): Promise<string> {
     let bodies: string[] = [];
     const find = async () => {
-      bodies = (await this.#on.dev.comments(REPO, number)).map(({ body }) => body);
+      bodies = textsOf(await this.#on.dev.comments(REPO, number));
       return bodies.find((body) => body.includes(text));
     };
     return untilInForge(find, {

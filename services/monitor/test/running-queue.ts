@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { agents, environments, mergeQueue, type Principal, type proof, tasks, work } from '@whoosh/contracts';
 import { agentSeat } from '@whoosh/contracts/testing';
 import { type GiteaPull, until } from '@whoosh/testkit';
-import { type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
+import { type IntakeEnvironment, REPO, textsOf, untilInForge } from './running-monitor.ts';
 import { playTeam } from './running-team.ts';
 
 export const PASSED = { name: 'test', status: 'passed', exit_code: 0, output: '' } as const;
@@ -128,7 +128,7 @@ export class RunningQueue {
   /** Returns all comments of the pull request. */
   untilSaid({ number }: QueuedPull, text: string): Promise<string[]> {
     const read = async () => {
-      const bodies = (await this.#environment.dev.comments(REPO, number)).map(({ body }) => body);
+      const bodies = textsOf(await this.#environment.dev.comments(REPO, number));
       return bodies.some((body) => body.includes(text)) && bodies;
     };
     return untilInForge(read, { ...WAIT, describe: `"${text}" on #${number}` });

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { tasks, teams } from '@whoosh/contracts';
 import { cloudEventOf, teamView } from '@whoosh/contracts/testing';
 import { until } from '@whoosh/testkit';
-import { type IntakeEnvironment, REPO, untilInForge } from './running-monitor.ts';
+import { type IntakeEnvironment, REPO, textsOf, untilInForge } from './running-monitor.ts';
 
 /** What people do in the forge, and what they see of WHOOSH. */
 export class TriggerEvents {
@@ -74,7 +74,7 @@ export class TriggerEvents {
 
   /** The comments of WHOOSH, without their markers. */
   async said(number: number): Promise<string[]> {
-    const bodies = (await this.#environment.dev.comments(REPO, number)).map(({ body }) => body);
+    const bodies = textsOf(await this.#environment.dev.comments(REPO, number));
     return bodies
       .filter((body) => body.includes('<!-- whoosh:'))
       .map((body) => body.replace(/\s*<!--.*/s, ''));

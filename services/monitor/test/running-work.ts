@@ -7,6 +7,7 @@ import {
   type IntakeEnvironment,
   openIntakeEnvironment,
   REPO,
+  textsOf,
 } from './running-monitor.ts';
 import { type PlayedTeam, playTeam } from './running-team.ts';
 
@@ -115,7 +116,7 @@ export async function openWorkEnvironment(options?: EnvironmentOptions): Promise
       return (await on.pulls())[0]!;
     },
     pulls: async (state) => (await dev.pulls(REPO)).filter((pull) => (state ?? pull.state) === pull.state),
-    comments: async (number) => (await dev.comments(REPO, number)).map(({ body }) => body),
+    comments: async (number) => textsOf(await dev.comments(REPO, number)),
     as: (login, method, path, body) =>
       environment.gitea.as(login).send(method, `/repos/${REPO}${path}`, body),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

@@ -26,6 +26,7 @@ import { addReplyCommand } from './reply.ts';
 import { warnOfObstacle } from './repositories.ts';
 import { addRetryCommand } from './retry.ts';
 import { addLogsCommand } from './task-logs.ts';
+import { addTaskCommands } from './issue-commands.ts';
 
 type Kind = 'brief' | 'work';
 type Task = tasks.TaskView;
@@ -65,6 +66,7 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   create.option('--body-file <file>', 'the text, `-` for standard input; otherwise your editor opens');
   create.option('-f, --follow', 'print what happens, until a person must act');
   if (kind === 'brief') create.addOption(untilOption('with --follow; the default is plan'));
+  else create.option('--plan', 'only plan, until `whoosh task go`');
   run<NewOptions>(create, async (context, [title = ''], options) =>
     createIssue(context, { kind, title, ...options }),
   );
@@ -114,6 +116,7 @@ export function addIssueCommands(program: Command, run: Run, kind: Kind): void {
   if (kind === 'work') {
     addReplyCommand(group, run);
     addRetryCommand(group, run);
+    addTaskCommands(group, run);
   }
 
   const stop = group.command('stop').argument('<issue>').description('stop its agents; the issue stays');
@@ -177,6 +180,7 @@ function isBrief({ labels }: Task): boolean {
 interface NewOptions {
   readonly repo?: string;
   readonly bodyFile?: string;
+  readonly plan?: true;
   readonly follow?: true;
   readonly until?: Until;
 }
@@ -188,6 +192,7 @@ async function createIssue(
     title,
     repo,
     bodyFile,
+    plan,
     follow,
     until,
   }: NewOptions & { readonly kind: Kind; readonly title: string },
@@ -201,7 +206,7 @@ async function createIssue(
   const issue = await rest.send<{ number: number; url: string }>(
     'POST',
     path,
-    { kind, title, body },
+    { kind, title, body, ...(plan && { command: 'plan' }) },
     randomUUID(),
   );
   const name = `${repository.full_name}#${issue.number}`;

@@ -38,6 +38,7 @@ export function endOf(
     case 'needs_you':
       if (task.stuck) return failed(`The work is stuck. ${task.stuck}`);
       if (refusal !== undefined) return failed(refusal);
+      if (result?.has_plan === true || result?.reproduction !== undefined) return succeeded(doneText(task));
       return pull?.draft_reason !== undefined && result?.outcome !== 'question'
         ? failed(`The pull request stays a draft, because ${pull.draft_reason}: ${pull.url}`)
         : succeeded(`The agent waits for your answer on ${url ?? 'the issue'}: ${result?.reason ?? ''}`);

@@ -37,12 +37,20 @@ export function failureText({ result }: Pick<Task, 'result'>): string | undefine
   return `The work failed: ${result.reason ?? ''}${result.reason?.includes('\n') ? '\n\n' : ' '}To try again, write a comment that begins with @whoosh.`;
 }
 
+const REPRODUCTIONS = {
+  reproduced: 'The bug is reproduced',
+  not_reproduced: 'The bug is not reproduced',
+  unknown: 'It is unknown whether the report is true',
+};
+
 /** What work without a pull request of its own has delivered. */
 export function deliveredText({
   goal = 'change',
   result,
   pull_request: pull,
 }: Pick<Task, 'goal' | 'result' | 'pull_request'>): string | undefined {
+  if (result?.reproduction !== undefined) return REPRODUCTIONS[result.reproduction];
+  if (result?.has_plan === true) return 'The plan waits for you';
   if (result?.is_answer === true && pull == null) return 'The question is answered';
   if (goal === 'change' || result == null || result.outcome === 'question' || result.outcome === 'failed')
     return undefined;
@@ -68,6 +76,8 @@ function workText(task: Task): string | undefined {
   if (state === 'failed') return failureText(task) ?? 'The work failed. `whoosh task show` has the reason.';
   if (state !== 'needs_you') return undefined;
   if (result?.outcome === 'question') return `The agent asks: ${oneLine(result.reason ?? '')}`;
+  if (result?.has_plan === true || result?.reproduction !== undefined)
+    return `${deliveredText(task)}. \`whoosh task show\` prints more.`;
   return pull?.draft_reason === undefined
     ? 'The agent has changed nothing. Close the issue if you agree.'
     : `Pull request #${pull.number} stays a draft, because ${oneLine(pull.draft_reason)}.`;

@@ -145,6 +145,10 @@ export const RulesFile = z
       .enum(work.REVIEW_RULES)
       .optional()
       .describe('Which changes get a review by a second agent. The default is `always`'),
+    plan: z
+      .enum(['on_request', 'always'])
+      .optional()
+      .describe('`always`: work on an issue begins with a plan, and waits for `@whoosh go`'),
     merge: z
       .enum(['never', 'approved'])
       .optional()

@@ -1,14 +1,16 @@
 import * as z from 'zod';
 import { proof, text, work } from '@whoosh/contracts';
 import { fencedBlocks } from '@whoosh/stdx';
+import { WrittenPlan } from './written-plan.ts';
 
 /** The end of the last message of an executor: one JSON object in a code block. */
 const ExecutorAnswer = z.object({
-  outcome: z.enum(['done', 'no_change', 'question', 'answer']),
+  outcome: z.enum(['done', 'no_change', 'question', 'answer', 'cannot_reproduce']),
   title: text(200).optional().catch(undefined),
   summary: z.string().min(1),
   description: z.string().trim().min(1).optional().catch(undefined),
   changed_tests: z.string().trim().min(1).optional().catch(undefined),
+  plan: WrittenPlan.optional().catch(undefined),
   kind: z.enum(proof.CHANGE_KINDS).optional().catch(undefined),
   answers: z
     .array(

@@ -1,4 +1,4 @@
-import { proof as proofs, type RequestOf, work } from '@whoosh/contracts';
+import { proof as proofs, type RequestOf, reproduction, taskPlans, work } from '@whoosh/contracts';
 import { maskSecrets, withoutControls } from '@whoosh/stdx';
 
 export type ExecutorResult = Omit<RequestOf<typeof work.submitResult>, 'id' | 'attempt' | 'round' | 'agent'>;
@@ -35,6 +35,8 @@ export function fitResult({
     summary: truncateText(result.summary, work.SUMMARY_CHARACTERS_MAX) || NO_SUMMARY,
     ...(fittingDescription && { description: fittingDescription }),
     ...(proof && { proof: fitProof(proof) }),
+    ...(result.plan && { plan: fitPlan(result.plan) }),
+    ...(result.reproduction && { reproduction: fitReproduction(result.reproduction) }),
     ...(result.screenshots && {
       screenshots: result.screenshots.map(({ id, name }) => ({
         id,
@@ -78,6 +80,37 @@ function fitProof({ tests, weakened, note, weakened_reason: reason, ...proof }: 
     weakened: fitList(weakened, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
     ...(reason !== undefined && { weakened_reason: truncateText(reason, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
     ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
+  };
+}
+
+function fitPlan({ approach, files, test, questions, ...plan }: taskPlans.TaskPlan): taskPlans.TaskPlan {
+  const { PLAN_ITEM_CHARACTERS_MAX: characters } = taskPlans;
+  return {
+    ...plan,
+    approach: truncateText(approach, taskPlans.APPROACH_CHARACTERS_MAX) || NO_SUMMARY,
+    files: fitList(files, taskPlans.PLAN_FILES_MAX, characters),
+    test: truncateLine(test, characters),
+    questions: fitList(questions, taskPlans.PLAN_QUESTIONS_MAX, characters),
+  };
+}
+
+function fitReproduction({
+  tests,
+  failure,
+  note,
+  bisection,
+  ...found
+}: reproduction.Reproduction): reproduction.Reproduction {
+  const bad = bisection?.first_bad;
+  const firstBad = bad && {
+    first_bad: { ...bad, subject: truncateLine(bad.subject, proofs.PROOF_ITEM_CHARACTERS_MAX) },
+  };
+  return {
+    ...found,
+    tests: fitList(tests, proofs.PROOF_ITEMS_MAX, proofs.PROOF_ITEM_CHARACTERS_MAX),
+    ...(failure !== undefined && { failure: truncateLine(failure, reproduction.FAILURE_CHARACTERS_MAX) }),
+    ...(note !== undefined && { note: truncateText(note, proofs.PROOF_NOTE_CHARACTERS_MAX) }),
+    ...(bisection && { bisection: { ...bisection, ...firstBad } }),
   };
 }
 

@@ -25,7 +25,8 @@ export function chooseApproach(
     return canRead ? { checkout: 'base', isPrepared: false, onlyReads: true } : undefined;
   }
   if (goal === 'change' || goal === 'fix') return { checkout: 'branch', isPrepared: true, onlyReads: false };
-  return { checkout: pull === undefined ? 'base' : 'pull', isPrepared: goal !== 'answer', onlyReads: false };
+  const isPrepared = goal !== 'answer' || request?.asks_for === 'reproduction';
+  return { checkout: pull === undefined ? 'base' : 'pull', isPrepared, onlyReads: false };
 }
 
 /** A trial needs the environment of the repository, although its goal is an answer. */

@@ -98,6 +98,21 @@ export class WorkRepository {
     return new Map(heads.map(([ref, id]) => [ref.slice('refs/heads/'.length), id]));
   }
 
+  /** The commit of the first of these tags, branches or ids that exists. */
+  async findCommit(names: readonly string[]): Promise<string | undefined> {
+    const { refs } = this.#mirror;
+    for (const name of names) {
+      const id =
+        refs.get(`refs/tags/${name}`) ??
+        refs.get(`refs/heads/${name}`) ??
+        /^[0-9a-f]{7,64}$/i.exec(name)?.[0];
+      const found =
+        id && (await this.line(['rev-parse', '-q', '--verify', `${id}^{commit}`], { accept: [0, 1, 128] }));
+      if (found) return found;
+    }
+    return undefined;
+  }
+
   /** Copies a commit of a checkout, with its history. That of these branches is here already. */
   async take(checkout: string, commit: string, branches: readonly string[]): Promise<void> {
     if (hasSandboxes()) {

@@ -161,7 +161,7 @@ async function runNewTests(proving: Proving, base: CommitRun['outcomes'] | undef
   return verdictOf(settled, change) ?? unknown();
 }
 
-function withBrokenTests({ edits, testFiles }: Change): Change['edits'] {
+export function withBrokenTests({ edits, testFiles }: Change): Change['edits'] {
   const broken = new Map(edits);
   for (const { path, after = '', hasNews } of testFiles) {
     const edit = edits.get(path);

@@ -3,7 +3,7 @@ import { laterQuestionsPrompt } from '../domain/follow-ups.ts';
 import { answerPrompt } from '../domain/request-prompts.ts';
 import { Conversation } from './conversation.ts';
 import { ReviewItems } from './review-items.ts';
-import { prepare } from './prepare.ts';
+import { prepare, type Prepared } from './prepare.ts';
 import { readPullChange } from './pull-request.ts';
 import { type Round } from './round.ts';
 import { startTurns } from './start-turns.ts';
@@ -15,7 +15,7 @@ const DISCARDED =
 export async function answerRound(round: Round): Promise<ExecutorResult> {
   const { task, log } = round;
   await using prepared = await prepare(round, { willPush: false });
-  const { files, missing, onlyReads, checkout, branch } = prepared;
+  const { files, missing, onlyReads } = prepared;
   const points = new ReviewItems(round);
   const change = await readPullChange(round, prepared);
   await using turns = await startTurns(round, prepared, 'executing');
@@ -26,8 +26,7 @@ export async function answerRound(round: Round): Promise<ExecutorResult> {
   for (let later = await points.forPrompt(); later.length > 0; later = await points.forPrompt())
     answer = await conversation.ask(laterQuestionsPrompt(later), []);
   const { outcome, summary } = answer;
-  const hasChanges =
-    (await checkout.snapshot()).tree !== (await round.git.repository.treeOf(branch.baseline));
+  const hasChanges = await hasChangedFiles(round, prepared);
   return {
     ...(outcome === 'question' ? { outcome } : { outcome: 'no_change', is_answer: true }),
     head: null,
@@ -38,4 +37,8 @@ export async function answerRound(round: Round): Promise<ExecutorResult> {
     answers: [],
     feedback: points.newestRead,
   };
+}
+
+export async function hasChangedFiles({ git }: Round, { checkout, branch }: Prepared): Promise<boolean> {
+  return (await checkout.snapshot()).tree !== (await git.repository.treeOf(branch.baseline));
 }

@@ -66,7 +66,10 @@ export class Conversation {
     const message = await this.#turn(prompt);
     const first = this.#read(message);
     const unanswered = () => points.filter(({ number }) => !this.#answers.has(number));
-    if (first !== undefined && (['question', 'answer'].includes(first.outcome) || unanswered().length === 0))
+    if (
+      first !== undefined &&
+      (['question', 'answer', 'cannot_reproduce'].includes(first.outcome) || unanswered().length === 0)
+    )
       return first;
     // Without the model, the agent cannot complete its result.
     const last = this.#turns.refusal === undefined ? await this.#turn(incompletePrompt(unanswered())) : '';

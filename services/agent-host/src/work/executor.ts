@@ -1,4 +1,4 @@
-import { type work } from '@whoosh/contracts';
+import { type reproduction, type work } from '@whoosh/contracts';
 import { assert } from '@whoosh/stdx';
 import { conflictPrompt, type MergeConflicts } from '../branch/domain/conflicts.ts';
 import { UNFINISHED } from '../branch/domain/messages.ts';
@@ -35,9 +35,12 @@ import { failureOf } from './reason-of.ts';
 import { endOfWork, type Round, RoundFailure } from './round.ts';
 import { startTurns } from './start-turns.ts';
 import { Verifier } from './verifier.ts';
+import { planDifferences } from '../domain/plan-differences.ts';
+import { CANNOT_REPRODUCE, earlierWorkPrompt, reproducedPrompt } from '../domain/plan-prompts.ts';
+import { applyReproduction, runTestOfAgent } from './reproducer.ts';
 
 /** Further turns in one round, by their reason. */
-const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, moved: 5 };
+const TURNS_MAX = { checks: 3, problems: 1, hooks: 2, proof: 1, reproduced: 1, moved: 5 };
 const SAVE_INTERVAL_MS = 10 * 60_000;
 
 /** Changes the code: checkout, prompt, merge, checks, push. Returns what the host submits. */
@@ -72,6 +75,8 @@ class Executor {
   #needsSetup = false;
   /** A merge of the base alone is no change of the agent. */
   #hasOwnChange: boolean;
+  /** Set when the agent has ended with "cannot_reproduce". */
+  #unreproduced: reproduction.Reproduction | undefined;
 
   constructor(round: Round, prepared: Prepared) {
     this.#round = round;
@@ -96,6 +101,7 @@ class Executor {
       await this.#begin();
       while (await this.#takeFeedback());
       await this.#finish();
+      if (this.#unreproduced !== undefined) return this.#withoutChange(this.#unreproduced);
       return await this.#result();
     } catch (cause) {
       // What exists is pushed, so that a person or the next round can continue with it. After a cancel, the relay rejects this push, and
@@ -137,7 +143,11 @@ class Executor {
     };
     const change = await readPullChange(this.#round, this.#prepared);
     if (change) return fixPrompt(this.#task, change, { surroundings, proposals, feedback, files });
-    return executorPrompt(this.#task, { surroundings, template, hasCommits, proposals, feedback, files });
+    return [
+      executorPrompt(this.#task, { surroundings, template, hasCommits, proposals, feedback, files }),
+      ...earlierWorkPrompt(this.#task, !hasCommits && (await applyReproduction(this.#round))),
+      ...(this.#mayGiveUp && this.#task.reproduction === undefined ? [CANNOT_REPRODUCE] : []),
+    ].join('\n\n');
   }
 
   /** Lets the agent work, and commits what it changed. */
@@ -176,7 +186,11 @@ class Executor {
   /** Merges, checks and pushes until nothing is left to do for the agent. */
   async #finish(): Promise<void> {
     const { branch, publisher, start } = this.#prepared;
-    while (branch.head !== start || this.#isDone) {
+    while (branch.head !== start || this.#isDone || this.#givesUp) {
+      if (this.#givesUp) {
+        if (await this.#tryTest()) continue;
+        return;
+      }
       const problems = await publisher.problems(branch.head);
       if (problems.length > 0) {
         if (!this.#mayTurn('problems')) throw new RoundFailure(notPushed(problems));
@@ -195,6 +209,16 @@ class Executor {
         );
       }
     }
+  }
+
+  /** Runs the test of an agent that cannot reproduce the bug. Returns whether the agent had a further turn. */
+  async #tryTest(): Promise<boolean> {
+    const found = await runTestOfAgent(this.#round, this.#prepared, this.#verifier);
+    this.#needsSetup = true;
+    const isWrong = found.verdict === 'reproduced' && this.#mayTurn('reproduced');
+    if (isWrong) await this.#take(followUp(reproducedPrompt(found)));
+    else this.#unreproduced = found;
+    return isWrong;
   }
 
   /** Runs the checks and the hook before a push. Returns whether the agent had a further turn. */
@@ -354,6 +378,34 @@ class Executor {
     );
   }
 
+  /** Only before the first push, and for no step of a project. */
+  get #mayGiveUp(): boolean {
+    const { takes_reproduction: isTaken, request, project } = this.#task;
+    return (
+      isTaken === true && request?.pull === undefined && project === undefined && !this.#prepared.hasCommits
+    );
+  }
+
+  get #givesUp(): boolean {
+    return this.#answer.outcome === 'cannot_reproduce' && this.#mayGiveUp;
+  }
+
+  #withoutChange(found: reproduction.Reproduction): ExecutorResult {
+    const { summary, answers } = this.#answer;
+    const { notices, newestRead: feedback } = this.#points;
+    return {
+      outcome: 'no_change',
+      head: null,
+      summary,
+      reproduction: found,
+      notices,
+      checks: [],
+      has_checks: false,
+      answers,
+      feedback,
+    };
+  }
+
   /** In a later round, an agent can answer all points without a change. */
   get #isDone(): boolean {
     const { branch, start, hasCommits } = this.#prepared;
@@ -365,6 +417,16 @@ class Executor {
   get #isSound(): boolean {
     const checks = [...(this.#verifier.present?.results ?? []), ...Object.values(this.#refusals)];
     return this.#isDone && checks.every((check) => check?.status !== 'failed');
+  }
+
+  async #comparePlan(head: string): Promise<ExecutorResult['plan_differences']> {
+    const { plan } = this.#task;
+    if (plan === undefined) return undefined;
+    const changes = await this.#round.git.repository.changes(await this.#prepared.branch.origin(head), head);
+    return planDifferences(
+      plan,
+      changes.map(({ path }) => path),
+    );
   }
 
   /** @param saved after a failure: the unfinished work that was pushed */
@@ -390,6 +452,7 @@ class Executor {
     ];
     const refusals = Object.values(this.#refusals).filter((refusal) => refusal !== undefined);
     const proof = head === null ? undefined : await this.#prover.proofOf(head, this.#task);
+    const differences = head === null ? undefined : await this.#comparePlan(head);
     const hasNewTitle =
       title !== undefined && title !== this.#task.rounds.findLast((round) => round.title)?.title;
     return {
@@ -397,6 +460,7 @@ class Executor {
       ...(outcome === 'answer' && !this.#isDone && { is_answer: true }),
       head,
       ...(proof && { proof }),
+      ...(differences && { plan_differences: differences }),
       ...(title && { title }),
       summary,
       ...(description && this.#task.rounds.length > 0 && { description }),

@@ -9,6 +9,7 @@ import { type Claim, kindOf } from '../proof/domain/kind.ts';
 import { proofPrompt } from '../proof/domain/prompt.ts';
 import { type Findings, prove, withoutRuns } from '../proof/prove.ts';
 import { type Commits, readChange } from '../proof/read-change.ts';
+import { findWeakenedReproduction } from '../reproduction/kept-test.ts';
 
 /** Finds the proof for the head of a round, after its checks. */
 export class Prover {
@@ -91,7 +92,7 @@ export class Prover {
   }
 
   async #prove(commits: Commits, change: Change, { head }: CheckRun): Promise<Findings> {
-    const { git, log } = this.#round;
+    const { task, git, log } = this.#round;
     const { workspace } = this.#prepared;
     const beside = {
       countBackground: () => workspace.countBackground(),
@@ -103,9 +104,13 @@ export class Prover {
     const options = { repository: git.repository, commits, change, head, beside, areNew: this.#hasNewChecks };
     const { plan } = this.#verifier;
     try {
-      return await this.#verifier.withChecks(plan, (checks) =>
-        prove({ ...options, checks, all: plan.checks }),
-      );
+      return await this.#verifier.withChecks(plan, async (checks) => {
+        const runner = { ...options, checks, all: plan.checks };
+        const found = await prove(runner);
+        const lost =
+          task.reproduction && (await findWeakenedReproduction(runner, task.reproduction, commits.head));
+        return { ...found, weakened: [...(lost ?? []), ...found.weakened] };
+      });
     } catch (error) {
       endOfWork(this.#round).throwIfAborted();
       log.warn({ err: error, ...commits }, 'proof not finished');

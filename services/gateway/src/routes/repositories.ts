@@ -82,6 +82,15 @@ export const REPOSITORY_ROUTES: readonly Route[] = [
     status: 201,
     message: 'Issue created. Agents start in a few seconds',
   }),
+  callRoute('post', `${at}/{repoID}/commands`, repositories.runCommand, {
+    ...one,
+    who: 'service-or-admin',
+    operation: 'runCommand',
+    limited: { write: 'repository' },
+    progressAt: '/api/v1/tasks',
+    status: 202,
+    message: 'The command is accepted',
+  }),
 ];
 
 /** Projects are repositories under another name, with the same ids. Existing clients use them. */

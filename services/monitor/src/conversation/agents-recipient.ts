@@ -15,6 +15,7 @@ import {
   type UserComment,
 } from './domain/user-comment.ts';
 import { type Recipient, type RouterDeps } from './route-comments.ts';
+import { commandsIn } from './domain/commands.ts';
 
 /** The earlier comments that a reply brings along. */
 const THREAD_MAX = 5;
@@ -33,6 +34,15 @@ export function agentsRecipient(
 ): Recipient {
   const request = task.work.request?.comment;
   const isRequest = ({ kind, id }: UserComment) => kind === 'comment' && id === request?.id;
+  /** The intake answers a command, unless it asks for what the agent does already. */
+  const isForIntake = ({ number, body, createdAt, updatedAt }: UserComment): boolean => {
+    const { goal = 'change', asks_for: asked, pull } = task.work.request ?? {};
+    const own = goal === 'change' ? 'go' : asked === 'plan' ? 'plan' : undefined;
+    const isOnIssue = number === task.number && pull === undefined;
+    return (
+      isOnIssue && updatedAt <= createdAt && commandsIn(body, first.names).some(({ name }) => name !== own)
+    );
+  };
   const taken = new Map<UserComment, NewFeedback>();
   let upgrade: Promise<number | undefined> | undefined;
   const isLeftByUpgrade = async (comment: UserComment): Promise<boolean> => {
@@ -64,6 +74,7 @@ export function agentsRecipient(
     expectsAnswer: async (comment) =>
       mentions(comment.body, first.names) && !isRequest(comment) && !(await isLeftByUpgrade(comment)),
     async receive(comment, known) {
+      if (isForIntake(comment)) return {};
       let before = known.get(comment);
       if (before === undefined && isRequest(comment)) {
         // The attempt has begun with this comment, so only an edit is news.

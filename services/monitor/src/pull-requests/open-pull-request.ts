@@ -43,7 +43,11 @@ export async function openPullRequest(
   const obstacle =
     findObstacle(repository) ?? otherPullText(others, task, base, await deps.forge.getOwnUser());
   if (obstacle !== undefined) {
-    await deps.comments.ensure(due, { topic: 'pull_request', body: `${heading}: ${obstacle}` });
+    await deps.comments.ensure(due, {
+      topic: 'pull_request',
+      body: `${heading}: ${obstacle}`,
+      notice: { code: 'need' },
+    });
     await deps.setStuck(due, `No pull request yet: ${obstacle}`);
     return undefined;
   }

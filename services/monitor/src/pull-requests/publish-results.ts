@@ -74,8 +74,20 @@ async function publishRounds(
         index > 0
           ? roundComment(result, feedback, [...problems, ...warnings])
           : answerList(result.answers, feedback);
+      const before = done[index - 1]?.at ?? 0;
+      const answersPerson = feedback.some(
+        ({ number, author, created_at: at }) =>
+          author !== null &&
+          (Date.parse(at) >= before || result.answers.some((one) => one.feedback === number)),
+      );
+      const progress = !answersPerson && ({ notice: { code: 'progress' } } as const);
       if (body !== '')
-        await comments.ensure(due, { topic: `round_${result.round}`, body, pullRequest: pull.number });
+        await comments.ensure(due, {
+          topic: `round_${result.round}`,
+          body,
+          pullRequest: pull.number,
+          ...progress,
+        });
     }
     await workStore.resultsPublished(db, [result.id], clock.now());
   }

@@ -10,7 +10,7 @@ export interface RequestDeps extends Pick<PublishDeps, 'forge'> {
 }
 
 /**
- * Gitea ignores a request that is still open, so a repetition after a crash does not show. Returns a sentence when somebody should have
+ * Gitea ignores a request that is still open, so a repetition after a crash does not show. `note` is a sentence when somebody should have
  * been asked, and nobody could.
  */
 export async function requestReview(
@@ -18,15 +18,16 @@ export async function requestReview(
   context: PullContext,
   pull: PullRequest,
   evidence: Evidence,
-): Promise<string | undefined> {
+): Promise<{ readonly isAsked: boolean; readonly note?: string | undefined }> {
   const { task, remote } = context;
   const starter = task.work.request?.by ?? undefined;
   const obstacle = starter === undefined ? undefined : await ask(deps, context, { pull, evidence }, starter);
-  if (starter !== undefined && obstacle === undefined) return undefined;
+  if (starter !== undefined && obstacle === undefined) return { isAsked: true };
   const author = (await remote.issues.find(task.number))?.author?.login;
   const isOther = author !== undefined && author.toLowerCase() !== starter?.toLowerCase();
-  if (isOther && (await ask(deps, context, { pull, evidence }, author)) === undefined) return undefined;
-  return obstacle && `Nobody was asked for the review, because ${obstacle}.`;
+  if (isOther && (await ask(deps, context, { pull, evidence }, author)) === undefined)
+    return { isAsked: true };
+  return { isAsked: false, note: obstacle && `Nobody was asked for the review, because ${obstacle}.` };
 }
 
 /** Returns why this user cannot be asked. */

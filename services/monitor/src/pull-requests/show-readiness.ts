@@ -8,7 +8,7 @@ import { costText } from './domain/cost-text.ts';
 import { pullRequestText, tableComment } from './domain/description.ts';
 import { isDraftWanted } from './domain/draft.ts';
 import { collectEvidence, type Evidence } from './domain/evidence.ts';
-import { pullRequestComment, endedComment } from './domain/issue-comments.ts';
+import { attentionComment, endedComment, isUnannounced, pullRequestComment } from './domain/issue-comments.ts';
 import { type LaterHead } from './domain/later-head.ts';
 import { isOwn } from './domain/own-text.ts';
 import { type CiState } from './domain/pull-request-state.ts';
@@ -80,10 +80,13 @@ export async function showReadiness(
   // Until the run on a later head has ended, it is unknown which approvals a request would take back.
   const isForPerson =
     (own === undefined || needsPerson(own)) && (later === undefined || later.checks !== undefined);
-  if (isReady && isForPerson && shown.value.reviewRequest?.cacheKey !== request.cacheKey)
-    await shown.save({
-      reviewRequest: { ...request, note: await requestReview(deps, context, pull, evidence) },
-    });
+  if (isReady && isForPerson && shown.value.reviewRequest?.cacheKey !== request.cacheKey) {
+    const { isAsked, note } = await requestReview(deps, context, pull, evidence);
+    if (!isAsked) await ensureComment(deps, context, attentionComment(pull.number, readiness, round));
+    await shown.save({ reviewRequest: { ...request, note } });
+  }
+  if (isUnannounced(readiness) && pull.isDraft)
+    await ensureComment(deps, context, attentionComment(pull.number, readiness, round));
 
   const topic = 'pull_request_table';
   if (!isOwn(shown.value.body, pull.body) || shown.value.comments?.[topic] !== undefined)

@@ -1,5 +1,12 @@
 /** Results and feedback of attempts. The monitor is the only writer of `task_results`. */
-import { type acceptance, type proof, type tasks, work as contract } from '@whoosh/contracts';
+import {
+  type acceptance,
+  type proof,
+  type reproduction,
+  type taskPlans,
+  type tasks,
+  work as contract,
+} from '@whoosh/contracts';
 import { type Connection, type DB, type HasWork } from '@whoosh/db';
 import { type Instant } from '@whoosh/stdx';
 import { type NotNull, type Transaction, sql } from 'kysely';
@@ -22,6 +29,9 @@ export interface NewResult extends AttemptKey {
   readonly proof?: proof.Proof | undefined;
   readonly acceptance?: readonly acceptance.CriterionResult[] | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
+  readonly plan?: taskPlans.TaskPlan | undefined;
+  readonly planDifferences?: taskPlans.PlanDifferences | undefined;
+  readonly reproduction?: reproduction.Reproduction | undefined;
   /** Only the reconciliation of a brief reads it again. */
   readonly trial?: acceptance.TrialReport | undefined;
   readonly notices: readonly string[];
@@ -72,9 +82,12 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
       title: result.title,
       summary: result.summary,
       description: result.description ?? null,
-      proof: result.proof === undefined ? null : JSON.stringify(result.proof),
-      trial: result.trial === undefined ? null : JSON.stringify(result.trial),
-      acceptance: result.acceptance === undefined ? null : JSON.stringify(result.acceptance),
+      proof: optionalJson(result.proof),
+      trial: optionalJson(result.trial),
+      acceptance: optionalJson(result.acceptance),
+      plan: optionalJson(result.plan),
+      plan_differences: optionalJson(result.planDifferences),
+      reproduction: optionalJson(result.reproduction),
       screenshots: JSON.stringify(result.screenshots ?? []),
       notices: JSON.stringify(result.notices),
       checks: JSON.stringify(result.checks),
@@ -89,6 +102,10 @@ export async function addResult(trx: Transaction<DB>, result: NewResult): Promis
     .returning('id')
     .executeTakeFirst();
   return added !== undefined;
+}
+
+function optionalJson(value: object | undefined): string | null {
+  return value === undefined ? null : JSON.stringify(value);
 }
 
 export async function countResults(trx: Transaction<DB>, key: AttemptKey, round: number): Promise<number> {
@@ -125,6 +142,9 @@ export async function results(db: Connection, { taskId, attempt }: AttemptKey): 
     description: row.description ?? undefined,
     proof: (row.proof as proof.Proof | null) ?? undefined,
     acceptance: (row.acceptance as acceptance.CriterionResult[] | null) ?? undefined,
+    plan: (row.plan as taskPlans.TaskPlan | null) ?? undefined,
+    planDifferences: (row.plan_differences as taskPlans.PlanDifferences | null) ?? undefined,
+    reproduction: (row.reproduction as reproduction.Reproduction | null) ?? undefined,
     screenshots: row.screenshots as proof.Screenshot[],
     notices: row.notices as string[],
     checks: row.checks as contract.CheckResult[],

@@ -2,7 +2,12 @@
 import { CallError, type tasks } from '@whoosh/contracts';
 import { type ForgeRepository, type Issue } from '@whoosh/forge';
 import { pullNotes } from '../../intake/trigger-events/domain/trigger-event-text.ts';
-import { checkRepository, type ReaderDeps, readOnce } from '../../intake/triggers/check-repository.ts';
+import {
+  checkRepository,
+  type ReaderDeps,
+  readOnce,
+  type RepositoryReader,
+} from '../../intake/triggers/check-repository.ts';
 import * as issueTextStore from '../../intake/triggers/issue-text-store.ts';
 import { isMonitored, type Repository } from '../../repositories/domain/repository.ts';
 import * as repositoryStore from '../../repositories/store.ts';
@@ -23,6 +28,7 @@ import {
   repeatedRequest,
   TEXT_CHANGED,
 } from './domain/retry.ts';
+import { withEarlierResults } from '../../tasks/earlier-results.ts';
 
 export type PrepareDeps = ReaderDeps & Shared;
 
@@ -42,35 +48,71 @@ export async function prepareRetry(
   requester: Requester,
 ): Promise<PreparedRetry> {
   const repository = await repositoryStore.get(deps.db, task.repositoryId ?? '');
+  const accepted = await readAccepted(deps, repository, task.number ?? 0, task);
+  return prepareTrigger(deps, accepted, task, repeatedRequest(task, accepted.content, requester), requester);
+}
+
+export function asResult(error: unknown): CallError {
+  if (error instanceof CallError) return error;
+  throw error;
+}
+
+/** An open issue whose text agents may get. */
+interface Accepted extends IssueReading {
+  readonly repository: Repository;
+  readonly read: RepositoryReader;
+  readonly issue: Issue;
+  readonly kind: 'brief' | 'work';
+  readonly isAuthorTrusted: boolean;
+}
+
+export async function readAccepted(
+  deps: PrepareDeps,
+  repository: Repository,
+  number: number,
+  task: Task | undefined,
+): Promise<Accepted> {
   if (!isMonitored(repository))
     throw refused(`WHOOSH does not monitor ${repository.fullName}. An administrator can enable it.`);
   const read = readOnce(deps, repository.giteaId);
-  const { remote } = read;
-  const issue = await remote.issues.find(task.number ?? 0);
-  if (issue === undefined) throw refused('Its issue was deleted. Open a new one.');
+  const issue = await read.remote.issues.find(number);
+  if (issue === undefined)
+    throw refused(task ? 'Its issue was deleted. Open a new one.' : `There is no issue ${number}.`);
   if (issue.state === 'closed') throw refused(ISSUE_CLOSED);
   const reading = toReading(issue, repository);
-  const { content, text } = reading;
-  const kind = task.kind === 'brief' ? 'brief' : 'work';
-  if ((content.kind === 'brief') !== (kind === 'brief'))
+  const kind = task?.kind === 'brief' ? 'brief' : 'work';
+  if ((reading.content.kind === 'brief') !== (kind === 'brief'))
     throw refused(kind === 'brief' ? BRIEF_WITHOUT_LABEL : 'Its issue is a Design Brief now.');
   const isAuthorTrusted = await isTrusted(deps, repository, issue);
   if (!isAuthorTrusted && !(await hasSameText(deps, repository, task, reading))) throw refused(TEXT_CHANGED);
+  return { ...reading, repository, read, issue, kind, isAuthorTrusted };
+}
+
+export async function prepareTrigger(
+  deps: PrepareDeps,
+  { repository, read, issue, kind, content, text, isAuthorTrusted }: Accepted,
+  task: Task | undefined,
+  request: tasks.TaskRequest,
+  requester: Requester,
+): Promise<PreparedRetry> {
+  const { remote } = read;
   const timeline = await remote.issues.getTimeline(issue.number);
   // Earlier labels and comments belong to this attempt, and start no further one.
-  const entry = Math.max(timeline.newestEntry, task.triggerEntry ?? 0);
-  const request = repeatedRequest(task, content, requester);
+  const entry = Math.max(timeline.newestEntry, task?.triggerEntry ?? 0);
   const given = { label: '', entry, at: deps.clock.now() };
   const trigger: Trigger = { kind, refused: null, given, text, request, requester };
   if (request.pull !== undefined) return onPull(remote, { content, trigger }, request, isAuthorTrusted);
-  if (request.goal !== 'change') return { content, trigger };
+  const asked = { taskId: task?.id, isStep: task?.step !== undefined, at: given.at };
+  if (request.goal !== 'change')
+    return { content, trigger: await withEarlierResults(deps.db, trigger, asked) };
   const blockers = timeline.hasDependencies ? await remote.issues.listBlockers(issue.number) : [];
   if (blockers.length > 0)
     throw refused(
       `${plainReason(waitingText(blockers, repository.giteaId)).split('. ')[0]}. Close each blocker first.`,
     );
   const checked = await checkRepository(read, trigger, content, timeline.closedBy);
-  if (checked.kind !== 'other') return { content, trigger: checked };
+  if (checked.kind !== 'other')
+    return { content, trigger: await withEarlierResults(deps.db, checked, asked) };
   throw refused(
     describeObstacle(checked) ??
       `#${checked.otherPullRequest} already closes this issue. Close that pull request first.`,
@@ -91,17 +133,17 @@ async function isTrusted(
 async function hasSameText(
   { db }: PrepareDeps,
   repository: Repository,
-  task: Task,
+  task: Task | undefined,
   { content, text }: IssueReading,
 ): Promise<boolean> {
-  const order = await workStore.instructions(db, { taskId: task.id, attempt: task.attempt });
-  if (order === undefined) return false;
   const known = await issueTextStore.get(db, repository.id, content.number ?? 0);
   const isEdited = await issueTextStore.isEdited(db, {
     repositoryId: repository.id,
     number: content.number ?? 0,
   });
   if (known?.sha256 === text.sha256 && !isEdited) return true;
+  const order = task && (await workStore.instructions(db, { taskId: task.id, attempt: task.attempt }));
+  if (task === undefined || order === undefined) return false;
   const { files = [], baseBranch = repository.defaultBranch, request } = task.work ?? {};
   // A pull request has a base of its own, and the attempt of a brief stores neither files nor a branch.
   const before = { ...order, files, baseBranch: request?.pull ? content.baseBranch : baseBranch };

@@ -6,7 +6,7 @@ import { warningComment } from '../../tasks/domain/trigger-text.ts';
 import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import { retryComment, whyNoRetry } from './domain/retry.ts';
-import { type PrepareDeps, prepareRetry, refused } from './prepare-retry.ts';
+import { asResult, type PrepareDeps, prepareRetry, refused } from './prepare-retry.ts';
 
 interface Dependencies extends PrepareDeps, Shared {
   /** Starts the job that closes the pull request of the attempt before. */
@@ -52,9 +52,4 @@ export function retryTask(deps: Dependencies): HandlerOf<typeof taskDetails.retr
       { call: idempotentCall({ contract: taskDetails.retryTask, request, ctx }) },
     );
   };
-}
-
-function asResult(error: unknown): CallError {
-  if (error instanceof CallError) return error;
-  throw error;
 }

@@ -1,6 +1,6 @@
 import { type Connection } from '@whoosh/db';
 import { type ForgeRepository } from '@whoosh/forge';
-import { findRequester } from '../../intake/requested-issues/store.ts';
+import { ofIssue } from '../../intake/requested-issues/store.ts';
 import { findStartedStep } from '../../projects/steps/store.ts';
 import { loginOf, type Requester } from '../../tasks/domain/requester.ts';
 import { type Task } from '../../tasks/domain/task.ts';
@@ -29,7 +29,7 @@ export async function findStarter(
   const { events } = await issues.getTimeline(number);
   const login = events.find(({ entry }) => entry === triggerEntry)?.user ?? null;
   if (login !== null && (await isRequested(repositoryId, task, login)))
-    return starterOf(await findRequester(db, repositoryId, number));
+    return starterOf((await ofIssue(db, repositoryId, number))?.requester);
   // WHOOSH's own user is the author of a step, and starts a changed step again without an entry in the timeline.
   const isOwn = request?.by === null || (login !== null && login === task.author);
   const step = isOwn ? await findStartedStep(db, repositoryId, number) : undefined;

@@ -14,6 +14,7 @@ import { evidenceOf } from './domain/evidence.ts';
 import { describeNow, endOfWork } from './domain/now.ts';
 import { timelineOf } from './domain/timeline.ts';
 import { readRecord } from './read-record.ts';
+import { whyNoCommand } from '../commands/domain/refusal.ts';
 
 /** Shorter than the deadline of this call, so that it has an answer also while another service hangs. */
 const OTHERS = { timeoutMs: 2_000 };
@@ -39,7 +40,7 @@ export function getDetails({ bus, db, clock }: Shared) {
     const evidence = evidenceOf(task, results, later);
     return {
       task: { ...taskStore.taskView(task), body: task.body, ...(order && { order }) },
-      now: describeNow(task, teamWaitsFor, evidence?.proof?.is_passed === false),
+      now: describeNow(task, teamWaitsFor, evidence?.proof?.is_passed === false, results.at(-1)),
       started_at: startedAt === undefined ? null : isoTime(startedAt),
       ended_at: endedAt === undefined ? null : isoTime(endedAt),
       ...timelineOf(task, record),
@@ -49,6 +50,7 @@ export function getDetails({ bus, db, clock }: Shared) {
         stop: whyNoStop(task) ?? null,
         retry: whyNoRetry(task) ?? null,
         reply: whyNoAgent(task, task.team) ?? null,
+        command: whyNoCommand(task) ?? null,
       },
     };
   };

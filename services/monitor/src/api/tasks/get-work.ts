@@ -16,6 +16,7 @@ import { type Shared } from '../../tasks/shared.ts';
 import * as taskStore from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
 import { readBase } from './read-base.ts';
+import { readFollowed } from '../../tasks/earlier-results.ts';
 
 /** What an agent needs to begin a round. An agent reads only its own task. Only the first call of an attempt fails without Gitea. */
 export function getWork(deps: Shared) {
@@ -32,16 +33,18 @@ export function getWork(deps: Shared) {
         `No agent may work on task ${id}: it has no open issue with the label for a team.`,
       );
     const key = { taskId: id, attempt };
-    const [instructions, stored, feedback, results, project, claims] = await Promise.all([
+    const [instructions, stored, feedback, results, project, claims, followed] = await Promise.all([
       workStore.instructions(db, key),
       workStore.context(db, key),
       workStore.feedback(db, key),
       workStore.results(db, key),
       task.step && readProjectWork(db, task.step),
       beginRound(deps, { ...key, repositoryId, request: current.request, step: task.step }, seat),
+      readFollowed(db, current.request),
     ]);
     assert(instructions, 'stored together with the work');
     const home = await repositoryStore.get(db, repositoryId);
+    const revised = results.findLast(({ plan }) => plan)?.plan;
     const readGit = () => readGitFacts(forge.within(signal), home, number);
     let { context } = stored;
     if (context === null) {
@@ -90,6 +93,9 @@ export function getWork(deps: Shared) {
       ...instructions,
       labels: [...task.labels],
       takes_cause: true,
+      takes_reproduction: true,
+      ...followed,
+      ...(revised && { plan: revised }),
       ...(current.request && { request: current.request }),
       comments: [...context.comments],
       ...(context.allComments !== undefined && { all_comments: context.allComments }),

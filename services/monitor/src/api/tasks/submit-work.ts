@@ -20,8 +20,11 @@ import {
 } from '../../tasks/domain/submission.ts';
 import { reviewFacts } from '../../tasks/review-facts.ts';
 import { type Shared } from '../../tasks/shared.ts';
-import { taskView } from '../../tasks/store.ts';
+import { get, taskView } from '../../tasks/store.ts';
 import * as workStore from '../../tasks/work-store.ts';
+import { earlierCosts } from '../../pull-requests/cost-of.ts';
+import { planComments } from '../../pull-requests/requests/domain/plan-text.ts';
+import { warningList } from '../../pull-requests/domain/pull-request-text.ts';
 
 export interface SubmitWorkDeps extends Shared {
   /** Starts the job that creates and updates pull requests. */
@@ -30,8 +33,21 @@ export interface SubmitWorkDeps extends Shared {
 
 export function submitResult(deps: SubmitWorkDeps): HandlerOf<typeof workContract.submitResult> {
   return async (request, ctx) => {
-    const { title = null, has_checks: hasChecks, recognised = [], ...result } = cleanText(request);
-    return submit(deps, ctx, 'result', { ...result, title, hasChecks, recognised, findings: [] });
+    const {
+      title = null,
+      has_checks: hasChecks,
+      recognised = [],
+      plan_differences: planDifferences,
+      ...result
+    } = cleanText(request);
+    return submit(deps, ctx, 'result', {
+      ...result,
+      title,
+      hasChecks,
+      recognised,
+      planDifferences,
+      findings: [],
+    });
   };
 }
 
@@ -61,11 +77,25 @@ async function submit(
   const seat = await seatOf(bus, ctx);
   const refusal = refusalOfSeat(submission, ctx.principal ?? {}, seat);
   if (refusal !== undefined) throw refusal;
+  const costs = submitted.plan
+    ? await earlierCosts(deps, (await get(deps.db, taskId)).repositoryId ?? '')
+    : [];
   return writer.transaction(async (unit) => {
     const task = await taskType.lock(unit.trx, { id: taskId });
     if (task === undefined) throw new CallError('not_found', `There is no task ${taskId}.`);
     const problem = refusalOfTask(submission, seat, task);
     if (problem !== undefined) throw problem;
+    const { plan, reproduction } = submitted;
+    if (
+      (plan && task.work?.request?.asks_for !== 'plan') ||
+      ((plan ?? reproduction) && submitted.outcome !== 'no_change')
+    )
+      throw new CallError(
+        'invalid_argument',
+        'A plan or a reproduction needs the outcome `no_change`, and a plan its request.',
+      );
+    const before =
+      plan && (await workStore.results(unit.trx, { taskId, attempt })).findLast((each) => each.plan)?.plan;
     const at = clock.now();
     if (!(await workStore.addResult(unit.trx, { ...submitted, id: deps.newId(), taskId, at })))
       return taskView(task);
@@ -75,7 +105,10 @@ async function submit(
       await workStore.countResults(unit.trx, { taskId, attempt }, round),
     );
     if (excess !== undefined) throw excess;
-    const shown = { ...submitted, is_answer: isAnswer(submitted, task.work, task.title) };
+    const shown = {
+      ...submitted,
+      is_answer: reproduction ? submitted.is_answer : isAnswer(submitted, task.work, task.title),
+    };
     const by = principalName(ctx);
     const input = {
       type: 'result',
@@ -90,11 +123,13 @@ async function submit(
       causationId: ctx.requestId,
     });
     const feedback = await workStore.feedback(unit.trx, { taskId, attempt });
-    const comment =
-      (task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback);
+    const written = plan
+      ? planComments({ ...submitted, plan }, { before, costs, warnings: warningList(submitted.notices) })
+      : [(task.work && requestComment(task.work, shown, feedback)) ?? resultComment(submitted, feedback)];
     const pullRequest = task.work?.pullRequest?.number;
     const place = pullRequest === undefined ? {} : { pullRequest };
-    await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
+    for (const comment of written)
+      await comments.ensureIn(unit, { taskId, attempt }, comment && { ...comment, ...place });
     await workStore.dueNow(unit.trx, { taskId, attempt }, at);
     unit.afterCommit(deps.reconcileNow);
     return taskView(changed ?? task);

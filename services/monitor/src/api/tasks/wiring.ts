@@ -2,6 +2,7 @@ import {
   claimedWork,
   CONSUMERS,
   git,
+  repositories,
   taskDetails,
   tasks as contract,
   work as workContract,
@@ -22,6 +23,7 @@ import { ingestTask } from './ingest-task.ts';
 import { listTasks } from './list-tasks.ts';
 import { type ProgressDeps, onProgress } from './progress-consumer.ts';
 import { submitResult, submitReview } from './submit-work.ts';
+import { runCommand } from '../commands/run-command.ts';
 
 export interface TaskCallDeps extends ProgressDeps {
   readonly inbox: Inbox;
@@ -35,6 +37,7 @@ export async function serveTasks(deps: TaskCallDeps): Promise<void> {
   bus.serve(taskDetails.getDetails, getDetails(deps));
   bus.serve(taskDetails.getDiff, getDiff(deps));
   bus.serve(taskDetails.retryTask, retryTask(deps));
+  bus.serve(repositories.runCommand, runCommand(deps));
   bus.serve(contract.ingestTask, ingestTask(deps));
   bus.serve(workContract.getWork, getWork(deps));
   bus.serve(workContract.getPreferredProfile, getPreferredProfile(deps));

@@ -47,7 +47,8 @@ export function contextOf(facts: WorkFacts, names: readonly string[], offsetMs: 
 function idleSince({ work, team, results, ready }: WorkFacts): Instant {
   const newest = results.at(-1);
   const isRoundDue = work.feedback > Math.max(team.feedback ?? Infinity, work.result?.feedback ?? 0);
-  if (!team.isIdle || isRoundDue) return Infinity;
+  // Each reply to a plan revises it.
+  if (!team.isIdle || isRoundDue || work.result?.has_plan === true) return Infinity;
   // The first round has ended without a result.
   if (newest === undefined) return 0;
   if (ready?.round === newest.round) return ready.at;

@@ -18,6 +18,8 @@ const INTERRUPTED_AFTER_MS = 30_000;
 export function createRequestedIssue(deps: Dependencies): HandlerOf<typeof contract.createIssue> {
   const { db, forge, writer, clock, newId } = deps;
   return async (request, ctx) => {
+    if (request.command !== undefined && request.kind === 'brief')
+      throw new CallError('invalid_argument', 'A brief takes no `command`: its council always plans first.');
     const repository = await repositoryStore.get(db, request.id);
     if (!isMonitored(repository)) {
       throw new CallError(

@@ -21,7 +21,9 @@ export interface StoredRequest extends RequestedIssue {
 /** @param dueAt when the job continues, unless the caller has finished before */
 export async function add(
   trx: Transaction<DB>,
-  issue: RequestedIssue & { readonly repositoryId: string },
+  issue: RequestedIssue &
+    Pick<StoredRequest, 'repositoryId'> &
+    Partial<Pick<StoredRequest, 'number' | 'url'>>,
   { at, dueAt }: { readonly at: Instant; readonly dueAt: Instant },
 ): Promise<void> {
   await trx
@@ -32,6 +34,9 @@ export async function add(
       kind: issue.kind,
       title: issue.title,
       body: issue.body,
+      command: issue.command ?? null,
+      number: issue.number ?? null,
+      url: issue.url ?? null,
       requested_by: `user:${issue.requester.name}`,
       requester: JSON.stringify(issue.requester),
       due_at: new Date(dueAt),
@@ -87,19 +92,20 @@ export async function failed(db: Connection, id: string): Promise<void> {
   await db.updateTable('requested_issues').where('id', '=', id).set({ due_at: null }).execute();
 }
 
-/** The request behind an issue. Undefined for an issue that somebody has created in Gitea. */
+/** The newest request behind an issue. Undefined for one that people have made in Gitea. */
 export async function ofIssue(
   db: Connection,
   repositoryId: string,
   number: number,
-): Promise<{ readonly id: string; readonly kind: RequestedKind } | undefined> {
+): Promise<StoredRequest | undefined> {
   const row = await db
     .selectFrom('requested_issues')
-    .select(['id', 'kind'])
+    .selectAll()
     .where('repository_id', '=', repositoryId)
     .where('number', '=', number)
+    .orderBy('created_at', 'desc')
     .executeTakeFirst();
-  return row && { id: row.id, kind: row.kind as RequestedKind };
+  return row && toRequest(row);
 }
 
 /** Takes an interrupted request, so that nobody else continues it too. After a failure, it is due again. */
@@ -124,21 +130,6 @@ export async function takeDue(db: Connection, now: Instant): Promise<StoredReque
   return rows.map(toRequest);
 }
 
-/** Undefined for an issue that somebody has created in Gitea. */
-export async function findRequester(
-  db: Connection,
-  repositoryId: string,
-  number: number,
-): Promise<Requester | undefined> {
-  const row = await db
-    .selectFrom('requested_issues')
-    .select(['requested_by', 'requester'])
-    .where('repository_id', '=', repositoryId)
-    .where('number', '=', number)
-    .executeTakeFirst();
-  return row && requesterIn(row);
-}
-
 /** An earlier release has stored only the name, and accepted only administrators. */
 function requesterIn(row: Pick<Selectable<DB['requested_issues']>, 'requested_by' | 'requester'>): Requester {
   const name = row.requested_by.replace(/^user:/, '');
@@ -157,6 +148,7 @@ function toRequest(row: Selectable<DB['requested_issues']>): StoredRequest {
     title: row.title,
     body: row.body,
     requester: requesterIn(row),
+    command: (row.command as StoredRequest['command'] | null) ?? undefined,
     createdAt: row.created_at.getTime(),
     number: row.number,
     url: row.url,

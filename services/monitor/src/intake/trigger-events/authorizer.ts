@@ -21,6 +21,7 @@ import {
 } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import * as triggerEventStore from './store.ts';
+import { commandsIn, requestOf } from '../../conversation/domain/commands.ts';
 
 export type AuthorizerDeps = Pick<Shared, 'db' | 'access'>;
 
@@ -77,12 +78,19 @@ export class Authorizer {
     if (isPlanned) return 'planned_brief';
     if (task?.brief?.stage === 'done') return 'done_brief';
     if (task?.kind === 'brief' || toContent(issue, repository).kind === 'brief') return 'brief';
-    const intent = intentOfTriggerEvent(triggerEvent, issue.title, names);
+    const [issueCommand, second] = triggerEvent.userComments.flatMap(({ body }) => commandsIn(body, names));
+    if (second !== undefined) return 'several_commands';
+    if (issueCommand !== undefined && issueCommand.name !== 'go') {
+      if (issue.pullRequest !== null) return 'command_on_pull';
+      if (task?.step !== undefined) return 'command_on_step';
+    }
+    const intent = issueCommand ? 'request' : intentOfTriggerEvent(triggerEvent, issue.title, names);
     if (issue.state === 'closed' && intent !== 'question')
       return known === undefined || !isMention ? 'closed' : 'ignored';
     const pull = issue.pullRequest === null ? undefined : await (this.#pull ??= this.#readPull());
     const command = { ...triggerEvent, intent, goal: goalFor(intent, pull), mention, pull };
-    return pull === undefined ? command : this.#withHead(command, pull, known?.head);
+    if (pull !== undefined) return this.#withHead(command, pull, known?.head);
+    return issueCommand ? { ...command, issueCommand, goal: requestOf(issueCommand).goal } : command;
   }
 
   /** Undefined when this user may start work. */

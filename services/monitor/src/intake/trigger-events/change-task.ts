@@ -13,6 +13,9 @@ import { requestComment } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import { type Authorizer, type AuthorizedCommand } from './authorizer.ts';
 import * as triggerEventStore from './store.ts';
+import { requestOf } from '../../conversation/domain/commands.ts';
+import { clockOffset } from '../../conversation/domain/context.ts';
+import { withEarlierResults } from '../../tasks/earlier-results.ts';
 
 export type ChangeTaskDeps = ReaderDeps & Shared;
 
@@ -60,19 +63,21 @@ export async function changeTask(
 
 /** The trigger has the kind `other` when the repository can get no pull request. */
 export async function prepareStart(
-  deps: ReaderDeps,
+  deps: ChangeTaskDeps,
   { issue, repository, timeline }: Discussion,
   authorizer: Authorizer,
   command: AuthorizedCommand,
-  { withoutText }: { readonly withoutText: boolean },
+  { withoutText, task }: { readonly withoutText: boolean; readonly task: Task | undefined },
 ): Promise<{ readonly content: Content; readonly trigger: Trigger }> {
-  const { goal, kind: triggerEvent, user: by, pull, head, entry, at } = command;
+  const { goal, kind: triggerEvent, user: by, pull, head, entry, at, issueCommand } = command;
   const thread = [];
   for (const userComment of command.thread ?? [])
     if (await authorizer.isTrusted(userComment.author)) thread.push(userComment);
-  const comment = requestComment(command, command.mention, thread);
+  // After a command, the issue is the task. The agent reads the comment among the others.
+  const comment = issueCommand ? undefined : requestComment(command, command.mention, thread);
   const request: tasks.TaskRequest = {
     goal,
+    ...(issueCommand && requestOf(issueCommand)),
     gesture: triggerEvent,
     by,
     ...(comment && { comment }),
@@ -92,10 +97,14 @@ export async function prepareStart(
     ...(warning !== undefined && { warning }),
     ...(goal === 'fix' && pull?.headBranch && { branch: pull.headBranch }),
   };
-  if (goal !== 'change')
-    return { content: { ...content, ...(pull && { baseBranch: pull.baseBranch }) }, trigger };
-  return {
-    content,
-    trigger: await checkRepository(readOnce(deps, repository.giteaId), trigger, content, timeline.closedBy),
+  if (pull) return { content: { ...content, baseBranch: pull.baseBranch }, trigger };
+  const read = readOnce(deps, repository.giteaId);
+  const checked =
+    goal === 'change' ? await checkRepository(read, trigger, content, timeline.closedBy) : trigger;
+  const asked = {
+    taskId: task?.id,
+    isStep: task?.step !== undefined,
+    at: at - clockOffset(deps.forge.time, deps.clock.now()),
   };
+  return { content, trigger: await withEarlierResults(deps.db, checked, asked) };
 }

@@ -28,6 +28,7 @@ import { reactionTarget } from './domain/command.ts';
 import { type Discussion } from './read-discussion.ts';
 import { Authorizer, type AuthorizerDeps, type AuthorizedCommand } from './authorizer.ts';
 import * as triggerEventStore from './store.ts';
+import { turnIntoBrief } from '../requested-issues/turn-into-brief.ts';
 
 export interface TriggerEventCheckDeps extends AuthorizerDeps, ChangeTaskDeps, AnswerDeps {
   readonly bus: Bus;
@@ -170,6 +171,10 @@ export class TriggerEventCheck {
     }
     for (const command of inOrder(commands)) {
       const placement = placeCommand(command, attempt, await this.#relate(command, attempt));
+      if (placement === 'refuse') {
+        this.#refuse('command_during_work', command);
+        continue;
+      }
       if (placement === 'start') {
         await this.#start(command);
         attempt = await this.#readAttempt();
@@ -191,6 +196,7 @@ export class TriggerEventCheck {
     const { goal = 'change', gesture: kind = 'label' } = work.request ?? {};
     return {
       goal,
+      isPlan: work.request?.asks_for === 'plan',
       gesture: kind,
       entry: triggerEntry ?? 0,
       at: this.#all.find(({ entry }) => entry === triggerEntry)?.at,
@@ -226,12 +232,14 @@ export class TriggerEventCheck {
     // The text of an issue is the task. Work on a pull request can do without its text.
     const withoutText = text === 'unknown' && command.pull !== undefined;
     if (text !== 'safe' && !withoutText) return this.#refuse('text_changed', command);
+    if (command.issueCommand?.name === 'brief') return await this.#turnIntoBrief(command);
     if (command.goal === 'change' && this.#blockers.length > 0) {
       this.#waitsFor.add('blockers');
       return triggerEventStore.save(this.#deps.db, this.#discussion.key, this.#judged(command, 'waiting'));
     }
     const { content, trigger } = await prepareStart(this.#deps, this.#discussion, this.#authorizer, command, {
       withoutText,
+      task: this.#task,
     });
     if (trigger.kind === 'other')
       return this.#addRefusal('obstacle', { ...obstacleSentence(trigger, command), entry: command.entry });
@@ -243,6 +251,18 @@ export class TriggerEventCheck {
     this.#task = await changeTask(this.#deps, this.#discussion, this.#task, change);
     // The attempt keeps its text, and the task shows that of Gitea.
     if (withoutText) await this.#record([]);
+  }
+
+  async #turnIntoBrief(command: AuthorizedCommand): Promise<void> {
+    const { repository, issue, key } = this.#discussion;
+    const store = await turnIntoBrief(this.#deps, repository, issue, {
+      name: command.user ?? '',
+      isLogin: true,
+    });
+    await this.#deps.db.transaction().execute(async (trx) => {
+      await store(trx);
+      await triggerEventStore.save(trx, key, this.#judged(command, 'done'));
+    });
   }
 
   #judged(
@@ -265,7 +285,7 @@ export class TriggerEventCheck {
   /** While a question is answered, the task shows that work. */
   async #showWait(): Promise<void> {
     const { status, work } = this.#task ?? {};
-    if (work?.request?.goal === 'answer' && !isFinal(status)) {
+    if (work?.request?.goal === 'answer' && !isFinal(status) && work.result?.has_plan !== true) {
       if (this.#waitsFor.has('blockers')) this.#waitsFor.add('attempt');
       return;
     }

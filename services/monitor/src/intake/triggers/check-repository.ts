@@ -30,6 +30,7 @@ interface Base {
   /** Why its rules file is invalid. Then the operator's prefix applies. */
   readonly problem: string | undefined;
   readonly warning: string | undefined;
+  readonly needsPlan?: boolean;
 }
 
 export interface RepositoryReader {
@@ -67,7 +68,12 @@ async function readBase(deps: ReaderDeps, { branches }: ForgeRepository, name: s
   const key = rule === 'required' ? await checkSigningKey(deps.bus, deps.forge) : 'usable';
   const warning = signingWarning(name, key);
   if (typeof file === 'string') return { branchPrefix: deps.branchPrefix, problem: file, warning };
-  return { branchPrefix: file.branch_prefix ?? deps.branchPrefix, problem: undefined, warning };
+  return {
+    branchPrefix: file.branch_prefix ?? deps.branchPrefix,
+    problem: undefined,
+    warning,
+    needsPlan: file.plan === 'always',
+  };
 }
 
 /** Begins the requests of {@link checkRepository}, so that they run beside the check of the trigger. It reports their errors if it needs them. */
@@ -107,7 +113,7 @@ export async function checkRepository(
       );
   if (other !== undefined) return { ...refused, otherPullRequest: other.number };
   const base = (trigger.text?.namesBranch === true ? baseBranch : null) ?? repository.defaultBranch;
-  const { branchPrefix, problem, warning } = await read.base(base);
+  const { branchPrefix, problem, warning, needsPlan } = await read.base(base);
   const branch = isBrief ? kickoffBranch(issue, 1, branchPrefix) : branchName(issue, title, 1, branchPrefix);
   const rule = await remote.branches.findBlockingRule(branch);
   if (rule !== undefined && problem !== undefined) {
@@ -123,6 +129,7 @@ export async function checkRepository(
     return {
       ...trigger,
       branchPrefix,
+      ...(needsPlan && { needsPlan }),
       ...(base !== baseBranch && { baseBranch: base }),
       ...(!isBrief && warning !== undefined && { warning }),
     };

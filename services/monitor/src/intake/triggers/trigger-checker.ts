@@ -2,7 +2,7 @@ import { classifyFailure } from '@whoosh/contracts/failures';
 import { type ForgeRepository, type Timeline, type TimelineEvent } from '@whoosh/forge';
 import { storedError } from '@whoosh/outbox';
 import { type Instant } from '@whoosh/stdx';
-import { isTrialIssue } from '../../projects/finish/trial/store.ts';
+import { findStepKind } from '../../projects/finish/trial/store.ts';
 import { type RefusalReason } from '../../repositories/access/domain/refusal.ts';
 import { type Repository } from '../../repositories/domain/repository.ts';
 import { waitingText } from '../../tasks/domain/blockers.ts';
@@ -16,7 +16,7 @@ import { type Shared } from '../../tasks/shared.ts';
 import { type KnownTask } from '../../tasks/store.ts';
 import { isAheadOfClock } from '../domain/cursor.ts';
 import { type IssueProblem } from '../issue-problems.ts';
-import { findRequester } from '../requested-issues/store.ts';
+import { ofIssue } from '../requested-issues/store.ts';
 import {
   type ReaderDeps,
   type RepositoryReader,
@@ -34,6 +34,8 @@ import {
 } from './domain/check-trigger.ts';
 import * as issueTextStore from './issue-text-store.ts';
 import * as triggerCheckStore from './trigger-check-store.ts';
+import { clockOffset } from '../../conversation/domain/context.ts';
+import { withEarlierResults } from '../../tasks/earlier-results.ts';
 
 /** Results are remembered for this many issues. Older ones are checked again with their next reading. */
 const REMEMBERED_MAX = 10_000;
@@ -182,7 +184,7 @@ export class TriggerChecker {
     const checked =
       trigger.kind === 'other'
         ? trigger
-        : await this.#checkStart(repository, content, trigger, { read, timeline });
+        : await this.#checkStart(repository, content, trigger, { read, timeline, taskId: task?.id });
     // People can repair the repository without a change of the issue.
     if (checked.kind === trigger.kind) remember(checked);
     return checked;
@@ -193,7 +195,11 @@ export class TriggerChecker {
     { id, giteaId }: Repository,
     content: Content,
     trigger: Trigger,
-    { read, timeline }: { readonly read: RepositoryReader; readonly timeline: Timeline },
+    {
+      read,
+      timeline,
+      taskId,
+    }: { readonly read: RepositoryReader; readonly timeline: Timeline; readonly taskId: string | undefined },
   ): Promise<Trigger> {
     const blockers = timeline.hasDependencies
       ? await read.remote.issues.listBlockers(content.number ?? 0)
@@ -205,15 +211,23 @@ export class TriggerChecker {
       user === (await read.ownUser())?.login &&
       (await this.#isOwnTrigger(id, content, user));
     const mayBeStep = isOwn || content.author === (await read.ownUser())?.login;
-    const isTrial = mayBeStep && (await isTrialIssue(this.#deps.db, id, content.number ?? 0));
-    const requester = isOwn ? await findRequester(this.#deps.db, id, content.number ?? 0) : undefined;
+    const { db, forge, clock } = this.#deps;
+    const stepKind = mayBeStep ? await findStepKind(db, id, content.number ?? 0) : undefined;
+    const { requester, command } = (isOwn && (await ofIssue(db, id, content.number ?? 0))) || {};
     const request = {
-      goal: isTrial ? 'answer' : 'change',
+      goal: stepKind === 'trial' ? 'answer' : 'change',
       gesture: 'label',
       by: isOwn ? loginOf(requester) : user,
     } as const;
-    const started = { ...trigger, request, ...(requester && { requester }) };
-    return checkRepository(read, started, content, timeline.closedBy);
+    const started = {
+      ...trigger,
+      request,
+      ...(requester && { requester }),
+      ...(command === 'plan' && { needsPlan: true }),
+    };
+    const at = (trigger.given?.at ?? 0) - clockOffset(forge.time, clock.now());
+    const checked = await checkRepository(read, started, content, timeline.closedBy);
+    return withEarlierResults(db, checked, { taskId, isStep: stepKind !== undefined, at });
   }
 
   async #refusals(

@@ -1,12 +1,12 @@
 /** Title and text of the pull request. What a person needs for the decision comes first, and details are folded. */
-import { type proof } from '@whoosh/contracts';
+import { type proof, type taskPlans } from '@whoosh/contracts';
 import { assert, spaceClosingPhrases } from '@whoosh/stdx';
 import { sanitizeLine, sanitizeMarkdown } from '../../base/domain/sanitize.ts';
 import { mention, type Requester } from '../../tasks/domain/requester.ts';
 import { checkDetails } from './checks-text.ts';
 import { criteriaDetails } from './criteria-text.ts';
 import { type Evidence, isDone } from './evidence.ts';
-import { CELL, foldedSection, NAMES_MAX, shortCommit } from './inline-text.ts';
+import { CELL, foldedSection, names, NAMES_MAX, shortCommit } from './inline-text.ts';
 import { folded, type ResultText, warningList } from './pull-request-text.ts';
 import { type Readiness } from './readiness.ts';
 import { criteriaVerdict } from './step-criteria.ts';
@@ -21,6 +21,7 @@ const SCREENSHOTS_SHOWN_MAX = 2;
 
 export interface DescribedResult extends ResultText {
   readonly description?: string | undefined;
+  readonly planDifferences?: taskPlans.PlanDifferences | undefined;
   readonly screenshots?: readonly proof.Screenshot[] | undefined;
 }
 
@@ -75,9 +76,11 @@ function paragraphs(...parts: readonly string[]): string {
 }
 
 /** The table, and directly below it all that limits what it says. */
-function summary({ evidence, readiness, warnings, cost }: DescriptionParts): string[] {
+function summary({ evidence, readiness, warnings, cost, results }: DescriptionParts): string[] {
   const criteria = criteriaVerdict(evidence.criteria, CELL);
+  const differences = results.findLast(isDone)?.planDifferences;
   const rows = [
+    ...(differences === undefined ? [] : [['Plan', differenceLines(differences)] as const]),
     ...(criteria === undefined ? [] : [['Criteria', criteria.lines] as const]),
     ['Checks', checksVerdict(evidence, CELL).lines],
     ['Proof', proofVerdict(evidence, CELL).lines],
@@ -94,6 +97,14 @@ function summary({ evidence, readiness, warnings, cost }: DescriptionParts): str
   const inTable = [...(evidence.proof?.weakened ?? []), ...passed.map(({ note }) => note)];
   const notices = evidence.notices.filter((notice) => !inTable.includes(notice));
   return [table.join('\n'), warningList([...warnings, ...notices])];
+}
+
+function differenceLines({ unplanned, unchanged }: taskPlans.PlanDifferences): string[] {
+  const lines = [
+    ...(unplanned.length === 0 ? [] : [`**Not in the plan:** ${names(unplanned, CELL)}`]),
+    ...(unchanged.length === 0 ? [] : [`**Planned, but not changed:** ${names(unchanged, CELL)}`]),
+  ];
+  return lines.length === 0 ? ['It changes exactly the files of the accepted plan'] : lines;
 }
 
 function heading(readiness: Readiness, evidence: Evidence): string {

@@ -90,6 +90,21 @@ export function pullRequestComment(
   return { topic: 'pull_request', body: `${heading} ${state}.${refusal}${note ? ` ${note}` : ''}` };
 }
 
+/** The status comment notifies nobody. So this one tells of a pull request that needs a person, when nothing else does. */
+export function attentionComment(number: number, readiness: Readiness, round: number): StatusComment {
+  const body =
+    readiness.state === 'ready'
+      ? `**Please review** pull request #${number}.`
+      : `**A person has to look** at pull request #${number}: ${readiness.reason}.`;
+  return { topic: `need_${readiness.state}_${round}`, body };
+}
+
+/** A failed round, CI and a conflict have comments of their own, and a blocking review is one. */
+export function isUnannounced(readiness: Readiness): boolean {
+  const announced: readonly tasks.DraftCause[] = ['round', 'ci_failed', 'conflict', 'review_blocking'];
+  return readiness.state === 'blocked' && !readiness.causes.some((cause) => announced.includes(cause));
+}
+
 /** Replaces the text that asks for a review. */
 export function endedComment(number: number, isMerged: boolean): StatusComment {
   return {

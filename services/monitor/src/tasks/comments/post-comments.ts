@@ -10,6 +10,7 @@ import { runDue, type RunDueDeps } from '../../base/run-due.ts';
 import { type Service } from '../../base/service.ts';
 import { isSettled } from '../domain/status-comment.ts';
 import * as commentStore from './store.ts';
+import { sharedComment } from '../domain/shared-comment.ts';
 
 export interface PostCommentsDeps extends RunDueDeps, Pick<Service, 'db' | 'metrics'> {
   /** The id of this installation. */
@@ -48,14 +49,16 @@ async function post(
   { issues }: ForgeRepository,
   comment: commentStore.UnpostedComment,
 ): Promise<number | null> {
-  const { number, giteaCommentId } = comment;
-  const mark = marker(installation, comment.attempt, comment.topic);
-  const body = `${comment.body}\n\n${mark}`;
-  if (giteaCommentId !== null && (await issues.updateComment(giteaCommentId, body))) return giteaCommentId;
+  const { number, attempt } = comment;
+  const { id, sections } = sharedComment(comment, comment.siblings);
+  const marks = sections.map(({ topic }) => marker(installation, attempt, topic));
+  const body = sections.map((section, index) => `${section.body}\n\n${marks[index]}`).join('\n\n');
+  if (id !== null && (await issues.updateComment(id, body))) return id;
   // Everybody can write the marker, so the author must match too.
   const own = await forge.getOwnUser();
   const known = (await issues.listComments(number)).find(
-    ({ body: text, author }) => own !== undefined && author?.id === own.id && text.includes(mark),
+    ({ body: text, author }) =>
+      own !== undefined && author?.id === own.id && marks.some((mark) => text.includes(mark)),
   );
   if (known === undefined) return isSettled(comment) ? null : issues.createComment(number, body);
   if (known.body !== body) await issues.updateComment(known.id, body);

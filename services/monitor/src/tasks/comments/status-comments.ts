@@ -63,7 +63,13 @@ export async function commentOnFailure(
   { topic, body }: StatusComment,
 ): Promise<void> {
   if (!isLasting(error, due)) return;
-  if (error instanceof Blocked) await comments.ensure(due, { topic, body: `${body}: ${error.message}` });
+  const notice = { code: 'need' } as const;
+  if (error instanceof Blocked)
+    await comments.ensure(due, { topic, notice, body: `${body}: ${error.message}` });
   else if (error instanceof ForgeError)
-    await comments.ensure(due, { topic, body: `${body}: ${escape(error.message)} WHOOSH tries again.` });
+    await comments.ensure(due, {
+      topic,
+      notice,
+      body: `${body}: ${escape(error.message)} WHOOSH tries again.`,
+    });
 }

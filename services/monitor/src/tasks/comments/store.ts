@@ -6,6 +6,7 @@ import { sha256Hex, type Instant } from '@whoosh/stdx';
 import { reconcileWaitMs, isRowDue } from '../../base/due-rows.ts';
 import { ofAttempt } from '../../base/row-keys.ts';
 import { type CommentText, type Notice } from '../domain/status-comment.ts';
+import { PROGRESS_TOPICS, type Section } from '../domain/shared-comment.ts';
 
 /** They announce what agents do or did. When a task is cancelled, they are out of date. Only a posted "Queued" is still corrected. */
 const WORK_TOPICS = '^(team|pull_request|pull_request_closed|pull_request_table|round_[0-9]+|checks_[0-9]+)$';
@@ -21,7 +22,14 @@ export interface UnpostedComment extends CommentText {
   readonly giteaId: number;
   /** Of the issue or pull request. */
   readonly number: number;
+  /** The texts of its attempt and place that can share a comment, newest first. */
+  readonly siblings: readonly Section[];
 }
+
+type SiblingRow = Parameters<typeof textOf>[0] & {
+  readonly milestone: string;
+  readonly gitea_comment_id: number | null;
+};
 
 /** The comments of an attempt, by topic. */
 export async function list(
@@ -99,6 +107,11 @@ export async function unposted(db: Connection, now: Instant, limit: number): Pro
     failures: row.failures,
     giteaId: Number(row.gitea_id),
     number: row.pull_request ?? row.number ?? 0,
+    siblings: row.siblings.map((each) => ({
+      topic: each.milestone,
+      ...textOf(each),
+      giteaCommentId: each.gitea_comment_id,
+    })),
   }));
 }
 
@@ -120,6 +133,15 @@ export function unpostedQuery(db: Connection, now: Instant, limit: number) {
         'comment.pull_request',
       ])
       .select(['repository.gitea_id', 'task.number'])
+      .select(
+        sql<
+          SiblingRow[]
+        >`(select coalesce(jsonb_agg(other order by other.created_at desc, other.milestone), '[]') from issue_comments as other
+          where other.task_id = comment.task_id and other.attempt = comment.attempt and other.pull_request is not distinct from comment.pull_request
+            and (other.milestone ~ ${PROGRESS_TOPICS.source} or other.notice ->> 'code' = 'progress'))`.as(
+          'siblings',
+        ),
+      )
       // The same condition as that of the index.
       .where(sql<boolean>`comment.posted_sha256 is distinct from comment.body_sha256`)
       .where((where) =>

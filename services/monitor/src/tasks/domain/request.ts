@@ -14,9 +14,13 @@ export function goalOf(work: Pick<Work, 'request'> | null): tasks.TaskGoal {
   return work?.request?.goal ?? 'change';
 }
 
-/** On any other issue, the label asks for a change. */
+/** On any other issue, the label asks for a change or its plan. */
 export function isTrial(request: tasks.TaskRequest | undefined): boolean {
-  return request?.goal === 'answer' && request.gesture === 'label' && request.pull === undefined;
+  return (
+    request?.goal === 'answer' &&
+    request.gesture === 'label' &&
+    (request.pull ?? request.asks_for) === undefined
+  );
 }
 
 /** An order for a change counts too, once its agent has found that it is a question. */
@@ -50,7 +54,7 @@ export function isAnswer(
   );
 }
 
-/** Returns undefined while an agent works, will work, or waits for the answer to its question. */
+/** Returns undefined while an agent works, will work, or waits for the answer to its question or plan. */
 export function endOfRequest(
   work: Pick<Work, 'request' | 'feedback' | 'result'>,
   team: TeamState,
@@ -60,13 +64,14 @@ export function endOfRequest(
   const last = results.at(-1);
   if (last !== undefined && last.round > team.round) return undefined;
   const outcome = last?.round === team.round ? last.outcome : 'failed';
-  if (outcome === 'question') return undefined;
+  if (outcome === 'question' || (outcome === 'no_change' && work.result?.has_plan === true)) return undefined;
   const goal = goalOf(work);
   if (outcome === 'failed' && goal === 'change') return undefined;
   if (results.some((result) => result.outcome === 'done'))
     return { status: 'completed', reason: goal === 'fix' ? 'the fix is pushed' : 'the change is suggested' };
   if (outcome === 'failed') return { status: 'cancelled', reason: 'the work failed' };
   if (isTrial(work.request)) return { status: 'completed', reason: 'the trial has ended' };
+  if (work.result?.reproduction !== undefined) return { status: 'completed', reason: 'the report is tested' };
   if (goal === 'review') return { status: 'completed', reason: 'the pull request is reviewed' };
   return {
     status: 'completed',

@@ -1,5 +1,5 @@
 /**
- * The comments that the monitor writes on issues. There is one comment per task, attempt and topic. A later event of the same
+ * The comments that the monitor writes on issues. There is one text per task, attempt and topic, and `shared-comment.ts` joins some. A later event of the same
  * topic edits it. Text from users is escaped for Markdown.
  */
 
@@ -13,6 +13,7 @@ export type CommentTopic =
   | 'brief_status'
   | 'brief_done'
   | `need_${string}`
+  | 'task_plan'
   | 'team'
   | 'team_finished'
   | 'pull_request'
@@ -38,6 +39,8 @@ export type CommentTopic =
 export type Notice =
   /** `settled` asks for nothing any more. It only replaces a comment that Gitea has, and notifies nobody. */
   | { readonly code: 'settled' | 'queued' | 'unqueued' }
+  /** Overrides whether its topic is mere progress. */
+  | { readonly code: 'progress' | 'need' }
   /** An agent has the task. `afterwards` is the text after the end of its team. */
   | { readonly code: 'seated'; readonly afterwards: string };
 

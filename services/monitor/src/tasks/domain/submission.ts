@@ -1,5 +1,5 @@
 /** Whether an agent may submit a result. Its token stays valid for an hour, so its seat decides. */
-import { type agents, CallError, type Principal, type work } from '@whoosh/contracts';
+import { type agents, CallError, type Principal, type tasks, type work } from '@whoosh/contracts';
 import { type Task } from './task.ts';
 
 /**
@@ -78,6 +78,8 @@ export function roundResult({
   feedback,
   cause,
   is_answer: isAnswer,
+  plan,
+  reproduction,
 }: {
   readonly round: number;
   readonly outcome: work.RoundRecord['outcome'];
@@ -85,6 +87,8 @@ export function roundResult({
   readonly feedback: number;
   readonly cause?: string | undefined;
   readonly is_answer?: boolean | undefined;
+  readonly plan?: object | undefined;
+  readonly reproduction?: { readonly verdict: NonNullable<tasks.RoundResult['reproduction']> } | undefined;
 }) {
   const hasReason = outcome === 'no_change' || outcome === 'question' || outcome === 'failed';
   // PostgreSQL accepts no JSON with half of a character, and would reject the whole result.
@@ -96,5 +100,7 @@ export function roundResult({
     feedback,
     ...(outcome === 'failed' && cause !== undefined && { cause }),
     ...(isAnswer === true && { is_answer: true }),
+    ...(plan && { has_plan: true }),
+    ...(reproduction && { reproduction: reproduction.verdict }),
   };
 }

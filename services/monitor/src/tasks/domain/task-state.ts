@@ -51,6 +51,7 @@ function reasonWhileIdle(task: Task): tasks.StateReason {
   if (hasLostRound(task)) return 'round_lost';
   if (result?.outcome === 'failed') return 'round_failed';
   if (result?.outcome === 'question') return 'question';
+  if (result?.has_plan === true) return 'task_plan';
   if (pull?.draft_reason !== undefined) return 'held_draft';
   if (pull != null) return pull.state === 'draft' ? 'draft' : 'pull_request';
   // The monitor still has to open the pull request, or to end work that opens none.

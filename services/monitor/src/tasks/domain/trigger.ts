@@ -27,6 +27,8 @@ export interface Trigger {
   readonly obstacle?: string;
   /** For the branch of the work or the plan. Missing in old histories. */
   readonly branchPrefix?: string;
+  /** The repository wants a plan before the work. */
+  readonly needsPlan?: boolean;
   /** The default branch, when it has changed since the monitor last read the repository. */
   readonly baseBranch?: string;
   /** What people should know before the work, as Markdown. */

@@ -53,7 +53,7 @@ export type Judgement =
   | { readonly is: 'unknown'; readonly note: string; readonly isUnrelated?: boolean };
 
 const COMPARED_FAILURES_MAX = 500;
-const LINTER_AS_TEST = /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i;
+export const LINTER_AS_TEST = /(?:::|› )(?:mypy(?:-status)?|flake-?8|ruff(?:::format)?|pylint|black)$/i;
 
 export function judgeCheck(runs: CheckRuns, change: Change): Judgement {
   const { check, tested, head } = runs;
@@ -261,7 +261,11 @@ function judgeFiles(
 }
 
 /** Any other test can only fail at random. */
-function belongsToChange(name: string, passedOnBase: readonly string[] | undefined, change: Change): boolean {
+export function belongsToChange(
+  name: string,
+  passedOnBase: readonly string[] | undefined,
+  change: Change,
+): boolean {
   const files = change.testFiles.filter(({ hasNews }) => hasNews);
   return (
     change.tests.some((test) => isNameOf(name, test)) ||
@@ -279,7 +283,7 @@ function belongsToChange(name: string, passedOnBase: readonly string[] | undefin
 }
 
 /** Whether a run has new or changed tests among those that pass. Undefined when its report does not tell. */
-function showsTests(run: Outcome, base: Outcome | undefined, change: Change): boolean | undefined {
+export function showsTests(run: Outcome, base: Outcome | undefined, change: Change): boolean | undefined {
   const source = sourceOf(run);
   const report = source && run[source];
   if (source === undefined || report === undefined) return sourceOf(base) === undefined ? undefined : false;

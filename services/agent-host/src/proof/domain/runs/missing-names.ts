@@ -34,11 +34,14 @@ export function lacksName(text: string, { product, testFiles }: Change, removed:
     files.includes(name) ||
     (testFiles.some(({ after = '' }) => mentions(after, name)) &&
       count('after', name) > count('before', name));
-  const names = new Set([...text.matchAll(MISSING_NAME)].map((groups) => groups.slice(1).join('')));
   return (
-    [...names].some(isNew) ||
+    missingNames(text).some(isNew) ||
     text.split('\n').some((line) => MISSING_FILE.test(line) && files.some((file) => mentions(line, file)))
   );
+}
+
+export function missingNames(text: string): string[] {
+  return [...new Set([...text.matchAll(MISSING_NAME)].map((groups) => groups.slice(1).join('')))];
 }
 
 /** What a run says about each of its failed tests: the lines from its title to that of the next one. */

@@ -14,6 +14,7 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
   const [template, setTemplate] = useState(askedTemplate);
   const [text, setText] = useState({ title: template.title, body: template.body });
   const [repositoryId, setRepositoryId] = useState(repositories[0]?.id ?? '');
+  const [isPlanFirst, setPlanFirst] = useState(false);
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState('');
   // After an error, the same order must not start two teams.
@@ -34,7 +35,7 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
     try {
       const { number } = await live.api.post<{ number: number }>(
         `/api/v1/repositories/${repositoryId}/issues`,
-        { kind: template.kind, ...text },
+        { kind: template.kind, ...text, ...(isPlanFirst && template.kind === 'work' && { command: 'plan' }) },
         key.current,
       );
       location.hash = issueAddress(repositoryId, number);
@@ -78,6 +79,19 @@ export function IssueForm({ live, repositories }: { live: LiveData; repositories
           changed();
         }}
       />
+      {template.kind === 'work' && (
+        <label class="choice">
+          <input
+            type="checkbox"
+            checked={isPlanFirst}
+            onChange={(event) => {
+              setPlanFirst(event.currentTarget.checked);
+              changed();
+            }}
+          />
+          Show me a plan before the work begins
+        </label>
+      )}
       <ErrorAlert error={error} />
       <p class="hint">WHOOSH creates an issue in Gitea. {template.effect}</p>
       <button type="submit" class="primary" disabled={isBusy}>

@@ -14,7 +14,7 @@ interface ActionProps {
 }
 
 /** A repeated request has the same key until one succeeds, so a lost response has no second effect. */
-function useAction<Reply>({ live, task }: ActionProps, name: string) {
+function useAction<Reply>({ live, task }: ActionProps, name: string, at = `tasks/${task.id}`) {
   const [state, setState] = useState({ isBusy: false, error: '' });
   const last = useRef<{ readonly body: string; readonly key: string }>(undefined);
   const run = async (body: object): Promise<Reply | undefined> => {
@@ -23,7 +23,7 @@ function useAction<Reply>({ live, task }: ActionProps, name: string) {
     if (last.current?.body !== text) last.current = { body: text, key: newIdempotencyKey() };
     setState({ isBusy: true, error: '' });
     try {
-      const reply = await live.api.post<Reply>(`/api/v1/tasks/${task.id}/${name}`, body, last.current.key);
+      const reply = await live.api.post<Reply>(`/api/v1/${at}/${name}`, body, last.current.key);
       last.current = undefined;
       setState({ isBusy: false, error: '' });
       return reply;
@@ -75,6 +75,36 @@ export function RetryButton(props: ActionProps) {
           Retry
         </button>
       )}
+      {alert}
+    </>
+  );
+}
+
+const COMMANDS = { go: 'Start the work', plan: 'Plan', reproduce: 'Reproduce', brief: 'Turn into a brief' };
+
+/** The same as the comments `@whoosh go` and so on. */
+export function CommandButtons(props: ActionProps) {
+  const { number, repository_id: repository, result } = props.task;
+  const { run, alert, isBusy, isAllowed } = useAction(props, 'commands', `repositories/${repository}`);
+  if (!isAllowed) return null;
+  const names: (keyof typeof COMMANDS)[] = result?.has_plan
+    ? ['go', 'brief']
+    : result?.reproduction === 'reproduced'
+      ? ['go', 'plan']
+      : ['plan', 'reproduce'];
+  return (
+    <>
+      {names.map((command) => (
+        <button
+          key={command}
+          type="button"
+          class={command === 'go' ? 'primary' : undefined}
+          aria-disabled={isBusy}
+          onClick={() => void run({ number, command })}
+        >
+          {COMMANDS[command]}
+        </button>
+      ))}
       {alert}
     </>
   );

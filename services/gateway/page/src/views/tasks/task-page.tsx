@@ -11,7 +11,7 @@ import { Empty } from '../../parts/bits.tsx';
 import { Cost } from '../../parts/cost.tsx';
 import { PageHeader } from '../../parts/page-header.tsx';
 import { Prose } from '../../parts/prose.tsx';
-import { ReplyBox, RetryButton, StopTaskButton } from './actions.tsx';
+import { CommandButtons, ReplyBox, RetryButton, StopTaskButton } from './actions.tsx';
 import { AgentTranscript, Transcripts } from './agents.tsx';
 import { Changes } from './changes.tsx';
 import { elapsed } from './elapsed.ts';
@@ -55,7 +55,12 @@ export function TaskPage({ live, id }: { live: LiveData; id: string }) {
     <div class="task-page">
       <PageHeader title={task.title} parent={PARENT} facts={<Facts live={live} details={details} />}>
         {refusals.stop === null && <StopTaskButton key={`stop-${task.attempt}`} live={live} task={task} />}
-        {refusals.retry === null && <RetryButton key={`retry-${task.attempt}`} live={live} task={task} />}
+        {refusals.retry === null && !task.result?.has_plan && (
+          <RetryButton key={`retry-${task.attempt}`} live={live} task={task} />
+        )}
+        {refusals.command === null && (
+          <CommandButtons key={`commands-${task.attempt}`} live={live} task={task} />
+        )}
       </PageHeader>
       {error !== undefined && (
         <p class="refused" role="alert">

@@ -7,6 +7,9 @@ import { taskState, stateReason } from '../../../tasks/domain/task-state.ts';
 import { type Task } from '../../../tasks/domain/task.ts';
 import { describeWait } from '../../../tasks/domain/wait-text.ts';
 import { type ChangeRecord } from './record.ts';
+import { planText } from '../../../pull-requests/requests/domain/plan-text.ts';
+import { reproductionText } from '../../../pull-requests/requests/domain/reproduction-text.ts';
+import { type NewResult } from '../../../tasks/work-store.ts';
 
 const ACTIVE: ReadonlySet<string | null> = new Set(['open', 'forming', 'assigned', 'in_progress']);
 
@@ -18,6 +21,7 @@ export function describeNow(
   task: Task,
   teamWaitsFor: string | undefined,
   lacksProof: boolean = false,
+  result?: Pick<NewResult, 'plan' | 'reproduction' | 'agent' | 'summary'>,
 ): string {
   const { brief, stuck, providerWait: wait } = task;
   if (stuck !== null) return stuck;
@@ -26,7 +30,12 @@ export function describeNow(
   if (brief !== undefined)
     return sentence(brief.text || `the project is ${brief.stage.replaceAll('_', ' ')}`);
   if (task.notStarted !== null && task.issueState === 'open') return task.notStarted;
-  const caveat = lacksProof && stateReason(task) === 'pull_request' ? ' **Its proof has not passed.**' : '';
+  const reason = stateReason(task);
+  if (reason === 'task_plan' && result?.plan)
+    return `${describeReason(task, teamWaitsFor)}${result.plan.is_too_large ? ' It is too large for one pull request.' : ''}\n\n${planText(result.plan)}`;
+  if ((reason === 'completed' || reason === 'no_change') && result?.reproduction)
+    return reproductionText(result.reproduction, result);
+  const caveat = lacksProof && reason === 'pull_request' ? ' **Its proof has not passed.**' : '';
   return describeReason(task, teamWaitsFor) + caveat;
 }
 
@@ -56,6 +65,8 @@ function describeReason(task: Task, teamWaitsFor: string | undefined): string {
       return 'The council plans.';
     case 'question':
       return `**The agent has a question.**\n\n${result?.reason ?? ''}`;
+    case 'task_plan':
+      return '**The plan waits for you.** Write to the agent to revise it, or start the work.';
     case 'held_draft':
       return `${name} stays a draft, because ${pull?.draft_reason}.`;
     case 'no_change':

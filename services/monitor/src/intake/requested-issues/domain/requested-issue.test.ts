@@ -31,7 +31,8 @@ test('the text names the person and ends with the marker', () => {
   expect(issueText({ ...issue, body: '' }).body).toMatch(/^---/);
 });
 
-const content = { kind: 'work', author: 'whoosh', body: issueText(issue).body } as const;
+const content = { kind: 'work', author: 'whoosh', ...issueText(issue) } as const;
+const [theirs, accepted] = [{ ...content, kind: 'brief', author: 'ada' }, { ...issue, ...issueText(issue), command: 'brief' }] as const;
 
 test.each([
   ['the issue as it was requested', content, issue, true],
@@ -39,6 +40,8 @@ test.each([
   ['another kind of work', { ...content, kind: 'brief' }, issue, false],
   ['the issue of another author', { ...content, author: 'mallory' }, issue, false],
   ['another request', content, { ...issue, id: 'b2' }, false],
+  ['an issue that a person has turned into a brief', theirs, accepted, true],
+  ['that issue after an edit', { ...theirs, body: 'Other.' }, accepted, false],
   ['a text after the marker', { ...content, body: `${content.body}\nmore` }, issue, false],
 ] as const)('%s: a trigger is %4$s', (_, given, stored, expected) => {
   expect(isRequestTrigger(given, 'whoosh', stored)).toBe(expected);

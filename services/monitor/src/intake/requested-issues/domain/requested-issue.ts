@@ -11,6 +11,8 @@ export interface RequestedIssue {
   readonly title: string;
   readonly body: string;
   readonly requester: Requester;
+  /** `plan`: the new issue gets a plan first. `brief`: the issue exists, and becomes a brief. */
+  readonly command?: 'plan' | 'brief' | undefined;
 }
 
 const BRIEF_PREFIX = 'Design Brief: ';
@@ -24,14 +26,22 @@ export function issueText({ id, kind, title, body, requester }: RequestedIssue):
   readonly title: string;
   readonly body: string;
 } {
-  const line = title.replaceAll(/\s+/g, ' ').trim();
-  const needsPrefix = kind === 'brief' && !tasks.isBriefTitle(line);
-  const whole = Array.from(needsPrefix ? BRIEF_PREFIX + line : line);
   const origin = `Ordered by ${mention(requester)} in WHOOSH.`;
   return {
-    title: whole.slice(0, repositories.ISSUE_TITLE_CHARACTERS_MAX).join(''),
+    title: kind === 'brief' ? briefTitle(title) : asTitle(title),
     body: `${body.trim()}\n\n---\n${origin}\n\n${issueMarker(id)}`.trimStart(),
   };
+}
+
+export function briefTitle(title: string): string {
+  return asTitle(tasks.isBriefTitle(asTitle(title)) ? title : BRIEF_PREFIX + title);
+}
+
+function asTitle(text: string): string {
+  return Array.from(text.replaceAll(/\s+/g, ' ').trim())
+    .slice(0, repositories.ISSUE_TITLE_CHARACTERS_MAX)
+    .join('')
+    .trimEnd();
 }
 
 /** With this marker, the monitor finds the issue again when the response to its creation was lost. */
@@ -44,9 +54,10 @@ export function issueMarker(id: string): string {
  * match, so that no other label of this user starts agents.
  */
 export function isRequestTrigger(
-  { kind, author, body }: Pick<Content, 'kind' | 'author' | 'body'>,
+  { kind, author, title, body }: Pick<Content, 'kind' | 'author' | 'title' | 'body'>,
   user: string,
-  stored: Pick<RequestedIssue, 'id' | 'kind'> | undefined,
+  stored: Omit<RequestedIssue, 'requester'> | undefined,
 ): boolean {
+  if (stored?.command === 'brief') return kind === 'brief' && title === stored.title && body === stored.body;
   return stored?.kind === kind && author === user && body.trimEnd().endsWith(issueMarker(stored.id));
 }

@@ -6,6 +6,7 @@ import { isOnlyPraise, mentions, ownWords } from '../../../conversation/domain/o
 import { type UserComment, commentIdOf } from '../../../conversation/domain/user-comment.ts';
 import { type TriggerEvent, TEXT_ENTRY } from './trigger-event.ts';
 import { type Intent, intentOf } from './intent.ts';
+import { type IssueCommand } from '../../../conversation/domain/commands.ts';
 
 /** Parsing costs much memory, and a reader's mention gets only a sentence. */
 const UNTRUSTED_CHARACTERS_MAX = 4_000;
@@ -15,6 +16,8 @@ const CUT_NOTICE = `\n\n[This text is longer than ${COMMENT_BYTES_MAX / 1_024} K
 export interface Command extends TriggerEvent {
   readonly intent: Intent;
   readonly goal: tasks.TaskGoal;
+  /** Set when a line of the mention is one. */
+  readonly issueCommand?: IssueCommand | undefined;
   /** The head commit at the time of the trigger event. Undefined on an issue. */
   readonly head?: string | undefined;
 }

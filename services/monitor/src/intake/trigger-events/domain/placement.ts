@@ -16,6 +16,7 @@ export type Phase = 'running' | 'resting' | 'completed' | 'stopped' | 'failed';
 
 export interface Attempt {
   readonly goal: tasks.TaskGoal;
+  readonly isPlan?: boolean;
   readonly gesture: TriggerEventKind;
   /** The timeline entry of its trigger event. The time is undefined when somebody has deleted the trigger event. */
   readonly entry: number;
@@ -37,7 +38,7 @@ export interface Relation {
   readonly hasPushBetween: boolean;
 }
 
-export type Placement = 'start' | 'join' | 'wait';
+export type Placement = 'start' | 'join' | 'wait' | 'refuse';
 
 export function phaseOf({ status, work }: Pick<Task, 'status' | 'work'>, hasTeamFailed: boolean): Phase {
   if (status === 'completed') return 'completed';
@@ -45,7 +46,8 @@ export function phaseOf({ status, work }: Pick<Task, 'status' | 'work'>, hasTeam
   if (hasTeamFailed) return 'failed';
   if (work?.pullRequest?.state === 'closed') return 'resting';
   const outcome = status === 'in_review' ? work?.result?.outcome : undefined;
-  if (outcome === 'failed') return 'resting';
+  // Also while its agent revises it, people can accept the plan that they see.
+  if (outcome === 'failed' || work?.result?.has_plan === true) return 'resting';
   // The monitor ends the work for other goals itself, once Gitea shows their result.
   if (goalOf(work) !== 'change') return outcome === 'question' ? 'resting' : 'running';
   const isOpen = outcome === 'no_change' && work?.pullRequest === null && work.result?.is_answer !== true;
@@ -76,11 +78,20 @@ export function inOrder<Each extends Command>(commands: readonly Each[]): Each[]
 
 export function placeCommand(command: Command, attempt: Attempt | undefined, relation: Relation): Placement {
   if (attempt === undefined) return 'start';
+  const { name } = command.issueCommand ?? {};
+  const isOwn = name === undefined || name === (attempt.goal === 'change' ? 'go' : attempt.isPlan && 'plan');
+  if (!isOwn) return placeOtherWork(attempt);
   // Earlier comments belong to the instructions of an attempt.
   if (command.entry < attempt.entry && attempt.goal === 'change') return 'join';
   return hasWords(command)
     ? placeMention(command, attempt, relation)
     : placeSignal(command, attempt, relation);
+}
+
+/** A command for other work than that of the attempt. It never replaces work on a change. */
+function placeOtherWork({ goal, phase, hasPullRequest }: Attempt): Placement {
+  if (phase === 'running') return goal === 'change' ? 'refuse' : 'wait';
+  return phase === 'resting' && hasPullRequest ? 'refuse' : 'start';
 }
 
 function hasWords({ kind, intent, goal }: Command): boolean {
@@ -116,6 +127,7 @@ function placeMention(
 ): Placement {
   const { goal, phase } = attempt;
   const isAbout =
+    attempt.isPlan === true ||
     command.goal === goal ||
     command.goal === 'answer' ||
     command.intent === 'unsure' ||

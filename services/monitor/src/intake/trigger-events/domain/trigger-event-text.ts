@@ -14,7 +14,11 @@ export type TriggerEventRefusal =
   | 'planned_brief'
   | 'done_brief'
   | 'own_pull_request'
-  | 'head_unknown';
+  | 'head_unknown'
+  | 'several_commands'
+  | 'command_on_pull'
+  | 'command_on_step'
+  | 'command_during_work';
 
 export interface Sentence {
   /** An issue gets one comment per topic. */
@@ -51,6 +55,10 @@ export function refusalSentence(
       'this project is done. Open a new issue for further work, or remove the label and set it again for a new plan.',
     own_pull_request:
       "WHOOSH's own pull requests are no new tasks, so mention WHOOSH in a comment on the issue, or open a new issue.",
+    several_commands: 'the comment has several commands, so write one at a time.',
+    command_on_pull: 'this command works only on an issue. Here, say in words what the agent should do.',
+    command_on_step: 'this issue is a step of a project, which has a plan of its own. Comment on its brief.',
+    command_during_work: 'an agent has begun the work on this issue. Write to it, or stop the work first.',
     head_unknown: `WHOOSH cannot tell which commit you meant, because Gitea does not show when the last commits were pushed, so look at the commits and ${AGAIN[kind]}.`,
   }[reason];
   const isShared = reason === 'no_write_access' || reason === 'unknown_access';

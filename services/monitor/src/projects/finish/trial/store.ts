@@ -18,17 +18,21 @@ export async function saveTrial(db: Connection, key: BriefKey, trial: Trial): Pr
     .execute();
 }
 
-export async function isTrialIssue(db: Connection, repositoryId: string, issue: number): Promise<boolean> {
+/** Undefined for an issue that is no step. */
+export async function findStepKind(
+  db: Connection,
+  repositoryId: string,
+  issue: number,
+): Promise<string | undefined> {
   const row = await db
     .selectFrom('kickoff_steps as step')
     .innerJoin('kickoffs as kickoff', 'kickoff.council_id', 'step.council_id')
     .innerJoin('tasks as brief', 'brief.id', 'kickoff.task_id')
-    .select('step.step')
+    .select('step.kind')
     .where('step.issue', '=', issue)
-    .where('step.kind', '=', 'trial')
     .where('brief.repository_id', '=', repositoryId)
     .executeTakeFirst();
-  return row !== undefined;
+  return row?.kind;
 }
 
 /** The newest trial of each task. An attempt that a mention has started answers a question, and is none. */

@@ -1,5 +1,5 @@
 /** The comments about work that opens no pull request. They appear where the person has asked. */
-import { type acceptance, type proof, work } from '@whoosh/contracts';
+import { type acceptance, type proof, type reproduction, work } from '@whoosh/contracts';
 import { code } from '../../../base/domain/markdown.ts';
 import { codeBlock, sanitizeMarkdown } from '../../../base/domain/sanitize.ts';
 import { endReason } from '../../../conversation/domain/team-comment.ts';
@@ -13,6 +13,7 @@ import { CELL } from '../../domain/inline-text.ts';
 import { answerList, warningList } from '../../domain/pull-request-text.ts';
 import { checksVerdict, proofVerdict, weakenedVerdict } from '../../domain/verdicts.ts';
 import { findingsText, TRIAL_AGAIN } from './findings-text.ts';
+import { nextStep, reproductionText } from './reproduction-text.ts';
 
 const AGAIN = 'To try again, write a comment that begins with `@whoosh`.';
 
@@ -22,6 +23,7 @@ export interface RequestResult extends DescribedResult {
   readonly trial?: acceptance.TrialReport | undefined;
   readonly is_answer?: boolean | undefined;
   readonly suggestion?: work.Suggestion | undefined;
+  readonly reproduction?: reproduction.Reproduction | undefined;
 }
 
 /** Undefined for a review, which is no comment, and for the results of the goal `change` other than an answer. */
@@ -30,7 +32,8 @@ export function requestComment(
   result: RequestResult,
   feedback: readonly work.Feedback[],
 ): StatusComment | undefined {
-  if (goalOf(attempt) === 'change' && result.is_answer !== true) return undefined;
+  if (goalOf(attempt) === 'change' && result.is_answer !== true && result.reproduction === undefined)
+    return undefined;
   const parts = partsOf(attempt, result, [
     warningList(result.notices),
     sanitizeMarkdown(result.summary),
@@ -55,6 +58,13 @@ function partsOf(
       codeBlock(suggestion.diff, 'diff'),
     ];
   }
+  const { reproduction: found } = result;
+  if (found !== undefined)
+    return [
+      reproductionText(found, result),
+      warningList(result.notices),
+      nextStep(found, request?.asks_for === undefined),
+    ];
   if (result.trial !== undefined)
     return [
       `**Trial** by ${agent} on commit ${result.trial.commit}:`,
@@ -83,10 +93,16 @@ function partsOf(
         ? [
             `**Not started:** ${summary} \`WHOOSH_SANDBOX=on\` also allows it, unless the agent uses the operator's login.`,
           ]
-        : [`**The work of ${agent} failed:**`, ...text, isTrial(request) ? TRIAL_AGAIN : AGAIN];
+        : [`**The work of ${agent} failed:**`, ...text, tryAgain(request)];
     default:
       return undefined;
   }
+}
+
+function tryAgain(request: Work['request']): string {
+  const command = request?.asks_for && { plan: 'plan', reproduction: 'reproduce' }[request.asks_for];
+  if (command !== undefined) return `To try again, comment \`@whoosh ${command}\`.`;
+  return isTrial(request) ? TRIAL_AGAIN : AGAIN;
 }
 
 /** Checks and proof are about the agent's change only. So they become no commit status, which would speak for the whole pull request. */
@@ -128,6 +144,6 @@ export function forRequest(
   const why = endReason(reason, person).replace(/\.$/, '');
   return {
     topic: 'team_finished',
-    body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${isTrial(attempt?.request) ? TRIAL_AGAIN : AGAIN}`,
+    body: `**The work ${happened === 'cancelled' ? 'was stopped' : 'failed'}**: ${why}. ${tryAgain(attempt?.request)}`,
   };
 }

@@ -1,0 +1,59 @@
+/** Finds out whether a fix has kept the test that has reproduced its bug. */
+import { type reproduction } from '@whoosh/contracts';
+import { isStaticCheck, neededFor } from '../checks/domain/static-checks.ts';
+import { findWeakened } from '../proof/domain/change/weakened.ts';
+import { hasFailure, sourceOf, SOURCES } from '../proof/domain/runs/reported-tests.ts';
+import { commitEdits, readChange } from '../proof/read-change.ts';
+import { type TestRunner } from './reproduce.ts';
+
+const PREFIX = 'Compared with the reproduction:';
+
+/** One line of plain text for each way in which `head` has a weaker test. */
+export async function findWeakenedReproduction(
+  { repository, checks, all, beside }: TestRunner,
+  { commit: base, diff = '', tests }: reproduction.Reproduction,
+  head: string,
+): Promise<string[]> {
+  if (!(await repository.has(base)))
+    return [`${PREFIX} it is unknown whether its test is kept, because its commit is gone.`];
+  const env = await repository.index(base);
+  await repository.run(['apply', '--cached'], { env, input: diff });
+  const written = await repository.changes(
+    base,
+    await repository.line(['write-tree', '--missing-ok'], { env }),
+  );
+  // The head with the files of the reproduction, so that nothing else differs.
+  const original = await repository.line(['commit-tree', await repository.apply(head, written), '-p', head], {
+    input: 'Only for a test',
+  });
+  const change = await readChange(
+    repository,
+    { base: original, head },
+    { lines: all.map(({ run }) => run), areNew: false },
+  );
+  if (change.undo === undefined || change.testFiles.length === 0) return [];
+  const commit = await commitEdits(repository, { base: head, head: original }, change.undo.edits);
+  const request = {
+    commit,
+    checks: neededFor(
+      all,
+      all.filter((check) => !isStaticCheck(check)),
+    ),
+    label: 'with the test of the reproduction',
+  };
+  const outcomes = [...(await checks.runOn(request, beside)).outcomes.values()];
+  const fails = (test: string) =>
+    outcomes.some((outcome) =>
+      sourceOf(outcome) === undefined
+        ? outcome.exitCode !== 0
+        : SOURCES.some((source) => hasFailure(outcome[source], test)),
+    );
+  return [
+    ...tests
+      .filter(fails)
+      .map((test) => `${PREFIX} its test "${test}" still fails with the change, in its original form.`),
+    ...findWeakened(change)
+      .filter(({ isSuspected }) => !isSuspected)
+      .map(({ text }) => `${PREFIX} ${text}`),
+  ];
+}

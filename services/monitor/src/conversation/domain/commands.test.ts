@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { commandsIn } from './commands.ts';
+
+test.each([
+  ['@whoosh plan', [{ name: 'plan' }]],
+  ['Looks right.\r\n\r\n@Whoosh: Go!\r\n', [{ name: 'go' }]],
+  ['Keep the API.\n@bot plan.', [{ name: 'plan' }]],
+  ['@whoosh reproduce since v1.4.', [{ name: 'reproduce', since: 'v1.4' }]],
+  ['@whoosh reproduce since `release/1.4`', [{ name: 'reproduce', since: 'release/1.4' }]],
+  ['@whoosh reproduce\n@whoosh brief', [{ name: 'reproduce' }, { name: 'brief' }]],
+  ['@whoosh go through the handlers', []],
+  ['Then @whoosh go', []],
+  ['@whoosh plan since v1', []],
+  ['@ada go\n@whoosh why?', []],
+  ['> @whoosh go', []],
+  ['```\n@whoosh go\n```', []],
+  ['Write `@whoosh go`', []],
+])('%j', (body, commands) => {
+  expect(commandsIn(body, ['whoosh', 'bot'])).toEqual(commands);
+});

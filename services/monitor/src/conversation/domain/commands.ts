@@ -1,0 +1,38 @@
+/** The commands `@whoosh plan`, `go`, `reproduce` and `brief`. */
+import { type tasks } from '@whoosh/contracts';
+import { mentions, ownWords } from './own-words.ts';
+
+export interface IssueCommand {
+  readonly name: tasks.CommandName;
+  /** With `reproduce`: a tag, a branch or a commit. */
+  readonly since?: string | undefined;
+}
+
+const LINE = /^(@[\w.-]*\w)[,:]?\s+(?:(plan|go|brief|reproduce)|reproduce\s+since\s+(\S{1,200}?))[.!]?$/i;
+/** A longer line is no command, and the pattern need not read it. */
+const LINE_CHARACTERS_MAX = 300;
+
+/** A command is a whole line, outside of quotes and code. So "@whoosh go through the handlers" is none. */
+export function commandsIn(body: string, names: readonly string[]): IssueCommand[] {
+  if (!mentions(body, names)) return [];
+  return ownWords(body.replaceAll(/\bsince `([^`\s]{1,200})`/gi, 'since $1'))
+    .split('\n')
+    .flatMap((line) => {
+      const [, to = '', word = 'reproduce', since] =
+        (line.length <= LINE_CHARACTERS_MAX && LINE.exec(line.trim())) || [];
+      return mentions(to, names)
+        ? { name: word.toLowerCase() as tasks.CommandName, ...(since && { since }) }
+        : [];
+    });
+}
+
+/** The part of a request that a command decides. */
+export function requestOf({
+  name,
+  since,
+}: IssueCommand): Pick<tasks.TaskRequest, 'goal' | 'asks_for' | 'since'> {
+  if (name === 'plan') return { goal: 'answer', asks_for: 'plan' };
+  return name === 'reproduce'
+    ? { goal: 'answer', asks_for: 'reproduction', ...(since && { since }) }
+    : { goal: 'change' };
+}
